@@ -5,7 +5,7 @@
 //   kind 1, changes: log index varint | time varint | 1 put, 2 delete | key bytes | [item bytes], for each
 //   kind 2, items:   key bytes | item bytes, for each, in the order of the keys
 //
-// Keys are those of items below their table's prefix, items are binary (packages/model, item-codec.ts), as on a node's
+// Keys are item keys without their table's prefix. Items are binary (packages/model, item-codec.ts), as on a node's
 // disk; times are milliseconds since 1970.
 import { crc32 } from "node:zlib";
 import { ByteReader, ByteWriter, equalBytes, utf8 } from "@azimuth/foundation/bytes.ts";
@@ -26,7 +26,7 @@ export interface ArchivedItem {
 
 const magic = utf8("AZAR");
 const version = 1;
-const [ofChanges, ofItems] = [1, 2];
+const [changesKind, itemsKind] = [1, 2];
 const headBytes = 6;
 const crcBytes = 4;
 /** The spare capacity of a writer of changes, beyond the expected size. */
@@ -38,7 +38,7 @@ export class ChangesWriter {
   count = 0;
 
   constructor(expectedBytes = 0) {
-    this.#writer = begin(ofChanges, expectedBytes + spareBytes);
+    this.#writer = begin(changesKind, expectedBytes + spareBytes);
   }
 
   get bytes(): number {
@@ -63,7 +63,7 @@ export function encodeChanges(changes: readonly ArchivedChange[]): Uint8Array {
 }
 
 export function decodeChanges(name: string, object: Uint8Array): readonly ArchivedChange[] {
-  const reader = open(name, ofChanges, object);
+  const reader = open(name, changesKind, object);
   const changes: ArchivedChange[] = [];
   while (reader.remaining > 0) {
     const [index, time, kind, key] = [reader.varint(), reader.varint(), reader.uint8(), reader.bytes()];
@@ -73,13 +73,13 @@ export function decodeChanges(name: string, object: Uint8Array): readonly Archiv
 }
 
 export function encodeItems(items: readonly ArchivedItem[]): Uint8Array {
-  const writer = begin(ofItems, items.reduce((sum, { key, value }) => sum + key.length + value.length + 12, 16));
+  const writer = begin(itemsKind, items.reduce((sum, { key, value }) => sum + key.length + value.length + 12, 16));
   for (const { key, value } of items) writer.bytes(key).bytes(value);
   return end(writer);
 }
 
 export function decodeItems(name: string, object: Uint8Array): readonly ArchivedItem[] {
-  const reader = open(name, ofItems, object);
+  const reader = open(name, itemsKind, object);
   const items: ArchivedItem[] = [];
   while (reader.remaining > 0) items.push({ key: reader.bytes(), value: reader.bytes() });
   return items;
@@ -95,9 +95,9 @@ function end(writer: ByteWriter): Uint8Array {
 
 function open(name: string, kind: number, object: Uint8Array): ByteReader {
   const body = object.subarray(0, -crcBytes);
-  const isWhole = object.length >= headBytes + crcBytes && equalBytes(object.subarray(0, magic.length), magic)
+  const isIntact = object.length >= headBytes + crcBytes && equalBytes(object.subarray(0, magic.length), magic)
     && new ByteReader(object, body.length).uint32() === crc32(body);
-  if (!isWhole) throw new StoreProblem("Unavailable", `${name} in the archive is damaged`);
+  if (!isIntact) throw new StoreProblem("Unavailable", `${name} in the archive is damaged`);
   if (object[4] !== version || object[5] !== kind) {
     throw new StoreProblem("Unavailable", `${name} in the archive was written by a newer version of Azimuth`);
   }

@@ -1,13 +1,15 @@
-// The object names of a table's archive. The names alone show which objects a point in time needs and which can be
-// deleted, so no object is read for that. Under the table's UUID and the number of the partition that wrote them:
+// The object names of a table's archive: its snapshots and changes in an object store, for backups and restores. The
+// names alone show which objects a point in time needs and which can be deleted, so no object is read for that. Under
+// the table's UUID and the number of the partition that wrote them:
 //
 //   changes/AFTER-THROUGH-SETTLED-EPOCH-FIRST-LAST       changes of items by the entries (AFTER, THROUGH] of its log
-//   items/INDEX-TIME-EPOCH-FIRST-LAST/NUMBER-TOKEN       all items as of entry INDEX, piece by piece
+//   items/INDEX-TIME-EPOCH-FIRST-LAST/NUMBER-TOKEN       a snapshot as of entry INDEX, in several objects ("pieces")
 //   items/INDEX-TIME-EPOCH-FIRST-LAST/whole-PIECES       written last: without it the pieces are leftovers
 //
-// EPOCH, FIRST and LAST are the partition's range at the time. SETTLED: every change that is not in the archive up to
-// here is later than that. TIME: no change up to INDEX is later. A log is the same on every replica, so a name always
-// has the same content, and one that is written again, or overlaps with others, does no harm.
+// FIRST and LAST bound the partition's range of tokens (partition key hashes) at the time; EPOCH rises when that range
+// changes. SETTLED is a watermark: every change after entry THROUGH has a later time. No change up to INDEX is later
+// than TIME. A log is the same on every replica, so a name always has the same content, and one that is written again,
+// or overlaps with others, does no harm.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { ObjectStore } from "./object-store.ts";
 
@@ -19,6 +21,7 @@ export interface ArchivedRange {
   readonly lastToken: string;
 }
 
+/** An object with the changes of the log entries (`after`, `through`]. */
 export interface ChangesObject extends ArchivedRange {
   readonly after: number;
   readonly through: number;
@@ -26,6 +29,7 @@ export interface ChangesObject extends ArchivedRange {
   readonly settled: number;
 }
 
+/** A snapshot of a partition's items as of the log entry `index`. */
 export interface ItemsObject extends ArchivedRange {
   readonly index: number;
   /** Milliseconds since 1970. */
@@ -36,12 +40,13 @@ export interface ItemsObject extends ArchivedRange {
 export interface TableArchive {
   readonly changes: readonly (ChangesObject & { readonly key: string; readonly bytes: number })[];
   readonly items: readonly WholeItems[];
-  /** Keys that belong to no complete set of items. */
+  /** Keys that belong to no complete snapshot. */
   readonly leftovers: readonly string[];
 }
 
+/** A complete snapshot. `wholeKey` is the key of its completion marker. */
 export interface WholeItems extends ItemsObject {
-  /** The pieces, in item order; `token` is that of a piece's first item. */
+  /** The snapshot's objects, in item order; `token` is that of a piece's first item. */
   readonly pieces: readonly { readonly key: string; readonly token: string }[];
   readonly wholeKey: string;
 }
@@ -59,8 +64,8 @@ export function tableOfKey(key: string): string | undefined {
 export function changesKey(table: string, object: ChangesObject): string {
   const { partition, after, through, settled } = object;
   assert(after <= through, "changes are archived in the order of the log");
-  const place = [after, through, settled].map((number) => digits(number, numberDigits)).join("-");
-  return `${table}/${digits(partition, partitionDigits)}/changes/${place}-${rangeText(object)}`;
+  const position = [after, through, settled].map((number) => digits(number, numberDigits)).join("-");
+  return `${table}/${digits(partition, partitionDigits)}/changes/${position}-${rangeText(object)}`;
 }
 
 export function itemsKey(table: string, object: ItemsObject, piece: number, token: string): string {
@@ -73,8 +78,8 @@ export function wholeItemsKey(table: string, object: ItemsObject, pieces: number
 
 function itemsFolder(table: string, object: ItemsObject): string {
   const { partition, index, time } = object;
-  const place = [index, time].map((number) => digits(number, numberDigits)).join("-");
-  return `${table}/${digits(partition, partitionDigits)}/items/${place}-${rangeText(object)}`;
+  const position = [index, time].map((number) => digits(number, numberDigits)).join("-");
+  return `${table}/${digits(partition, partitionDigits)}/items/${position}-${rangeText(object)}`;
 }
 
 function rangeText({ epoch, firstToken, lastToken }: ArchivedRange): string {

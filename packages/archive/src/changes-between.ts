@@ -1,5 +1,6 @@
 // Reads from a table's archive which items changed between two points in time, with their values before and after.
-// Several changes of one item are merged into one. A range's changes are held in memory.
+// Several changes of one item are merged into one. The changes of one range of tokens (partition key hashes) are held
+// in memory.
 import { bytesName, toHex } from "@azimuth/foundation/bytes.ts";
 import type { TokenRange } from "@azimuth/placement/token.ts";
 import { decodeChanges } from "./archive-format.ts";
@@ -16,6 +17,7 @@ export interface ItemChange {
   readonly time: number;
 }
 
+/** Changes are ordered by the partition's epoch, which a split raises, then by log index. */
 interface LastChange extends Pick<ItemChange, "key" | "after" | "time"> {
   readonly epoch: number;
   readonly index: number;

@@ -1,7 +1,8 @@
-// The archive of an encrypted cluster: each object of a table is an envelope under the cluster key. Objects that were
-// written before the cluster had a key are read as they are, until `encryptArchive` replaces them. After that an
-// unsealed object can only come from somebody without the key, and is rejected. The control plane records that the
-// conversion is complete, because a note in the bucket could be deleted by the same person.
+// The archive of an encrypted cluster: each object of a table is sealed (encrypted and authenticated) with the cluster
+// key. Its name, here `label`, is authenticated with it. Objects that were written before the cluster had a key are
+// read as they are, until `encryptArchive` replaces them. After that an unsealed object can only come from somebody
+// without the key, and is rejected. The control plane records that the conversion is complete, because a note in the
+// bucket could be deleted by the same person.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { isSealed, seal, unseal } from "@azimuth/storage/encryption/envelope.ts";
 import { tableOfKey } from "./archive-names.ts";
@@ -59,7 +60,8 @@ export function encryptStore(store: ObjectStore, { keyOf, isComplete, random }: 
         if (table === undefined || await isOfOtherCluster(store, table, clusterId)) continue;
         const stored = await readWhole(store, key);
         if (stored === undefined || isSealed(stored)) continue;
-        // A name always has the same content. If this revives an object that a sweep just deleted, the next deletes it.
+        // A name always has the same content. If this revives an object that garbage collection just deleted, the next
+        // collection deletes it.
         await put(key, stored);
         count++;
       }

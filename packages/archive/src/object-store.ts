@@ -78,6 +78,7 @@ export async function readWhole(store: ObjectStore, key: string): Promise<Uint8A
   return joined(chunks);
 }
 
+/** Concatenates the chunks. */
 export function joined(chunks: readonly Uint8Array[]): Uint8Array {
   const whole = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
   let at = 0;

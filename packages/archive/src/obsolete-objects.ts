@@ -1,5 +1,5 @@
 // Lists the archive objects that no restore point needs. The restore points are all times from `since` on, and the
-// individual ones that backups and restores in progress keep. Pure.
+// individual ones that backups and restores in progress keep (`moments`). The functions are pure.
 import type { TableArchive, WholeItems } from "./archive-names.ts";
 import { planTableAt } from "./plan-table-at.ts";
 
@@ -9,16 +9,16 @@ export interface RestorePoints {
   readonly moments: readonly number[];
 }
 
-/** Returns the keys in deletion order: a set of items loses its completion marker first. */
+/** Returns the keys in deletion order: a snapshot loses its completion marker first. */
 export function obsoleteObjectsIn(archive: TableArchive, { since, moments }: RestorePoints): readonly string[] {
   const needed = new Set<string>();
   for (const moment of moments) if (!keep(archive, moment, needed)) return [];
   if (since !== undefined && !keepFrom(archive, since, needed)) return [];
-  const gone = (items: WholeItems): boolean => !needed.has(items.wholeKey);
+  const isObsolete = (items: WholeItems): boolean => !needed.has(items.wholeKey);
   return [
-    ...archive.items.filter(gone).flatMap(({ wholeKey, pieces }) => [wholeKey, ...pieces.map(({ key }) => key)]),
+    ...archive.items.filter(isObsolete).flatMap(({ wholeKey, pieces }) => [wholeKey, ...pieces.map(({ key }) => key)]),
     ...archive.changes.filter(({ key }) => !needed.has(key)).map(({ key }) => key),
-    // While the table is archived, a set that is still being written looks like a leftover.
+    // While the table is archived, a snapshot that is still being written looks like a leftover.
     ...(since === undefined ? archive.leftovers : []),
   ];
 }

@@ -6,17 +6,19 @@
 import { equalBytes, utf8 } from "@azimuth/foundation/bytes.ts";
 import { readWhole, StoreProblem, type ObjectStore } from "./object-store.ts";
 
-/** Wraps the store that partitions write to, recording owners. `clusterId` is empty until the node has a map. */
+/**
+ * Wraps the store that partitions write to, recording owners. `clusterId` is empty until the node has a cluster map.
+ */
 export function withOwners(store: ObjectStore, clusterId: () => string): ObjectStore {
-  const noted = new Set<string>();
+  const recordedTables = new Set<string>();
   return {
     ...store,
     async put(key, content) {
       const table = key.slice(0, key.indexOf("/"));
-      if (!noted.has(table)) {
+      if (!recordedTables.has(table)) {
         if (clusterId() === "") throw new StoreProblem("Unavailable", "this node does not know its cluster yet");
         await store.put(ownerKey(table), utf8(clusterId()));
-        noted.add(table);
+        recordedTables.add(table);
       }
       await store.put(key, content);
     },

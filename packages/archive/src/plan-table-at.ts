@@ -1,11 +1,12 @@
 // Finds the archive objects that make up a table at a point in time. It is pure and works on names alone.
 //
-// Every token range starts from the newest complete set of items before that time. Later changes come from the
-// partition that wrote the items, and from the partitions split from it. An item's versions are ordered by range epoch
-// and log index: a split raises the epoch of both halves, so a key is in one partition in each epoch.
+// Every range of tokens (partition key hashes) starts from the newest complete snapshot (`items`) before that time.
+// Later changes come from the partition that wrote the snapshot, and from the partitions split from it. An item's
+// versions are ordered by range epoch and log index: a split raises the epoch of both halves, so a key is in one
+// partition in each epoch.
 //
-// Completeness is verified: each partition's changes must follow each other without a gap until one object says that
-// all others are later than the point in time, and together these must cover all tokens.
+// Completeness is verified: each partition's changes must follow each other without a gap up to an object whose
+// watermark (`settled`) has reached the point in time, and these last objects must together cover all tokens.
 import { nextToken, previousToken, firstToken as first, lastToken as last } from "@azimuth/placement/token.ts";
 import type { TableArchive, WholeItems } from "./archive-names.ts";
 import { StoreProblem } from "./object-store.ts";
@@ -16,12 +17,15 @@ export interface RangeAt {
   readonly firstToken: string;
   readonly lastToken: string;
   readonly items: WholeItems;
-  /** The objects with the changes since. Some of those changes may predate the items, or be after the point in time. */
+  /**
+   * The objects with the changes since. Some of those changes may predate the snapshot, or be after the point in time.
+   */
   readonly changes: readonly Changes[];
 }
 
 /** `time` is in milliseconds since 1970. Throws a StoreProblem if the archive is incomplete for that time. */
 export function planTableAt(archive: TableArchive, time: number): readonly RangeAt[] {
+  // The snapshots from which a range can start.
   const bases = archive.items.filter((items) => items.time <= time);
   const starts = new Set([first, ...bases.flatMap(({ firstToken, lastToken }) => [firstToken, nextToken(lastToken)])]);
   const bounds = [...starts].filter((token) => token !== undefined).sort();

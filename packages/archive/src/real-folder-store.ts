@@ -16,8 +16,8 @@ const isWindows = process.platform === "win32";
 
 export function createRealFolderStore(folder: string): ObjectStore {
   const unfinished = join(folder, unfinishedFolder);
-  let swept: Promise<void> | undefined;
-  const explained = async <Result>(work: () => Promise<Result>): Promise<Result> => {
+  let leftoversRemoved: Promise<void> | undefined;
+  const withStoreProblems = async <Result>(work: () => Promise<Result>): Promise<Result> => {
     try {
       return await work();
     } catch (error) {
@@ -31,11 +31,11 @@ export function createRealFolderStore(folder: string): ObjectStore {
   return {
     async put(key, content) {
       const path = pathOf(key);
-      await explained(async () => {
+      await withStoreProblems(async () => {
         await disk.access(folder);
         await disk.mkdir(unfinished, { recursive: true });
-        swept ??= removeLeftovers(unfinished);
-        await swept;
+        leftoversRemoved ??= removeLeftovers(unfinished);
+        await leftoversRemoved;
         const temporary = join(unfinished, randomUUID());
         try {
           await writeSynced(temporary, content);
@@ -50,8 +50,8 @@ export function createRealFolderStore(folder: string): ObjectStore {
     },
     async get(key) {
       const path = pathOf(key);
-      return explained(async () => {
-        const found = await disk.stat(path).catch(absent);
+      return withStoreProblems(async () => {
+        const found = await disk.stat(path).catch(ignoreMissing);
         if (found?.isFile() !== true) {
           await disk.access(folder);
           return undefined;
@@ -71,7 +71,7 @@ export function createRealFolderStore(folder: string): ObjectStore {
     },
     async delete(key) {
       const path = pathOf(key);
-      await explained(() => disk.rm(path, { force: true }));
+      await withStoreProblems(() => disk.rm(path, { force: true }));
     },
   };
 }
@@ -110,7 +110,7 @@ async function* readFile(folder: string, path: string): AsyncGenerator<Uint8Arra
 
 /** `within` is the key prefix of a folder: "" or with a trailing slash. */
 async function* walk(folder: string, within: string, prefix: string): AsyncGenerator<StoredObject> {
-  const entries = await disk.readdir(join(folder, within), { withFileTypes: true }).catch(absent) ?? [];
+  const entries = await disk.readdir(join(folder, within), { withFileTypes: true }).catch(ignoreMissing) ?? [];
   const keys = await Promise.all(entries.filter(({ name }) => name !== unfinishedFolder)
     .map(async (entry) => `${within}${entry.name}${await isFolder(folder, within, entry) ? "/" : ""}`));
   // With its trailing slash, a folder sorts where the keys of its objects do.
@@ -118,7 +118,7 @@ async function* walk(folder: string, within: string, prefix: string): AsyncGener
     if (!key.startsWith(prefix) && !prefix.startsWith(key)) continue;
     if (key.endsWith("/")) yield* walk(folder, key, prefix);
     else {
-      const found = await disk.stat(join(folder, key)).catch(absent);
+      const found = await disk.stat(join(folder, key)).catch(ignoreMissing);
       if (found?.isFile() === true && key.startsWith(prefix)) yield { key, bytes: found.size };
     }
   }
@@ -126,18 +126,18 @@ async function* walk(folder: string, within: string, prefix: string): AsyncGener
 
 async function isFolder(folder: string, within: string, entry: Dirent): Promise<boolean> {
   if (!entry.isSymbolicLink()) return entry.isDirectory();
-  return (await disk.stat(join(folder, within, entry.name)).catch(absent))?.isDirectory() === true;
+  return (await disk.stat(join(folder, within, entry.name)).catch(ignoreMissing))?.isDirectory() === true;
 }
 
 async function removeLeftovers(unfinished: string): Promise<void> {
   for (const name of await disk.readdir(unfinished)) {
     const path = join(unfinished, name);
-    const found = await disk.stat(path).catch(absent);
+    const found = await disk.stat(path).catch(ignoreMissing);
     if (found !== undefined && Date.now() - found.mtimeMs > leftoverMs) await disk.rm(path, { force: true });
   }
 }
 
-function absent(error: NodeJS.ErrnoException): undefined {
+function ignoreMissing(error: NodeJS.ErrnoException): undefined {
   if (error.code !== "ENOENT" && error.code !== "ENOTDIR") throw error;
   return undefined;
 }

@@ -21,7 +21,7 @@ export function storeWithin(scope: ProcessScope, store: ObjectStore): ObjectStor
 
 async function* iterateWithin<Value>(scope: ProcessScope, values: AsyncIterable<Value>): AsyncGenerator<Value> {
   const iterator = values[Symbol.asyncIterator]();
-  const withdraw = scope.onEnd(() => void iterator.return?.().catch(() => undefined));
+  const unsubscribe = scope.onEnd(() => void iterator.return?.().catch(() => undefined));
   try {
     for (;;) {
       const next = await settleWithin(scope, iterator.next());
@@ -29,7 +29,7 @@ async function* iterateWithin<Value>(scope: ProcessScope, values: AsyncIterable<
       yield next.value;
     }
   } finally {
-    withdraw();
+    unsubscribe();
     await iterator.return?.();
   }
 }
@@ -40,8 +40,8 @@ async function* failAtEnd(scope: ProcessScope, content: AsyncIterable<Uint8Array
   try {
     for (;;) {
       const next = await new Promise<IteratorResult<Uint8Array>>((resolve, reject) => {
-        const withdraw = scope.onEnd(() => reject(new ScopeEnded("the process that wrote this object has ended")));
-        iterator.next().finally(withdraw).then(resolve, reject);
+        const unsubscribe = scope.onEnd(() => reject(new ScopeEnded("the process that wrote this object has ended")));
+        iterator.next().finally(unsubscribe).then(resolve, reject);
       });
       if (next.done === true) return;
       yield next.value;

@@ -1,5 +1,6 @@
-// The control plane on one node: a replica of group 0, from which other processes follow the cluster map. While it
-// leads, it also decides commands and runs the autoadmin.
+// The control plane on one node: a replica of Raft group 0, from which other processes follow the cluster map (tables,
+// partitions and nodes). While it leads, it also decides commands (evaluates them to a response and effects, the record
+// changes to replicate) and runs the autoadmin, which plans repairs, splits and balancing.
 //
 //   handle → queue → decide the whole queue on the applied state → propose one entry → applied → respond to all
 //
@@ -103,7 +104,7 @@ class GroupZero implements ControlPlane {
   readonly #config: ControlPlaneConfig;
   readonly #machine: ControlMachine;
   readonly #autoadmin: Autoadmin;
-  readonly #tokens = new TokenBuckets();
+  readonly #tokenBuckets = new TokenBuckets();
   readonly #timer: Timer;
   readonly #scaleTimer: Timer;
   readonly #listeners = new Set<() => void>();
@@ -113,7 +114,7 @@ class GroupZero implements ControlPlane {
   #pumpScheduled = false;
   #planScheduled = false;
   /** Whether the state or a report has changed since the tables were last planned. */
-  #areTablesDue = false;
+  #isTablePlanDue = false;
   #leading = false;
   #closed = false;
   #announcedRevision = 0;
@@ -154,7 +155,7 @@ class GroupZero implements ControlPlane {
   leaderReady(term: number): void {
     this.#deps.log.info("leads the control plane", { term });
     this.#leading = true;
-    this.#tokens.clear();
+    this.#tokenBuckets.clear();
     this.#autoadmin.start();
     this.#bootstrapIfNew();
   }
@@ -202,7 +203,7 @@ class GroupZero implements ControlPlane {
   /** Leases capacity without confirming leadership: a deposed leader grants at most half a second's worth too much. */
   #lease({ router, draws }: DrawCapacityCommand): Grants {
     const { state } = this.#machine;
-    return this.#tokens.lease(router, draws, ({ tableId, owner, direction }) => {
+    return this.#tokenBuckets.lease(router, draws, ({ tableId, owner, direction }) => {
       const table = state.tables.get(tableId);
       return table && tableLimit(table, owner, direction);
     }, this.#deps.clock.now());
@@ -211,7 +212,7 @@ class GroupZero implements ControlPlane {
   #scale(): void {
     if (!this.#leading || this.#closed) return;
     const { clock } = this.#deps;
-    const traffic: Traffic = (owner, direction) => this.#tokens.traffic(owner, direction, clock.now());
+    const traffic: Traffic = (owner, direction) => this.#tokenBuckets.traffic(owner, direction, clock.now());
     for (const command of planCapacity(this.#machine.state.tables.values(), traffic, clock.wallNow())) {
       this.handle(command, () => {});
     }
@@ -263,7 +264,7 @@ class GroupZero implements ControlPlane {
     return [...this.#waitQueue.empty(), ...this.#queue.splice(0)];
   }
 
-  /** Decides at the end of the turn, so that commands which arrive together share an entry. */
+  /** Decides at the end of this turn of the event loop, so that commands which arrive together share an entry. */
   #schedulePump(): void {
     if (this.#pumpScheduled || this.#inFlight) return;
     this.#pumpScheduled = true;
@@ -273,10 +274,11 @@ class GroupZero implements ControlPlane {
     });
   }
 
+  /** Decides the next batch of queued commands and proposes its effects. */
   #pump(): void {
     if (this.#inFlight || !this.#leading) return;
     const batch = this.#takeBatch();
-    if (this.#shouldPlanTables()) this.#areTablesDue = !this.#autoadmin.runTables(this.#machine.state);
+    if (this.#shouldPlanTables()) this.#isTablePlanDue = !this.#autoadmin.runTables(this.#machine.state);
     if (batch.length === 0) return;
     this.#inFlight = true;
     const { decided, effects } = this.#decideAll(batch);
@@ -291,7 +293,7 @@ class GroupZero implements ControlPlane {
 
   /** A change that a client waits for is planned at once. All others share one plan after a short delay. */
   #shouldPlanTables(): boolean {
-    return this.#areTablesDue && this.#waitQueue.size > 0;
+    return this.#isTablePlanDue && this.#waitQueue.size > 0;
   }
 
   #takeBatch(): readonly Waiting[] {
@@ -349,6 +351,7 @@ class GroupZero implements ControlPlane {
     }
   }
 
+  /** Adds what only the leader knows to an outcome: the map's revision, the latest restorable time or the sizes. */
   #complete(outcome: ControlOutcome, command: ControlCommand): ControlOutcome {
     if (command.operation === "ListTables" && command.withRevision === true) {
       return { ...outcome, mapRevision: this.#machine.history.revision };
@@ -386,6 +389,7 @@ class GroupZero implements ControlPlane {
     return { status: "not-leader", leader: nodeOfReplica(leader) };
   }
 
+  /** If the cluster map has changed, retries the waiting commands, notifies subscribers and schedules a plan. */
   #announce(): void {
     const { revision } = this.#machine.history;
     if (revision === this.#announcedRevision) return;
@@ -396,7 +400,7 @@ class GroupZero implements ControlPlane {
   }
 
   #schedulePlan(): void {
-    this.#areTablesDue = true;
+    this.#isTablePlanDue = true;
     if (this.#shouldPlanTables()) this.#schedulePump();
     if (this.#planScheduled) return;
     this.#planScheduled = true;

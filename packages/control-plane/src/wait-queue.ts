@@ -10,7 +10,7 @@ import type { ControlState } from "./state/control-state.ts";
 export const waitTimeoutMsMax = 1000;
 
 /** The shortest wait. A shorter remainder may be lost in the clock's rounding, and would then restart endlessly. */
-const worthWaitingMs = 1;
+const waitMsMin = 1;
 
 export interface WaitingCommand {
   readonly command: ControlCommand;
@@ -87,7 +87,7 @@ export class WaitQueue<Command extends WaitingCommand> {
   /** Takes the command if it should wait; otherwise it is to be decided now. */
   takes(command: Command, state: ControlState, outcomeNow: () => ControlOutcome): boolean {
     const leftMs = command.waitUntil - this.#clock.now();
-    if (leftMs < worthWaitingMs || !shouldWait(state, command.command, outcomeNow)) return false;
+    if (leftMs < waitMsMin || !shouldWait(state, command.command, outcomeNow)) return false;
     this.#waiting.set(command, this.#clock.after(leftMs, () => {
       this.#waiting.delete(command);
       this.#timedOut(command);

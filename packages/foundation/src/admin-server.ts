@@ -70,8 +70,8 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
       const error = `no such page: ${request.method} ${path}`;
       if (route === undefined) return { status: 404, json: { error } };
       const { host, origin } = request.headers;
-      const asked = { route: `${request.method} ${path}`, host, isMember: isFromMember(request) };
-      const servesAnyHost = isExemptFromHostRule(asked, [options.host, ...options.names ?? []]);
+      const summary = { route: `${request.method} ${path}`, host, isMember: isFromMember(request) };
+      const servesAnyHost = isExemptFromHostRule(summary, [options.host, ...options.names ?? []]);
       const sender = { method: request.method ?? "", host, origin };
       const foreign = findForeign({ ...operatorsPorts.process, servesAnyHost }, sender);
       if (foreign !== undefined) return { status: 403, json: { error: messageByHeader[foreign] } };

@@ -11,11 +11,11 @@ const digitValues = Int8Array.from({ length: 128 }, (_, code) =>
   "0123456789abcdef".indexOf(String.fromCharCode(code).toLowerCase()));
 
 /** The length in bytes up to which a loop in JavaScript is faster than a call to native code. */
-const comparedHereMax = 64;
+const loopCompareBytesMax = 64;
 
 export function compareBytes(left: Uint8Array, right: Uint8Array): number {
   const shared = Math.min(left.length, right.length);
-  if (shared > comparedHereMax) return Buffer.compare(left, right);
+  if (shared > loopCompareBytesMax) return Buffer.compare(left, right);
   for (let position = 0; position < shared; position++) {
     const difference = (left[position] as number) - (right[position] as number);
     if (difference !== 0) return difference < 0 ? -1 : 1;

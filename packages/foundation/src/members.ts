@@ -1,6 +1,6 @@
 // Parses the list of the cluster's initial nodes, which every process is given at its start:
-// `node-1=az-1=127.0.0.1:7101,node-2=…`. These nodes found the cluster together; group 0 starts on the first
-// node of each zone. Later members are in the cluster map.
+// `node-1=az-1=127.0.0.1:7101,node-2=…`. These nodes found the cluster together; the control plane (Raft group 0)
+// starts on the first node of each zone. Later members are in the cluster map.
 import { formatAddress, parseAddress } from "./address.ts";
 
 export interface Member {

@@ -5,7 +5,7 @@
 //   - A request that changes something has an Origin (CSRF). Only the console accepts one, that of its own page.
 //   - A page whose host name was made to resolve to this machine (DNS rebinding) sends that name, which has dots.
 //
-// Data for local clients only requires no Origin, a loopback Host and a loopback address.
+// Data that is only for local clients is served if the request has no Origin, a loopback Host and a loopback address.
 
 /** The parts of a request that identify its sender. */
 export interface Sender {
@@ -18,6 +18,7 @@ export interface Sender {
 interface PortRule {
   /** False if the Host must be an IP address, localhost, or a name without dots. */
   readonly servesAnyHost: boolean;
+  /** True if the port serves a web page, whose own Origin is then accepted. */
   readonly hasPage: boolean;
 }
 

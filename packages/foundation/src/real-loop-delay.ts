@@ -8,7 +8,7 @@ const resolutionMs = 10;
 /** The wait for the first sample, which takes two ticks of the monitor. */
 const firstSampleMs = 3 * resolutionMs;
 
-const figures: Readonly<Record<string, (delays: Histogram) => number>> = {
+const statistics: Readonly<Record<string, (delays: Histogram) => number>> = {
   min: (delays) => delays.min,
   max: (delays) => delays.max,
   mean: (delays) => delays.mean,
@@ -20,10 +20,10 @@ const figures: Readonly<Record<string, (delays: Histogram) => number>> = {
 
 /** Returns a function that sets the gauges to the delays since its last call. */
 export function replaceLoopDelayGauges(registry: Registry): () => Promise<void> {
-  const gauges = Object.entries(figures).map(([figure, read]) => {
-    const name = `nodejs_eventloop_lag_${figure}_seconds`;
+  const gauges = Object.entries(statistics).map(([statistic, read]) => {
+    const name = `nodejs_eventloop_lag_${statistic}_seconds`;
     registry.removeSingleMetric(name);
-    const help = `The ${figure} of the event loop's delays since the last reading.`;
+    const help = `The ${statistic} of the event loop's delays since the last reading.`;
     return { gauge: new Gauge({ name, help, registers: [registry] }), read };
   });
   const delays = monitorEventLoopDelay({ resolution: resolutionMs });

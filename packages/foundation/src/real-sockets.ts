@@ -7,34 +7,34 @@
 import { writeSync } from "node:fs";
 import { Socket } from "node:net";
 
-interface Insides {
+interface SocketInternals {
   readonly _handle?: { readonly fd?: number; useUserBuffer?(buffer: Buffer): void } | null;
   [member: symbol]: unknown;
 }
 
-const testedThrough = 24;
-const isTested = Number.parseInt(process.versions.node, 10) <= testedThrough && process.platform !== "win32";
+const testedNodeVersionMax = 24;
+const isTested = Number.parseInt(process.versions.node, 10) <= testedNodeVersionMax && process.platform !== "win32";
 const [bufferMember, callbackMember] = ["kBuffer", "kBufferCb"].map((name) =>
   Object.getOwnPropertySymbols(new Socket()).find(({ description }) => description === name));
 
 /** The buffers that all sockets share: data that is read is consumed immediately, and unwritten data is copied. */
-const arriving = Buffer.allocUnsafeSlow(256 << 10);
-const leaving = Buffer.allocUnsafeSlow(256 << 10);
+const readBuffer = Buffer.allocUnsafeSlow(256 << 10);
+const writeBuffer = Buffer.allocUnsafeSlow(256 << 10);
 /** The smallest write for which a buffer is reused. Allocating a smaller one is cheap. */
 const spareBytesMin = 8 << 10;
 
 /**
- * Lets `take` receive data without "data" events; it must listen to those too. A chunk is valid only during the call.
+ * Lets `onData` receive data without "data" events; it must listen to those too. A chunk is valid only during the call.
  * The socket cannot be handed to another reader afterwards.
  */
-export function readDirectly(socket: Socket, take: (piece: Buffer) => void): void {
-  const insides = socket as unknown as Insides;
-  const { _handle: handle } = insides;
+export function readDirectly(socket: Socket, onData: (chunk: Buffer) => void): void {
+  const internals = socket as unknown as SocketInternals;
+  const { _handle: handle } = internals;
   if (!isTested || !bufferMember || !callbackMember || handle?.useUserBuffer === undefined) return;
-  if (socket.readableLength > 0 || insides[bufferMember] !== null) return;
-  insides[bufferMember] = arriving;
-  insides[callbackMember] = (length: number): void => take(arriving.subarray(0, length));
-  handle.useUserBuffer(arriving);
+  if (socket.readableLength > 0 || internals[bufferMember] !== null) return;
+  internals[bufferMember] = readBuffer;
+  internals[callbackMember] = (length: number): void => onData(readBuffer.subarray(0, length));
+  handle.useUserBuffer(readBuffer);
 }
 
 /** Writes to one socket, in order with the socket's own `write`. */
@@ -51,32 +51,32 @@ export class DirectWriter {
 
   /**
    * Writes both parts; strings are Latin-1. Returns true if the kernel has taken everything. Otherwise the rest is
-   * buffered in the stream, which calls `later` when it has been written.
+   * buffered in the stream, which calls `onWritten` when it has been written.
    */
-  write(head: string | Buffer, body: string | Buffer, later: () => void): boolean {
+  write(head: string | Buffer, body: string | Buffer, onWritten: () => void): boolean {
     const socket = this.#socket;
     const length = head.length + body.length;
-    if (length > leaving.length) {
+    if (length > writeBuffer.length) {
       socket.cork();
       socket.write(head, "latin1");
-      socket.write(body, "latin1", later);
+      socket.write(body, "latin1", onWritten);
       socket.uncork();
       return false;
     }
     const descriptor = this.#freeDescriptor();
-    const memory = descriptor < 0 ? this.#memoryFor(length) : leaving;
-    place(memory, head, 0);
-    place(memory, body, head.length);
+    const memory = descriptor < 0 ? this.#memoryFor(length) : writeBuffer;
+    copyInto(memory, head, 0);
+    copyInto(memory, body, head.length);
     if (descriptor < 0) {
       socket.write(memory.subarray(0, length), () => {
         if (length >= spareBytesMin) this.#spare = memory;
-        later();
+        onWritten();
       });
       return false;
     }
     const written = writeWhatFits(descriptor, length);
     if (written === length) return true;
-    socket.write(Buffer.from(leaving.subarray(written, length)), later);
+    socket.write(Buffer.from(writeBuffer.subarray(written, length)), onWritten);
     return false;
   }
 
@@ -93,19 +93,19 @@ export class DirectWriter {
   #freeDescriptor(): number {
     const socket = this.#socket;
     if (!this.#isPlain || socket.connecting || !socket.writable || socket.writableLength > 0) return -1;
-    const { _handle: handle } = socket as unknown as Insides;
+    const { _handle: handle } = socket as unknown as SocketInternals;
     return handle?.fd ?? -1;
   }
 }
 
-function place(joined: Buffer, part: string | Buffer, at: number): void {
+function copyInto(joined: Buffer, part: string | Buffer, at: number): void {
   if (typeof part === "string") joined.write(part, at, "latin1");
   else joined.set(part, at);
 }
 
 function writeWhatFits(descriptor: number, length: number): number {
   try {
-    return writeSync(descriptor, leaving, 0, length);
+    return writeSync(descriptor, writeBuffer, 0, length);
   } catch {
     // The socket is full or broken: the stream will wait for space, or report the error.
     return 0;

@@ -1,5 +1,5 @@
-// One client's HTTP/1.1 connection. It buffers each request completely, passes it on as an exchange, and sends the
-// responses in request order, whatever order they become ready in.
+// One client's HTTP/1.1 connection. It buffers each request completely, passes it on as an exchange (a request with its
+// response), and sends the responses in request order, whatever order they become ready in.
 //
 // A client has at most `pipelinedMax` requests in flight, and one that does not read its responses gets backpressure. A
 // client that half-closes the connection counts as disconnected, as in node:http: its pending requests get no response.
@@ -57,10 +57,10 @@ export class Connection implements ExchangeConnection, RequestEvents {
   #inFlight = 0;
   #hasServed = false;
   /** The connection that took over, if the client speaks HTTP/2. */
-  #other: Http2Connection | undefined;
+  #http2: Http2Connection | undefined;
   #isClosing = false;
   /** When data was last sent or received. */
-  #movedAt: number;
+  #activeAt: number;
   /** When the current request began or, before the first one, when the connection opened. */
   #requestAt: number;
 
@@ -71,9 +71,9 @@ export class Connection implements ExchangeConnection, RequestEvents {
     this.#parser = new RequestParser(this, owner.limits.headerBytesMax);
     this.remote = socket.remoteAddress ?? "";
     this.isEncrypted = "encrypted" in socket;
-    this.#movedAt = this.#requestAt = owner.now;
-    socket.on("data", (piece: Buffer) => this.#take(piece));
-    socket.on("end", () => this.#left());
+    this.#activeAt = this.#requestAt = owner.now;
+    socket.on("data", (chunk: Buffer) => this.#onData(chunk));
+    socket.on("end", () => this.#onHalfClose());
     socket.on("error", () => socket.destroy());
     socket.on("close", () => this.#closed());
     socket.on("drain", () => socket.resume());
@@ -82,7 +82,7 @@ export class Connection implements ExchangeConnection, RequestEvents {
 
   /** Whether no request or response is in flight. */
   get isIdle(): boolean {
-    if (this.#other !== undefined) return this.#other.isIdle;
+    if (this.#http2 !== undefined) return this.#http2.isIdle;
     return this.#inFlight === 0 && !this.#parser.isMidRequest && this.#socket.writableLength === 0;
   }
 
@@ -96,15 +96,15 @@ export class Connection implements ExchangeConnection, RequestEvents {
 
   /** Closes the connection as soon as the requests in flight have their responses. */
   drain(): void {
-    if (this.#other !== undefined) this.#other.close();
+    if (this.#http2 !== undefined) this.#http2.close();
     else if (this.isIdle) this.destroy();
   }
 
   /** Closes the connection if it has timed out. The times compared with `now` can be one check interval too early. */
   check(now: number): void {
-    if (this.#other !== undefined) return this.#other.check(now);
+    if (this.#http2 !== undefined) return this.#http2.check(now);
     const { headersTimeoutMs, requestTimeoutMs, keepAliveMs, stalledMs, lingerMs, timeoutCheckMs } = this.#owner.limits;
-    const quietMs = now - this.#movedAt - timeoutCheckMs;
+    const quietMs = now - this.#activeAt - timeoutCheckMs;
     const requestMs = now - this.#requestAt - timeoutCheckMs;
     if (this.#isClosing) {
       if (quietMs >= lingerMs && this.#socket.writableLength === 0) this.destroy();
@@ -118,43 +118,43 @@ export class Connection implements ExchangeConnection, RequestEvents {
     }
   }
 
-  #take(piece: Buffer): void {
+  #onData(chunk: Buffer): void {
     try {
-      this.#read(piece);
+      this.#read(chunk);
     } catch (error) {
       this.#owner.log.unexpected("connection", error, { remote: this.remote });
       this.destroy();
     }
   }
 
-  #read(piece: Buffer): void {
+  #read(chunk: Buffer): void {
     if (!this.#hasServed && !this.#parser.isMidRequest && !this.#isClosing) {
-      if (piece[0] === tlsHandshake && !this.isEncrypted && this.#owner.secure) return this.#leaveToTls(piece);
+      if (chunk[0] === tlsHandshake && !this.isEncrypted && this.#owner.secure) return this.#handOverToTls(chunk);
       // Over TLS, node:http2 accepts only clients that negotiated HTTP/2 by ALPN.
       const mayBeHttp2 = !("alpnProtocol" in this.#socket) || this.#socket.alpnProtocol === "h2";
-      if (mayBeHttp2 && beginsHttp2(piece)) return this.#leaveToHttp2(piece);
+      if (mayBeHttp2 && beginsHttp2(chunk)) return this.#handOverToHttp2(chunk);
     }
     const { now } = this.#owner;
-    if (!this.#isClosing) this.#movedAt = now;
+    if (!this.#isClosing) this.#activeAt = now;
     if (!this.#parser.isMidRequest) this.#requestAt = now;
-    this.#parser.write(piece);
+    this.#parser.write(chunk);
   }
 
-  #leaveToTls(piece: Buffer): void {
+  #handOverToTls(chunk: Buffer): void {
     this.#owner.closed(this);
-    this.#owner.secure?.(this.#release(piece));
+    this.#owner.secure?.(this.#release(chunk));
   }
 
-  #leaveToHttp2(piece: Buffer): void {
-    this.#other = new Http2Connection(this.#release(piece), this.#owner);
+  #handOverToHttp2(chunk: Buffer): void {
+    this.#http2 = new Http2Connection(this.#release(chunk), this.#owner);
   }
 
   /** Stops reading, and puts back what was read. */
-  #release(piece: Buffer): Socket {
+  #release(chunk: Buffer): Socket {
     const socket = this.#socket;
     for (const event of ["data", "end", "error", "drain", "timeout"]) socket.removeAllListeners(event);
     socket.pause();
-    socket.unshift(piece);
+    socket.unshift(chunk);
     return socket;
   }
 
@@ -167,7 +167,7 @@ export class Connection implements ExchangeConnection, RequestEvents {
       return;
     }
     // Only now is it certain that the socket will not be handed over to TLS or HTTP/2.
-    if (!this.#hasServed) readDirectly(this.#socket, (piece) => this.#take(Buffer.from(piece)));
+    if (!this.#hasServed) readDirectly(this.#socket, (chunk) => this.#onData(Buffer.from(chunk)));
     this.#hasServed = true;
     this.#inFlight++;
     this.#owner.requestsInFlight++;
@@ -259,20 +259,20 @@ export class Connection implements ExchangeConnection, RequestEvents {
     const head = `HTTP/1.1 ${status} ${reason}\r\n${fields}${isLast ? lastLines.closing : lastLines.keeping}`;
     const isShort = bodyBytes < longBytesMin && socket.writableLength === 0;
     const bytes = bodyBytes === body.length ? body : Buffer.from(body);
-    const isTaken = this.#writer.write(head, bytes, isShort ? ignore : this.#sent);
-    this.#movedAt = now;
-    if (isShort || isTaken) this.#ended(1);
-    if (isTaken) return;
+    const isFlushed = this.#writer.write(head, bytes, isShort ? ignore : this.#sent);
+    this.#activeAt = now;
+    if (isShort || isFlushed) this.#reduceInFlight(1);
+    if (isFlushed) return;
     if (socket.writableLength > 0) socket.setTimeout(limits.stalledMs);
     if (socket.writableNeedDrain) socket.pause();
   }
 
   readonly #sent = (): void => {
-    this.#movedAt = this.#owner.now;
-    this.#ended(1);
+    this.#activeAt = this.#owner.now;
+    this.#reduceInFlight(1);
   };
 
-  #ended(count: number): void {
+  #reduceInFlight(count: number): void {
     this.#inFlight -= count;
     this.#owner.requestsInFlight -= count;
   }
@@ -286,7 +286,7 @@ export class Connection implements ExchangeConnection, RequestEvents {
   }
 
   /** Handles a half-close by the client. */
-  #left(): void {
+  #onHalfClose(): void {
     if (this.#isClosing) return;
     if (this.#parser.isMidRequest && this.#inFlight === 0) return this.#reject(400, "a request that breaks off");
     this.#parser.stop();
@@ -303,7 +303,7 @@ export class Connection implements ExchangeConnection, RequestEvents {
 
   #closed(): void {
     this.#parser.stop();
-    this.#ended(this.#inFlight);
+    this.#reduceInFlight(this.#inFlight);
     this.#exchanges.length = 0;
     this.#owner.closed(this);
   }

@@ -44,7 +44,7 @@ const nothing = Buffer.alloc(0);
 export class Exchange implements ReceivedRequest {
   readonly #connection: ExchangeConnection;
   readonly head: RequestHead;
-  #pieces: Buffer[] = [];
+  #chunks: Buffer[] = [];
   bodyBytes = 0;
   /** The response, set once. It is sent after those of earlier requests. */
   ready: RawResponse | undefined;
@@ -70,15 +70,15 @@ export class Exchange implements ReceivedRequest {
   }
 
   /** Buffers a chunk of the body. Discards the whole body once it exceeds `bytesMax`. */
-  take(piece: Buffer, bytesMax: number): void {
-    this.bodyBytes += piece.length;
-    if (this.bodyBytes <= bytesMax) this.#pieces.push(piece);
-    else this.#pieces = [];
+  take(chunk: Buffer, bytesMax: number): void {
+    this.bodyBytes += chunk.length;
+    if (this.bodyBytes <= bytesMax) this.#chunks.push(chunk);
+    else this.#chunks = [];
   }
 
   body(): Buffer {
-    const [first = nothing] = this.#pieces;
-    return this.#pieces.length > 1 ? Buffer.concat(this.#pieces) : first;
+    const [first = nothing] = this.#chunks;
+    return this.#chunks.length > 1 ? Buffer.concat(this.#chunks) : first;
   }
 
   respond(response: RawResponse): void {

@@ -19,9 +19,9 @@ const preface = Buffer.from("PRI * HTTP/2.0\r\n");
 const responseMegabytesMax = 32;
 const headTooLong = { status: 431, fields: "", body: "" };
 
-/** Returns whether `piece`, the first chunk of a connection, begins the HTTP/2 preface. */
-export function beginsHttp2(piece: Buffer): boolean {
-  return preface.compare(piece, 0, Math.min(piece.length, preface.length)) === 0;
+/** Returns whether `chunk`, the first chunk of a connection, begins the HTTP/2 preface. */
+export function beginsHttp2(chunk: Buffer): boolean {
+  return preface.compare(chunk, 0, Math.min(chunk.length, preface.length)) === 0;
 }
 
 export class Http2Connection {
@@ -32,7 +32,8 @@ export class Http2Connection {
   readonly #arriving = new Map<Http2Exchange, number>();
   #inFlight = 0;
   #hasServed = false;
-  #movedAt: number;
+  /** When data last arrived, or a stream last opened or closed. */
+  #activeAt: number;
   /** When GOAWAY was sent. */
   #closingAt: number | undefined;
 
@@ -40,7 +41,7 @@ export class Http2Connection {
   constructor(socket: Socket, owner: Http2Owner) {
     this.#owner = owner;
     this.#socket = socket;
-    this.#movedAt = owner.now;
+    this.#activeAt = owner.now;
     const { pipelinedMax: maxConcurrentStreams, headerBytesMax: maxHeaderListSize } = owner.limits;
     const server = createServer({
       settings: { maxConcurrentStreams, maxHeaderListSize, enablePush: false },
@@ -54,7 +55,7 @@ export class Http2Connection {
     this.#session.on("error", () => socket.destroy());
     // A client that half-closes counts as disconnected, as over HTTP/1.1. The session would keep the socket open.
     socket.on("end", () => socket.destroy());
-    this.#session.on("stream", (stream, headers) => this.#take(stream, headers));
+    this.#session.on("stream", (stream, headers) => this.#onStream(stream, headers));
   }
 
   get isIdle(): boolean {
@@ -65,7 +66,7 @@ export class Http2Connection {
   check(now: number): void {
     const { headersTimeoutMs, requestTimeoutMs, keepAliveMs, stalledMs, lingerMs } = this.#owner.limits;
     const isLate = [...this.#arriving.values()].some((since) => now - since >= requestTimeoutMs);
-    const quietMs = now - this.#movedAt;
+    const quietMs = now - this.#activeAt;
     const idleMs = this.#hasServed ? keepAliveMs : headersTimeoutMs;
     if (isLate || (!this.isIdle && quietMs >= stalledMs)) this.#socket.destroy();
     else if (this.isIdle && now - (this.#closingAt ?? Infinity) >= lingerMs) this.#socket.destroy();
@@ -78,20 +79,20 @@ export class Http2Connection {
     this.#session.close();
   }
 
-  #take(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
+  #onStream(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
     const owner = this.#owner;
     const exchange = new Http2Exchange(stream, headers, this.#socket);
     this.#inFlight++;
     this.#hasServed = true;
     owner.requestsInFlight++;
     this.#arriving.set(exchange, owner.now);
-    this.#movedAt = owner.now;
+    this.#activeAt = owner.now;
     stream.on("error", () => {});
     // The limit in SETTINGS applies only after the client acknowledges it, which is after its first requests.
     if (bytesOf(headers) > owner.limits.headerBytesMax && !exchange.isGone) exchange.respond(headTooLong);
-    stream.on("data", (piece: Buffer) => {
-      this.#movedAt = owner.now;
-      if (exchange.take(piece, owner.limits.bodyBytesMax) || exchange.hasResponded) return;
+    stream.on("data", (chunk: Buffer) => {
+      this.#activeAt = owner.now;
+      if (exchange.take(chunk, owner.limits.bodyBytesMax) || exchange.hasResponded) return;
       this.#arriving.delete(exchange);
       owner.rejectOversized(exchange);
     });
@@ -101,7 +102,7 @@ export class Http2Connection {
     });
     stream.on("close", () => {
       this.#arriving.delete(exchange);
-      this.#movedAt = owner.now;
+      this.#activeAt = owner.now;
       this.#inFlight--;
       owner.requestsInFlight--;
     });
@@ -117,7 +118,7 @@ class Http2Exchange implements ReceivedRequest {
   readonly head: ReceivedRequest["head"];
   readonly remote: string;
   readonly isEncrypted: boolean;
-  #pieces: Buffer[] = [];
+  #chunks: Buffer[] = [];
   #bytes = 0;
   hasResponded = false;
 
@@ -140,15 +141,15 @@ class Http2Exchange implements ReceivedRequest {
   }
 
   /** Buffers a chunk of the body. Returns false, and discards the body, once it exceeds `bytesMax`. */
-  take(piece: Buffer, bytesMax: number): boolean {
-    this.#bytes += piece.length;
-    if (this.#bytes <= bytesMax) this.#pieces.push(piece);
-    else this.#pieces = [];
+  take(chunk: Buffer, bytesMax: number): boolean {
+    this.#bytes += chunk.length;
+    if (this.#bytes <= bytesMax) this.#chunks.push(chunk);
+    else this.#chunks = [];
     return this.#bytes <= bytesMax;
   }
 
   body(): Buffer {
-    return Buffer.concat(this.#pieces);
+    return Buffer.concat(this.#chunks);
   }
 
   respond({ status, fields, body }: Pick<RawResponse, "status" | "fields" | "body">): void {

@@ -86,12 +86,12 @@ const usualLine = readLine(usualBytes, 0);
 
 function readLine(bytes: Buffer, start: number): RequestLine | Malformed | undefined {
   const methodEnd = skip(bytes, start, tokenByte);
-  const begun = bytes.toString("latin1", start, Math.min(methodEnd, start + methodLengthMax + 1));
-  const method = methods.find((each) => each.startsWith(begun));
+  const prefix = bytes.toString("latin1", start, Math.min(methodEnd, start + methodLengthMax + 1));
+  const method = methods.find((each) => each.startsWith(prefix));
   const isCutShort = methodEnd === bytes.length;
-  if (method === undefined || begun === "") return new Malformed("no method of HTTP");
+  if (method === undefined || prefix === "") return new Malformed("no method of HTTP");
   if (isCutShort) return undefined;
-  if (begun !== method || bytes[methodEnd] !== space) return new Malformed("no method of HTTP");
+  if (prefix !== method || bytes[methodEnd] !== space) return new Malformed("no method of HTTP");
   const urlStart = methodEnd + 1;
   const urlEnd = skip(bytes, urlStart, urlByte);
   if (urlEnd === bytes.length) return undefined;
@@ -173,8 +173,8 @@ function textsOf(
 }
 
 const lengthForm = /^[0-9]{1,15}$/;
-const closing = /(?:^|,)[ \t]*close[ \t]*(?:,|$)/i;
-const keeping = /(?:^|,)[ \t]*keep-alive[ \t]*(?:,|$)/i;
+const hasClose = /(?:^|,)[ \t]*close[ \t]*(?:,|$)/i;
+const hasKeepAlive = /(?:^|,)[ \t]*keep-alive[ \t]*(?:,|$)/i;
 
 /** Validates the headers, and derives the body length and whether the connection stays open. */
 function validateHead(
@@ -191,10 +191,10 @@ function validateHead(
   if (repeated?.["host"]?.[1] !== undefined) return new Malformed("two hosts");
   if (isHttp11 && headers["host"] === undefined) return new Malformed("no host");
   // HTTP/1.0 has no chunked encoding, so bytes that follow a chunked body cannot be trusted.
-  const mayStay = isHttp11 || (coding === undefined && connection !== undefined && keeping.test(connection));
+  const mayKeepAlive = isHttp11 || (coding === undefined && connection !== undefined && hasKeepAlive.test(connection));
   return {
     method, url, headers, repeated, isHttp11, end,
-    keepsAlive: mayStay && !(connection !== undefined && closing.test(connection)),
+    keepsAlive: mayKeepAlive && !(connection !== undefined && hasClose.test(connection)),
     bodyBytes: coding === undefined ? Number(length ?? 0) : undefined,
   };
 }

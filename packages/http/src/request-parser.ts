@@ -37,9 +37,9 @@ export class RequestParser {
   /** The buffered start of a head, a chunk header or trailers. */
   #buffered: Buffer = nothing;
   /** The remaining bytes of the body or the chunk. */
-  #left = 0;
+  #remainingBytes = 0;
   /** The total size of chunk extensions and trailers, which are ignored. */
-  #idleBytes = 0;
+  #ignoredBytes = 0;
 
   /** `headBytesMax` limits the request line plus headers, and separately the chunk extensions plus trailers. */
   constructor(events: RequestEvents, headBytesMax: number) {
@@ -100,9 +100,9 @@ export class RequestParser {
     const length = (head instanceof Malformed ? bytes.length : (head?.end ?? bytes.length)) - at;
     if (length > this.#headBytesMax && !(head instanceof Malformed)) return this.#reject("the head is too long", 431);
     if (head === undefined) return undefined;
-    if (head instanceof Malformed) return this.#end(head);
-    this.#left = head.bodyBytes ?? 0;
-    this.#idleBytes = 0;
+    if (head instanceof Malformed) return this.#fail(head);
+    this.#remainingBytes = head.bodyBytes ?? 0;
+    this.#ignoredBytes = 0;
     this.#part = head.bodyBytes === undefined ? "chunk-size" : "body";
     this.#events.head(head);
     if (head.bodyBytes === 0) this.#finish();
@@ -110,10 +110,10 @@ export class RequestParser {
   }
 
   #passOn(bytes: Buffer, at: number): number {
-    const end = Math.min(bytes.length, at + this.#left);
-    this.#left -= end - at;
+    const end = Math.min(bytes.length, at + this.#remainingBytes);
+    this.#remainingBytes -= end - at;
     this.#events.body(at === 0 && end === bytes.length ? bytes : bytes.subarray(at, end));
-    if (this.#left > 0) return end;
+    if (this.#remainingBytes > 0) return end;
     if (this.#part === "chunk") this.#part = "chunk-end";
     else if (this.#part === "body") this.#finish();
     return end;
@@ -121,25 +121,25 @@ export class RequestParser {
 
   #readChunkSize(bytes: Buffer, at: number): number | undefined {
     const lineFeedAt = bytes.indexOf(lineFeed, at);
-    const idleMax = this.#headBytesMax - this.#idleBytes;
-    const line = bytes.toString("latin1", at, Math.min(lineFeedAt < 0 ? bytes.length : lineFeedAt, at + idleMax + 1));
-    if (line.length > idleMax) return this.#reject("the extensions of its chunks are too long", 413);
+    const lineMax = this.#headBytesMax - this.#ignoredBytes;
+    const line = bytes.toString("latin1", at, Math.min(lineFeedAt < 0 ? bytes.length : lineFeedAt, at + lineMax + 1));
+    if (line.length > lineMax) return this.#reject("the extensions of its chunks are too long", 413);
     if (lineFeedAt < 0) return chunkBegun.test(line) ? undefined : this.#reject("no size of a chunk");
     const [, size, extensions = ""] = (line.endsWith("\r") ? chunkForm.exec(line.slice(0, -1)) : null) ?? [];
     if (size === undefined) return this.#reject("no size of a chunk");
-    this.#idleBytes += extensions.length;
-    this.#left = Number.parseInt(size, 16);
-    this.#part = this.#left === 0 ? "trailers" : "chunk";
+    this.#ignoredBytes += extensions.length;
+    this.#remainingBytes = Number.parseInt(size, 16);
+    this.#part = this.#remainingBytes === 0 ? "trailers" : "chunk";
     return lineFeedAt + 1;
   }
 
   #readTrailers(bytes: Buffer, at: number): number | undefined {
     const found = findFields(bytes, at);
     const end = found instanceof Malformed ? found : found?.end;
-    if (!(end instanceof Malformed) && (end ?? bytes.length) - at + this.#idleBytes > this.#headBytesMax) {
+    if (!(end instanceof Malformed) && (end ?? bytes.length) - at + this.#ignoredBytes > this.#headBytesMax) {
       return this.#reject("its trailers are too long", 431);
     }
-    if (end instanceof Malformed) return this.#end(end);
+    if (end instanceof Malformed) return this.#fail(end);
     if (end === undefined) return undefined;
     if (framing.test(bytes.toString("latin1", at, end))) return this.#reject("a length behind the body");
     this.#finish();
@@ -147,7 +147,7 @@ export class RequestParser {
   }
 
   #advance(end: number | Malformed | undefined, part: Part): number | undefined {
-    if (end instanceof Malformed) return this.#end(end);
+    if (end instanceof Malformed) return this.#fail(end);
     if (end !== undefined) this.#part = part;
     return end;
   }
@@ -160,10 +160,10 @@ export class RequestParser {
   }
 
   #reject(reason: string, status?: Malformed["status"]): number {
-    return this.#end(new Malformed(reason, status));
+    return this.#fail(new Malformed(reason, status));
   }
 
-  #end(why: Malformed): number {
+  #fail(why: Malformed): number {
     this.stop();
     this.#events.malformed(why);
     return Number.MAX_SAFE_INTEGER;

@@ -1,10 +1,10 @@
-// Encodes the bodies of requests, responses and notices as MessagePack of plain values. Records (msgpackr's
-// own extension) are off, so that any MessagePack reader understands a body and no state is shared between
+// Encodes the bodies of requests, responses and notices (one-way messages) as MessagePack of plain values. Records
+// (msgpackr's own extension) are off, so that any MessagePack reader understands a body and no state is shared between
 // messages. Integers up to 2^53 come back as numbers, byte strings as Uint8Array (Buffer).
 //
 // A receiver checks that a body has the expected members, and rejects it otherwise. The contents of those members are
 // trusted, because they come from a process of the same cluster.
-// This entry point loads no native module, which would slow each start; bodies have few strings for it to decode.
+// The entry point msgpackr/pack omits the native string decoder, which would slow each start and help little here.
 import { Packr } from "msgpackr/pack";
 import type { Plain } from "./messages.ts";
 

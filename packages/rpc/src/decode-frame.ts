@@ -1,6 +1,6 @@
 // Decodes the bytes of a `Frame` (proto/azimuth.proto) into messages; the mirror of encode-frame.ts. Absent fields
-// have proto3's defaults, unknown ones are skipped. Bodies, tokens, keys and entry data are views of the frame, not
-// copies. They stay valid as long as they are held, because a frame is never changed after it has arrived.
+// have proto3's defaults, unknown ones are skipped. Bodies, request tokens, keys and entry data are views of the frame,
+// not copies. They stay valid as long as they are held, because a frame is never changed after it has arrived.
 import type { ConfigState, Entry, Message as RaftMessage, MessageType, SnapshotMeta } from "@azimuth/raft/types.ts";
 import type { Heartbeat, RaftEnvelope, RequestMessage, ResponseMessage, NoticeMessage } from "./messages.ts";
 import type { SnapshotChunkMessage, SnapshotReplyMessage, WireMessage } from "./messages.ts";

@@ -26,7 +26,8 @@ export interface OwnedSockets extends LocalSockets {
 const pathBytesMax = 103;
 
 /**
- * Opens the sockets of the processes that share an `authority` folder. Returns undefined without one, and on Windows.
+ * Opens the sockets of the processes that share the folder of a certificate `authority`. Returns undefined without one,
+ * and on Windows.
  */
 export function openLocalSockets(authority: string | undefined, parent = tmpdir()): OwnedSockets | undefined {
   const user = process.getuid?.();

@@ -68,7 +68,7 @@ export function createMemoryStreams(): MemoryStreams {
 /** One side of a stream. */
 class Side implements ServerStream {
   readonly #clock: Clock;
-  readonly #withdraw: () => void;
+  readonly #unregister: () => void;
   #handlers: StreamHandlers | undefined;
   /** The other side, until either has ended the stream. */
   #other: Side | undefined;
@@ -78,7 +78,7 @@ class Side implements ServerStream {
 
   constructor({ clock, scope }: MemoryProcess) {
     this.#clock = clock;
-    this.#withdraw = scope.onEnd(() => this.#break(processEnded));
+    this.#unregister = scope.onEnd(() => this.#break(processEnded));
   }
 
   attach(handlers: StreamHandlers): this {
@@ -139,7 +139,7 @@ class Side implements ServerStream {
     if (other === undefined) return;
     for (const side of [this, other]) {
       side.#other = undefined;
-      side.#withdraw();
+      side.#unregister();
       side.#clock.defer(() => {
         side.#isReading = false;
         side.#handlers?.closed(status);

@@ -1,6 +1,6 @@
 // A Transport for tests within one process: the same contract as grpc-transport.ts, without sockets. Messages go
 // through the real codec, so that only what can be sent between processes can be sent here; they arrive at the end of
-// the turn, in order. `partition` breaks connections and keeps them broken until `heal`.
+// the event loop's turn, in order. `partition` breaks connections and keeps them broken until `heal`.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { decodeFrame } from "./decode-frame.ts";

@@ -87,7 +87,7 @@ export interface RequestMessage {
   readonly method: string;
   /** The partition (Raft group) that is addressed; 0 for the control plane or none. */
   readonly group: number;
-  /** The version of the partition's range that the sender knows. */
+  /** The version of the partition's key range that the sender knows. A split raises it. */
   readonly epoch: number;
   /** The x-amzn-RequestId, which correlates log lines. */
   readonly trace: string;
@@ -110,7 +110,7 @@ export interface ResponseMessage {
   readonly leads: boolean;
 }
 
-/** A one-way message: a map update, a node report or an instruction to a replica. */
+/** A one-way message: a cluster map update, a node's status report or an instruction to a replica. */
 export interface NoticeMessage {
   readonly kind: "notice";
   readonly topic: string;

@@ -1,8 +1,8 @@
 // The link to one peer process: its send queue, its connections, and when to redial. The transport supplies the
 // connections. Messages are encoded as they are sent, into the frame of the current turn of the event loop; at the end
-// of the turn the frame is written. While the connection has more than a window unwritten, messages are queued instead,
-// so that a slow peer gets fewer and larger frames. Both sides may have opened a connection: both use the one opened by
-// the process with the smaller name, and any other is a spare.
+// of the turn the frame is written. While the connection has `unwrittenBytesMax` or more unwritten, messages are queued
+// instead, so that a slow peer gets fewer and larger frames. Both sides may have opened a connection: both use the one
+// opened by the process with the smaller name, and any other is a spare.
 //
 // Invariants: at most one dial or retry pause is in progress; without a connection or a dial nothing is queued; `down`
 // is called whenever messages of the current connection may have been lost, so that no request waits for a lost
@@ -53,16 +53,16 @@ export class PeerLink {
   #failedDials = 0;
   #pause: Timer | undefined;
   /** True if something was to be sent during the retry pause. */
-  #wanted = false;
+  #isDialWanted = false;
   #downScheduled = false;
   #droppedMessages = 0;
   /** The timer that checks for silence while there is a connection. */
   #silenceWatch: Timer | undefined;
   /** True if a message that expects a response was sent, and nothing has arrived since. */
-  #isAwaited = false;
+  #awaitsResponse = false;
   #silentChecks = 0;
   /** True if the connection has completed a write since the last silence check. */
-  #isMoving = false;
+  #hasWritten = false;
   /** The time at which the peer became unreachable. */
   #lostAt: number | undefined;
 
@@ -97,14 +97,14 @@ export class PeerLink {
 
   send(message: WireMessage): void {
     if (this.#state === "closed") return;
-    if (this.#current === undefined && !this.#connecting()) {
+    if (this.#current === undefined && !this.#ensureDialing()) {
       this.#lose(message);
       return;
     }
     if (this.#rejects(message)) return;
-    if (message.kind === "request" || message.kind === "heartbeats") this.#isAwaited = true;
+    if (message.kind === "request" || message.kind === "heartbeats") this.#awaitsResponse = true;
     appendMessage(this.#writer, message);
-    if (this.#writer.length >= this.#deps.limits.frameBytes) this.#cutFrame();
+    if (this.#writer.length >= this.#deps.limits.frameBytes) this.#finishFrame();
     if (!this.#flushScheduled) {
       this.#flushScheduled = true;
       this.#deps.clock.defer(this.#flushLater);
@@ -144,7 +144,7 @@ export class PeerLink {
 
   /** Records that something arrived from the peer. */
   heard(): void {
-    this.#isAwaited = false;
+    this.#awaitsResponse = false;
     this.#silentChecks = 0;
   }
 
@@ -159,7 +159,7 @@ export class PeerLink {
     this.#discard();
     if (this.#connections.length === 0) {
       this.#lostAt = this.#deps.clock.now();
-      this.#endWatch();
+      this.#stopSilenceWatch();
     }
     this.#deps.down();
     if (this.#current !== undefined || this.#connections.length === 0) return;
@@ -178,7 +178,7 @@ export class PeerLink {
 
   /** Dials even though there is nothing to send, so that `lostMs` stays current. */
   probe(): void {
-    if (this.#current === undefined) this.#connecting();
+    if (this.#current === undefined) this.#ensureDialing();
   }
 
   dialFailed(): void {
@@ -187,13 +187,13 @@ export class PeerLink {
     if (this.#current !== undefined) return;
     const { clock, limits } = this.#deps;
     this.#state = "pausing";
-    this.#wanted = false;
+    this.#isDialWanted = false;
     const pauseMs = Math.min(limits.retryPauseMaxMs, limits.retryPauseMinMs * 2 ** this.#failedDials);
     this.#failedDials++;
     this.#lostAt ??= clock.now();
     this.#pause = clock.after(pauseMs, () => {
       this.#endPause();
-      if (this.#wanted) this.#connecting();
+      if (this.#isDialWanted) this.#ensureDialing();
     });
     this.#discard();
     this.#deps.down();
@@ -202,7 +202,7 @@ export class PeerLink {
   close(): void {
     this.#flush();
     this.#pause?.cancel();
-    this.#endWatch();
+    this.#stopSilenceWatch();
     this.#state = "closed";
     this.#discard();
     this.#current = undefined;
@@ -214,15 +214,15 @@ export class PeerLink {
    * check runs before the input is read. A peer that is still consuming a backlog of writes does not count as silent.
    */
   #checkSilence(): void {
-    if (this.#isMoving && this.#window.unwritten > 0) this.#silentChecks = 0;
-    this.#isMoving = false;
-    if (!this.#isAwaited || ++this.#silentChecks <= silentChecksMax) return;
+    if (this.#hasWritten && this.#window.unwritten > 0) this.#silentChecks = 0;
+    this.#hasWritten = false;
+    if (!this.#awaitsResponse || ++this.#silentChecks <= silentChecksMax) return;
     this.#deps.log.warn("a peer does not respond: breaking the connection", { peer: this.#deps.peer });
     this.heard();
     this.disconnect();
   }
 
-  #endWatch(): void {
+  #stopSilenceWatch(): void {
     this.#silenceWatch?.cancel();
     this.#silenceWatch = undefined;
     this.heard();
@@ -239,21 +239,21 @@ export class PeerLink {
     const unwrittenBytesMax = this.#deps.limits.unwrittenBytesMax;
     const window = this.#window;
     while (this.queuedBytes > window.unwritten && window.unwritten < unwrittenBytesMax) {
-      if (this.#frames.length === 0) this.#cutFrame();
+      if (this.#frames.length === 0) this.#finishFrame();
       const frame = this.#frames.shift() as Buffer;
       this.#frameBytes -= frame.length;
       window.unwritten += frame.length;
       connection.write(frame, () => {
         this.#writer.giveBack(frame);
         if (this.#window !== window) return;
-        this.#isMoving = true;
+        this.#hasWritten = true;
         window.unwritten -= frame.length;
         if (!this.#flushScheduled) this.#flush();
       });
     }
   }
 
-  #cutFrame(): void {
+  #finishFrame(): void {
     const frame = this.#writer.take();
     this.#frames.push(frame);
     this.#frameBytes += frame.length;
@@ -266,9 +266,9 @@ export class PeerLink {
   }
 
   /** Starts a dial if none is in progress and one may start now. Returns false if a message sent now would be lost. */
-  #connecting(): boolean {
+  #ensureDialing(): boolean {
     if (this.#state === "dialing") return true;
-    if (this.#state === "pausing") this.#wanted = true;
+    if (this.#state === "pausing") this.#isDialWanted = true;
     if (this.#state !== "idle" || this.#endpoint === undefined) return false;
     this.#state = "dialing";
     this.#deps.dial(this.#endpoint);

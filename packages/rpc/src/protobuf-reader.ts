@@ -86,13 +86,13 @@ export class ProtobufReader {
     const start = this.#advance(length);
     const end = start + length;
     if (length > shortTextLength) return this.#buffer.toString("utf8", start, end);
-    const place = (length + 8 * (this.#buffer[start] ?? 0)) % recentTexts.length;
-    const recent = recentTexts[place] as string;
+    const slot = (length + 8 * (this.#buffer[start] ?? 0)) % recentTexts.length;
+    const recent = recentTexts[slot] as string;
     let same = 0;
     while (same < recent.length && recent.charCodeAt(same) === this.#buffer[start + same]) same++;
     if (same === length && same === recent.length) return recent;
     const text = this.#buffer.toString("utf8", start, end);
-    if (text.length === length) recentTexts[place] = text;
+    if (text.length === length) recentTexts[slot] = text;
     return text;
   }
 

@@ -66,6 +66,7 @@ class TrackedRequests implements Requester {
    * The next request id. It starts at random, so that a response to an earlier run of this process matches no request.
    */
   #nextId: number;
+  /** When each peer last sent any response. */
   readonly #heardAt = new Map<Address, number>();
   #sweep: Timer | undefined;
 
@@ -84,7 +85,7 @@ class TrackedRequests implements Requester {
     assert(Number.isSafeInteger(id), "request ids are used up");
     const timeouts = typeof timeout === "number" ? { silenceMs: timeout, mostMs: timeout } : timeout;
     this.#waitingById.set(id, { to, sentAt: this.#clock.now(), timeouts, done });
-    this.#sweep ??= this.#clock.after(sweepPeriodMs, () => this.#endLate());
+    this.#sweep ??= this.#clock.after(sweepPeriodMs, () => this.#expire());
     const { method, group, epoch, trace, requestToken, attempt, body } = fields;
     this.#transport.send(to, { kind: "request", id, method, group, epoch, trace, requestToken, attempt, body });
   }
@@ -108,13 +109,13 @@ class TrackedRequests implements Requester {
     this.#end(() => true, { kind: "disconnected" });
   }
 
-  #endLate(): void {
+  #expire(): void {
     this.#sweep = undefined;
     const now = this.#clock.now();
     const isLate = ({ to, sentAt, timeouts }: Waiting): boolean =>
       now - sentAt >= timeouts.mostMs || now - Math.max(sentAt, this.#heardAt.get(to) ?? sentAt) >= timeouts.silenceMs;
     this.#end(isLate, { kind: "timeout" });
-    if (this.#waitingById.size > 0) this.#sweep ??= this.#clock.after(sweepPeriodMs, () => this.#endLate());
+    if (this.#waitingById.size > 0) this.#sweep ??= this.#clock.after(sweepPeriodMs, () => this.#expire());
   }
 
   /** Removes the chosen requests before it calls any callback, because a callback may make a new request. */

@@ -65,7 +65,7 @@ export interface StreamTransport extends Transport {
 }
 
 /** The number of a peer's frames that a fault may delay before backpressure is applied. */
-const lateFramesMax = 1000;
+const delayedFramesMax = 1000;
 const incarnationBytes = 16;
 
 interface StreamConnection extends Connection {
@@ -83,6 +83,7 @@ class Channels implements StreamTransport {
   readonly #config: StreamTransportConfig;
   readonly #limits: TransportLimits;
   readonly #network: StreamNetwork;
+  /** A random id of this run of the process, by which peers notice a restart. */
   readonly #incarnation: string;
   readonly #linkByPeer = new Map<Address, PeerLink>();
   readonly #cancelDials = new Set<() => void>();
@@ -106,7 +107,7 @@ class Channels implements StreamTransport {
     const random = createRealRandom();
     this.#incarnation = toHex(random.bytes(incarnationBytes));
     this.#faulty = new FaultyNetwork({ clock, random, faults });
-    faults.onChange(() => this.#cut());
+    faults.onChange(() => this.#applyPartitions());
   }
 
   start(handlers: TransportHandlers): void {
@@ -135,10 +136,10 @@ class Channels implements StreamTransport {
 
   cutOffFrom(peers: readonly Address[]): void {
     this.#cutOffFrom = peers;
-    this.#cut();
+    this.#applyPartitions();
   }
 
-  #cut(): void {
+  #applyPartitions(): void {
     const { log, faults } = this.#config;
     const byFaults = faults?.of("cut").flatMap(({ fault, peers = [] }) => (fault.oneWay === true ? [] : peers)) ?? [];
     const peers = [...this.#cutOffFrom, ...byFaults].filter((peer) => peer !== this.self);
@@ -146,10 +147,10 @@ class Channels implements StreamTransport {
     if (cut.length > 0) log.warn("network partition injected", { peers: cut.join(" ") });
     if (joined.length > 0) log.warn("injected network partition healed", { peers: joined.join(" ") });
     for (const peer of cut) this.#breakOnceSilent(peer);
-    const heardAgain = this.#deafPeers.filter((peer) => !this.#faulty.deafPeers.includes(peer));
+    const healedPeers = this.#deafPeers.filter((peer) => !this.#faulty.deafPeers.includes(peer));
     this.#deafPeers = this.#faulty.deafPeers;
     // A disconnect notifies both sides that messages were lost, before the next one is delivered.
-    for (const peer of heardAgain) this.#linkByPeer.get(peer)?.disconnect();
+    for (const peer of healedPeers) this.#linkByPeer.get(peer)?.disconnect();
   }
 
   peers(): readonly PeerReport[] {
@@ -322,10 +323,10 @@ class Channels implements StreamTransport {
       }),
       take: (frame) => {
         inward.pass(() => {
-          if (inward.length < lateFramesMax) stream.resume();
+          if (inward.length < delayedFramesMax) stream.resume();
           if (isOpen && !this.#networkPartition.has(peer) && !this.#receive(peer, frame)) breakOff();
         });
-        if (inward.length >= lateFramesMax) stream.pause();
+        if (inward.length >= delayedFramesMax) stream.pause();
       },
       shut: () => {
         isOpen = false;

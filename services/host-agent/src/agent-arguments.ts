@@ -1,4 +1,5 @@
-// The agent's command line. Either it owns the processes of a manifest (a local cluster's cluster.json):
+// The command line of the host agent, which supervises a machine's processes. Either it owns the processes of a
+// manifest (a local cluster's cluster.json):
 //   --name local --listen 127.0.0.1:7300 --manifest data/cluster.json
 // or the one process after `--` (a container):
 //   --name node-1 --zone az-1 --kind storage-node --listen 0.0.0.0:7300 --admin 127.0.0.1:7201 -- node …/main.ts …
@@ -11,6 +12,7 @@ import { type PortTls, portTlsFlags, portTlsIn } from "@azimuth/foundation/tls/t
 import type { ProcessSpec } from "./processes.ts";
 
 export interface Manifest {
+  /** The id of this start of the cluster. */
   readonly run: string;
   /** The ports on 127.0.0.1 that stay reserved for these processes while they are down. */
   readonly heldPorts?: readonly number[];
@@ -40,7 +42,7 @@ export function parseAgentArguments(
   const own = separator < 0 ? words : words.slice(0, separator);
   const command = separator < 0 ? [] : words.slice(separator + 1);
   let flags;
-  let guards;
+  let security;
   try {
     flags = parseArgs({ args: [...own], options: {
       name: { type: "string" }, listen: { type: "string" }, manifest: { type: "string" }, zone: { type: "string" },
@@ -49,7 +51,7 @@ export function parseAgentArguments(
       login: { type: "string" }, "no-login": { type: "boolean" },
     } }).values;
     const all = { ...parseFlags({ ...portTlsFlags, ...loginFlags }, [], environment), ...flags };
-    guards = { tls: portTlsIn(all), login: loginIn(all) };
+    security = { tls: portTlsIn(all), login: loginIn(all) };
   } catch (error) {
     return invalid((error as Error).message);
   }
@@ -59,7 +61,7 @@ export function parseAgentArguments(
   if (!(stopLimitMs >= 0)) return invalid("--stop-limit-ms must be a number of milliseconds.");
   if (manifest !== undefined) {
     if (command.length > 0) return invalid("Give either --manifest or a command after --, not both.");
-    return { kind: "arguments", value: { name, listen, stopLimitMs, ...guards, source: { manifest } } };
+    return { kind: "arguments", value: { name, listen, stopLimitMs, ...security, source: { manifest } } };
   }
   if (kind === undefined || command[0] === undefined) {
     return invalid("Give --manifest, or --kind and a command after --.");
@@ -70,5 +72,5 @@ export function parseAgentArguments(
     name, zone: zone ?? null, kind, command: command[0], arguments: command.slice(1), restart,
     ...(admin === undefined ? {} : { admin }),
   };
-  return { kind: "arguments", value: { name, listen, stopLimitMs, ...guards, source: { processes: [process] } } };
+  return { kind: "arguments", value: { name, listen, stopLimitMs, ...security, source: { processes: [process] } } };
 }

@@ -1,6 +1,7 @@
-// The host agent's list of active faults. A fault ends when its time is up or when it is healed; processes that it had
-// killed, stopped or paused then run again. Any other fault is injected by the process itself, which is notified when
-// the fault begins and ends (fault-notifier.ts). If a killed process is started by a command, its fault is removed.
+// The host agent's list of active faults (injected failures). A fault ends when its time is up or when it is healed;
+// processes that it had killed, stopped or paused then run again. Any other fault is injected by the process itself,
+// which is notified when the fault begins and ends (fault-notifier.ts). If a killed process is started by a command,
+// its fault is removed.
 //
 // A fault replaces an active one with the same id (packages/faults, fault-names.ts). Ended faults are remembered
 // for the console's timeline.
@@ -96,10 +97,10 @@ export class FaultManager {
   list(): readonly CurrentFault[] {
     this.#forgetEnded();
     const { clock } = this.#deps;
-    const ahead = clock.wallNow() - clock.now();
+    const wallOffsetMs = clock.wallNow() - clock.now();
     return [...this.#entries].map(([id, { fault, since, endsAt, injections }]) => ({
       id, fault, processes: [...injections.keys()].toSorted(), since,
-      until: endsAt === null ? null : Math.round(endsAt + ahead),
+      until: endsAt === null ? null : Math.round(endsAt + wallOffsetMs),
     }));
   }
 
@@ -158,7 +159,7 @@ export class FaultManager {
     return hasChanged;
   }
 
-  /** Removes a dismissed process from all faults. */
+  /** Removes a process that the agent no longer supervises from all faults. */
   forget(name: string): void {
     for (const { injections } of this.#entries.values()) injections.delete(name);
     this.#forgetEnded();

@@ -1,7 +1,7 @@
-// The host agent: owns the processes of one host and takes commands on them over HTTP, so that a person or a drill
-// can kill a node or a whole zone without knowing a process ID. Locally one agent owns the whole cluster; under
-// compose each container has its own as its first process. Killing a node leaves the agent alive, because the agent
-// is needed to start the node again.
+// The host agent: owns the processes of one host and takes commands on them over HTTP, so that a person or a drill (a
+// scripted fault experiment) can kill a node or a whole zone without knowing a process ID. Locally one agent owns the
+// whole cluster; under compose each container has its own as its first process. Killing a node leaves the agent alive,
+// because the agent is needed to start the node again.
 //
 //   GET  /processes                                  → { agent, run, processes: AgentReport[] }
 //   POST /start|stop|kill|restart|pause|resume       { target: process or zone } → { target, processes: ActedReport[] }
@@ -158,7 +158,7 @@ class Agent implements HostAgent {
     for (const spec of manifest.processes) this.#supervisor.adopt(spec);
     await Promise.all([...wanted].filter((name) => !known.has(name)).map(async (name) => {
       await this.#supervisor.start(name);
-      await this.#settled(name);
+      await this.#waitForStartup(name);
     }));
     return { status: 200, body: this.#reply() };
   }
@@ -184,7 +184,7 @@ class Agent implements HostAgent {
     const since = this.#deps.clock.wallNow();
     if (isProcessAction(kind)) await Promise.all(names.map((name) => this.#supervisor[kind](name)));
     if (kind === "restart") {
-      await Promise.all(names.map((name) => this.#settled(name)));
+      await Promise.all(names.map((name) => this.#waitForStartup(name)));
       this.#manager.remember({ fault: request.fault, processes: names, since });
     } else {
       await this.#manager.begin(request, since);
@@ -206,7 +206,7 @@ class Agent implements HostAgent {
       await Promise.all(names.map(async (name) => (await this.#manager.heal(name, peers)) && healed.add(name)));
     } else if (action === "start" || action === "resume") {
       await Promise.all(names.map((name) => this.#supervisor[action](name)));
-      if (action === "start") await Promise.all(names.map((name) => this.#settled(name)));
+      if (action === "start") await Promise.all(names.map((name) => this.#waitForStartup(name)));
     } else {
       const fault: Fault = action === "cut" && typeof place === "string"
         ? { kind: action, target, from: place } : { kind: action, target };
@@ -232,7 +232,7 @@ class Agent implements HostAgent {
     before: ReadonlyMap<string, AgentReport>, healed: ReadonlySet<string>,
   ): readonly ActedReport[] {
     return this.list().map((report) =>
-      ({ ...report, changed: healed.has(report.name) || isOtherThan(report, before.get(report.name)) }));
+      ({ ...report, changed: healed.has(report.name) || differsFrom(report, before.get(report.name)) }));
   }
 
   async #revive(name: string): Promise<void> {
@@ -240,11 +240,11 @@ class Agent implements HostAgent {
     if (state === "running") return;
     if (state === "paused") return this.#supervisor.resume(name);
     await this.#supervisor.start(name);
-    await this.#settled(name);
+    await this.#waitForStartup(name);
   }
 
   /** Waits until a started process responds or exits, so that one that fails on start-up is not reported as running. */
-  async #settled(name: string): Promise<void> {
+  async #waitForStartup(name: string): Promise<void> {
     const { clock, fetchJson } = this.#deps;
     const giveUpAt = clock.now() + startupTimeoutMs;
     while (clock.now() < giveUpAt) {
@@ -266,7 +266,7 @@ function isWithoutTarget(body: unknown): boolean {
   return (body as { readonly target?: unknown } | null | undefined)?.target === undefined;
 }
 
-function isOtherThan(now: AgentReport, before: AgentReport | undefined): boolean {
+function differsFrom(now: AgentReport, before: AgentReport | undefined): boolean {
   return now.state !== before?.state || now.starts !== before.starts || now.cutFrom.join() !== before.cutFrom.join();
 }
 

@@ -34,6 +34,7 @@ export async function startAgent(
 ): Promise<HostAgent> {
   const { log, scope } = deps;
   const { name, listen, manifest, stopLimitMs, tls, login } = config;
+  // The ports that stay reserved for stopped processes, by binding their UDP twins (twin-ports.ts).
   const held = new Set<number>();
   const holdPorts = (latest: Manifest): Manifest => {
     const { heldPorts = [] } = latest;

@@ -52,6 +52,7 @@ interface Entry {
   since: number;
   starts: number;
   lastExit: string | null;
+  /** The last error line of a process that exited by itself. */
   lastWords: string | null;
   handle: ProcessHandle | undefined;
   /** The state that the next exit leads to, set by the command that causes it. */
@@ -100,7 +101,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     return result;
   };
 
-  const enter = (entry: Entry, state: ProcessState): void => {
+  const setState = (entry: Entry, state: ProcessState): void => {
     entry.state = state;
     entry.since = clock.wallNow();
     log.info(`process ${state}`, { process: entry.spec.name, pid: entry.handle?.pid ?? null, exit: entry.lastExit });
@@ -113,7 +114,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     entry.starts++;
     const environment = { ...entry.spec.environment, ...config.environmentOf?.(entry.spec.name) };
     entry.handle = deps.processes.start({ ...entry.spec, environment }, (exit) => ended(entry, exit));
-    enter(entry, "running");
+    setState(entry, "running");
   };
 
   const ended = (entry: Entry, exit: ProcessExit): void => {
@@ -121,7 +122,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     entry.lastWords = entry.endsAs === "exited" ? (exit.lastErrorLine ?? null) : null;
     entry.handle = undefined;
     const ranForMs = clock.wallNow() - entry.since;
-    enter(entry, entry.endsAs);
+    setState(entry, entry.endsAs);
     for (const waiter of entry.waiters.splice(0)) waiter();
     if (entry.endsAs === "exited" && entry.spec.restart === "on-crash") {
       const longestPauseMs = config.restartDelayMs * 2 ** pauseDoublingsMax;
@@ -157,11 +158,11 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
   };
 
   const pause = async (entry: Entry): Promise<void> => {
-    if (entry.state === "running" && entry.handle?.signal("SIGSTOP") === true) enter(entry, "paused");
+    if (entry.state === "running" && entry.handle?.signal("SIGSTOP") === true) setState(entry, "paused");
   };
 
   const resume = async (entry: Entry): Promise<void> => {
-    if (entry.state === "paused" && entry.handle?.signal("SIGCONT") === true) enter(entry, "running");
+    if (entry.state === "paused" && entry.handle?.signal("SIGCONT") === true) setState(entry, "running");
   };
 
   return {

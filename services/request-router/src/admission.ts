@@ -17,16 +17,16 @@ import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 /** Parses and authenticates a request. Throws a DynamoDbException if it is rejected. */
 export async function admitRequest(request: RouterRequest, authenticate: Authenticate): Promise<AdmittedRequest> {
   const { target, headers, body } = request;
-  const isReadFirst =
+  const parsesEarly =
     body.length > 0 && body.length <= unauthenticatedBodyBytesMax && headers["content-encoding"] === undefined;
-  const early = isReadFirst ? readDocument(body) : undefined;
+  const early = parsesEarly ? readDocument(body) : undefined;
   const operation = (target.api === "DynamoDB" ? routerOperations : streamOperations).get(target.operation);
   if (operation === undefined) throw new DynamoDbException("UnknownOperationException", "");
-  const known = authenticate(request);
-  const caller = known instanceof Promise ? await known : known;
-  const plain = isReadFirst ? body : decodeBody(headers["content-encoding"], body, defaultHttpLimits.bodyBytesMax);
-  const { document: input } = early ?? readDocument(plain);
-  if (repeatsName(plain, input)) throw serializationException("Duplicate key found in payload");
+  const identity = authenticate(request);
+  const caller = identity instanceof Promise ? await identity : identity;
+  const decoded = parsesEarly ? body : decodeBody(headers["content-encoding"], body, defaultHttpLimits.bodyBytesMax);
+  const { document: input } = early ?? readDocument(decoded);
+  if (repeatsName(decoded, input)) throw serializationException("Duplicate key found in payload");
   return { accessKeyId: caller.accessKeyId, caller, operation, input };
 }
 

@@ -1,6 +1,6 @@
-// Parses a request router's command line and its AZIMUTH_* variables. The flags that are start options come from
-// operator/options.ts; the others are declared here. Nothing is opened, so code that writes such a command line can
-// check it with this parser. Invalid input throws a FlagError.
+// Parses a request router's command line and its AZIMUTH_* variables. The flags that are options of `azimuth start`
+// come from operator/options.ts; the others are declared here. Nothing is opened, so code that writes such a command
+// line can check it with this parser. Invalid input throws a FlagError.
 import { bucketFlags, bucketSettingsIn, type BucketSettings } from "@azimuth/archive/bucket-flags.ts";
 import {
   functionFlags, functionSettingsIn, type FunctionSettings,

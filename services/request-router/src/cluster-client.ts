@@ -58,7 +58,7 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
   return { cluster, reachability, requester, services };
 }
 
-/** Returns the nodes in the map or, before the first map arrives, the configured members. */
+/** Returns the nodes in the cluster map or, before the first map arrives, the configured members. */
 function nodesKnownTo(follower: MapFollower, members: readonly Member[]): Iterable<KnownNode> {
   const nodes = [...follower.nodes()].filter((node) => node.retired !== true);
   return nodes.length > 0 ? nodes : members;

@@ -37,7 +37,7 @@ export interface EventualReads {
 }
 
 const empty = new Uint8Array(0);
-const question = {
+const keepPastRequest = {
   method: keepPastMethod, group: 0, epoch: 0, trace: "", attempt: 0, requestToken: empty, body: empty,
 } as const;
 const askPeriodMs = keptForMs / 3;
@@ -53,7 +53,7 @@ export function createEventualReads(deps: ReadModeDeps, { readMode, seed }: Read
     timer?.cancel();
     timer = undefined;
     if (!isRunning || !(readMode === "worst" || isStale())) return;
-    for (const { name } of follower.nodes()) requester.request(name, question, askPeriodMs, () => {});
+    for (const { name } of follower.nodes()) requester.request(name, keepPastRequest, askPeriodMs, () => {});
     timer = clock.after(askPeriodMs, keepPast);
   };
 

@@ -32,10 +32,10 @@ export interface PipelineDeps {
   /** Absent: every request is allowed, and none is audited. */
   readonly gate?: Gate;
   readonly catalog: TableCatalog;
-  /** Absent: this router's copy of the map is used without refreshing it. */
+  /** Absent: this router's copy of the cluster map is used without refreshing it. */
   readonly syncMap?: SyncMap;
   readonly dispatcher: Dispatcher;
-  /** Returns the partitions of a table or global index in token order, according to this router's map. */
+  /** Returns the partitions of a table or global index in token (key hash) order, by this router's cluster map. */
   partitionsOf(tableId: number): readonly PartitionRecord[];
   readonly controlClient: ControlClient;
   readonly loadShedder: LoadShedder;

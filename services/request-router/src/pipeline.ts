@@ -2,7 +2,9 @@
 //
 //   admit (body, operation, SigV4) → authorize → parse (validate, expressions, keys) → locate and dispatch → reply
 //
-// Every path ends in a response: the operation's JSON, or a DynamoDbException in DynamoDB's wording.
+// Parsing yields a *plan*: the commands to send to partitions, and how to build the response from their outcomes. If
+// the router's copy of the cluster map turns out to be stale, the request is planned a second time. Every path ends in
+// a response: the operation's JSON, or a DynamoDbException in DynamoDB's wording.
 import type { AdmittedRequest } from "@azimuth/access/authorization/gate.ts";
 import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -119,7 +121,7 @@ async function runWithPermit(
     // If the first plan fails after parts of a batch were applied, the second plan finds their idempotency records. A
     // transaction that hit a deleted table has ended, and the second plan starts a new one.
     for (let firstAttempt = attempt; ; firstAttempt += attemptsPerPlan) {
-      const mayPlanAgain = (): boolean => firstAttempt === attempt && isMapOld(deps, requestState);
+      const mayPlanAgain = (): boolean => firstAttempt === attempt && isMapStale(deps, requestState);
       try {
         const lookUp = { trace, deadline: deps.clock.now() + deadlineMs, onRetry };
         step = span?.child("find table");
@@ -162,7 +164,7 @@ function makePlan(
 }
 
 /** Returns whether the plan used a table that is deleted or being deleted. A new table may have its name. */
-function isMapOld({ catalog }: PipelineDeps, { planned }: RequestState): boolean {
+function isMapStale({ catalog }: PipelineDeps, { planned }: RequestState): boolean {
   return planned.some(({ name, tableId }) => {
     const table = catalog.find(name);
     return table?.tableId !== tableId || table.status === "DELETING";
@@ -179,6 +181,7 @@ interface RequestContext extends DispatchContext {
   mayPlanAgain(): boolean;
 }
 
+/** Adds the replica that responded to the request's list, and returns the result unchanged. */
 function noted(result: DispatchResult, { answeredBy }: RequestContext): DispatchResult {
   if (result.kind === "ok" && result.answeredBy !== undefined) answeredBy.push(result.answeredBy);
   return result;

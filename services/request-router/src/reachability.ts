@@ -36,14 +36,15 @@ export interface ReachabilityDeps {
   expired?(tableName: string, items: number): void;
 }
 
-const askPeriodMs = 500;
-const askTimeoutMs = 500;
+const pingPeriodMs = 500;
+const pingTimeoutMs = 500;
 /** How long a response counts as recent. It spans several rounds, so that a one-second stall is tolerated. */
-const lateAfterMs = 2500;
-const question = { method: "identify", group: 0, epoch: 0, trace: "", attempt: 0 } as const;
+const recentMs = 2500;
+const pingRequest = { method: "identify", group: 0, epoch: 0, trace: "", attempt: 0 } as const;
 const empty = new Uint8Array(0);
 
 interface Contact {
+  /** When the node last responded to any request. */
   heardAt: number;
   silent: boolean;
 }
@@ -60,8 +61,8 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
     return contact;
   };
 
-  const ask = (name: string): void => {
-    observed.request(name, { ...question, requestToken: empty, body: takeExpiredBody }, askTimeoutMs, (result) => {
+  const ping = (name: string): void => {
+    observed.request(name, { ...pingRequest, requestToken: empty, body: takeExpiredBody }, pingTimeoutMs, (result) => {
       if (deps.expired === undefined || result.kind !== "response" || result.status !== "ok") return;
       for (const [table, items] of decodeBody<ExpiredReport>(result.body).expired ?? []) deps.expired(table, items);
     });
@@ -71,8 +72,8 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
     const names = new Set<string>();
     for (const { name } of deps.nodes()) names.add(name);
     for (const name of contacts.keys()) if (!names.has(name)) contacts.delete(name);
-    for (const name of names) ask(name);
-    timer = clock.after(askPeriodMs * (0.8 + 0.4 * random.next()), round);
+    for (const name of names) ping(name);
+    timer = clock.after(pingPeriodMs * (0.8 + 0.4 * random.next()), round);
   };
 
   const observed: Requester = {
@@ -114,7 +115,7 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
     },
     isSilent: (name) => contacts.get(name)?.silent ?? false,
     reachesMajority() {
-      const since = clock.now() - lateAfterMs;
+      const since = clock.now() - recentMs;
       const zones = new Set<string>();
       const reached = new Set<string>();
       for (const { name, zone } of deps.nodes()) {
@@ -124,7 +125,7 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
       return reached.size * 2 > zones.size;
     },
     peerUp(name) {
-      if (running) ask(name);
+      if (running) ping(name);
     },
   };
 }

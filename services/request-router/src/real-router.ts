@@ -1,6 +1,6 @@
-// Starts a request router on a host (operator's process-host.ts). It parses the flags, gives the router
-// (request-router.ts) its clock, network and random numbers, puts the HTTP server in front of it, and stops both on
-// request. A second HTTP port serves health, status and metrics to operators.
+// Starts a request router on a host: its own process, or one that it shares (packages/operator, process-host.ts). It
+// parses the flags, gives the router (request-router.ts) its clock, network and random numbers, puts the HTTP server in
+// front of it, and stops both on request. A second HTTP port serves health, status and metrics to operators.
 import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { faultsRoute } from "@azimuth/faults/faults-route.ts";
 import { openEncryptedArchive, openRealArchive, openRealBuckets } from "@azimuth/archive/real-buckets.ts";
@@ -106,8 +106,8 @@ function start(host: RouterHost): void {
 
 /**
  * Installs the handlers of last resort. A router's promises belong to requests and background jobs, so an unhandled
- * rejection is only reported. An exception from a callback may have left the map or a connection inconsistent, so it
- * ends the process.
+ * rejection is only reported. An exception from a callback may have left the cluster map or a connection inconsistent,
+ * so it ends the process.
  */
 function handleEscapedErrors(host: RouterHost, log: Logger, name: string): void {
   host.onUnhandledRejection((error) => log.unexpected("background job", error));

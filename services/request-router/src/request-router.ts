@@ -1,6 +1,6 @@
-// The request router. It is stateless: it follows the cluster map, authenticates and validates requests, sends commands
-// to the partitions' replicas, and responds as DynamoDB does. The HTTP server in front of `handle` is separate
-// (http-server.ts), so that the simulator can run this same code.
+// The request router. It is stateless: it follows the cluster map (tables, partitions and nodes), authenticates and
+// validates requests, sends commands to the partitions' replicas, and responds as DynamoDB does. The HTTP server in
+// front of `handle` is separate (http-server.ts), so that the simulator can run this same code.
 import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
 import { startAll, stopAll, type Lifecycle } from "@azimuth/aws-protocol/lifecycle.ts";
 import { handleServiceRequest } from "@azimuth/aws-protocol/service-request.ts";
@@ -78,7 +78,9 @@ export interface RequestRouterConfig {
   readonly deadlineMs?: number | undefined;
   /** If true, requests do not wait for a table that is being created or deleted: they see that state, or fail. */
   readonly noTableWait?: boolean | undefined;
-  /** Whether tables without their own setting are throttled beyond their capacity. Defaults to "count". */
+  /**
+   * Whether tables without their own setting are throttled beyond their capacity. The default, "count", only measures.
+   */
   readonly capacity?: Enforcement;
   /** Whether an SDK's retries of one call are deduplicated, unlike on DynamoDB. */
   readonly recognisesRetries?: boolean | undefined;
@@ -92,7 +94,7 @@ export interface RequestRouterConfig {
 
 export interface RequestRouter {
   start(): void;
-  /** Whether the router has the map of an initialised cluster, and reaches nodes in a majority of zones. */
+  /** Whether the router has the cluster map of an initialised cluster, and reaches nodes in a majority of zones. */
   isReady(): boolean;
   handle(request: RouterRequest): Promise<HttpResponse>;
   /** Handles a request to another AWS service. Returns undefined if no service recognises it. */
@@ -127,15 +129,15 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     { readMode: config.reads ?? "real", seed: config.readsSeed ?? 1 },
   );
   const recorder = createRecorder(deps, config);
-  const own = { ...cluster, clock, steadyClock: deps.clock, log, random, region, accountId, router: config.name };
+  const shared = { ...cluster, clock, steadyClock: deps.clock, log, random, region, accountId, router: config.name };
   const { authentication: enabled, ownHosts } = config;
-  const access = createAccess({ ...deps, ...own, isEnforced: enabled, ownHosts, buckets: deps.buckets });
-  const authenticate = createAuthenticator({ ...own, ...access.authentication, enabled, mapWaitMs: deadlineMs });
-  const readers = createStreamReaders(own);
+  const access = createAccess({ ...deps, ...shared, isEnforced: enabled, ownHosts, buckets: deps.buckets });
+  const authenticate = createAuthenticator({ ...shared, ...access.authentication, enabled, mapWaitMs: deadlineMs });
+  const readers = createStreamReaders(shared);
   const { archive, metrics, functions, buckets = { open: () => undefined } } = deps;
-  const transfers = new Transfers({ ...own, buckets, archive, metrics, runImport: deps.runImport });
+  const transfers = new Transfers({ ...shared, buckets, archive, metrics, runImport: deps.runImport });
   const awsServices = [
-    ...createAwsServices({ ...own, metrics, functions, series, recorder, readers, importErrors: transfers }),
+    ...createAwsServices({ ...shared, metrics, functions, series, recorder, readers, importErrors: transfers }),
     ...access.services,
   ];
   const serviceDeps = { awsServices, authenticate, log, gate: access.serviceGate };
@@ -169,8 +171,8 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
 }
 
 /**
- * Creates the request log. It starts at full detail, because a running drill needs bodies and takes some seconds to ask
- * a restarted router for them again.
+ * Creates the request log. It starts at full detail, because a running drill (a fault experiment) needs bodies and
+ * takes some seconds to ask a restarted router for them again.
  */
 function createRecorder(
   { clock, spans }: RequestRouterDeps, { name: router, record: detail = "outline" }: RequestRouterConfig,

@@ -17,7 +17,10 @@ import type { Random } from "@azimuth/foundation/random.ts";
 /** The operations to which SDKs add a ClientRequestToken automatically, the same for all attempts of a call. */
 const withClientToken: ReadonlySet<string> = new Set(["TransactWriteItems", "ExecuteTransaction"]);
 
-/** The attempt numbers reserved for the router's retries within one client attempt: enough for two plans. */
+/**
+ * The attempt numbers reserved for the router's retries within one client attempt. They suffice even if the request is
+ * parsed and executed a second time with a newer cluster map.
+ */
 export const attemptsPerClientAttempt = 1000;
 
 /** Returns whether the request has its own idempotency token. */

@@ -1,6 +1,6 @@
 // Injects response faults (packages/faults) in the router: a share of the requests is rejected, or gets a delayed,
-// partial or lost response. A request is selected once its plan is known, because a fault may target a table or a key
-// prefix. Invalid requests are rejected before that, as on DynamoDB.
+// partial or lost response. A request is selected once its plan (the commands that execute it) is known, because a
+// fault may target a table or a key prefix. Invalid requests are rejected before that, as on DynamoDB.
 //
 // A request that a fault rejects has changed nothing. One whose response is delayed or lost has been executed.
 import { partitionExceeded } from "@azimuth/capacity/throttling.ts";
@@ -57,7 +57,8 @@ export function createResponseFaultInjector(
   return {
     inject({ target: { operation }, headers }, plan, requestState) {
       if (!faults.anyActive || headers["user-agent"] === controlAgent) return plan;
-      // Every fault counts the request, even if an earlier fault selects it. A second plan is not counted again.
+      // Every fault counts the request, even if an earlier fault selects it. It is not counted again if it is
+      // replanned.
       const selected = requestState.isCounted ? [] : active.filter((each) =>
         concerns(each.fault, operation, plan, requestState) && each.selector.selects(invocationOf(headers)));
       requestState.isCounted = true;
@@ -108,15 +109,15 @@ function partsOf(plan: BatchPlan, fault: ResponseFault, tables: readonly TableDe
 
 /** Leaves every second targeted part unprocessed, but never all parts, so a client that retries makes progress. */
 function leaveUnprocessed(plan: BatchPlan, fault: ResponseFault, tables: readonly TableDefinition[]): BatchPlan {
-  const left = new Set(partsOf(plan, fault, tables).filter((_, count) => count % 2 === 0));
+  const unprocessed = new Set(partsOf(plan, fault, tables).filter((_, count) => count % 2 === 0));
   const numbered = plan.parts.map((part, position) => ({ ...part, place: part.place ?? position }));
   return {
     kind: "batch",
-    parts: numbered.filter((_, position) => !left.has(position)),
+    parts: numbered.filter((_, position) => !unprocessed.has(position)),
     reply(results) {
       const done = results.values();
       return plan.reply(plan.parts.map((_, position): PartResult =>
-        left.has(position) ? { failed: "throttled" } : done.next().value as PartResult));
+        unprocessed.has(position) ? { failed: "throttled" } : done.next().value as PartResult));
     },
   };
 }

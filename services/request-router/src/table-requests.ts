@@ -13,7 +13,9 @@ const reads: ReadonlySet<string> = new Set([
   "DescribeBackup", "DescribeRecovery", "DescribeTable", "ListBackups", "ListTables",
 ]);
 
-/** Management operations whose response comes from this router's copy of the map, or from a table found in it. */
+/**
+ * Management operations whose response comes from this router's copy of the cluster map, or from a table found in it.
+ */
 const readsOfMap = /^(ListStreams|DescribeStream|ListContributorInsights|(Describe|List)(Export|Import)s?)$/;
 
 const followUpsMax = 2;

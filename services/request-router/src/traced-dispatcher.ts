@@ -1,5 +1,6 @@
-// Wraps the router's dispatcher so that each command of a request gets a span: one for an item, and several for a
-// batch, a transaction or a scan. The dispatcher adds the command's attempts to it.
+// Wraps the router's dispatcher (which sends commands to partitions) so that each command of a request gets a tracing
+// span: one for an item, and several for a batch, a transaction or a scan. The dispatcher adds the command's attempts
+// to it.
 import type { DispatchContext, Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
 
@@ -11,12 +12,12 @@ export function withSpans(dispatcher: Dispatcher): Dispatcher {
       const event = command.operation === "Ledger" ? String(command["event"]) : undefined;
       const span = context.span?.child("write", { operation: command.operation, event });
       if (span === undefined) dispatcher.write(command, context, done);
-      else dispatcher.write(command, within(span, context), ending(span, done));
+      else dispatcher.write(command, within(span, context), endingSpan(span, done));
     },
     read(command, token, context, done) {
       const span = context.span?.child("read", { operation: command.operation, consistent: command.consistent });
       if (span === undefined) dispatcher.read(command, token, context, done);
-      else dispatcher.read(command, token, within(span, context), ending(span, done));
+      else dispatcher.read(command, token, within(span, context), endingSpan(span, done));
     },
   };
 }
@@ -25,7 +26,7 @@ function within(span: Span, context: DispatchContext): DispatchContext {
   return { ...context, span };
 }
 
-function ending(span: Span, done: Done): Done {
+function endingSpan(span: Span, done: Done): Done {
   return (result) => {
     if (result.kind === "ok") {
       const { answeredBy, outcome: { refused } } = result;

@@ -1,5 +1,6 @@
-// Sends a vector search to all partitions of the index concurrently. Each is asked for its token range according to the
-// map; if it has split since, the remainder of the range is requested from the new partition.
+// Sends a vector search to all partitions of the index concurrently. Each is asked for its range of tokens (partition
+// key hashes) according to the cluster map; if it has split since, the remainder of the range is requested from the new
+// partition.
 import { partitionEndOf, type DispatchContext, type DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { fromHex } from "@azimuth/foundation/bytes.ts";

@@ -1,5 +1,6 @@
-// Creates, recovers and removes this node's replica of group 0, if it has one. The replica is recovered from the log,
-// founded with the cluster, or later created and removed as the map says, like every other replica.
+// Creates, recovers and removes this node's replica of the control plane (Raft group 0), if it has one. The replica is
+// recovered from the log, founded with the cluster, or later created and removed as the cluster map says, like every
+// other replica.
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -16,7 +17,7 @@ export interface ControlMembershipDeps {
   /** Node numbers that group 0 starts on. */
   readonly founders: readonly number[];
   identity(): Identity;
-  /** Creates the control plane's machine, which this file opens and destroys. */
+  /** Creates the control plane's state machine, which this file opens and destroys. */
   create(): Control;
   /** Records that this node now holds that replica of group 0. */
   joined(replica: number): void;

@@ -1,5 +1,5 @@
-// The control plane's replica on this node: creates it with the node's settings, opens it as group 0, and sends the
-// cluster map to the processes that watch it here. control-membership.ts decides when there is one.
+// The control plane's replica on this node: creates it with the node's settings, opens it as Raft group 0, and sends
+// the cluster map to the processes that watch it here. control-membership.ts decides when there is one.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";

@@ -18,7 +18,10 @@ import type { Growth } from "@azimuth/partition/writes/write-task.ts";
 import { nodeOfReplica, type GroupStatus } from "@azimuth/replication/host-api.ts";
 import type { Disk, DiskSpace } from "@azimuth/storage/disk.ts";
 
-/** The topic of a SpaceNotice. The topic and the member `room` are part of the wire format. */
+/**
+ * The topic of a SpaceNotice, a one-way message between nodes. The topic and the member `room` are part of the wire
+ * format.
+ */
 export const spaceTopic = "disk-room";
 
 export type SpaceLevel = "enough" | "short" | "spent";
@@ -65,7 +68,7 @@ const fastestBytesPerMs = megabyte / 4;
 /** How long another node's notice stays valid. */
 const noticeLastsMs = 5 * pollPeriodMs;
 /** The multiple of the reserve that must be free to return to "enough", so that the level does not flap. */
-const enoughAgain = 1.5;
+const hysteresisFactor = 1.5;
 
 /**
  * Returns a disk's reserve. On any disk a node may suddenly need about 70 MB more, when RocksDB flushes its memtable
@@ -129,8 +132,8 @@ export function createDiskGuard(deps: DiskGuardDeps): DiskGuard {
       const { config: { voters }, progress } = status;
       const full = voters.filter((replica) => mustWait(spaceOf(nodeOfReplica(replica)), growth));
       const silent = progress.filter(({ active }) => !active).map(({ replica }) => replica);
-      const able = voters.filter((replica) => !full.includes(replica) && !silent.includes(replica));
-      if (full.length === 0 || able.length * 2 > voters.length) return undefined;
+      const available = voters.filter((replica) => !full.includes(replica) && !silent.includes(replica));
+      if (full.length === 0 || available.length * 2 > voters.length) return undefined;
       return reasonFor(full.map(nodeOfReplica).map((node) => deps.nameOf(node) ?? `node ${node}`));
     },
     status: () => latest,
@@ -150,7 +153,7 @@ function statusOf(spaces: readonly DiskSpace[], before: SpaceLevel): DiskStatus 
   if (tightest === undefined) return undefined;
   const reserveBytes = reserveOf(tightest);
   const { freeBytes } = tightest;
-  const isShort = freeBytes < reserveBytes * (before === "enough" ? 1 : enoughAgain);
+  const isShort = freeBytes < reserveBytes * (before === "enough" ? 1 : hysteresisFactor);
   const room = freeBytes < reserveBytes / 2 ? "spent" : isShort ? "short" : "enough";
   return { ...tightest, reserveBytes, room };
 }

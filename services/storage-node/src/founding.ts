@@ -1,5 +1,6 @@
-// Gets a new node its number: founds the cluster together with the other initial members, or joins the cluster that
-// exists (identity.ts has the rule). It retries until it succeeds; a node with a number skips all this.
+// Gets a new node its number (its id in the cluster): founds the cluster together with the other initial members, or
+// joins the cluster that exists (identity.ts has the rule). It retries until it succeeds; a node with a number skips
+// all this.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
@@ -9,8 +10,8 @@ import type { Requester } from "@azimuth/rpc/requests.ts";
 import { decideFounding, type IdentifyResponse, type Identity } from "./identity.ts";
 import { identifyMethod } from "./requests.ts";
 
-const askPauseMs = 100;
-const askTimeoutMs = 500;
+const retryPauseMs = 100;
+const identifyTimeoutMs = 500;
 const registerDeadlineMs = 5000;
 
 export interface FoundingDeps {
@@ -34,25 +35,25 @@ export function obtainNodeNumber(
 
   const round = (): void => {
     const others = members.filter((member) => member.name !== own.name && !responses.has(member.name));
-    if (others.length === 0) return settle();
+    if (others.length === 0) return decide();
     waiting = others.length;
-    for (const member of others) ask(member);
+    for (const member of others) requestIdentity(member);
   };
 
-  const ask = (member: Member): void => {
+  const requestIdentity = (member: Member): void => {
     const empty = new Uint8Array(0);
     const nothing = { group: 0, epoch: 0, trace: "", requestToken: empty, attempt: 0, body: empty };
     const request = { method: identifyMethod, ...nothing };
-    requester.request(member.name, request, askTimeoutMs, (result) => {
+    requester.request(member.name, request, identifyTimeoutMs, (result) => {
       if (result.kind === "response" && result.status === "ok") {
         const response = decodeBody<IdentifyResponse>(result.body);
         if (response.cluster === own.cluster) responses.set(member.name, response);
       }
-      if (--waiting === 0) settle();
+      if (--waiting === 0) decide();
     });
   };
 
-  const settle = (): void => {
+  const decide = (): void => {
     const verdict = decideFounding(own, members, responses);
     if (verdict.kind === "found") {
       log.info("founding the cluster", { number: verdict.identity.number });
@@ -60,7 +61,7 @@ export function obtainNodeNumber(
     } else if (verdict.kind === "join") {
       join();
     } else {
-      clock.after(askPauseMs, round);
+      clock.after(retryPauseMs, round);
     }
   };
 
@@ -72,7 +73,7 @@ export function obtainNodeNumber(
       const number = response.status === "ok" ? response.outcome.node?.number : undefined;
       if (number === undefined) {
         log.warn("could not join the cluster yet", { reason: response.status });
-        clock.after(askPauseMs, join);
+        clock.after(retryPauseMs, join);
         return;
       }
       log.info("joined the cluster", { number });

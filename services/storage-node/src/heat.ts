@@ -1,6 +1,6 @@
-// The response of GET /heat: the tables and indexes with traffic, the most throttled first, and for one of them what
-// each of its partitions served in the last hours. The console and `azimuth capacity --heat` merge the responses of all
-// nodes.
+// The response of GET /heat, where heat is a partition's traffic over time. It has the tables and indexes with traffic,
+// the most throttled first, and for one of them what each of its partitions served in the last hours. The console and
+// `azimuth capacity --heat` merge the responses of all nodes.
 import type { HeatHistory, HeatSpan } from "@azimuth/capacity/heat-history.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Throughput } from "@azimuth/model/table.ts";

@@ -49,7 +49,7 @@ export function createHousekeeping(deps: HousekeepingDeps, periods: Housekeeping
     for (const partition of partitions()) work(partition);
   };
   /** Each task first runs one period after the start; a period of 0 disables it. */
-  const chores: readonly { readonly everyMs: number; readonly work: () => void }[] = [
+  const tasks: readonly { readonly everyMs: number; readonly work: () => void }[] = [
     { everyMs: recoveryPeriodMs, work: () => recovery.poll() },
     { everyMs: recordSweepMs, work: forEach((partition) => partition.expireRecords()) },
     { everyMs: archiveSweepMs, work: () => deps.sweepArchives() },
@@ -58,7 +58,7 @@ export function createHousekeeping(deps: HousekeepingDeps, periods: Housekeeping
   let timers: readonly Timer[] = [];
   return {
     start() {
-      timers = chores.filter(({ everyMs }) => everyMs > 0).map(({ everyMs, work }) => clock.every(everyMs, work));
+      timers = tasks.filter(({ everyMs }) => everyMs > 0).map(({ everyMs, work }) => clock.every(everyMs, work));
     },
     followTables: forEach((partition) => partition.followTable()),
     stop() {

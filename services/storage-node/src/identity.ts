@@ -1,6 +1,6 @@
-// The identity of this node: a name given by its operator, a random incarnation made with its data directory, and a
-// number given by the cluster. A node whose disk is lost has another incarnation and gets another number, so that its
-// replicas can never be mistaken for the ones that were lost.
+// The identity of this node: a name given by its operator, a random id, its *incarnation*, made with its data
+// directory, and a number given by the cluster. A node whose disk is lost has another incarnation and gets another
+// number, so that its replicas can never be mistaken for the ones that were lost.
 //
 // Founding. The initial members found the cluster together, without a control plane to ask. A new node asks all other
 // initial members for their identities. If each is as new as itself, or founded the cluster together with this very

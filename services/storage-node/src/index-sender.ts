@@ -1,6 +1,7 @@
 // Sends changes from the partitions on this node to the partitions of global secondary indexes. It finds them in this
-// node's copy of the map, and their leaders as for all commands (packages/cluster, dispatch.ts). A batch without a
-// response times out; the index queue then consults the map again and retries it (packages/partition, index-queue.ts).
+// node's copy of the cluster map, and their leaders as for all commands (packages/cluster, dispatch.ts). A batch
+// without a response times out; the index queue then consults the map again and retries it (packages/partition,
+// index-queue.ts).
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { BatchDispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";

@@ -35,11 +35,11 @@ export function createNodeMetrics(metrics: Metrics): (status: NodeStatus) => voi
   const reserveBytes = metrics.gauge("azimuth_disk_reserve_bytes", "With fewer bytes free, new data is rejected");
   const gauge = (name: string, help: string, labels: readonly string[]) =>
     showingOnly(metrics.gauge(name, help, labels));
-  const ofPartition = ["partition", "table"];
+  const partitionLabels = ["partition", "table"];
   const applied = gauge("azimuth_applied_index", "Last applied log index of a group", ["group"]);
   const commit = gauge("azimuth_commit_index", "Last log index known to be committed of a group", ["group"]);
-  const items = gauge("azimuth_partition_items", "Items in a partition", ofPartition);
-  const bytes = gauge("azimuth_partition_bytes", "Bytes of items in a partition", ofPartition);
+  const items = gauge("azimuth_partition_items", "Items in a partition", partitionLabels);
+  const bytes = gauge("azimuth_partition_bytes", "Bytes of items in a partition", partitionLabels);
   return (status) => {
     revision.set(status.revision);
     logBytes.set(status.log.bytes);

@@ -18,6 +18,7 @@ export type NodeResponse = { readonly status: number } & {
     | { readonly error: string };
 };
 
+/** A node with the number of its replicas, here called copies. */
 export interface NodeCopies {
   readonly name: string;
   readonly zone: string;

@@ -10,7 +10,7 @@ import type { Partition } from "@azimuth/partition/partition.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import type { DiskStatus } from "./disk-guard.ts";
 
-interface Known {
+interface TrackedPartition {
   readonly descriptor: PartitionDescriptor;
   /** The partition's largest size since it was last compacted. */
   bytesMax: number;
@@ -22,7 +22,7 @@ interface Known {
 /** The share of a partition that must be deleted for a compaction to be worthwhile. */
 const deletedShareMin = 0.1;
 /** With more tracked partitions than this, removed ones are forgotten. */
-const knownMax = 10_000;
+const trackedMax = 10_000;
 /** The number of checks after which a removed replica's data is assumed to be deleted. */
 const pollsGoneMin = 5;
 
@@ -30,30 +30,30 @@ const pollsGoneMin = 5;
 export function createReclaimer(
   engine: Engine, partitions: () => Iterable<Partition>,
 ): (status: DiskStatus | undefined) => void {
-  const knownByPartition = new Map<number, Known>();
+  const tracked = new Map<number, TrackedPartition>();
   let isBusy = false;
 
   const poll = (): void => {
-    for (const [partition, known] of knownByPartition) {
+    for (const [partition, known] of tracked) {
       known.bytes = 0;
-      if (++known.pollsGone > 1 && knownByPartition.size > knownMax) knownByPartition.delete(partition);
+      if (++known.pollsGone > 1 && tracked.size > trackedMax) tracked.delete(partition);
     }
     for (const { descriptor, statistics: { bytes } } of partitions()) {
       const { partition } = descriptor;
-      const bytesMax = Math.max(bytes, knownByPartition.get(partition)?.bytesMax ?? 0);
-      knownByPartition.set(partition, { descriptor, bytes, bytesMax, pollsGone: 0 });
+      const bytesMax = Math.max(bytes, tracked.get(partition)?.bytesMax ?? 0);
+      tracked.set(partition, { descriptor, bytes, bytesMax, pollsGone: 0 });
     }
   };
 
   return (status) => {
     poll();
     if (status === undefined || status.room === "enough" || isBusy) return;
-    for (const [partition, { descriptor, bytes, bytesMax, pollsGone }] of knownByPartition) {
+    for (const [partition, { descriptor, bytes, bytesMax, pollsGone }] of tracked) {
       const isGone = pollsGone >= pollsGoneMin;
       const hasShrunk = pollsGone === 0 && bytesMax - bytes > bytesMax * deletedShareMin;
       if (!isGone && !(hasShrunk && bytes < status.freeBytes / 2)) continue;
-      if (isGone) knownByPartition.delete(partition);
-      else knownByPartition.set(partition, { descriptor, bytes, bytesMax: bytes, pollsGone });
+      if (isGone) tracked.delete(partition);
+      else tracked.set(partition, { descriptor, bytes, bytesMax: bytes, pollsGone });
       isBusy = true;
       const { tableId, firstToken, lastToken, localIndexes = [] } = descriptor;
       const ranges = [tableId, ...localIndexes].map((id) => partitionRange(id, firstToken, lastToken));

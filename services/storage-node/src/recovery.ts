@@ -1,6 +1,6 @@
-// The node's part in transactions: it asks the ledger about locks on items of its partitions and resolves transactions
-// that coordinators abandoned (packages/partition, transaction-recovery.ts). For that it reaches other partitions as a
-// router does.
+// The node's part in transactions: it asks the ledger (the system table of transaction decisions) about locks on items
+// of its partitions and resolves transactions that coordinators abandoned (packages/partition,
+// transaction-recovery.ts). For that it reaches other partitions as a router does.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
@@ -16,7 +16,7 @@ export interface RecoveryParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly dispatcher: Dispatcher;
-  /** The map that the dispatcher follows. */
+  /** The cluster map that the dispatcher follows. */
   readonly routes: MapFollower;
   readonly engine: Engine;
   partitions(): Iterable<Partition>;

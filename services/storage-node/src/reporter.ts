@@ -1,6 +1,6 @@
 // Reports this node's replicas and their status to the control plane (Raft group 0): every half second, and immediately
 // when one is created or destroyed. The autoadmin, which plans placement and splits, knows the nodes only by these
-// reports, so they also name the partitions that have grown too large, with the point at which to split them. All nodes
+// reports, so they also list the partitions that have grown too large, with the point at which to split them. All nodes
 // of the control plane get the reports, so that its next leader has them too.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";

@@ -1,5 +1,5 @@
-// Decodes the bodies of requests and notices that enter a node, and checks that they have the members on which the code
-// relies. A body that does not is rejected with MalformedBody before anything has been done.
+// Decodes the bodies of requests and notices (one-way messages) that enter a node, and checks that they have the
+// members on which the code relies. A body that does not is rejected with MalformedBody before anything has been done.
 import type { ControlRequest } from "@azimuth/cluster/control/commands.ts";
 import { isControlOperation } from "@azimuth/cluster/control/control-operations.ts";
 import type { Instruction } from "@azimuth/cluster/control/instructions.ts";

@@ -1,6 +1,6 @@
-// Handles the requests to a storage node: writes and reads of its partitions, control commands, watches of the map, and
-// identity requests. There is one function per method. Statuses other than "ok" tell the sender how to correct its map
-// or its choice of node.
+// Handles the requests to a storage node: writes and reads of its partitions, control commands, subscriptions to the
+// cluster map (watches), and identity requests. There is one function per method. Statuses other than "ok" tell the
+// sender how to correct its map or its choice of node.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -34,7 +34,7 @@ export interface RequestHandlerDeps {
   readonly expired?: ExpiredCounts;
   /** Returns undefined until the node has opened its replicas. */
   replicas(): Replicas | undefined;
-  /** Returns undefined on nodes that hold no replica of group 0. */
+  /** Returns undefined on nodes that hold no replica of the control plane. */
   controlPlane(): { readonly plane: ControlPlane; readonly watches: WatchServer; isInTouch(): boolean } | undefined;
   /** This node's own copy of the map. */
   map(): ClusterMap;
@@ -161,7 +161,10 @@ function replyWith(partition: Partition, answer: PartitionReply, reply: Reply, r
   }
 }
 
-/** Encodes the last split, for the response to a request with an older epoch (packages/cluster, dispatch.ts). */
+/**
+ * Encodes the last split, for the response to a request with an older epoch (version of the key range; see
+ * packages/cluster, dispatch.ts).
+ */
 function encodeLastSplit({ descriptor: { epoch }, statistics: { lastSplit } }: Partition): Uint8Array {
   return lastSplit === undefined ? empty : encodeBody({ epoch, ...lastSplit } as unknown as Plain);
 }

@@ -1,7 +1,7 @@
-// Handles an operator's request to split a partition: POST /split?partition=7&at=8000 responds with the child's number
-// or with one sentence that says why not. Any node takes the request and passes it to the control plane, which decides;
-// the partition's leader executes the split. The request names the range that this node's map shows. So a request that
-// is repeated, or comes after another one, cannot split one of the new halves.
+// Handles an operator's request to split a partition: POST /split?partition=7&at=8000 responds with the new partition's
+// number or with one sentence that says why not. Any node takes the request and passes it to the control plane, which
+// decides; the partition's leader executes the split. The request specifies the range that this node's cluster map
+// shows. So a request that is repeated, or comes after another one, cannot split one of the new halves.
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import type { ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
@@ -10,7 +10,7 @@ import { tokenBeginningWith } from "@azimuth/placement/token.ts";
 
 export interface SplitRequest {
   readonly partition: number;
-  /** First token of the second half; the middle of the range when undefined. */
+  /** The first token (partition key hash) of the second half; the middle of the range when undefined. */
   readonly at: string | undefined;
 }
 

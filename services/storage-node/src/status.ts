@@ -15,7 +15,7 @@ export interface NodeGroupStatus extends Omit<GroupStatus, "config"> {
   readonly table?: string | undefined;
   readonly firstToken?: string | undefined;
   readonly lastToken?: string | undefined;
-  /** A split in progress, by the map that this node follows: the other half's number and first token. */
+  /** A split in progress, by this node's cluster map: the other half's number and first token (key hash). */
   readonly splitting?: { readonly child: number; readonly at: string } | undefined;
   readonly items: number;
   readonly bytes: number;
@@ -29,6 +29,7 @@ export interface NodeStatus {
   readonly name: string;
   readonly zone: string;
   readonly node: number;
+  /** The random id of the node's data directory. */
   readonly incarnation: string;
   /** Whether an operator has asked to drain the node, even if it is empty by now. */
   readonly draining: boolean;

@@ -139,7 +139,7 @@ export interface StorageNode {
   split(request: SplitRequest, done: (response: SplitResponse) => void): void;
   /** Sends the control plane an operator's action on a node, this one or another. */
   action(request: NodeRequest, done: (response: NodeResponse) => void): void;
-  /** Whether the conversion of the archive is complete, by this node's map. */
+  /** Whether all objects in the archive have been encrypted, by this node's cluster map. */
   isArchiveEncrypted(): boolean;
   /** Records in the control plane that the archive is encrypted. `done` gets the reason if that failed. */
   noteArchiveEncrypted(done: (failure: string | undefined) => void): void;
@@ -150,7 +150,10 @@ export interface StorageNode {
   stop(done: () => void): void;
   /** Throws if a replica violates an invariant; for simulation, between events. */
   checkInvariants(): void;
-  /** Visits each replica's status, far more cheaply than `status`; for the lab, which asks after every event. */
+  /**
+   * Visits each replica's status, far more cheaply than `status`; for the lab (the simulator in a browser), which asks
+   * after every event.
+   */
   visitReplicas(visit: (status: GroupStatus, partition: Partition | undefined) => void): void;
   /** The ranges of the engine that make up a partition's state here; for simulation. */
   rangesOf(partition: number): readonly { readonly start: Uint8Array; readonly end: Uint8Array }[];
@@ -248,7 +251,7 @@ class NodeProcess implements StorageNode {
     if (this.#identity.number !== 0) return this.#open();
     const founding = { clock, log, requester: this.#requester, controlClient: this.#connection.controlClient };
     obtainNodeNumber(founding, this.#identity, { name, zone, endpoint }, members, (found) => {
-      this.#identify(found);
+      this.#saveIdentity(found);
       this.#open();
     });
   }
@@ -380,7 +383,7 @@ class NodeProcess implements StorageNode {
       founders: this.#names.founders,
       identity: () => this.#identity,
       create: () => this.#createControl(host),
-      joined: (controlReplica) => this.#identify({ ...this.#identity, controlReplica }),
+      joined: (controlReplica) => this.#saveIdentity({ ...this.#identity, controlReplica }),
       left: () => this.#mapChanged(),
     });
   }
@@ -414,7 +417,7 @@ class NodeProcess implements StorageNode {
     });
   }
 
-  #identify(identity: Identity): void {
+  #saveIdentity(identity: Identity): void {
     this.#identity = identity;
     saveIdentity(this.#deps.files, identity);
   }

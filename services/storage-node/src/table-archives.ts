@@ -1,6 +1,6 @@
-// The node's part in the archives of tables. Its partitions write and read them (packages/partition, archiving/). The
-// node that leads the control plane also deletes the objects that no point-in-time recovery, backup or restore in
-// progress needs.
+// The node's part in the archives of tables (their snapshots and changes in an object store). Its partitions write and
+// read them (packages/partition, archiving/). The node that leads the control plane also deletes the objects that no
+// point-in-time recovery, backup or restore in progress needs.
 import { listArchive, tableOfKey } from "@azimuth/archive/archive-names.ts";
 import { StoreProblem, type ObjectStore } from "@azimuth/archive/object-store.ts";
 import { isOfOtherCluster, withOwners } from "@azimuth/archive/owners.ts";
@@ -28,7 +28,7 @@ export interface TableArchives extends ArchiveDeps {
 
 /** The minimum time between two log lines about archive failures. */
 const logAgainAfterMs = 60_000;
-const askedForMs = 5000;
+const controlTimeoutMs = 5000;
 
 export function createTableArchives(deps: TableArchivesDeps): TableArchives {
   const { clock, log, metrics, store, follower } = deps;
@@ -44,8 +44,8 @@ export function createTableArchives(deps: TableArchivesDeps): TableArchives {
     log.warn("the archive of tables cannot be used; it will be retried", { reason: problem.message });
   };
 
-  const keptOf = (table: string): Promise<RestorePoints> => new Promise((resolve, reject) => {
-    const limit = clock.after(askedForMs, () =>
+  const restorePointsOf = (table: string): Promise<RestorePoints> => new Promise((resolve, reject) => {
+    const limit = clock.after(controlTimeoutMs, () =>
       reject(new StoreProblem("Unavailable", "the control plane did not respond")));
     deps.controlPlane()?.archives((archives) => {
       limit.cancel();
@@ -60,7 +60,7 @@ export function createTableArchives(deps: TableArchivesDeps): TableArchives {
       if (table === undefined || await isOfOtherCluster(store, table, follower.clusterId)) continue;
       // List first and ask the control plane afterwards, so that objects written in between are not deleted.
       const archive = await listArchive(store, table);
-      for (const key of obsoleteObjectsIn(archive, await keptOf(table))) await store.delete(key);
+      for (const key of obsoleteObjectsIn(archive, await restorePointsOf(table))) await store.delete(key);
     }
   };
 

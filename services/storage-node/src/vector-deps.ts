@@ -1,5 +1,5 @@
-// What a storage node gives the partitions of vector indexes: one memory for all their vectors, and a count of their
-// searches, by which an operator sees whether results are exact and whether the memory suffices.
+// What a storage node gives the partitions of vector indexes: one in-memory cache for all their vectors, and a count of
+// their searches, by which an operator sees whether results are exact and whether the cache is large enough.
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import type { VectorDeps } from "@azimuth/partition/deps.ts";
 import { exactVectorsMax, vectorBytesMax } from "@azimuth/partition/limits.ts";

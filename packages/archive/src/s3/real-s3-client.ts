@@ -23,12 +23,12 @@ interface SdkError extends Error {
 export class BucketClient {
   readonly Bucket: string;
   readonly #client: S3Client;
-  readonly #place: string;
+  readonly #bucketUrl: string;
 
   constructor(settings: S3Settings, bucket: string) {
     this.Bucket = bucket;
     this.#client = clientBySettings.get(settings) ?? createClient(settings);
-    this.#place = `${settings.endpoint}/${bucket}`;
+    this.#bucketUrl = `${settings.endpoint}/${bucket}`;
     clientBySettings.set(settings, this.#client);
   }
 
@@ -49,7 +49,7 @@ export class BucketClient {
   }
 
   problem(cause: string): StoreProblem {
-    return new StoreProblem("Unavailable", `${this.#place}: ${cause}`);
+    return new StoreProblem("Unavailable", `${this.#bucketUrl}: ${cause}`);
   }
 
   /** Returns the error for a response that reports success but lacks what S3 always sends. */
@@ -63,7 +63,7 @@ export class BucketClient {
     const cause = Code !== undefined ? `${Code} ${message}`
       : code ?? (status === undefined ? message : `HTTP ${status} without a document of S3; is this an S3 endpoint?`);
     const kind = Code === "NoSuchBucket" ? Code : isDenied ? "AccessDenied" : "Unavailable";
-    return new StoreProblem(kind, `${this.#place}: ${cause}`);
+    return new StoreProblem(kind, `${this.#bucketUrl}: ${cause}`);
   }
 }
 

@@ -1,4 +1,5 @@
-// The actions that the autoadmin plans: a command that group 0 records, or an instruction to a node.
+// The actions that the autoadmin (the control plane's background planner) plans: a command that the control plane
+// records in its Raft log, or an instruction to a node.
 import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
 import type { Instruction } from "@azimuth/cluster/control/instructions.ts";
 

@@ -1,8 +1,8 @@
-// The autoadmin maintains the cluster without an operator. It runs on the leader of group 0 and collects the nodes'
-// reports. control-plane.ts calls `run` every half second and soon after a change: the autoadmin then makes a plan
-// (plan.ts) and executes it, by commands through group 0's log and by instructions to nodes. `runTables` plans the
-// tables' part immediately when a client waits for one. The autoadmin makes no new plan while its commands are in
-// flight, because they change what the plan should see.
+// The autoadmin maintains the cluster without an operator. It runs on the leader of the control plane (Raft group 0)
+// and collects the nodes' periodic status reports. control-plane.ts calls `run` every half second and soon after a
+// change: the autoadmin then makes a plan (plan.ts) and executes it, by commands through group 0's log and by
+// instructions to nodes. `runTables` plans the tables' part immediately when a client waits for one. The autoadmin
+// makes no new plan while its commands are in flight, because they change what the plan should see.
 //
 // The reports also give the sizes of tables that DescribeTable shows. Nothing here is replicated: a new leader collects
 // reports of its own.
@@ -60,8 +60,8 @@ interface Memory extends Observations {
 }
 
 export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions): Autoadmin {
-  const blankAt = (now: number): Memory => blank(now, options);
-  let memory = blankAt(0);
+  const emptyMemoryAt = (now: number): Memory => emptyMemory(now, options);
+  let memory = emptyMemoryAt(0);
   let commandsInFlight = 0;
 
   const execute = (action: Action): void => {
@@ -82,10 +82,10 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
 
   return {
     start() {
-      memory = blankAt(deps.clock.now());
+      memory = emptyMemoryAt(deps.clock.now());
     },
     stop() {
-      memory = blankAt(deps.clock.now());
+      memory = emptyMemoryAt(deps.clock.now());
     },
     report(report) {
       const before = memory.reports.get(report.node)?.report;
@@ -93,7 +93,7 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
       if (isOld) return false;
       memory.reports.set(report.node, { report, receivedAt: deps.clock.now() });
       memory.loads.note(report.groups, deps.clock.now());
-      return before === undefined || hasOtherShape(before.groups, report.groups);
+      return before === undefined || hasRelevantChange(before.groups, report.groups);
     },
     run(state) {
       // Its own commands change what the next plan should see: wait for them.
@@ -113,9 +113,9 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
     restorableTo(state, table) {
       const { clock } = deps;
       const view = viewCluster(state, memory, options, clock.now());
-      const behind = state.partitionsOf(table.tableId).map(({ partition }) => view.group(partition).leader?.archived)
+      const stuckAt = state.partitionsOf(table.tableId).map(({ partition }) => view.group(partition).leader?.archived)
         .flatMap((archived) => (archived?.isFailing === true ? archived.settled : []));
-      return Math.min(clock.wallNow(), ...behind);
+      return Math.min(clock.wallNow(), ...stuckAt);
     },
     archivedThrough(state, table) {
       const leaders = leadersOf(viewCluster(state, memory, options, deps.clock.now()), table) ?? [];
@@ -128,12 +128,12 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
           const { leader, freshest } = view.group(partition);
           return leader ?? freshest ?? [];
         });
-      const ofTable = reportsOf(table.tableId);
-      const local = ofTable.flatMap(({ localIndexes = [] }) => localIndexes);
+      const tableReports = reportsOf(table.tableId);
+      const local = tableReports.flatMap(({ localIndexes = [] }) => localIndexes);
       const indexes = Object.fromEntries((table.indexes ?? []).map(({ kind, name, indexId }) => [name, total(
         kind === "local" ? local.filter((size) => size.indexId === indexId) : reportsOf(indexId),
       )]));
-      return { ...total(ofTable), ...(Object.keys(indexes).length === 0 ? {} : { indexes }) };
+      return { ...total(tableReports), ...(Object.keys(indexes).length === 0 ? {} : { indexes }) };
     },
   };
 }
@@ -147,7 +147,7 @@ function total(
   };
 }
 
-function blank(now: number, { partitionUnits }: AutoadminOptions): Memory {
+function emptyMemory(now: number, { partitionUnits }: AutoadminOptions): Memory {
   // Leaders are not balanced until a first period of reports has arrived.
   return {
     leadingSince: now,
@@ -160,16 +160,16 @@ function blank(now: number, { partitionUnits }: AutoadminOptions): Memory {
   };
 }
 
-function hasOtherShape(before: readonly GroupReport[], after: readonly GroupReport[]): boolean {
+function hasRelevantChange(before: readonly GroupReport[], after: readonly GroupReport[]): boolean {
   return before.length !== after.length || after.some((group, position) => {
     const known = before[position];
     // The reports of an idle group are the same object (cluster's report-changes.ts).
-    return known !== group && (known === undefined || shapeOf(known) !== shapeOf(group));
+    return known !== group && (known === undefined || relevantFieldsOf(known) !== relevantFieldsOf(group));
   });
 }
 
 /** Returns the fields of a report that matter to plans, without the counters that always grow. */
-function shapeOf(group: GroupReport): string {
+function relevantFieldsOf(group: GroupReport): string {
   return [
     group.group, group.replica, group.role, group.initialised, group.joint, group.corrupted, group.lastSplit?.child,
     group.splitAt, group.voters.join("+"), group.learners.join("+"),

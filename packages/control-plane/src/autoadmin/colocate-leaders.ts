@@ -2,7 +2,7 @@
 // go to one zone. Then a batch of requests takes one log write on each node and one message on each link, however many
 // partitions it touches. With leaders in three zones it takes three of each, and the same processors do the work.
 //
-// The zone is the one whose leaders serve most. Each transfer adds to that, so the result is stable.
+// The zone is the one whose leaders have the most load. Each transfer adds to that, so the result is stable.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { Action } from "./action.ts";
 import { groupsByLeader, transferCandidates, isAtRest, transfer } from "./leaderships.ts";
@@ -34,10 +34,10 @@ export function planColocation(view: ClusterView): readonly Action[] {
   for (const { leader, load } of used) {
     loadByZone.set(zoneOf(leader.replica), (loadByZone.get(zoneOf(leader.replica)) ?? 0) + load);
   }
-  const [home] = [...loadByZone].toSorted(([, left], [, right]) => right - left).map(([zone]) => zone);
+  const [busiest] = [...loadByZone].toSorted(([, left], [, right]) => right - left).map(([zone]) => zone);
   return used
-    .filter((led) => zoneOf(led.leader.replica) !== home && isAtRest(view, led))
+    .filter((led) => zoneOf(led.leader.replica) !== busiest && isAtRest(view, led))
     .flatMap((led) =>
-      transferCandidates(view, led).filter((to) => zoneOf(to) === home).slice(0, 1).map((to) => transfer(led, to)))
+      transferCandidates(view, led).filter((to) => zoneOf(to) === busiest).slice(0, 1).map((to) => transfer(led, to)))
     .slice(0, transfersPerRoundMax);
 }

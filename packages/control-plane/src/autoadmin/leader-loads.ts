@@ -1,5 +1,5 @@
-// Computes how busy each partition's leader has been, from the counts in the nodes' reports: 1 is a partition's full
-// throughput. Steps of ten seconds and a moving average keep a short burst from moving anything.
+// Computes how busy each partition's leader has been, from the counts in the nodes' status reports: 1 is a partition's
+// full throughput. Steps of ten seconds and a moving average keep a short burst from moving leaders.
 import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
 import type { Throughput } from "@azimuth/model/table.ts";
 
@@ -13,7 +13,7 @@ interface Measured {
 
 const stepMs = 10_000;
 /** The weight of the newest step in the average: the last half minute makes up seven eighths. */
-const newShare = 0.5;
+const newestWeight = 0.5;
 
 export class LeaderLoads {
   readonly #ceiling: Throughput;
@@ -37,7 +37,7 @@ export class LeaderLoads {
       if (seconds * 1000 < stepMs) continue;
       const reads = (readUnits - last.readUnits) / this.#ceiling.readUnits;
       const writes = (writeUnits - last.writeUnits) / this.#ceiling.writeUnits;
-      const load = last.load * (1 - newShare) + ((reads + writes) / seconds) * newShare;
+      const load = last.load * (1 - newestWeight) + ((reads + writes) / seconds) * newestWeight;
       this.#byGroup.set(group, { replica, at: now, readUnits, writeUnits, load });
     }
   }

@@ -6,6 +6,7 @@ import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
 import type { Action } from "./action.ts";
 import { isControlGroup, type ClusterView } from "./observations.ts";
 
+/** A partition with the latest status report of its leader. */
 export interface Led {
   readonly record: PartitionRecord;
   readonly leader: GroupReport;
@@ -31,10 +32,11 @@ function isOnDrainingNode(view: ClusterView, leader: GroupReport): boolean {
   return view.state.nodes.get(nodeOfReplica(leader.replica))?.state === "draining";
 }
 
+/** Returns whether the group has had no recent transfer and has no membership change in progress. */
 export function isAtRest(view: ClusterView, { record, leader }: Led): boolean {
   const last = view.observations.lastTransferByGroup.get(record.partition);
-  const isCool = last === undefined || view.now - last >= view.options.transferCooldownMs;
-  return isCool && record.replacing === undefined && !leader.joint;
+  const isPastCooldown = last === undefined || view.now - last >= view.options.transferCooldownMs;
+  return isPastCooldown && record.replacing === undefined && !leader.joint;
 }
 
 /** Returns the voters on live nodes that could take over immediately. */

@@ -81,7 +81,7 @@ export interface Observations {
 export interface GroupView {
   /** The report of the replica that leads, of the highest term reported by a live node. */
   leader: GroupReport | undefined;
-  /** The report with the newest settled membership. */
+  /** The report with the newest membership that is not a joint configuration. */
   freshest: GroupReport | undefined;
   readonly byReplica: Map<number, GroupReport>;
 }
@@ -123,7 +123,7 @@ export function viewCluster(
     isSilent: (node) => silence(node) >= options.nodeLiveWithinMs,
     isDead(node) {
       const record = state.nodes.get(node);
-      // A founder of group 0 has replicas before it has registered.
+      // A node that founded the control plane has replicas before it has registered.
       if (record === undefined) return silence(node) >= options.nodeDeadAfterMs;
       return record.retired === true || silence(node) >= options.nodeDeadAfterMs;
     },

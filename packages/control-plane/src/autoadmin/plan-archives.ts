@@ -1,5 +1,6 @@
-// Plans the events that follow from reports on archives: point-in-time recovery can begin, a backup is complete, a
-// restored table may load its items, or has loaded them. Expired backups are deleted.
+// Plans the events that follow from the leaders' reports on archives (tables' snapshots and changes in an object
+// store): point-in-time recovery can begin, a backup is complete, a restored table may load its items, or has loaded
+// them. Expired backups are deleted.
 import type { BackupRecord } from "@azimuth/model/backup.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ArchiveEventCommand } from "@azimuth/cluster/control/commands.ts";
@@ -15,7 +16,7 @@ export function planArchives(view: ClusterView): readonly Action[] {
   const events: Event[] = [];
   for (const table of tables.values()) {
     const { tableId, archiving, recovery, restored, status } = table;
-    const from = recovery !== undefined && recovery.from === undefined ? basedSince(view, table) : undefined;
+    const from = recovery !== undefined && recovery.from === undefined ? restorableSince(view, table) : undefined;
     if (from !== undefined && archiving !== undefined) {
       events.push({ event: "based", tableId, number: archiving.number, from });
     }
@@ -43,7 +44,7 @@ function planBackup(
   const source = archivedTable(view.state, table.uuid);
   if (source === undefined) return [];
   if (time === undefined) {
-    const from = basedSince(view, source);
+    const from = restorableSince(view, source);
     return from === undefined ? [] : [{ event: "backup-dated", backup: id, time: Math.max(from, view.wallNow) }];
   }
   const leaders = leadersOf(view, source);
@@ -52,8 +53,11 @@ function planBackup(
   return [{ event: "backup-made", backup: id, itemCount: sum("items"), bytes: sum("bytes") }];
 }
 
-/** Returns the earliest time that all partitions can restore in the current archiving; undefined if there is none. */
-function basedSince(view: ClusterView, table: TableDefinition): number | undefined {
+/**
+ * Returns the earliest time that all partitions can restore since archiving was last turned on; undefined if there is
+ * none.
+ */
+function restorableSince(view: ClusterView, table: TableDefinition): number | undefined {
   const starts = leadersOf(view, table)?.map(({ archived }) =>
     (archived?.isOpen === true && archived.number === table.archiving?.number ? archived.from : undefined));
   if (starts === undefined || starts.length === 0) return undefined;

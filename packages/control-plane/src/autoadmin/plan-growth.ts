@@ -1,7 +1,7 @@
 // Plans splits that give a table the partitions that its capacity needs. A local cluster begins its tables with one
 // partition, which serves a quarter of what a new on-demand table may have. That matters only where limits are
-// enforced, so a table that is tagged for it (packages/capacity/src/enforcement.ts) is split until it has as many as on
-// a cluster that enforces them for all.
+// enforced, so a table that is tagged for it (packages/capacity/src/enforcement.ts) is split until it has as many
+// partitions as on a cluster that enforces them for all.
 import { enforcementTag } from "@azimuth/capacity/enforcement.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";
@@ -14,7 +14,7 @@ import type { ClusterView } from "./observations.ts";
 export function planGrowth(view: ClusterView): readonly Action[] {
   return [...view.state.tables.values()]
     .filter(({ status, tags }) => status === "ACTIVE" && tags[enforcementTag] === "enforce")
-    .flatMap((table) => throughputsOf(table).flatMap(([id, throughput]) => planPart(view, table, id, throughput)));
+    .flatMap((table) => throughputsOf(table).flatMap(([id, throughput]) => planSplit(view, table, id, throughput)));
 }
 
 /** Returns the throughput of the table and of each global index, with their ids. */
@@ -25,7 +25,7 @@ function throughputsOf(
   return [[tableId, throughput], ...others.map((index) => [index.indexId, index.throughput] as const)];
 }
 
-function planPart(
+function planSplit(
   view: ClusterView, { billingMode }: TableDefinition, id: number, throughput: Throughput,
 ): readonly Action[] {
   const records = view.state.partitionsOf(id);
@@ -38,6 +38,7 @@ function planPart(
   return [command({ operation: "StartSplit", partition, epoch })];
 }
 
+/** `splitRests` means that a split would have to wait, as for an index that lags. */
 function canBeSplit(view: ClusterView, { partition, replacing, firstToken, lastToken }: PartitionRecord): boolean {
   const { leader } = view.group(partition);
   return leader !== undefined && leader.splitRests !== true && replacing === undefined && firstToken < lastToken;

@@ -47,8 +47,8 @@ function bestMove(
 ): { readonly led: Led; readonly from: number; readonly to: number } | undefined {
   const isDraining = (node: number): boolean => view.state.nodes.get(node)?.state === "draining";
   const weightOf = (node: number): number => (isDraining(node) ? drainingWeight : (weightByNode.get(node) as number));
-  const givers = [...ledByNode.keys()].toSorted((left, right) => weightOf(right) - weightOf(left) || left - right);
-  for (const from of givers) {
+  const sources = [...ledByNode.keys()].toSorted((left, right) => weightOf(right) - weightOf(left) || left - right);
+  for (const from of sources) {
     let best: { led: Led; from: number; to: number; gain: number } | undefined;
     for (const led of ledByNode.get(from) as readonly Led[]) {
       if (moved.has(led.record.partition) || !isAtRest(view, led)) continue;

@@ -15,12 +15,12 @@ export function planNodes(view: ClusterView): readonly Action[] {
       if (!isMentioned(view.state, node)) actions.push(command({ operation: "ForgetNode", node }));
       continue;
     }
-    const silent = view.isDead(node);
+    const isDead = view.isDead(node);
     const received = view.observations.reports.get(node);
     const change = (to: NodeState): void =>
       void actions.push(command({ operation: "SetNodeState", node, state: to, from: state }));
-    if (state === "up" && silent) change("down");
-    if (state === "down" && !silent && received !== undefined) change("up");
+    if (state === "up" && isDead) change("down");
+    if (state === "down" && !isDead && received !== undefined) change("up");
   }
   return actions;
 }

@@ -1,7 +1,7 @@
 // Plans moves of replicas, so that all nodes of a zone hold about as many. When everything is healthy and a
 // node of a zone has clearly more replicas than another one of the same zone (a node joined, or came back
-// empty), one replica at a time moves over. The ring says which: a partition whose walk meets the emptier
-// node before the fuller one belongs there anyway.
+// empty), one replica at a time moves over. The consistent-hashing ring says which: if a walk along it from a
+// partition's position meets the emptier node before the fuller one, the partition belongs there anyway.
 import { angleOf, type Ring } from "@azimuth/placement/ring.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";

@@ -5,12 +5,13 @@
 //   StartReplacement (record) → add-learner (group) → it catches up → add-voter + remove, jointly (group)
 //     → RecordMembership (record); the node of the removed replica sees the record and destroys it
 //
-// The first and the last step are commands of group 0, the middle ones instructions to the partition's leader. A step
-// is derived from what the record and the group's own membership say now, never from a memory of the step before, so
-// the sequence survives the loss of either leader anywhere in between.
+// The first and the last step are commands that change the partition's record in the control plane, the middle ones
+// instructions to the partition's leader. A step is derived from what the record and the group's own membership say
+// now, never from a memory of the step before, so the sequence survives the loss of either leader anywhere in between.
 //
-// One change per partition at a time, a bounded number in the cluster; nothing starts without a leader that could
-// execute it, nor without a target node: during a zone outage the plan waits.
+// A partition has one change at a time, and the cluster a bounded number. Nothing starts without a leader that could
+// execute it, nor without a target node: during a zone outage the plan waits. As a replica id or a node number, 0 means
+// none.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { createRing, type Ring } from "@azimuth/placement/ring.ts";
@@ -34,7 +35,7 @@ export function planReplicas(view: ClusterView): readonly Action[] {
   const ring = createRing(view.liveNodes);
   for (const record of records) {
     const action = record.replacing === undefined
-      ? planSettled(view, record, ring, inProgress < view.options.replacementsMax)
+      ? planWithoutReplacement(view, record, ring, inProgress < view.options.replacementsMax)
       : planReplacement(view, record, record.replacing);
     if (action === undefined) continue;
     if (isStart(action)) inProgress++;
@@ -49,7 +50,7 @@ function isStart(action: Action): boolean {
 }
 
 /** Plans for a partition that has no replacement in progress. */
-function planSettled(
+function planWithoutReplacement(
   view: ClusterView, record: PartitionRecord, ring: Ring<NodeRecord>, mayStart: boolean,
 ): Action | undefined {
   const { leader, freshest } = view.group(record.partition);

@@ -37,6 +37,7 @@ function planNext(view: ClusterView, { partition, splitting, replacing }: Partit
   return [{ kind: "instruct", node: nodeOfReplica(leader.replica), instruction }];
 }
 
+/** `splitRests` means that a split would have to wait, as for an index that lags. */
 function isProgressing(view: ClusterView, { partition, replacing }: PartitionRecord): boolean {
   const { leader } = view.group(partition);
   return leader !== undefined && leader.splitRests !== true && replacing === undefined;

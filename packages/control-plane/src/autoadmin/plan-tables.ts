@@ -1,7 +1,7 @@
-// Plans the life-cycle changes of tables and global indexes that depend on reports. A table becomes ACTIVE when its
-// partitions have leaders; an index that is added to it, when every partition of the table has backfilled it; a stream
-// is enabled or disabled when every partition has opened or closed it. A restored table waits for its items. A deleted
-// table or index disappears when no node holds a replica of it any more.
+// Plans the life-cycle changes of tables and global indexes that depend on the nodes' status reports. A table becomes
+// ACTIVE when its partitions have leaders; an index that is added to it, when every partition of the table has
+// backfilled it; a stream is enabled or disabled when every partition has opened or closed it. A restored table waits
+// for its items. A deleted table or index disappears when no node holds a replica of it any more.
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { isStreamKept } from "@azimuth/streams/limits.ts";
@@ -32,9 +32,10 @@ export function planTables(view: ClusterView): readonly Action[] {
     if (status === "DELETING" && isGone(view, tableId) && hasDroppedItems(view, table)) {
       actions.push(command({ operation: "TableEvent", tableId, event: "replicas-gone" }));
     }
-    const isOver = status === "ACTIVE" && table.formerName !== undefined && table.archiving?.isOn !== true
+    // A record with a `formerName` is that of a deleted table, kept for its streams and its archive.
+    const isExpired = status === "ACTIVE" && table.formerName !== undefined && table.archiving?.isOn !== true
       && table.streams?.some((stream) => isStreamKept(stream, view.wallNow)) !== true;
-    if (isOver) actions.push(command({ operation: "DeleteTable", name: table.name }));
+    if (isExpired) actions.push(command({ operation: "DeleteTable", name: table.name }));
   }
   return actions;
 }
@@ -92,9 +93,9 @@ function hasLeaders(view: ClusterView, tableId: number): boolean {
 function isGone(view: ClusterView, tableId: number): boolean {
   const { partitions: ids = [], voters: memberships = [] } = view.state.dropping.get(tableId) ?? {};
   const mayServe = memberships.some((voters) => {
-    const isMost = (is: (node: number) => boolean): boolean =>
+    const isMajority = (is: (node: number) => boolean): boolean =>
       voters.filter((voter) => is(nodeOfReplica(voter))).length * 2 > voters.length;
-    return isMost(view.isSilent) && !isMost(view.isDead);
+    return isMajority(view.isSilent) && !isMajority(view.isDead);
   });
   if (mayServe) return false;
   const nodes = [...view.state.nodes.keys()].filter((node) => !view.isSilent(node));

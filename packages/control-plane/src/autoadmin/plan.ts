@@ -1,6 +1,7 @@
-// The autoadmin's planning function: computes from the replicated state, the reports and the time what should
-// be done now. It is pure and does not remember earlier plans. As long as the reports do not show an effect,
-// the same step is planned again, by this leader of group 0 or by the next one.
+// The planning function of the autoadmin, which repairs, splits and balances partitions. It computes from the
+// replicated state, the nodes' status reports and the time what should be done now. It is pure and does not remember
+// earlier plans. As long as the reports do not show an effect, the same step is planned again, by this leader of the
+// control plane or by the next one.
 import type { Action } from "./action.ts";
 import type { ClusterView } from "./observations.ts";
 import { planArchives } from "./plan-archives.ts";

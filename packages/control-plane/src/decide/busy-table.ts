@@ -1,8 +1,8 @@
-// Rejects UpdateTable changes that must wait for another change in progress. Units and billing mode change one at a
-// time. Indexes cannot change while the units do, nor the units while an index is being created or deleted.
+// Rejects UpdateTable changes that must wait for another change in progress. Capacity units and billing mode change one
+// at a time. Indexes cannot change while the units do, nor the units while an index is being created or deleted.
 //
 // Everything else can be changed meanwhile: a table that is UPDATING rejects individual settings, not every request
-// (measured: packages/operations/docs/messages.md, Q).
+// (measured on DynamoDB: packages/operations/docs/messages.md, source Q).
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import type { UpdateTableCommand } from "@azimuth/model/table-commands.ts";
 
@@ -19,19 +19,19 @@ export function busyProblem(table: TableDefinition, { change, indexUpdate }: Cha
     const inUse = problemOfIndex(table, table.indexes?.find((index) => index.name === name));
     if (inUse !== undefined) return inUse;
   }
-  const under = indexesInProgress(table);
+  const inProgress = indexesInProgress(table);
   if (change.billingMode !== undefined || [change, ...changes].some(({ throughput }) => throughput !== undefined)) {
-    return problemOfUnits(table, under);
+    return problemOfUnits(table, inProgress);
   }
   if ([change, ...changes].some(({ onDemandMaximum }) => onDemandMaximum !== undefined)) {
-    return `OnDemandThroughput cannot be updated while ${under === undefined
+    return `OnDemandThroughput cannot be updated while ${inProgress === undefined
       ? "BillingMode update"
-      : `index ${under.isCreated ? "creation" : "deletion"}`} is in progress${under?.isCreated === true
-      ? ` for indexes: [${under.names}]`
+      : `index ${inProgress.isCreated ? "creation" : "deletion"}`} is in progress${inProgress?.isCreated === true
+      ? ` for indexes: [${inProgress.names}]`
       : ""}`;
   }
   const isOnline = indexUpdate?.kind === "create" || indexUpdate?.kind === "delete";
-  if (!isOnline || under !== undefined) return undefined;
+  if (!isOnline || inProgress !== undefined) return undefined;
   return `Can't create or delete indexes while table IOPS are being updated. Table: ${table.name}`;
 }
 
@@ -51,14 +51,14 @@ interface IndexesInProgress {
 
 /** Returns the indexes that keep the table UPDATING; undefined if a change of units does. */
 function indexesInProgress({ indexes = [] }: TableDefinition): IndexesInProgress | undefined {
-  const waited = indexes.filter(({ kind, status, backfilling }) =>
+  const pending = indexes.filter(({ kind, status, backfilling }) =>
     kind === "global" && (status === "DELETING" || (status === "CREATING" && !backfilling)));
-  if (waited.length === 0) return undefined;
-  return { isCreated: waited[0]?.status === "CREATING", names: waited.map(({ name }) => name).join(", ") };
+  if (pending.length === 0) return undefined;
+  return { isCreated: pending[0]?.status === "CREATING", names: pending.map(({ name }) => name).join(", ") };
 }
 
-function problemOfUnits({ name }: TableDefinition, under: IndexesInProgress | undefined): string {
-  if (under === undefined) return `Table IOPS are currently being updated. Table: ${name}`;
-  const done = under.isCreated ? "created" : "deleted";
-  return `Can't change table IOPS when an index is being ${done}. Table: ${name} Indexes: [${under.names}]`;
+function problemOfUnits({ name }: TableDefinition, inProgress: IndexesInProgress | undefined): string {
+  if (inProgress === undefined) return `Table IOPS are currently being updated. Table: ${name}`;
+  const done = inProgress.isCreated ? "created" : "deleted";
+  return `Can't change table IOPS when an index is being ${done}. Table: ${name} Indexes: [${inProgress.names}]`;
 }

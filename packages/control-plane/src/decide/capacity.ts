@@ -20,7 +20,7 @@ type Rejection = NonNullable<ControlOutcome["refused"]>;
 type TableChange = UpdateTableCommand["change"];
 type BillingMode = TableDefinition["billingMode"];
 
-interface Whose {
+interface CheckContext {
   /** The index's name; undefined for the table. */
   readonly index?: string;
   readonly now: number;
@@ -44,7 +44,7 @@ export function capacityProblem(
       return invalidBecause(`ProvisionedThroughput must be specified for index: ${without.name}`);
     }
   }
-  const problem = problemOfOne(table, change, mode, table, { now });
+  const problem = problemOfOwner(table, change, mode, table, { now });
   if (problem !== undefined) return problem;
   for (const indexChange of indexChanges) {
     const { name } = indexChange;
@@ -54,8 +54,8 @@ export function capacityProblem(
       const message = `Cannot update an index that is not a GlobalSecondaryIndex: ${name}`;
       return { type: "ValidationException", message };
     }
-    const whose = { index: name, now };
-    const found = problemOfIndexMode(mode, indexChange) ?? problemOfOne(index, indexChange, mode, table, whose);
+    const context = { index: name, now };
+    const found = problemOfIndexMode(mode, indexChange) ?? problemOfOwner(index, indexChange, mode, table, context);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -97,13 +97,13 @@ export function capacityInResponse(
 ): TableDefinition {
   const isSameMode = before.billingMode === table.billingMode;
   return mapOwners(table, (owner, index) => {
-    const asked = index === undefined ? change : indexChanges.find(({ name }) => name === index);
+    const requested = index === undefined ? change : indexChanges.find(({ name }) => name === index);
     const old = before.indexes?.find(({ name }) => name === index) ?? before;
-    const maximum = asked?.onDemandMaximum;
+    const maximum = requested?.onDemandMaximum;
     const [oldWarm, warm] = [warmThroughputOf(before.billingMode, old), warmThroughputOf(table.billingMode, owner)];
-    const isWarming = isSameMode && asked?.warmThroughput !== undefined
+    const isWarming = isSameMode && requested?.warmThroughput !== undefined
       && (warm.readUnits > oldWarm.readUnits || warm.writeUnits > oldWarm.writeUnits);
-    const hasNewUnits = index !== undefined && asked?.throughput !== undefined;
+    const hasNewUnits = index !== undefined && requested?.throughput !== undefined;
     return {
       ...owner,
       ...(maximum === undefined ? {} : { onDemandMaximum: { ...owner.onDemandMaximum, ...maximum } }),
@@ -172,39 +172,40 @@ function problemOfIndexMode(
   return undefined;
 }
 
-function problemOfOne(
+/** Checks the change for one owner of capacity: the table or one of its global indexes. */
+function problemOfOwner(
   before: Capacity,
   { throughput, onDemandMaximum, warmThroughput }: CapacityChange,
   mode: BillingMode,
   table: TableDefinition,
-  whose: Whose,
+  context: CheckContext,
 ): Rejection | undefined {
   if (mode === "PROVISIONED" && onDemandMaximum !== undefined) {
     const direction = onDemandMaximum.readUnits === undefined ? "Write" : "Read";
-    const owner = whose.index === undefined ? "" : ` for index : ${whose.index}`;
+    const owner = context.index === undefined ? "" : ` for index : ${context.index}`;
     return invalidBecause(`Max${direction}RequestUnits for OnDemandThroughput${owner} cannot be specified ` +
       "when the table BillingMode is PROVISIONED");
   }
   const isSame = mode === "PROVISIONED" && mode === table.billingMode && throughput !== undefined
     && throughput.readUnits === before.throughput.readUnits && throughput.writeUnits === before.throughput.writeUnits;
-  if (isSame) return willNotChange(before.throughput, whose);
+  if (isSame) return willNotChange(before.throughput, context);
   const tooOften = mode === table.billingMode && throughput !== undefined
-    ? decreaseProblem(before, throughput, whose.now)
+    ? decreaseProblem(before, throughput, context.now)
     : undefined;
   if (tooOften !== undefined) return { type: "LimitExceededException", message: tooOften };
   const warm = warmThroughputOf(table.billingMode, before);
-  for (const [direction, asked, has] of [
+  for (const [direction, requested, current] of [
     ["Read", warmThroughput?.readUnits, warm.readUnits], ["Write", warmThroughput?.writeUnits, warm.writeUnits],
   ] as const) {
-    if (asked === undefined || asked >= has) continue;
-    const owner = whose.index === undefined ? "table" : `index ${whose.index}`;
+    if (requested === undefined || requested >= current) continue;
+    const owner = context.index === undefined ? "table" : `index ${context.index}`;
     return invalidBecause(`Requested ${direction}UnitsPerSecond for WarmThroughput for ${owner} is lower than ` +
       "current WarmThroughput, decreasing WarmThroughput is not supported");
   }
   return undefined;
 }
 
-function willNotChange({ readUnits, writeUnits }: Throughput, { index }: Whose): Rejection {
+function willNotChange({ readUnits, writeUnits }: Throughput, { index }: CheckContext): Rejection {
   const [subject, owner] = index === undefined ? ["the table", "the table"] : [`the index ${index}`, `index ${index}`];
   return {
     type: "ValidationException",

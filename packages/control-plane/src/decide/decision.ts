@@ -1,6 +1,6 @@
 // The types of a decision on a control command: what it is made from, and its result. A decision is made once, on the
-// leader of group 0, from the state to which every earlier effect has been applied. The log then carries the
-// decision's effects, not the command.
+// leader of the control plane (Raft group 0), from the state to which every earlier effect has been applied. The log
+// then carries the decision's effects (puts and deletes of records), not the command.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { regionalArn } from "@azimuth/model/arn.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -40,6 +40,7 @@ export interface ControlDecision {
   readonly outcome: ControlOutcome;
 }
 
+/** The decision on a command that is stale or a duplicate. */
 export const ignored: ControlDecision = { effects: [], outcome: { ignored: true } };
 
 export function refused(type: string, message: string): ControlDecision {

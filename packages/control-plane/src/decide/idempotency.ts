@@ -1,6 +1,6 @@
 // Makes table commands idempotent. A router that got no response (the leader died, or the machine was overloaded) sends
-// the command again with the same token, like the retry of a write (docs/internals/decisions/0009). The entry that
-// carries a command's effects also records its response, and a retry gets that instead of "Table already exists".
+// the command again with the same request token, like the retry of a write (docs/internals/decisions/0009). The entry
+// that carries a command's effects also records its response, and a retry gets that instead of "Table already exists".
 //
 // A rejection changes nothing and is not recorded, unless it rejects a retry: the first attempt may still be in flight,
 // and must not be executed after the client got an error. So a first attempt uses only responses recorded by a retry,

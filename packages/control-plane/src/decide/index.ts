@@ -2,7 +2,7 @@
 //
 //   create → CREATING (partitions placed; the table UPDATING)
 //          --allocated--> CREATING, backfilling (the table ACTIVE) --built--> ACTIVE
-//   delete → DELETING (partitions out of the map; the table UPDATING) --gone--> nothing
+//   delete → DELETING (partitions out of the cluster map; the table UPDATING) --gone--> nothing
 //
 // Base partitions maintain an index from when they know of it, and backfill it once it is in that state. One index of a
 // table is made or deleted at a time. Each such change raises the table's `indexVersion` (model/table.ts).
@@ -68,7 +68,7 @@ export function newPartitions(
   });
 }
 
-/** Takes the partitions of a table or an index out of the map and remembers them until no node has any. */
+/** Takes the partitions of a table or an index out of the cluster map, and remembers them until no node has any. */
 export function dropPartitions(
   state: ControlState, id: number, alsoOf: readonly number[] = [],
 ): readonly ControlEffect[] {

@@ -1,7 +1,8 @@
 // Records changes of a partition's membership in the cluster map. The group's own configuration, in its own log, is
-// authoritative. The map names the change that should happen (`replacing`) and records it once it has happened. Every
-// change raises `configEpoch`, and every command names the epoch it was planned for, so that a late or duplicate one is
-// ignored; `configIndex` keeps an old report from undoing a newer one.
+// authoritative. The map holds the change that should happen (`replacing`) and records it once it has happened. Every
+// change raises `configEpoch`, and every command carries the epoch it was planned for, so that a late or duplicate one
+// is ignored; `configIndex` keeps an old report from undoing a newer one. As a replica id or a node number, 0 means
+// none.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { sameMembers } from "@azimuth/raft/membership/configuration.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
@@ -59,7 +60,7 @@ export function decideRecordMembership(state: ControlState, command: RecordMembe
   const { configIndex } = command;
   return {
     // A learner that the group has but no replacement expects is an orphan: it is not recorded, so its node drops it,
-    // and the autoadmin has the leader remove it.
+    // and the planner (autoadmin/plan-replicas.ts) has the leader remove it.
     effects: [putPartition({ ...record, configEpoch, configIndex, voters, learners: [], replacing: undefined })],
     outcome: {},
   };

@@ -31,7 +31,7 @@ function unchanged(node: NodeRecord): ControlDecision {
 
 /** Returns why the node's replicas have nowhere to move; undefined if they can move. */
 function findBlocker(state: ControlState, node: NodeRecord, replicas: number): string | undefined {
-  if (copiesOn(state, node.number) === 0) return undefined;
+  if (replicasOn(state, node.number) === 0) return undefined;
   const members = [...state.nodes.values()].filter(({ retired }) => retired !== true);
   const others = members.filter((other) => other.number !== node.number && other.state === "up");
   if (others.some(({ zone }) => zone === node.zone)) return undefined;
@@ -49,7 +49,7 @@ function findBlocker(state: ControlState, node: NodeRecord, replicas: number): s
 
 /** Deletes the node's record immediately: a node that was only marked would rejoin when its process restarts. */
 function remove(state: ControlState, node: NodeRecord): ControlDecision {
-  const copies = copiesOn(state, node.number);
+  const copies = replicasOn(state, node.number);
   if (copies > 0) {
     const what = copies === 1 ? "a copy of one partition" : `copies of ${copies} partitions`;
     return refused("NodeNeeded", `${node.name} still holds ${what}: drain it first.`);
@@ -60,7 +60,7 @@ function remove(state: ControlState, node: NodeRecord): ControlDecision {
 }
 
 /** Counts the replicas that a node holds or is assigned, including the control plane's. */
-function copiesOn(state: ControlState, node: number): number {
+function replicasOn(state: ControlState, node: number): number {
   return state.groups().filter(({ voters, learners }) =>
     [...voters, ...learners].some((replica) => nodeOfReplica(replica) === node)).length;
 }

@@ -1,9 +1,9 @@
 // Decides on the records of nodes: registers them, changes their state (up, down, draining), forgets those that are
-// gone, and sets up a new cluster with its founders and its first access key.
+// gone, and sets up a new cluster with its founding nodes and its first access key.
 //
-// A node's number stands for one data directory. A process that comes back with the same incarnation keeps its
-// number; one with an empty disk gets a new number and its old one is retired, because the replicas under the old
-// number have lost their votes and acknowledged entries (replication rule: ids are never reused).
+// A node's number stands for one data directory. A process that comes back with the same incarnation (the directory's
+// id) keeps its number; one with an empty disk gets a new number and its old one is retired, because the replicas under
+// the old number have lost their votes and acknowledged entries (replication rule: ids are never reused).
 import { assert } from "@azimuth/foundation/assert.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -53,14 +53,14 @@ export function decideBootstrap(
 export function decideRegisterNode(state: ControlState, command: RegisterNodeCommand): ControlDecision {
   const known = [...state.nodes.values()].find(
     (node) => node.name === command.name && node.incarnation === command.incarnation);
-  const holder = state.nodeByName(command.name);
+  const sameName = state.nodeByName(command.name);
   // The node has the same disk, even if that was thought lost: its replicas have their state, so its number is valid.
-  if (known !== undefined) return decideReturn(known, holder, command);
-  return decideNewNode(state, holder, command);
+  if (known !== undefined) return decideReturn(known, sameName, command);
+  return decideNewNode(state, sameName, command);
 }
 
 function decideReturn(
-  known: NodeRecord, holder: NodeRecord | undefined, command: RegisterNodeCommand,
+  known: NodeRecord, sameName: NodeRecord | undefined, command: RegisterNodeCommand,
 ): ControlDecision {
   if (known.zone !== command.zone) {
     return refused("InvalidNode", `${known.name} belongs to zone ${known.zone}; its replicas were placed by it`);
@@ -70,12 +70,12 @@ function decideReturn(
   const node: NodeRecord = { ...kept, endpoint: command.endpoint, state };
   const effects: ControlEffect[] = [];
   if (known.retired || known.endpoint !== node.endpoint || known.state !== node.state) effects.push(putNode(node));
-  if (holder !== undefined && holder.number !== known.number) effects.push(putNode(retire(holder)));
+  if (sameName !== undefined && sameName.number !== known.number) effects.push(putNode(retire(sameName)));
   return { effects, outcome: { node } };
 }
 
 function decideNewNode(
-  state: ControlState, holder: NodeRecord | undefined, command: RegisterNodeCommand,
+  state: ControlState, sameName: NodeRecord | undefined, command: RegisterNodeCommand,
 ): ControlDecision {
   const meta = state.meta;
   assert(meta !== undefined, "nodes register with a control plane that has been set up");
@@ -93,7 +93,7 @@ function decideNewNode(
   const effects: ControlEffect[] = [putNode(node), putMeta(isFounder
     ? { ...meta, founders: meta.founders.filter((founder) => founder !== number) }
     : { ...meta, nextNode: number + 1 })];
-  if (holder !== undefined) effects.push(putNode(retire(holder)));
+  if (sameName !== undefined) effects.push(putNode(retire(sameName)));
   return { effects, outcome: { node } };
 }
 
@@ -105,8 +105,8 @@ function retire(node: NodeRecord): NodeRecord {
 export function decideSetNodeState(state: ControlState, command: SetNodeStateCommand): ControlDecision {
   const node = state.nodes.get(command.node);
   if (node === undefined) return refused("NodeNotFound", `there is no node ${command.node}`);
-  const isOvertaken = command.from !== undefined && command.from !== node.state;
-  if (node.retired || node.state === command.state || isOvertaken) {
+  const isStale = command.from !== undefined && command.from !== node.state;
+  if (node.retired || node.state === command.state || isStale) {
     return { effects: [], outcome: { node, ignored: true } };
   }
   const changed = { ...node, state: command.state };
@@ -126,6 +126,7 @@ export function decideForgetNode(state: ControlState, command: ForgetNodeCommand
   return { effects: [{ kind: "delete", record: "node", id: String(command.node) }], outcome: { node } };
 }
 
+/** Returns whether any Raft group has a voter or a learner on the node. */
 export function isMentioned(state: ControlState, node: number): boolean {
   return state.groups().some((group) =>
     [...group.voters, ...group.learners].some((replica) => nodeOfReplica(replica) === node));

@@ -6,7 +6,10 @@ const readUnitsPerPartition = 3000;
 const writeUnitsPerPartition = 1000;
 const onDemandPartitions = 4;
 
-/** The limit on a new table's partitions. More would make its log entry and its part of the map unreasonably large. */
+/**
+ * The limit on a new table's partitions. More would make its log entry and its part of the cluster map unreasonably
+ * large.
+ */
 export const partitionsPerTableMax = 1024;
 
 export function initialPartitionCount(definition: Pick<NewTable, "billingMode" | "throughput">): number {

@@ -1,7 +1,7 @@
-// Chooses the nodes of new replicas, by the ring and by the loads that the map shows. A node that holds more than its
-// zone's even share is skipped while the zone has others. Only nodes that are up get new replicas. If a zone has
-// none, a new partition still gets a replica on one of its nodes, which is expected to come back, because a partition
-// of two replicas could not survive the loss of a disk.
+// Chooses the nodes of new replicas, by the consistent-hashing ring and by their loads (replica counts). A node that
+// holds more than its zone's even share is skipped while the zone has others. Only nodes that are up get new replicas.
+// If a zone has none, a new partition still gets a replica on one of its nodes, which is expected to come back, because
+// a partition of two replicas could not survive the loss of a disk.
 import { angleOf, createRing, placeReplicas, type Ring } from "@azimuth/placement/ring.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";

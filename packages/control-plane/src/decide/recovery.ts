@@ -1,5 +1,6 @@
-// Decides on point-in-time recovery and backups. Both read a table's archive, which its partitions keep while the
-// definition says so (TableDefinition.archiving): a backup is a retained point in time of that archive.
+// Decides on point-in-time recovery and backups. Both read a table's archive (its snapshots and changes in an object
+// store), which its partitions keep while the definition says so (TableDefinition.archiving): a backup is a retained
+// point in time of that archive.
 //
 //   enable recovery or create a backup → the table is archived → "based": every partition has all its items archived
 //   backup → "backup-dated": its time is known → "backup-made": the archive is complete up to there
@@ -25,16 +26,16 @@ export const noArchive = refused("ContinuousBackupsUnavailableException",
   "Backups are not available: this cluster's nodes were started without a place for archives (--archive)");
 
 /** Returns the table if it can be archived, or else the error. */
-function savedTable(state: ControlState, name: string): TableDefinition | ControlDecision {
+function archivableTable(state: ControlState, name: string): TableDefinition | ControlDecision {
   const table = state.tableByName(name);
-  const isThere = table?.status === "ACTIVE" || table?.status === "UPDATING";
-  return isThere ? table : tableNotFound(name);
+  const isServing = table?.status === "ACTIVE" || table?.status === "UPDATING";
+  return isServing ? table : tableNotFound(name);
 }
 
 export function decideSetRecovery(
   state: ControlState, { name, isEnabled, days }: SetRecoveryCommand, { now, options }: DecisionContext,
 ): ControlDecision {
-  const table = savedTable(state, name);
+  const table = archivableTable(state, name);
   if ("effects" in table) return table;
   if (!isEnabled) {
     const { recovery: _recovery, ...rest } = table;
@@ -51,7 +52,7 @@ export function decideSetRecovery(
 }
 
 export function decideDescribeRecovery(state: ControlState, { name }: DescribeRecoveryCommand): ControlDecision {
-  const table = savedTable(state, name);
+  const table = archivableTable(state, name);
   return "effects" in table ? table : { effects: [], outcome: { table } };
 }
 
@@ -60,7 +61,7 @@ export function decideArchiveMoment(
   state: ControlState, { name, time }: ArchiveMomentCommand, context: DecisionContext,
 ): ControlDecision {
   const { now, options, restorableTo, archivedThrough } = context;
-  const table = savedTable(state, name);
+  const table = archivableTable(state, name);
   if ("effects" in table) return table;
   if (!options.hasArchive) return noArchive;
   const { recovery } = table;
@@ -84,7 +85,7 @@ export function recoveryDisabled(name: string): ControlDecision {
 export function decideCreateBackup(
   state: ControlState, { name, backupName }: CreateBackupCommand, context: DecisionContext,
 ): ControlDecision {
-  const table = savedTable(state, name);
+  const table = archivableTable(state, name);
   if ("effects" in table) return table;
   if (!context.options.hasArchive) return noArchive;
   const backup = newBackup(state, table, { kind: "USER", name: backupName }, context);
@@ -114,6 +115,7 @@ export function decideDescribeBackup(state: ControlState, { id }: OneBackupComma
   return backup === undefined ? backupNotFound : { effects: [], outcome: { backup } };
 }
 
+/** Finds a backup by its id. If `of` is given, it must be the name of the backup's table. */
 export function findBackup(state: ControlState, { id, of }: Pick<OneBackupCommand, "id" | "of">) {
   const backup = state.backups.get(id);
   return of === undefined || backup?.table.name === of ? backup : undefined;

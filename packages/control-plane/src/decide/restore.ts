@@ -1,7 +1,7 @@
-// Decides on a restore: makes a new table like the source, which then loads its items from the source's archive
-// (packages/partition, archiving/restorer.ts). A restore to a point in time takes the table's current settings; a
-// restore from a backup takes those of that time. As on DynamoDB, the new table has no tags, stream, time to live, auto
-// scaling, table class, deletion protection or point-in-time recovery of its own.
+// Decides on a restore: makes a new table like the source, which then loads its items from the source's archive in the
+// object store (packages/partition, archiving/restorer.ts). A restore to a point in time takes the table's current
+// settings; a restore from a backup takes those of that time. As on DynamoDB, the new table has no tags, stream, time
+// to live, auto scaling, table class, deletion protection or point-in-time recovery of its own.
 import { invalidParameterText } from "@azimuth/model/exceptions.ts";
 import { earliestOf, indexShape, type RestoreOverrides, type RestoreTableCommand } from "@azimuth/model/backup.ts";
 import { onDemandOnly, type NewTable } from "@azimuth/model/table-commands.ts";
@@ -30,8 +30,8 @@ export function decideRestoreTable(
   if (!context.options.hasArchive) return noArchive;
   const found = "backup" in source ? backupSource(state, source) : pointInTimeSource(state, source, context);
   if ("effects" in found) return found;
-  const ofKey = command.refusalByKey?.[found.table.encryptionKey ?? ""];
-  if (ofKey !== undefined) return refused(ofKey.type, ofKey.message);
+  const keyRefusal = command.refusalByKey?.[found.table.encryptionKey ?? ""];
+  if (keyRefusal !== undefined) return refused(keyRefusal.type, keyRefusal.message);
   const existing = state.tableByName(target);
   if (existing !== undefined) return nameTaken(existing, context);
   const definition = definitionOf(found, target, overrides);

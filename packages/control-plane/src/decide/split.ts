@@ -3,13 +3,13 @@
 //   StartSplit (record: a number for the child, where it begins) → the partition's leader splits (its group's log)
 //     → RecordSplit (record: both halves)
 //
-// The partition's own log is authoritative, as with membership (membership.ts). The map names the split that should
+// The partition's own log is authoritative, as with membership (membership.ts). The map holds the split that should
 // happen and records it once it has happened. A split that is recorded as begun is never cancelled, since its entry may
 // be in flight. It may wait long for an index, and a lost replica is replaced meanwhile. That is safe because the
 // split's entry does nothing during a change of membership, so the log has one of them wholly before the other. But no
 // split begins during a replacement, and of a split and a change that are both done, the split is recorded first: the
 // child may have the replica that the change removes. Between the split and its record, routers learn of it from the
-// replicas (MapFollower.learnSplit).
+// replicas (MapFollower.learnSplit). A split point, `at`, is a token: a partition key hash.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { isToken, nextToken, splitTokenRange } from "@azimuth/placement/token.ts";
 import { controlGroup, type PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
@@ -31,7 +31,7 @@ export function decideStartSplit(state: ControlState, command: StartSplitCommand
   }
   const at = command.at ?? middleOf(record);
   if (at === undefined || !isToken(at) || at <= record.firstToken || at > record.lastToken) {
-    return refused("InvalidSplit", whereItSplits(record, at));
+    return refused("InvalidSplit", splitProblem(record, at));
   }
   const child = meta.nextPartition;
   const announced = putPartition({ ...record, splitting: { child, at } });
@@ -46,7 +46,7 @@ export function decideRecordSplit(state: ControlState, command: RecordSplitComma
 }
 
 /** Returns an error message with the tokens that `--at` accepts. */
-function whereItSplits({ partition, firstToken, lastToken }: PartitionRecord, requested: string | undefined): string {
+function splitProblem({ partition, firstToken, lastToken }: PartitionRecord, requested: string | undefined): string {
   const second = nextToken(firstToken);
   if (second === undefined || second > lastToken) {
     return `partition ${partition} has a single token and cannot be split`;

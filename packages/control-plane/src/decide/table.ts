@@ -1,9 +1,9 @@
 // Decides the commands on a whole table: create, delete, describe, list, update and time to live. It also decides the
-// events by which the autoadmin takes a table to its next state.
+// events by which the autoadmin (the control plane's background planner) takes a table to its next state.
 //
-// CreateTable assigns ids, divides the token ring into equal ranges and places each range's replicas by the ring.
-// DeleteTable takes the partitions out of the map immediately, so that nodes destroy their replicas; the table itself
-// stays in DELETING until they have (docs/internals/decisions/0011).
+// CreateTable assigns ids, divides the tokens (partition key hashes) into equal ranges and places each range's replicas
+// by consistent hashing. DeleteTable takes the partitions out of the cluster map immediately, so that nodes destroy
+// their replicas; the table itself stays in DELETING until they have (docs/internals/decisions/0011).
 import { assert } from "@azimuth/foundation/assert.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -88,15 +88,16 @@ export function decideDeleteTable(
     return refused("ValidationException",
       "Resource cannot be deleted as it is currently protected against deletion. Disable deletion protection first.");
   }
-  const isGivenUp = command.filling !== undefined;
-  if (isGivenUp && table.filling !== command.filling) return tableNotFound(command.name);
+  // `filling` identifies the import or restore that loads a new table. That job may delete it while it is CREATING.
+  const isAbandoned = command.filling !== undefined;
+  if (isAbandoned && table.filling !== command.filling) return tableNotFound(command.name);
   const isServing = table.status === "ACTIVE" || table.status === "UPDATING";
   if (isServing && isIndexChanging(table)) {
     return inUse("Cannot delete table while indexes are being created, updated, or deleted.");
   }
   // A restore that is stuck on a failing archive must not hold the name forever.
   const isRestoring = table.status === "CREATING" && table.restored?.isDone === false;
-  const transition = tableTransition(isGivenUp || isRestoring ? "ACTIVE" : table.status, "delete");
+  const transition = tableTransition(isAbandoned || isRestoring ? "ACTIVE" : table.status, "delete");
   if (transition.kind === "reject") return inUse(transition.because(command.name));
   assert(transition.kind === "become", "deleting a table changes its status or is rejected");
   const deleted = { ...table, status: transition.status };
@@ -105,7 +106,7 @@ export function decideDeleteTable(
   const archived = backup && table.archiving && { ...table.archiving, through: backup.time };
   const kept = keptAfterDeletion(table, now, archived);
   if (kept !== undefined) {
-    const decision = deleteButPartitions(state, deleted, kept, indexIds, now);
+    const decision = deleteKeepingPartitions(state, deleted, kept, indexIds, now);
     return backup === undefined ? decision : { ...decision, effects: [...decision.effects, putBackup(backup)] };
   }
   const effects = [putTable(deleted), ...dropPartitions(state, table.tableId, indexIds)];
@@ -122,18 +123,18 @@ function systemBackup(
 }
 
 /** Moves the partitions to the record that is kept; the visible table gets another id until it is gone. */
-function deleteButPartitions(
+function deleteKeepingPartitions(
   state: ControlState, deleted: TableDefinition, kept: TableDefinition, indexIds: readonly number[], now: number,
 ): ControlDecision {
   const { meta } = state;
   assert(meta !== undefined, "tables are deleted in a control plane that has been set up");
   const { streams: _streams, archiving: _archiving, ...rest } = deleted;
-  const seen = { ...rest, tableId: meta.nextTable };
+  const visible = { ...rest, tableId: meta.nextTable };
   const effects = [
-    putMeta({ ...meta, nextTable: meta.nextTable + 1 }), putTable(kept), putTable(seen),
-    ...dropPartitions(state, seen.tableId, indexIds),
+    putMeta({ ...meta, nextTable: meta.nextTable + 1 }), putTable(kept), putTable(visible),
+    ...dropPartitions(state, visible.tableId, indexIds),
   ];
-  return { effects, outcome: { table: describedAt(seen, now) } };
+  return { effects, outcome: { table: describedAt(visible, now) } };
 }
 
 export function decideDescribeTable(

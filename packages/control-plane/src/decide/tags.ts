@@ -26,7 +26,9 @@ export function decideUntagResource(state: ControlState, command: UntagResourceC
   return withTags(table, Object.fromEntries(Object.entries(table.tags).filter(([key]) => !removed.has(key))));
 }
 
-/** A table that is being deleted has no tags any more. One that is being restored is named in the outcome. */
+/**
+ * A table that is being deleted has no tags any more. One that is being restored is included in the error's outcome.
+ */
 function taggedTable(state: ControlState, name: string): TableDefinition | ControlDecision {
   const table = state.tableByName(name);
   const missing = tableNotFound(name);

@@ -2,7 +2,8 @@
 // the limit on decreases.
 //
 // Units may be lowered four times at any point in a UTC day, and after that once an hour. Raising is free. A change of
-// both counts once, as lowered and as raised if it is both (measured: packages/operations/docs/messages.md, Q).
+// both counts once, as lowered and as raised if it is both (measured on DynamoDB: packages/operations/docs/messages.md,
+// source Q).
 import type { Throughput, UnitChanges } from "@azimuth/model/table.ts";
 
 const freeDecreasesPerDay = 4;

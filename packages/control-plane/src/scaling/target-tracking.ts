@@ -8,8 +8,8 @@
 // computed here is larger than the previous one.
 import type { ScalableTarget, ScalingPolicy } from "@azimuth/model/scaling.ts";
 
-const outMinutes = 2;
-const inMinutes = 15;
+const scaleOutMinutes = 2;
+const scaleInMinutes = 15;
 const slackPercent = 20;
 
 /** `perSecond`: units used in each of the last whole minutes, the newest last; undefined for one without traffic. */
@@ -33,20 +33,20 @@ function proposedUnits(
   now: number,
 ): number | undefined {
   const { percent, inCooldownSeconds, isInDisabled } = policy;
-  const latest = (minutes: number, holds: (used: number) => boolean): boolean => {
+  const heldFor = (minutes: number, holds: (used: number) => boolean): boolean => {
     const last = perSecond.slice(-minutes);
     return last.length === minutes && last.every((used) => used !== undefined && holds(used));
   };
-  const enough = (minutes: number): number =>
+  const unitsFor = (minutes: number): number =>
     Math.ceil((Math.max(...perSecond.slice(-minutes).map((used) => used ?? 0)) * 100) / percent);
-  if (latest(outMinutes, (used) => used * 100 > percent * provisioned)) {
-    return target.isOutSuspended ? undefined : enough(outMinutes);
+  if (heldFor(scaleOutMinutes, (used) => used * 100 > percent * provisioned)) {
+    return target.isOutSuspended ? undefined : unitsFor(scaleOutMinutes);
   }
   const { scaledInAt = -Infinity, scaledOutAt = -Infinity } = target;
   const isCoolingDown = scaledInAt > scaledOutAt && now < scaledInAt + inCooldownSeconds * 1000;
   if (isInDisabled || target.isInSuspended || isCoolingDown) return undefined;
-  const isLow = latest(inMinutes, (used) => used * 100 < lowPercent(percent) * provisioned);
-  return isLow ? enough(inMinutes) : undefined;
+  const isLow = heldFor(scaleInMinutes, (used) => used * 100 < lowPercent(percent) * provisioned);
+  return isLow ? unitsFor(scaleInMinutes) : undefined;
 }
 
 /** Returns the scale-in threshold. With the usual slack, a target of 20 percent or less would never scale in. */

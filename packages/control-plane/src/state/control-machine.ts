@@ -1,8 +1,9 @@
-// The replicated state machine of group 0: applies log entries to the records in the engine and in memory, in the same
-// way on every replica. Decisions are made elsewhere (control-plane.ts); this part only follows the log.
+// The replicated state machine of the control plane (Raft group 0): applies log entries to the records in the engine
+// and in memory, in the same way on every replica. Decisions are made elsewhere (control-plane.ts); this part only
+// follows the log.
 //
-// On disk every record is one key; another key holds the revision, the index of the last entry that changed anything,
-// written in the same batch.
+// On disk every record is one key; another key holds the cluster map's revision, the index of the last entry that
+// changed anything, written in the same batch.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { AppliedEntry } from "@azimuth/replication/state-machine.ts";
 import type { Engine, WriteOperation } from "@azimuth/storage/engine.ts";

@@ -1,5 +1,6 @@
-// The records that make up the control plane's state, and the effects that change them. A log entry of group
-// 0 is a list of effects; a record on disk is the JSON of its value under storage's control key space.
+// The records that make up the control plane's state, and the effects that change them. An entry of its Raft log (group
+// 0) is a list of effects, each the put or delete of a record; a record on disk is the JSON of its value under
+// storage's control key space.
 //
 // The records are JSON and not binary, because they are few and small, people read them, and they change rarely.
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -18,7 +19,7 @@ export interface ClusterMeta {
   readonly nextPartition: number;
   /** Numbers that the founding members of group 0 use and have not registered yet. */
   readonly founders: readonly number[];
-  /** Every object of the archive is sealed under the cluster key. */
+  /** Every object of the archive (the object store of backups) is encrypted with the cluster key. */
   readonly isArchiveEncrypted?: boolean;
 }
 

@@ -1,10 +1,11 @@
-// The control plane's state in memory: the records by id. It changes only by effects, the same on every replica, and
-// knows nothing of time, randomness or disks. `decide.ts` reads it, `control-plane.ts` keeps it in step with the log,
-// and `clone` gives a batch of commands a state of its own to decide against.
+// The control plane's state in memory: the records by id. It changes only by effects (puts and deletes), the same on
+// every replica, and knows nothing of time, randomness or disks. `decide.ts` reads it, `control-plane.ts` keeps it in
+// step with the log, and `clone` gives a batch of commands a state of its own to decide against.
 //
-// Invariants (checkInvariants): the partitions of a table cover the token ring without gap or overlap; the replicas of
-// a partition are on distinct nodes; ids are below their counters; a name is used by one table and by one node that is
-// not retired. (Distinct zones are left to the placer: zones may be fewer than replicas today and more tomorrow.)
+// Invariants (checkInvariants): the partitions of a table cover all tokens (partition key hashes) without gap or
+// overlap; the replicas of a partition are on distinct nodes; ids are below their counters; a name is used by one table
+// and by one node that is not retired. (Distinct zones are left to the placer: zones may be fewer than replicas today
+// and more tomorrow.)
 import { assert, unreachable } from "@azimuth/foundation/assert.ts";
 import type { BackupRecord } from "@azimuth/model/backup.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -28,7 +29,7 @@ export class ControlState {
   control: PartitionRecord | undefined = undefined;
   readonly credentials = new Map<string, CredentialRecord>();
   readonly account = new Map<string, AccountEntry>();
-  /** Recorded responses, by command token. */
+  /** Recorded responses, by the request token of their command. */
   readonly responses = new Map<string, ResponseRecord>();
   readonly backups = new Map<string, BackupRecord>();
   readonly #tableIdByName = new Map<string, number>();
@@ -195,16 +196,16 @@ function checkTable(state: ControlState, table: TableDefinition, meta: ClusterMe
     assert(partitions.length === 0 && state.dropping.has(table.tableId), "a deleted table still has partitions");
     return;
   }
-  checkCircle(partitions, table.name, meta);
+  checkCoverage(partitions, table.name, meta);
   for (const index of table.indexes ?? []) {
     assert(index.indexId < meta.nextTable, `index id ${index.indexId} was never given`);
     const own = state.partitionsOf(index.indexId);
-    if (index.kind === "global" && index.status !== "DELETING") checkCircle(own, `${table.name}/${index.name}`, meta);
+    if (index.kind === "global" && index.status !== "DELETING") checkCoverage(own, `${table.name}/${index.name}`, meta);
     else assert(own.length === 0, `${table.name}/${index.name} has partitions of its own`);
   }
 }
 
-function checkCircle(partitions: readonly PartitionRecord[], name: string, meta: ClusterMeta): void {
+function checkCoverage(partitions: readonly PartitionRecord[], name: string, meta: ClusterMeta): void {
   let expected: string | undefined = firstToken;
   for (const partition of partitions) {
     assert(partition.partition < meta.nextPartition, `partition ${partition.partition} was never given`);

@@ -1,5 +1,6 @@
-// Lists the points in time that each table's archive must keep: for point-in-time recovery, backups, and restores in
-// progress. Objects that none of these needs can be deleted (packages/archive, obsolete-objects.ts).
+// Lists the points in time that each table's archive (its snapshots and changes in an object store) must keep: for
+// point-in-time recovery, backups, and restores in progress. Objects that none of these needs can be deleted
+// (packages/archive, obsolete-objects.ts).
 import { dayMs } from "@azimuth/model/backup.ts";
 import type { ControlState } from "./control-state.ts";
 

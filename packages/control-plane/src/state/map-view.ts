@@ -1,5 +1,5 @@
 // Turns the control plane's state into the cluster map that other processes follow: the whole map, or the
-// changes above a revision.
+// changes above a revision (the index of a log entry that changed the map).
 //
 // Changes are remembered by revision for a while, in memory only. A process whose revision is older than that
 // (after a restart of this replica, or after a long absence) gets the whole map.
@@ -76,7 +76,7 @@ export function deltaSince(state: ControlState, history: ChangeHistory, since: n
   const nothing = { nodes: [], tables: [], partitions: [], credentials: [] };
   if (changes === undefined) return { ...map, since: 0, full: true, deleted: nothing };
   const changed = new Set(changes.map((change) => `${change.record}/${change.id}`));
-  const idsGone = (record: RecordKind, exists: (id: string) => boolean): string[] =>
+  const deletedIds = (record: RecordKind, exists: (id: string) => boolean): string[] =>
     [...changed].filter((key) => key.startsWith(`${record}/`)).map((key) => key.slice(record.length + 1))
       .filter((id) => !exists(id));
   const isTablePartition = (id: number): boolean => id !== controlGroup;
@@ -95,12 +95,12 @@ export function deltaSince(state: ControlState, history: ChangeHistory, since: n
     credentials: map.credentials.filter((credential) => changed.has(`credential/${credential.accessKeyId}`)),
     account: map.account?.filter(({ id }) => changed.has(`account/${id}`)),
     deleted: {
-      nodes: idsGone("node", (id) => state.nodes.has(Number(id))).map(Number),
-      tables: idsGone("table", (id) => state.tables.has(Number(id))).map(Number),
-      partitions: idsGone("partition", (id) => state.group(Number(id)) !== undefined).map(Number)
+      nodes: deletedIds("node", (id) => state.nodes.has(Number(id))).map(Number),
+      tables: deletedIds("table", (id) => state.tables.has(Number(id))).map(Number),
+      partitions: deletedIds("partition", (id) => state.group(Number(id)) !== undefined).map(Number)
         .filter(isTablePartition),
-      credentials: idsGone("credential", (id) => state.credentials.has(id)),
-      account: idsGone("account", (id) => state.account.has(id)),
+      credentials: deletedIds("credential", (id) => state.credentials.has(id)),
+      account: deletedIds("account", (id) => state.account.has(id)),
     },
   };
 }

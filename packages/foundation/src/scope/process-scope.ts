@@ -11,8 +11,8 @@ export interface ProcessScope {
    */
   run(callback: () => void): void;
   /**
-   * Registers the release of a resource, and returns a function that withdraws it. The process counts as gone when all
-   * releases have finished. If it has already ended, `release` is called immediately.
+   * Registers the release of a resource, and returns a function that unregisters it. The process counts as gone when
+   * all releases have finished. If it has already ended, `release` is called immediately.
    */
   onEnd(release: () => void | Promise<void>): () => void;
 }
@@ -20,7 +20,7 @@ export interface ProcessScope {
 /** The scope of a service that has an operating-system process to itself. */
 export const wholeProcess: ProcessScope = { run: (callback) => callback(), onEnd: () => () => undefined };
 
-/** Is thrown at code of a process that has ended, by a synchronous operation that has no result to give it. */
+/** The error that a synchronous operation throws when its process has ended and it has no result to return. */
 export class ScopeEnded extends Error {
   override readonly name = "ScopeEnded";
 }
@@ -47,14 +47,14 @@ export function clockWithin(scope: ProcessScope, clock: Clock): Clock {
       let isCancelled = false;
       const timer = clock.after(delayMs, () => scope.run(() => {
         if (isCancelled) return;
-        withdraw();
+        unregister();
         callback();
       }));
-      const withdraw = scope.onEnd(timer.cancel);
+      const unregister = scope.onEnd(timer.cancel);
       return {
         cancel() {
           isCancelled = true;
-          withdraw();
+          unregister();
           timer.cancel();
         },
       };
@@ -72,11 +72,11 @@ export function clockWithin(scope: ProcessScope, clock: Clock): Clock {
         isDue = true;
         scope.run(fire);
       });
-      const withdraw = scope.onEnd(timer.cancel);
+      const unregister = scope.onEnd(timer.cancel);
       return {
         cancel() {
           isCancelled = true;
-          withdraw();
+          unregister();
           timer.cancel();
         },
       };

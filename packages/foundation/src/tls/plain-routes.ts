@@ -1,4 +1,4 @@
-// The routes that agents, nodes and routers serve over plain HTTP in a cluster with a certificate authority. Every
+// The routes that host agents, nodes and routers serve over plain HTTP in a cluster with a certificate authority. Every
 // other route needs a certificate of the cluster. These are the routes of the first version, on which scripts, health
 // checks and Prometheus rely, so the lists never grow. `--strict-tls` closes them too.
 

@@ -1,4 +1,4 @@
-// The login of a console or an agent: NAME:PASSWORD, with HTTP Basic authentication. A port that other machines can
+// The login of a console or a host agent: NAME:PASSWORD, with HTTP Basic authentication. A port that other machines can
 // reach is never left unprotected by oversight: if no login is given, one is generated.
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import { FlagError, type FlagValues } from "../flags.ts";

@@ -13,7 +13,7 @@ const tlsHandshake = 0x16;
 /** The time that an accepted connection has to send its first byte. */
 const firstByteMsMax = 10_000;
 
-/** Adds mutual TLS, for agents, nodes and routers. A handshake succeeds only with a certificate of the cluster. */
+/** Adds mutual TLS, for host agents, nodes and routers. A handshake succeeds only with a certificate of the cluster. */
 export function acceptMembers(server: Server, tls: PortTls | undefined, failed: (error: unknown) => void): void {
   if (tls?.folder === undefined) return;
   const { folder, isStrict } = tls;
@@ -25,6 +25,7 @@ export function acceptHttps(server: Server, certificates: Certificates, failed: 
   divide(server, { open: (secured) => httpsAcceptor(certificates, secured, ["http/1.1"]), takesPlain: true, failed });
 }
 
+/** Returns whether the client has presented a certificate of the cluster. */
 export function isFromMember({ socket }: IncomingMessage): boolean {
   return (socket as Partial<TLSSocket>).authorized === true;
 }
@@ -42,6 +43,7 @@ interface Division {
   readonly failed: (error: unknown) => void;
 }
 
+/** Sends each new connection to TLS or to plain HTTP, according to its first byte. */
 function divide(server: Server, { open, takesPlain, failed }: Division): void {
   const listeners = server.listeners("connection");
   const serve = (socket: Socket): void => {
@@ -52,9 +54,9 @@ function divide(server: Server, { open, takesPlain, failed }: Division): void {
   server.removeAllListeners("connection").on("connection", (socket: Socket) => {
     const drop = (): void => void socket.destroy();
     socket.setTimeout(firstByteMsMax).on("timeout", drop).on("end", drop).on("error", drop);
-    socket.once("data", (piece: Buffer) => {
-      socket.setTimeout(0).off("timeout", drop).off("end", drop).pause().unshift(piece);
-      if (piece[0] !== tlsHandshake) return takesPlain ? serve(socket) : drop();
+    socket.once("data", (chunk: Buffer) => {
+      socket.setTimeout(0).off("timeout", drop).off("end", drop).pause().unshift(chunk);
+      if (chunk[0] !== tlsHandshake) return takesPlain ? serve(socket) : drop();
       try {
         (secure ??= open(serve))(socket);
       } catch (error) {

@@ -3,14 +3,14 @@ import type { Socket } from "node:net";
 import { connect, createSecureContext, createServer, type SecureContext, type Server, type TlsOptions } from "node:tls";
 import { type Certificates, issuedCertificates, loopbackNames } from "./real-certificates.ts";
 
-type TakeSocket = (socket: Socket) => void;
+type SocketHandler = (socket: Socket) => void;
 
 export interface MutualTls {
   call(host: string, port: number): Socket;
   /** Starts the client's handshake on a socket that is already connected. */
   secure(socket: Socket): Socket;
   /** Returns a handler for accepted sockets. `secured` receives those whose client has a certificate of the cluster. */
-  acceptor(secured: TakeSocket): TakeSocket;
+  acceptor(secured: SocketHandler): SocketHandler;
 }
 
 /** The name in every process's certificate. It proves membership of the cluster, whatever the address. */
@@ -34,12 +34,12 @@ export function openMutualTls(folder: string | undefined): MutualTls | undefined
 }
 
 export function httpsAcceptor(
-  certificates: Certificates, secured: TakeSocket, protocols = ["http/1.1", "h2", "http/1.0"],
-): TakeSocket {
+  certificates: Certificates, secured: SocketHandler, protocols = ["http/1.1", "h2", "http/1.0"],
+): SocketHandler {
   return acceptor(certificates, { minVersion: "TLSv1.2", ALPNProtocols: protocols }, secured);
 }
 
-function acceptor(certificates: Certificates, options: TlsOptions, secured: TakeSocket): TakeSocket {
+function acceptor(certificates: Certificates, options: TlsOptions, secured: SocketHandler): SocketHandler {
   const server = renewing(certificates, (pair): Server =>
     createServer({ ...pair, ...options, handshakeTimeout: handshakeMsMax }, secured)
       .on("tlsClientError", (_, socket) => socket.destroy()));

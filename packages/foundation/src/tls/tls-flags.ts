@@ -31,10 +31,10 @@ export interface CertificateFiles {
   readonly key: string;
 }
 
-const mark = ".tls.";
+const folderSeparator = ".tls.";
 
 export function instanceWithAuthority(id: string, folder: string): string {
-  return `${id}${mark}${Buffer.from(folder).toString("base64url")}`;
+  return `${id}${folderSeparator}${Buffer.from(folder).toString("base64url")}`;
 }
 
 export function portTlsIn({ tls, "strict-tls": strict }: FlagValues<typeof portTlsFlags>): PortTls {
@@ -43,7 +43,7 @@ export function portTlsIn({ tls, "strict-tls": strict }: FlagValues<typeof portT
 }
 
 export function tlsSettingsIn(flags: FlagValues<typeof tlsFlags> & { readonly instance: string }): TlsSettings {
-  const tls = flags.tls || Buffer.from(flags.instance.split(mark)[1] ?? "", "base64url").toString();
+  const tls = flags.tls || Buffer.from(flags.instance.split(folderSeparator)[1] ?? "", "base64url").toString();
   const ports = portTlsIn({ ...flags, tls });
   const peersFolder = flags["plain-peers"] ? undefined : ports.folder;
   return { ...ports, peersFolder, localFolder: flags["tcp-peers"] ? undefined : peersFolder };

@@ -27,8 +27,8 @@ const identifiers = {
 /** Returns the certificate as PEM. */
 export function writeCertificate({ key, authorityKey, hosts, fromMs, untilMs }: CertificateOrder): string {
   const algorithm = sequence(identifier("ecdsaWithSha256"));
-  const critical = value(tag.boolean, Buffer.of(0xff));
-  const signsCertificates = value(tag.bits, Buffer.of(2, 4));
+  const critical = encodeDer(tag.boolean, Buffer.of(0xff));
+  const signsCertificates = encodeDer(tag.bits, Buffer.of(2, 4));
   const uses = key === authorityKey
     ? [extension("constraints", sequence(critical), critical), extension("keyUsage", signsCertificates, critical)]
     : [
@@ -37,14 +37,14 @@ export function writeCertificate({ key, authorityKey, hosts, fromMs, untilMs }: 
     ];
   const [id, authorityId] = [idOf(key), idOf(authorityKey)];
   const signed = sequence(
-    value(tag.version, value(tag.integer, Buffer.of(2))), value(tag.integer, Buffer.of(1), id), algorithm,
+    encodeDer(tag.version, encodeDer(tag.integer, Buffer.of(2))), encodeDer(tag.integer, Buffer.of(1), id), algorithm,
     nameOf(authorityId), sequence(time(fromMs), time(untilMs)), nameOf(id), publicPart(key),
-    value(tag.extensions, sequence(
-      extension("subjectKey", value(tag.octets, id)),
-      extension("authorityKey", sequence(value(tag.keyId, authorityId))), ...uses,
+    encodeDer(tag.extensions, sequence(
+      extension("subjectKey", encodeDer(tag.octets, id)),
+      extension("authorityKey", sequence(encodeDer(tag.keyId, authorityId))), ...uses,
     )),
   );
-  const signature = value(tag.bits, Buffer.of(0), sign("sha256", signed, authorityKey));
+  const signature = encodeDer(tag.bits, Buffer.of(0), sign("sha256", signed, authorityKey));
   return new X509Certificate(sequence(signed, algorithm, signature)).toString();
 }
 
@@ -58,36 +58,36 @@ function idOf(key: KeyObject): Buffer {
 }
 
 function nameOf(id: Buffer): Buffer {
-  const name = value(tag.text, Buffer.from(`Azimuth ${id.toString("hex")}`));
-  return sequence(value(tag.set, sequence(identifier("commonName"), name)));
+  const name = encodeDer(tag.text, Buffer.from(`Azimuth ${id.toString("hex")}`));
+  return sequence(encodeDer(tag.set, sequence(identifier("commonName"), name)));
 }
 
 function alternativeName(host: string): Buffer {
-  if (/^\d+(\.\d+){3}$/.test(host)) return value(tag.address, Buffer.from(host.split(".").map(Number)));
-  if (!host.includes(":")) return value(tag.hostName, Buffer.from(host));
+  if (/^\d+(\.\d+){3}$/.test(host)) return encodeDer(tag.address, Buffer.from(host.split(".").map(Number)));
+  if (!host.includes(":")) return encodeDer(tag.hostName, Buffer.from(host));
   const [left = "", right = ""] = host.split("::")
     .map((half) => half.split(":").map((group) => group.padStart(4, "0")).join(""));
-  return value(tag.address, Buffer.from(left.padEnd(32 - right.length, "0") + right, "hex"));
+  return encodeDer(tag.address, Buffer.from(left.padEnd(32 - right.length, "0") + right, "hex"));
 }
 
 function time(ms: number): Buffer {
   const digits = Buffer.from(new Date(ms).toISOString().replace(/[-:T]|\.\d+/g, ""));
-  return ms < Date.UTC(2050, 0) ? value(tag.shortTime, digits.subarray(2)) : value(tag.longTime, digits);
+  return ms < Date.UTC(2050, 0) ? encodeDer(tag.shortTime, digits.subarray(2)) : encodeDer(tag.longTime, digits);
 }
 
 function extension(name: keyof typeof identifiers, content: Buffer, ...marks: Buffer[]): Buffer {
-  return sequence(identifier(name), ...marks, value(tag.octets, content));
+  return sequence(identifier(name), ...marks, encodeDer(tag.octets, content));
 }
 
 function identifier(name: keyof typeof identifiers): Buffer {
-  return value(tag.identifier, Buffer.from(identifiers[name], "hex"));
+  return encodeDer(tag.identifier, Buffer.from(identifiers[name], "hex"));
 }
 
 function sequence(...parts: Buffer[]): Buffer {
-  return value(tag.sequence, ...parts);
+  return encodeDer(tag.sequence, ...parts);
 }
 
-function value(kind: number, ...parts: Buffer[]): Buffer {
+function encodeDer(kind: number, ...parts: Buffer[]): Buffer {
   const bytes = parts.reduce((sum, part) => sum + part.length, 0);
   const length = bytes < 0x80 ? [bytes] : bytes < 0x100 ? [0x81, bytes] : [0x82, bytes >> 8, bytes & 0xff];
   return Buffer.concat([Buffer.of(kind, ...length), ...parts]);

@@ -1,7 +1,7 @@
-// Admission control between the pipeline and the partitions. It meters the capacity that each command consumes on its
-// table and indexes and, where limits are enforced, throttles commands once the capacity is used up
-// (packages/capacity). A command throttled here gets the same outcome as one throttled by a partition, so a batch
-// returns it as unprocessed and a transaction is cancelled.
+// Admission control between the router's request pipeline and the partitions. It meters the capacity that each command
+// (a validated read or write) consumes on its table and indexes and, where limits are enforced, throttles commands once
+// the capacity is used up (packages/capacity). A command throttled here gets the same outcome as one throttled by a
+// partition, so a batch returns it as unprocessed and a transaction is cancelled.
 //
 // A global index that is out of write capacity throttles all writes to its table, because whether a write changes the
 // index is known only when the leader executes it.
@@ -65,17 +65,17 @@ export class TableAdmission {
   before(dispatcher: Dispatcher): Dispatcher {
     return {
       write: (command, context, done) =>
-        this.#pass(command, context.firstAttempt === 0, done, (response) =>
+        this.#admit(command, context.firstAttempt === 0, done, (response) =>
           dispatcher.write(command, context, response)),
       read: (command, token, context, done) => {
         // Reads of streams use none of a table's capacity.
         if (command.kind === "stream-read") return dispatcher.read(command, token, context, done);
-        this.#pass(command, true, done, (response) => dispatcher.read(command, token, context, response));
+        this.#admit(command, true, done, (response) => dispatcher.read(command, token, context, response));
       },
     };
   }
 
-  #pass(command: Command, mayThrottle: boolean, done: Done, deliver: (done: Done) => void): void {
+  #admit(command: Command, mayThrottle: boolean, done: Done, deliver: (done: Done) => void): void {
     const table = isCharged(command) ? this.#deps.follower.tableOwning(command.tableId) : undefined;
     if (table === undefined) return deliver(done);
     const direction = command.kind === "write" ? "write" : "read";
@@ -95,6 +95,7 @@ export class TableAdmission {
     });
   }
 
+  /** Returns the token bucket that is empty, if any. `owner` is the id of the table or index that is addressed. */
   #spentBucketKey(table: TableDefinition, owner: number, direction: Direction): BucketKey | undefined {
     const bucketKeyOf = (each: number): BucketKey => ({ tableId: table.tableId, owner: each, direction });
     const isSpent = (bucketKey: BucketKey): boolean =>
@@ -137,6 +138,7 @@ export class TableAdmission {
     }
   }
 
+  /** Asks the control plane, which holds the token buckets of all routers, for this router's next share. */
   #renewLeases(): void {
     if (this.#isRenewing) return;
     const draws = this.#budgets.leaseRequests();

@@ -30,7 +30,7 @@ export class TableUsage {
 
   consumed(table: string, index: string | undefined, direction: Direction, units: number): void {
     this.#meter?.consumed(table, index, direction, units);
-    for (const usage of this.#now(table, index)) {
+    for (const usage of this.#countersOf(table, index)) {
       if (direction === "read") usage.readUnits += units;
       else usage.writeUnits += units;
     }
@@ -39,20 +39,20 @@ export class TableUsage {
   /** Counts a request beyond a limit. `kind` is "over" if it was served anyway. */
   exceeded(table: string, index: string | undefined, kind: "throttled" | "over", reason: string): void {
     if (kind === "throttled") this.#meter?.throttled(table, index, reason);
-    for (const usage of this.#now(table, index)) usage[kind][reason] = (usage[kind][reason] ?? 0) + 1;
+    for (const usage of this.#countersOf(table, index)) usage[kind][reason] = (usage[kind][reason] ?? 0) + 1;
   }
 
   /** Returns the usage in name order, and drops that of tables for which `exists` is false. */
   all(exists: (table: string) => boolean): readonly TableOrIndexUsage[] {
     for (const [name, { table }] of this.#historyByName) if (!exists(table)) this.#historyByName.delete(name);
     const minute = this.#minute();
-    const passed = this.#clock.wallNow() / minuteMs - minute;
+    const elapsedShare = this.#clock.wallNow() / minuteMs - minute;
     return [...this.#historyByName].toSorted(([left], [right]) => (left < right ? -1 : 1)).map(([, history]) => {
       const { table, index, since, total, minutes } = history;
-      forget(minutes, minute);
+      dropOldMinutes(minutes, minute);
       const [before, now] = [minutes.get(minute - 1) ?? noUsage(), minutes.get(minute) ?? noUsage()];
       const perSecond = (direction: "readUnits" | "writeUnits"): number =>
-        (before[direction] * (1 - passed) + now[direction]) / 60;
+        (before[direction] * (1 - elapsedShare) + now[direction]) / 60;
       return {
         table,
         ...(index === undefined ? {} : { index }),
@@ -72,7 +72,8 @@ export class TableUsage {
     return minuteAt(this.#clock.wallNow());
   }
 
-  #now(table: string, index: string | undefined): readonly [Usage, Usage] {
+  /** Returns the two counters that an event is added to: the total, and that of the current minute. */
+  #countersOf(table: string, index: string | undefined): readonly [Usage, Usage] {
     const name = index === undefined ? table : `${table} ${index}`;
     let history = this.#historyByName.get(name);
     if (history === undefined) {
@@ -82,13 +83,13 @@ export class TableUsage {
     const minute = this.#minute();
     let usage = history.minutes.get(minute);
     if (usage === undefined) {
-      forget(history.minutes, minute);
+      dropOldMinutes(history.minutes, minute);
       history.minutes.set(minute, (usage = noUsage()));
     }
     return [history.total, usage];
   }
 }
 
-function forget(minutes: Map<number, Usage>, now: number): void {
+function dropOldMinutes(minutes: Map<number, Usage>, now: number): void {
   for (const minute of minutes.keys()) if (minute <= now - minutesKept) minutes.delete(minute);
 }

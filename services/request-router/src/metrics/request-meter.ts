@@ -1,5 +1,5 @@
 // Meters the router's traffic under CloudWatch's metric names (series.ts). It runs for every request, so it caches each
-// table's tallies for the current minute.
+// table's tallies (metric accumulators) for the current minute.
 //
 // It also records provisioned capacity: every five minutes, like DynamoDB, and after a change.
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -30,7 +30,7 @@ export type FailureMetric =
 type Named = Pick<TableDefinition, "name">;
 type Tallies = Map<string, Tally>;
 
-const statesEveryMinutes = 5;
+const gaugePeriodMinutes = 5;
 /** Units per second that a table may provision or use (developer guide, "Quotas"). */
 const tableMaxUnits = 40_000;
 
@@ -52,14 +52,14 @@ export class RequestMeter implements UnitsMeter, OutcomeMeter {
   readonly #latencies = new Map<string, Tallies>();
   readonly #returned = new Map<string, Tallies>();
   /** The last recorded gauge values, by series. */
-  #states: ReadonlyMap<string, number> = new Map();
+  #gauges: ReadonlyMap<string, number> = new Map();
 
   constructor(series: MinuteSeries, follower: MapFollower) {
     this.#series = series;
     this.#follower = follower;
     series.onClose((closed) => {
       for (const tallies of [this.#reads, this.#writes, this.#latencies, this.#returned]) tallies.clear();
-      this.#noteStates((closed + 1) % statesEveryMinutes === 0);
+      this.#recordGauges((closed + 1) % gaugePeriodMinutes === 0);
     });
   }
 
@@ -69,14 +69,14 @@ export class RequestMeter implements UnitsMeter, OutcomeMeter {
     let tally = tallies.get(index ?? "");
     if (tally === undefined) {
       const metric = direction === "read" ? "ConsumedReadCapacityUnits" : "ConsumedWriteCapacityUnits";
-      tally = this.#tally(metric, ofOne(table, index));
+      tally = this.#tally(metric, dimensionsFor(table, index));
       tallies.set(index ?? "", tally);
     }
     tally.add(units);
   }
 
   throttled(table: string, index: string | undefined, reason: string): void {
-    for (const metric of throttleMetrics(reason)) this.#tally(metric, ofOne(table, index)).add(1);
+    for (const metric of throttleMetrics(reason)) this.#tally(metric, dimensionsFor(table, index)).add(1);
   }
 
   succeeded(
@@ -122,29 +122,29 @@ export class RequestMeter implements UnitsMeter, OutcomeMeter {
     return this.#series.tally(nameOfSeries({ metric, dimensions }));
   }
 
-  #noteStates(isTime: boolean): void {
-    const states = statesOf(this.#follower.map().tables);
-    for (const [series, value] of states) {
-      if (isTime || this.#states.get(series) !== value) this.#series.tally(series).add(value);
+  #recordGauges(isDue: boolean): void {
+    const gauges = gaugesOf(this.#follower.map().tables);
+    for (const [series, value] of gauges) {
+      if (isDue || this.#gauges.get(series) !== value) this.#series.tally(series).add(value);
     }
-    this.#states = states;
+    this.#gauges = gauges;
   }
 }
 
 /** Returns the gauges of provisioned capacity by series; none if no table is provisioned. */
-function statesOf(all: readonly TableDefinition[]): ReadonlyMap<string, number> {
-  const states = new Map<string, number>();
+function gaugesOf(all: readonly TableDefinition[]): ReadonlyMap<string, number> {
+  const gauges = new Map<string, number>();
   const tables = all.filter(({ billingMode }) => billingMode === "PROVISIONED");
-  if (tables.length === 0) return states;
+  if (tables.length === 0) return gauges;
   for (const direction of ["Read", "Write"] as const) {
     const note = (metric: string, dimensions: Dimensions, value: number): void =>
-      void states.set(nameOfSeries({ metric, dimensions }), value);
+      void gauges.set(nameOfSeries({ metric, dimensions }), value);
     let [sum, largest] = [0, 0];
     for (const { name: table, throughput, indexes = [] } of tables) {
       const globals = indexes.filter(({ kind }) => kind === "global");
       for (const { name, throughput: units } of [{ name: undefined, throughput }, ...globals]) {
         const provisioned = direction === "Read" ? units.readUnits : units.writeUnits;
-        note(`Provisioned${direction}CapacityUnits`, ofOne(table, name), provisioned);
+        note(`Provisioned${direction}CapacityUnits`, dimensionsFor(table, name), provisioned);
         sum += provisioned;
         largest = Math.max(largest, provisioned);
       }
@@ -154,10 +154,10 @@ function statesOf(all: readonly TableDefinition[]): ReadonlyMap<string, number> 
     note(`AccountProvisioned${direction}CapacityUtilization`, {}, (sum / accountUnitsMax) * 100);
     note(`MaxProvisionedTable${direction}CapacityUtilization`, {}, (largest / tableMaxUnits) * 100);
   }
-  return states;
+  return gauges;
 }
 
-function ofOne(table: string, index: string | undefined): Dimensions {
+function dimensionsFor(table: string, index: string | undefined): Dimensions {
   return index === undefined ? { TableName: table } : { TableName: table, GlobalSecondaryIndexName: index };
 }
 

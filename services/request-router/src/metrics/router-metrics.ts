@@ -8,12 +8,12 @@ import type { FailureMetric, OutcomeMeter } from "./request-meter.ts";
 import type { RequestState } from "../record/request-state.ts";
 
 /** The request state that per-table metrics need. */
-type Passed = Pick<RequestState, "planned" | "plan" | "returned">;
+type MetricInput = Pick<RequestState, "planned" | "plan" | "returned">;
 
 export interface RouterMetrics extends Pick<OutcomeMeter, "returnedRecords"> {
   /** `operation` is the name that the client sent, not yet validated. */
-  succeeded(operation: string, milliseconds: number, passed?: Passed): void;
-  failed(operation: string, error: DynamoDbException, passed?: Passed): void;
+  succeeded(operation: string, milliseconds: number, state?: MetricInput): void;
+  failed(operation: string, error: DynamoDbException, state?: MetricInput): void;
 }
 
 const throttlingTypes = new Set([
@@ -45,18 +45,18 @@ export function createRouterMetrics(
   };
   return {
     returnedRecords: (stream, records) => meter?.returnedRecords(stream, records),
-    succeeded(operation, milliseconds, passed) {
+    succeeded(operation, milliseconds, state) {
       const label = labelOf(operation);
       latency(label).observe(milliseconds / 1000);
-      if (passed !== undefined) meter?.succeeded(label, passed.planned, milliseconds, passed.returned);
+      if (state !== undefined) meter?.succeeded(label, state.planned, milliseconds, state.returned);
     },
-    failed(operation, error, passed) {
+    failed(operation, error, state) {
       const label = labelOf(operation);
       const metric = failureOf(error);
       failures[metric]?.(label).increment();
-      if (passed === undefined) return;
-      meter?.failed(metric, label, passed.planned);
-      for (const table of conflictsIn(error, passed)) meter?.failed("TransactionConflict", label, [table]);
+      if (state === undefined) return;
+      meter?.failed(metric, label, state.planned);
+      for (const table of conflictsIn(error, state)) meter?.failed("TransactionConflict", label, [table]);
     },
   };
 }
@@ -68,12 +68,12 @@ function failureOf({ type, status }: DynamoDbException): FailureMetric {
 }
 
 /** Returns the table of each item on which the request conflicted with a transaction. */
-function conflictsIn({ type, members }: DynamoDbException, { planned, plan }: Passed): readonly TableDefinition[] {
+function conflictsIn({ type, members }: DynamoDbException, { planned, plan }: MetricInput): readonly TableDefinition[] {
   if (type === "TransactionConflictException") return planned;
   const reasons = members["CancellationReasons"] as readonly { readonly Code?: string }[] | undefined;
   if (reasons === undefined || (plan?.kind !== "transact-write" && plan?.kind !== "transact-get")) return [];
-  return reasons.flatMap(({ Code }, place) =>
-    Code === "TransactionConflict" ? planned.filter(({ tableId }) => tableId === plan.parts[place]?.tableId) : []);
+  return reasons.flatMap(({ Code }, position) =>
+    Code === "TransactionConflict" ? planned.filter(({ tableId }) => tableId === plan.parts[position]?.tableId) : []);
 }
 
 /** Caches bound metrics, because binding labels costs more than counting. */

@@ -30,10 +30,10 @@ export function hotKeysIn(requests: Iterable<RecordedRequest>): readonly HotKey[
     }
   }
   const all = [...byName.values()].filter((counted) => counted.requests > 1);
-  const most = all.toSorted((left, right) => right.requests - left.requests).slice(0, shownMax);
-  const worst = all.filter(({ throttled }) => throttled > 0)
+  const mostRequested = all.toSorted((left, right) => right.requests - left.requests).slice(0, shownMax);
+  const mostThrottled = all.filter(({ throttled }) => throttled > 0)
     .toSorted((left, right) => right.throttled - left.throttled).slice(0, shownMax);
-  return [...new Set([...most, ...worst])].flatMap(described);
+  return [...new Set([...mostRequested, ...mostThrottled])].flatMap(described);
 }
 
 export function isThrottling(error: string | null): boolean {

@@ -18,7 +18,9 @@ export interface RecordedKey {
 const keysMax = 100;
 const none: readonly RecordedKey[] = [];
 
-/** Returns a plan's keys; none for scans, index queries and requests with more than 100 items. */
+/**
+ * Returns the keys of a plan (a parsed request); none for scans, index queries and requests with more than 100 items.
+ */
 export function keysOf(plan: Plan | undefined): readonly RecordedKey[] {
   switch (plan?.kind) {
     case "write":

@@ -15,14 +15,16 @@ type OptionalText = string | undefined;
 export interface RecordedRequest {
   readonly requestId: string;
   readonly operation: string;
+  /** The SDK's invocation ID, which is the same for all attempts of a call. */
   readonly invocation: OptionalText;
   /** The header in which the SDK counts its attempts. */
   readonly attempts: OptionalText;
   readonly accessKeyId: string;
   readonly remote: OptionalText;
   readonly userAgent: OptionalText;
+  /** The table names or ARNs, as given in the request. */
   readonly mentioned: readonly string[];
-  /** The definitions of the tables for which the request's plan was made. */
+  /** The definitions of the tables for which the request was parsed. */
   readonly planned: readonly TableDefinition[];
   readonly keys: readonly RecordedKey[];
   /** The start time, by the monotonic clock. */
@@ -33,8 +35,10 @@ export interface RecordedRequest {
   readonly error: string | null;
   readonly replicas: OptionalText;
   readonly retries: number;
+  /** Whether the SDK's retries of this request are deduplicated. */
   readonly isRecognised: boolean;
   readonly faultEffect: string | null;
+  /** The bodies of the request and the response, if the log is at full detail. */
   readonly documents: Documents | undefined;
   /** The approximate size in memory, which counts towards the log's limit. */
   readonly bytes: number;
@@ -95,7 +99,10 @@ function documentsOf(input: Buffer, inputEncoding: OptionalText, output: string 
   };
 }
 
-/** Extracts the pagination members. A 1 MB page is too large to record, but a drill must know if another follows. */
+/**
+ * Extracts the pagination members. A 1 MB page is too large to record, but a drill (a fault experiment) checks whether
+ * another follows.
+ */
 function pageEndOf(output: string): string | undefined {
   if (!output.includes('"LastEvaluatedKey"') && !output.includes('"NextToken"')) return undefined;
   const { LastEvaluatedKey, NextToken, Count } = JSON.parse(output) as Readonly<Record<string, unknown>>;

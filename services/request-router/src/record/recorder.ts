@@ -1,6 +1,6 @@
-// The request log: the most recent requests that this router served. Drills and the console use it to check or show an
-// application's traffic. It is bounded by count and by bytes; the oldest requests are dropped, and readers learn how
-// many they missed.
+// The request log: the most recent requests that this router served. Drills (fault experiments) and the console use it
+// to check or show an application's traffic. It is bounded by count and by bytes; the oldest requests are dropped, and
+// readers learn how many they missed.
 //
 // Times come from the monotonic clock, so the order of two requests is never reversed. They are reported as wall-clock
 // times, using an offset that is corrected only when the wall clock has been set.
@@ -50,21 +50,23 @@ export class Recorder {
   #newest = 0;
   #oldest = 1;
   #bytes = 0;
-  #asked: { readonly detail: RecordDetail; readonly until: number } | undefined;
+  #override: { readonly detail: RecordDetail; readonly until: number } | undefined;
+  /** The wall-clock time of the monotonic clock's zero. */
   #startedAt: number;
+  /** Identifies this run of the process, so that readers notice a restart. */
   readonly #run: string;
 
   constructor(options: RecorderOptions) {
     this.#options = options;
     this.#limits = options.limits ?? defaultLimits;
     this.#ring = new RequestRing(this.#limits.requestsMax);
-    this.#startedAt = this.#difference();
+    this.#startedAt = this.#wallOffset();
     this.#run = String(Math.round(options.clock.wallNow()));
   }
 
   get detail(): RecordDetail {
-    if (this.#asked !== undefined && this.#options.clock.now() >= this.#asked.until) this.#asked = undefined;
-    return this.#asked?.detail ?? this.#options.detail;
+    if (this.#override !== undefined && this.#options.clock.now() >= this.#override.until) this.#override = undefined;
+    return this.#override?.detail ?? this.#options.detail;
   }
 
   get traces(): RequestTraces | undefined {
@@ -78,7 +80,7 @@ export class Recorder {
 
   /** Overrides the level of detail for the next `forMs` milliseconds. */
   ask(detail: RecordDetail, forMs: number): void {
-    this.#asked = { detail, until: this.#options.clock.now() + forMs };
+    this.#override = { detail, until: this.#options.clock.now() + forMs };
   }
 
   /** Notes a request in progress, until `record` is called for it, and starts its trace. */
@@ -114,7 +116,7 @@ export class Recorder {
   read(after: number, limit: number): RecordedRequests {
     const last = after > this.#newest ? 0 : after;
     const first = Math.max(last + 1, this.#oldest);
-    const difference = this.#difference();
+    const difference = this.#wallOffset();
     if (Math.abs(difference - this.#startedAt) > clockErrorMsMax) this.#startedAt = difference;
     const requests: RequestRecord[] = [];
     let bytes = 0;
@@ -132,7 +134,7 @@ export class Recorder {
     return { router, run: this.#run, detail: this.detail, now, missed, requests, newest: this.#newest, pending };
   }
 
-  /** Like `read`, but reduces most requests to two integers. */
+  /** Like `read`, but reduces most requests to two integers: their age and their duration. */
   readBrief(after: number, limit: number): BriefRequests {
     const page = this.read(after, 0);
     const first = Math.max(after > this.#newest ? 1 : after + 1, this.#oldest);
@@ -172,7 +174,7 @@ export class Recorder {
     }
   }
 
-  #difference(): number {
+  #wallOffset(): number {
     const { clock } = this.#options;
     return clock.wallNow() - clock.now();
   }

@@ -1,5 +1,6 @@
-// The state that the pipeline accumulates for one request: its tables, plan and error. The request log (recorder.ts)
-// and response fault injection read it. Most of it stays empty if the request is rejected early.
+// The state that the pipeline accumulates for one request: its tables, plan (the commands that execute it) and error.
+// The request log (recorder.ts) and response fault injection read it. Most of it stays empty if the request is rejected
+// early.
 import type { AdmittedRequest } from "@azimuth/access/authorization/gate.ts";
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -26,8 +27,9 @@ export interface RequestState {
   errorMessage: string | undefined;
   /** The router's spans; undefined if requests are not traced. */
   segment: Segment | undefined;
+  /** What an injected fault does to the response, such as "late" or "lost"; null if there is none. */
   faultEffect: string | null;
-  /** The fault selected for this request. It also applies to a second plan. */
+  /** The fault selected for this request. It also applies if the request is planned again. */
   fault: DeliveredFault<"answers">["fault"] | undefined;
   /** Whether the active faults have counted this request. */
   isCounted: boolean;

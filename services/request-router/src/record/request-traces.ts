@@ -21,6 +21,7 @@ export interface KeptTrace {
 
 export interface KeptBody {
   readonly text: string;
+  /** True if the text is truncated. */
   readonly isCut: boolean;
 }
 
@@ -36,13 +37,14 @@ export class RequestTraces {
   readonly spans: SpanRecorder;
   readonly #sampler = new Sampler();
   readonly #recent = new BoundedQueue<KeptTrace>(routerBytesMax.recent);
+  /** The requests that were slow, failed on the server, were retried or met an injected fault. */
   readonly #notable = new BoundedQueue<KeptTrace>(routerBytesMax.notable);
 
   constructor(spans: SpanRecorder) {
     this.spans = spans;
   }
 
-  /** Samples every request for the next `forMs` milliseconds, as a drill needs. */
+  /** Samples every request for the next `forMs` milliseconds, as a drill (a fault experiment) needs. */
   sampleAll(forMs: number): void {
     this.#sampler.allUntil = this.spans.deps.clock.now() + forMs;
   }

@@ -49,12 +49,12 @@ function search(recorder: Recorder, traces: RequestTraces, query: RequestLogQuer
       && (operation === undefined || operation === recorded.operation)
       && (outcome === undefined || (outcome === "retried" ? wasRetried(recorded) : outcome === outcomeOf(recorded)));
   });
-  const some = (values: ReadonlySet<string>): string[] => [...values].sort().slice(0, filterValuesMax);
+  const firstSorted = (values: ReadonlySet<string>): string[] => [...values].sort().slice(0, filterValuesMax);
   const { process: router } = traces.spans.deps;
   return {
     total: matching.length,
     requests: firstInOrder(matching, query).map((recorded) => describe(recorded, traces)),
-    tables: some(seen.tables), operations: some(seen.operations), clients: some(seen.clients),
+    tables: firstSorted(seen.tables), operations: firstSorted(seen.operations), clients: firstSorted(seen.clients),
     completeSince: recorder.hasDiscarded ? origin + loggedSince : null,
     problems: recorder.detail === "off" ? [`${router} does not record requests: it runs with --no-record.`] : [],
   };

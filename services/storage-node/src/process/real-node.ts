@@ -1,7 +1,7 @@
-// Starts one storage node on a host (operator's process-host.ts): reads the flags, opens storage and transport, serves
-// the HTTP port for operators, and shuts down on request. A failed write or sync, or any broken invariant, ends the
-// process with one clear line: what was acknowledged is on the disks of a majority, and a restart recovers from the
-// log.
+// Starts one storage node on a host, which is its own process or a shared one (packages/operator, process-host.ts). It
+// reads the flags, opens storage and transport, serves the HTTP port for operators, and shuts down on request. A failed
+// write or sync, or any broken invariant, ends the process with one clear line: what was acknowledged is on the disks
+// of a majority, and a restart recovers from the log.
 import type { EncryptedStore } from "@azimuth/archive/encrypted-store.ts";
 import { StoreProblem } from "@azimuth/archive/object-store.ts";
 import { openEncryptedArchive } from "@azimuth/archive/real-buckets.ts";
@@ -140,7 +140,10 @@ function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: Pro
   };
 }
 
-/** After a complete conversion an unsealed object is suspect, so it is sealed only if the operator says `again`. */
+/**
+ * Encrypts the existing objects of the archive (the object store of backups). Once that has been completed, an
+ * unencrypted object is suspect, so it is encrypted only if the operator says `again`.
+ */
 async function encryptArchive(archive: EncryptedStore | undefined, node: StorageNode, again: boolean) {
   if (archive === undefined || (node.isArchiveEncrypted() && !again)) return { status: 200, json: { objects: 0 } };
   try {

@@ -1,7 +1,8 @@
 // The replicas that are on this node now, and the operations in progress on them. The other files of this folder share
 // this state.
 //
-// Keys in the engine are ordered by token and not by partition, so no two replicas here may ever hold the same range.
+// Keys in the engine (the node's key-value store) are ordered by token (partition key hash) and not by partition,
+// so no two replicas here may ever hold the same range.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { PartitionDescriptor } from "@azimuth/partition/descriptor.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
@@ -25,6 +26,7 @@ export class HeldReplicas {
     for (const held of [...this.partitions.values(), ...this.leaving.values()]) {
       const { descriptor, reachesTo, pendingChildren } = held;
       if (descriptor.partition === partition || descriptor.tableId !== tableId) continue;
+      // `pendingChildren` are new partitions from its splits whose replicas are not created yet.
       const isApart = reachesTo < firstToken || descriptor.firstToken > lastToken;
       if (!isApart || pendingChildren.length > 0) return true;
     }

@@ -1,6 +1,7 @@
-// Handles replicas that the log has lost: they are in the node's list, but the log neither knows them nor has removed
-// them. Such a replica has forgotten its votes and acknowledgements, so it is not created again. The control plane
-// misses it in the reports and replaces it by one with another id. Only then is its data in the engine deleted.
+// Handles replicas that the node's Raft log has lost: they are in the node's list, but the log neither knows them nor
+// has removed them. Such a replica has forgotten its votes and acknowledgements, so it is not created again. The
+// control plane notices its absence from the node's status reports and replaces it by one with another id. Only then is
+// its data in the engine (the key-value store) deleted.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { mustDestroy, type GroupLookup } from "@azimuth/cluster/map/replica-fate.ts";
@@ -40,7 +41,7 @@ export class LostReplicas {
     this.#replicaByGroup.set(partition, replica);
   }
 
-  /** Deletes the data of the lost replicas that the map has replaced. */
+  /** Deletes the data of the lost replicas that the cluster map has replaced. */
   follow(map: GroupLookup): void {
     for (const [group, replica] of this.#replicaByGroup) {
       if (mustDestroy(map, { group, replica })) this.#deleteRemains(group);
@@ -48,9 +49,9 @@ export class LostReplicas {
   }
 
   /**
-   * Deletes a lost replica's data from the engine, except that of its children on this node. It waits while some of the
-   * range may belong to another replica, such as one whose state is not loaded yet. The deletion is durable before the
-   * list forgets the replica: a crash must not bring back data that no list names.
+   * Deletes a lost replica's data from the engine, except that of partitions on this node that were split from it. It
+   * waits while some of the range may belong to another replica, such as one whose state is not loaded yet. The
+   * deletion is durable before the list forgets the replica: a crash must not bring back data that is in no list.
    */
   #deleteRemains(group: number): void {
     const { engine, held, list, open, settled } = this.#parts;

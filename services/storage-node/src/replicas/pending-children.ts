@@ -1,6 +1,6 @@
-// Creates the replicas of new partitions that splits on this node have made, before the cluster map knows them. The
-// split leaves a record in the engine (pending-child-key.ts), which is deleted when the child's replica is durable.
-// After a crash in between, the creation starts again from the record.
+// Creates the replicas of the new partitions ("children") that splits on this node have made, before the cluster map
+// knows them. The split leaves a record in the engine, the node's key-value store (pending-child-key.ts), which is
+// deleted when the child's replica is durable. After a crash in between, the creation starts again from the record.
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
 import { decodePendingChild, type PendingChild } from "@azimuth/partition/splits/split.ts";

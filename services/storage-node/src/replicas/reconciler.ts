@@ -1,6 +1,6 @@
 // Keeps the replicas on this node as the cluster map says: creates missing ones and destroys those that the map no
-// longer has. A child that the map gives this node waits until no replica here holds its range any more: until the
-// replica of its parent has been split, replaced by a snapshot, or destroyed.
+// longer has. A child (the new half of a split) that the map gives this node waits until no replica here holds its
+// range any more: until the replica of its parent has been split, replaced by a snapshot, or destroyed.
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { controlGroup, type PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { reconcile as compare, type GroupLookup, type WantedReplica } from "@azimuth/cluster/map/replica-fate.ts";
@@ -39,7 +39,10 @@ export interface ReconcilerParts {
 
 export class Reconciler {
   readonly #parts: ReconcilerParts;
-  /** Whether the pending children are known. Before that, one could be mistaken for a replica that needs a snapshot. */
+  /**
+   * Whether the children of splits that a crash interrupted are known (pending-children.ts). Before that, one could be
+   * mistaken for a replica that needs a snapshot.
+   */
   #isReady = false;
   #map: GroupLookup | undefined;
 

@@ -1,6 +1,6 @@
 // The node's own list of its replicas (replicas.json), written before a replica is created and after one is
 // destroyed. With this list a restarted node opens its replicas without the control plane, deletes the data of
-// replicas whose table was deleted meanwhile, and notices when the log has lost a replica.
+// replicas whose table was deleted meanwhile, and notices when the Raft log has lost a replica.
 import { fromUtf8, utf8 } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { rangeVersionOf, type PartitionDescriptor, type RangeVersion } from "@azimuth/partition/descriptor.ts";
@@ -60,7 +60,7 @@ export class ReplicaList {
     this.#files.writeAtomically(fileName, utf8(`${JSON.stringify(list)}\n`));
   }
 
-  /** Saves at the end of the turn, once for all replicas that are created together. */
+  /** Saves at the end of this event-loop turn, once for all replicas that are created together. */
   saveSoon(): void {
     if (this.#isSaveScheduled) return;
     this.#isSaveScheduled = true;

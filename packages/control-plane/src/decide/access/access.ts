@@ -1,4 +1,4 @@
-// Decides the commands on keys, the account and resource policies, by the name of their operation.
+// Decides the commands on access keys, the account and resource policies, by the name of their operation.
 import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
 import type { ControlState } from "../../state/control-state.ts";
 import type { ControlDecision, DecisionContext } from "../decision.ts";

@@ -1,6 +1,6 @@
 // Stores the records of the account: users, roles, policies and trails. Routers decide what changes (packages/iam). The
 // control plane checks only that the account is still at the version that the router saw, and that it stays small,
-// because every process has all of it in its map.
+// because every process has all of it in its copy of the cluster map.
 import type { ChangeAccountCommand } from "@azimuth/cluster/control/commands.ts";
 import { accountVersionId, accountVersionOf } from "@azimuth/cluster/map/cluster-map.ts";
 import type { ControlEffect } from "../../state/control-records.ts";

@@ -2,9 +2,9 @@
 // and the table stays UPDATING until all of them have (autoadmin/plan-tables.ts).
 //
 // A stream's records can be read for a day after it was disabled, and after its table was deleted. So DeleteTable
-// leaves the partitions of a table with streams in the map, under an internal name and without the items. The table
-// that is seen in DELETING is a record without partitions; it is gone when every partition has dropped the items, so
-// nobody can read or write them under a name that may be another table's by then.
+// leaves the partitions of a table with streams in the cluster map, under an internal name and without the items. The
+// table that is seen in DELETING is a record without partitions; it is gone when every partition has dropped the items,
+// so nobody can read or write them under a name that may be another table's by then.
 import type { StreamChange } from "@azimuth/model/table-commands.ts";
 import type { StreamDefinition, TableArchiving, StreamView, TableDefinition } from "@azimuth/model/table.ts";
 import { isStreamKept, isWritten } from "@azimuth/streams/limits.ts";
@@ -30,7 +30,10 @@ export function withStream(table: TableDefinition, { view }: StreamChange, now: 
   return withNextStream(table, newStream(view, now, table.streams?.at(-1)), now);
 }
 
-/** Adds or removes the hidden stream, as the rest of the definition requires. Call it after that has changed. */
+/**
+ * Adds or removes the hidden stream, from which routers feed a Kinesis destination when the table has no stream of its
+ * own. Call it after the definition has changed.
+ */
 export function withNeededStream(table: TableDefinition, now: number): TableDefinition {
   const latest = table.streams?.at(-1);
   const isNeeded = needsWholeChanges(table);

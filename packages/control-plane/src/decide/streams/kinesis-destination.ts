@@ -1,6 +1,6 @@
 // Decides on the Kinesis streams to which a table sends its changes. A change of a destination is asynchronous: its
-// state says what is in progress, and the routers, which read the table's changes and deliver them, report when it is
-// done (packages/aws-services/src/stream-readers).
+// state says what is in progress, and the routers, which read the table's changes and deliver them, report with a
+// "settle" change when it is done (packages/aws-services/src/stream-readers).
 //
 //   ENABLING → ACTIVE or ENABLE_FAILED;  ACTIVE → UPDATING → ACTIVE;  ACTIVE → DISABLING → DISABLED
 import type { KinesisDestination, TableDefinition } from "@azimuth/model/table.ts";

@@ -68,6 +68,7 @@ export interface ControlPlane extends StateMachine, MapSource {
   /** Records a node's report; only the leader uses it. */
   report(report: NodeReport): void;
   map(): ClusterMap;
+  isLeading(): boolean;
   /** Lists the restore points that archives must keep now; `done` never runs on a replica that does not lead. */
   archives(done: (archives: readonly KeptArchive[]) => void): void;
   changesSince(revision: number): MapDelta | undefined;
@@ -225,6 +226,10 @@ class GroupZero implements ControlPlane {
 
   map(): ClusterMap {
     return clusterMapOf(this.#machine.state, this.#machine.history.revision);
+  }
+
+  isLeading(): boolean {
+    return this.#leading;
   }
 
   archives(done: (archives: readonly KeptArchive[]) => void): void {

@@ -18,7 +18,7 @@ export interface TableArchivesDeps {
   readonly store: ObjectStore;
   readonly follower: { readonly clusterId: string };
   /** Returns this node's replica of the control plane, if it has one. */
-  controlPlane(): Pick<ControlPlane, "archives"> | undefined;
+  controlPlane(): Pick<ControlPlane, "archives" | "isLeading"> | undefined;
 }
 
 export interface TableArchives extends ArchiveDeps {
@@ -69,7 +69,7 @@ export function createTableArchives(deps: TableArchivesDeps): TableArchives {
     failed,
     archived: (written) => bytes.increment(written),
     sweep() {
-      if (isSweeping || deps.controlPlane() === undefined) return;
+      if (isSweeping || deps.controlPlane()?.isLeading() !== true) return;
       isSweeping = true;
       sweepAll().catch((problem: unknown) => {
         // The next sweep is the retry.

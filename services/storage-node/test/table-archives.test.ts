@@ -13,7 +13,7 @@ test("a cluster deletes its own archive that nothing needs, and leaves that of a
   const store = createMemoryObjectStore();
   const archivesOf = (clusterId: string) => createTableArchives({
     clock: createRealClock(), log: silentLogger, metrics: createSilentMetrics(), store, follower: { clusterId },
-    controlPlane: () => ({ archives: (done) => done([]) }),
+    controlPlane: () => ({ isLeading: () => true, archives: (done) => done([]) }),
   });
   const table = "9cb79d04-ee8a-490c-84c2-ba9a5147df70";
   const range = { partition: 1, epoch: 1, firstToken: "0".repeat(16), lastToken: "f".repeat(16) };
@@ -29,7 +29,8 @@ test("a sweep that meets an unexpected exception reports it, and the next sweep 
   const reported: string[] = [];
   const archives = createTableArchives({
     clock: createRealClock(), log: { ...silentLogger, unexpected: (source) => void reported.push(source) },
-    metrics: createSilentMetrics(), follower: { clusterId: "one" }, controlPlane: () => ({ archives: (done) => done([]) }),
+    metrics: createSilentMetrics(), follower: { clusterId: "one" },
+    controlPlane: () => ({ isLeading: () => true, archives: (done) => done([]) }),
     store: { ...createMemoryObjectStore(), list: () => assert.fail("planted") },
   });
   for (let sweep = 0; sweep < 2; sweep++) {
@@ -37,4 +38,16 @@ test("a sweep that meets an unexpected exception reports it, and the next sweep 
     await nextTurn();
   }
   assert.deepEqual(reported, ["archive", "archive"]);
+});
+
+test("a follower of the control plane does not list the bucket", async () => {
+  const store = createMemoryObjectStore();
+  let listings = 0;
+  createTableArchives({
+    clock: createRealClock(), log: silentLogger, metrics: createSilentMetrics(), follower: { clusterId: "one" },
+    controlPlane: () => ({ isLeading: () => false, archives: () => undefined }),
+    store: { ...store, list: (prefix) => (listings++, store.list(prefix)) },
+  }).sweep();
+  await nextTurn();
+  assert.equal(listings, 0);
 });

@@ -9,13 +9,14 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 /** Units read, units written, requests that exceeded the capacity, and how many of those were throttled. */
 export type Served = readonly [readUnits: number, writeUnits: number, tooMany: number, refused: number];
 
+/** A partition's range of tokens (partition key hashes). */
 export interface HeatRange {
   readonly partition: number;
   /** The id of a table or a global index. */
   readonly tableId: number;
   readonly firstToken: string;
   readonly lastToken: string;
-  /** The range's epoch, which each split raises. */
+  /** The version of the range, which each split raises. */
   readonly epoch: number;
 }
 
@@ -28,6 +29,7 @@ export interface HeatSpan extends Omit<HeatRange, "tableId"> {
   readonly cells: readonly HeatCell[];
 }
 
+/** The traffic in one time step: its start, its length and its counts. */
 export type HeatCell = readonly [from: number, ms: number, ...served: Served];
 
 export interface ServedReport {
@@ -71,7 +73,7 @@ export class HeatHistory {
   /** The spans of each partition; the last one is the current range. */
   readonly #spans = new Map<number, Span[]>();
   readonly #reporters = new Map<number, Reporter>();
-  #isBegun = false;
+  #hasStarted = false;
   #minute = 0;
 
   constructor(clock: Pick<Clock, "now" | "wallNow">) {
@@ -89,12 +91,12 @@ export class HeatHistory {
       if (last !== undefined && last.range.epoch >= epoch) continue;
       if (last !== undefined) last.until = now;
       const range = { partition, tableId, firstToken, lastToken, epoch };
-      const since = this.#isBegun ? now : null;
+      const since = this.#hasStarted ? now : null;
       this.#spans.set(partition, [...spans, { range, since, until: null, cells: new Map() }]);
     }
     // A partition disappears from the map only when its table is deleted.
     for (const partition of gone) this.#spans.delete(partition);
-    this.#isBegun = true;
+    this.#hasStarted = true;
   }
 
   record({ node, session, sequence, groups }: ServedReport): void {
@@ -108,16 +110,16 @@ export class HeatHistory {
     for (const { group, served } of groups) {
       if (served === undefined) continue;
       const last = servedByGroup.get(group) ?? unseen;
-      const isMore = last !== undefined && served.some((count, place) => count !== last[place]);
+      const hasChanged = last !== undefined && served.some((count, position) => count !== last[position]);
       // The traffic of a partition that is not in the map yet is added once it is.
-      if (!isMore || this.#add(group, last, served)) servedByGroup.set(group, served);
+      if (!hasChanged || this.#add(group, last, served)) servedByGroup.set(group, served);
     }
     this.#reporters.set(node, { session, sequence, heardAt: now, servedByGroup });
   }
 
   /** Returns the spans of a table or an index, unordered. */
   of(tableId: number): readonly HeatSpan[] {
-    this.#forget();
+    this.#prune();
     const fineFrom = this.#fineFrom();
     return [...this.#spans.values()].flat().filter(({ range }) => range.tableId === tableId)
       .map(({ range: { tableId: _table, ...range }, since, until, cells }) => ({
@@ -141,10 +143,10 @@ export class HeatHistory {
   #add(partition: number, last: Served, served: Served): boolean {
     const span = this.#spans.get(partition)?.at(-1);
     if (span === undefined) return false;
-    this.#forget();
+    this.#prune();
     // A reopened replica counts from zero.
-    const isAnew = served.some((count, place) => count < last[place]!);
-    const added = isAnew ? served : served.map((count, place) => count - last[place]!) as unknown as Served;
+    const wasReopened = served.some((count, position) => count < last[position]!);
+    const added = wasReopened ? served : served.map((count, position) => count - last[position]!) as unknown as Served;
     const step = Math.floor(this.#clock.wallNow() / stepMs);
     span.cells.set(step, sum(span.cells.get(step) ?? nothing, added));
     return true;
@@ -155,7 +157,7 @@ export class HeatHistory {
   }
 
   /** Once a minute, merges old steps into minutes and drops cells that are too old or too many. */
-  #forget(): void {
+  #prune(): void {
     const minute = Math.floor(this.#clock.wallNow() / (stepsPerMinute * stepMs));
     if (minute === this.#minute) return;
     this.#minute = minute;

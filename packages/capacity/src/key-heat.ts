@@ -1,5 +1,5 @@
-// Finds where to split a hot partition: at the token that divides the traffic, which is seldom the middle of the range.
-// It samples the tokens of requests, weighted by their cost.
+// Finds where to split a hot partition: at the token (partition key hash) that divides the traffic, which is seldom the
+// middle of the range. It samples the tokens of requests, weighted by their cost.
 //
 // A partition is not split while most of its traffic is for one token: for one hot item, or for one partition key with
 // rising sort keys. A split would give one half all of it.
@@ -38,7 +38,7 @@ export class KeyHeat {
   }
 
   note(token: string, load: number): void {
-    this.#turnWindow();
+    this.#rotateWindow();
     this.#load += load;
     this.#untilSample -= load;
     while (this.#untilSample < 0 && this.#tokens.length < samplesMax) {
@@ -49,7 +49,7 @@ export class KeyHeat {
   }
 
   splitAt(): string | undefined {
-    this.#turnWindow();
+    this.#rotateWindow();
     return this.#splitAt;
   }
 
@@ -57,7 +57,7 @@ export class KeyHeat {
     return this.#deps.heatWindowMs / 1000 / samplesPerWindow;
   }
 
-  #turnWindow(): void {
+  #rotateWindow(): void {
     const { clock, heatWindowMs } = this.#deps;
     const now = clock.now();
     const elapsed = now - this.#beganAt;

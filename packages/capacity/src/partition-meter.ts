@@ -72,7 +72,9 @@ export class PartitionMeter {
     this.#heat.note(token, load);
   }
 
-  /** The first token of the second half, if the partition was hot for a whole window; otherwise undefined. */
+  /**
+   * The first token (key hash) of the second half, if the partition was hot for a whole window; otherwise undefined.
+   */
   get splitAt(): string | undefined {
     return this.#heat.splitAt();
   }

@@ -1,13 +1,14 @@
-// A router's share of the capacity of each table and global index: what it may still admit before its next lease
-// (token-buckets.ts). Each lease returns the unused units and takes a new share. Requests continue while it is in
-// flight. While the control plane does not respond, the router keeps using its last grant per period, but never above
-// the table's own rate: a table's burst capacity is spent only once.
+// A router's share of the capacity of each table and global index: what it may still admit before its next lease from
+// the control plane (token-buckets.ts). Each lease returns the unused units and takes a new share. Requests continue
+// while it is in flight. While the control plane does not respond, the router keeps using its last grant per period,
+// but never above the table's own rate: a table's burst capacity is spent only once.
 import { leasePeriodMs, type LeaseRequest, type Grants } from "./lease.ts";
 import type { Direction } from "./partition-meter.ts";
 
 /** Identifies the read or write capacity of a table, or of one of its global indexes. */
 export interface BucketKey {
   readonly tableId: number;
+  /** The id of the table or global index. */
   readonly owner: number;
   readonly direction: Direction;
 }
@@ -72,7 +73,7 @@ export class TableBudgets {
   /** Applies the response to the lease requests; `grants` is undefined if there was none. */
   applyGrants(leaseRequests: readonly LeaseRequest[], grants: Grants | undefined): void {
     leaseRequests.forEach((lease, position) => {
-      const budget = this.#budgets.get(nameOf(lease));
+      const budget = this.#budgets.get(budgetIdOf(lease));
       if (budget === undefined) return;
       if (grants === undefined) {
         const part = Math.min(budget.granted, budget.income);
@@ -88,7 +89,7 @@ export class TableBudgets {
   }
 
   #budgetOf(bucketKey: BucketKey, unitsPerSecond: number): Budget {
-    const name = nameOf(bucketKey);
+    const name = budgetIdOf(bucketKey);
     let budget = this.#budgets.get(name);
     if (budget === undefined) {
       const income = (unitsPerSecond * leasePeriodMs) / 1000;
@@ -100,6 +101,6 @@ export class TableBudgets {
   }
 }
 
-function nameOf({ owner, direction }: BucketKey): number {
+function budgetIdOf({ owner, direction }: BucketKey): number {
   return 2 * owner + (direction === "read" ? 0 : 1);
 }

@@ -1,6 +1,6 @@
-// A process's connection to its cluster: it follows the cluster map, resolves the addresses of nodes, and reaches the
-// control plane. Routers, storage nodes and the simulator's operator are built on it. All other messages, such as
-// requests, are passed to the process itself.
+// A process's connection to its cluster: it follows the cluster map (the tables, partitions and nodes), resolves the
+// addresses of nodes, and reaches the control plane. Routers, storage nodes and the simulator's admin client are built
+// on it. All other messages, such as requests, are passed to the process itself.
 //
 // When a peer goes down, the order matters: its address is corrected first, then its pending requests fail, then the
 // process is notified.

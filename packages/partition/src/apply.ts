@@ -1,10 +1,10 @@
-// Applies committed entries, on every replica. An entry's changes go into the engine's batch: its effects, the
-// idempotency record that identifies a retry of the write, the partition's statistics, changes queued for global
-// indexes, and change stream records. A split entry divides the replica. Once the batch is visible in the engine, the
-// parts of the partition that wait for it are notified.
+// Applies committed entries, on every replica. An entry's changes go into the engine's batch: its effects (puts and
+// deletes), the idempotency record that identifies a retry of the write, the partition's statistics, changes queued for
+// global indexes, and change stream records. A split entry divides the replica. Once the batch is visible in the
+// engine, the parts of the partition that wait for it are notified.
 //
 // Invariants: a replica's engine content is a pure function of the applied entries; an entry decided under another
-// range epoch changes nothing.
+// epoch (the version of the partition's range, which a split increments) changes nothing.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { ConfigState } from "@azimuth/raft/types.ts";
@@ -30,8 +30,8 @@ import type { WritePath } from "./writes/write-path.ts";
 export type ApplyVerdict = "applied" | "wrong-epoch" | "not-split";
 
 /**
- * The write of the statistics in the batch being filled. Later entries of that batch change them, so they are encoded
- * only when the engine asks for the value.
+ * The put of the partition's statistics in the batch being filled. Later entries of that batch change them, so they are
+ * encoded only when the engine asks for the value.
  */
 class StatisticsWrite {
   readonly kind = "put";
@@ -80,9 +80,9 @@ export class EntryApplier {
     const { split, effects, streamWork, archiveWork } = decoded;
     if (split !== undefined) return this.#applySplit(entry.index, { ...decoded, split }, batch, config);
     // In a deleted table, entries may only expire old records or mark the remaining changes as archived.
-    const isOver = state.streams.isRetired === true && !decoded.expires && streamWork?.kind !== "trim"
+    const isRejected = state.streams.isRetired === true && !decoded.expires && streamWork?.kind !== "trim"
       && archiveWork?.kind !== "archived";
-    if (isOver) return "wrong-epoch";
+    if (isRejected) return "wrong-epoch";
     for (const effect of effects) {
       batch.push(effect);
       state.locks.applied(effect);

@@ -23,7 +23,7 @@ export interface PartitionDeps {
   readonly past?: Pick<PastStates, "open">;
   /** The node's memory and settings for vector indexes. If absent, each search reads vectors from the engine. */
   readonly vectors?: VectorDeps;
-  /** Returns the table with this id, or the table of the index with this id, from this node's copy of the map. */
+  /** Returns the table with this id, or the table of the index with this id, from this node's cluster map. */
   findTable(tableOrIndexId: number): TableDefinition | undefined;
   readonly indexes: IndexDeps;
   readonly transactions: TransactionDeps;
@@ -35,7 +35,7 @@ export interface PartitionDeps {
   fullDisks?(partition: number, growth: Growth): string | undefined;
   /** Counts a committed deletion of an expired item. */
   expired?(table: TableDefinition): void;
-  /** Signals a change that the node should report immediately. */
+  /** Signals a change that the node should report to the control plane immediately. */
   changed(): void;
   /** Asks the node to create the child's replica, once a split is in the engine. `leads`: the child should lead. */
   childCreated(pendingChild: PendingChild, leads: boolean): void;
@@ -45,7 +45,7 @@ export interface PartitionDeps {
 
 /** How a partition reaches the partitions of indexes. */
 export interface IndexDeps {
-  /** Returns the index partition that holds a token; undefined when this node's map has none. */
+  /** Returns the index partition that holds a token (key hash); undefined if this node's cluster map has none. */
   locate(indexId: number, token: string): number | undefined;
   /** Sends a batch to the leader of an index partition. `done` runs once, with true if the batch was applied. */
   deliver(partition: number, command: IndexWriteCommand, done: (taken: boolean) => void): void;
@@ -60,9 +60,9 @@ export interface VectorDeps {
   searched(way: "exact" | "graph" | "disk"): void;
 }
 
-/** How a partition queries the transaction ledger. */
+/** How a partition queries the ledger, the system table that records whether each transaction committed. */
 export interface TransactionDeps {
-  /** Looks up the state of a lock's run in the ledger; "unknown" when the ledger is unreachable. */
+  /** Looks up the state of the transaction attempt that holds a lock; "unknown" when the ledger is unreachable. */
   stateOf(lock: Lock, done: (state: "pending" | "committed" | "over" | "unknown") => void): void;
 }
 

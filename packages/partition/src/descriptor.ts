@@ -1,6 +1,6 @@
-// The description of a partition: its number, its table or index, its range of tokens, and the version of that range
-// (epoch), which detects requests routed by a stale map. A storage node creates each replica from one and stores it, to
-// find the replica's data again after a restart.
+// The description of a partition: its number, its table or index, its range of tokens (partition key hashes), and the
+// version of that range (epoch), which detects requests routed by a stale cluster map. A storage node creates each
+// replica from one and stores it, to find the replica's data again after a restart.
 export interface PartitionDescriptor {
   readonly partition: number;
   readonly tableId: number;

@@ -1,5 +1,5 @@
-// Encodes the log entries of a partition. They carry effects, not commands, so a replica applies an entry by writing
-// its effects (docs/internals/decisions/0008-the-log-carries-effects.md). Layout, in order:
+// Encodes the log entries of a partition. They carry effects (puts and deletes), not commands, so a replica applies an
+// entry by writing its effects (docs/internals/decisions/0008-the-log-carries-effects.md). Layout, in order:
 //
 //   version u8 | epoch varint | flags u8 | [extensions varint, when flags & hasExtensions]
 //   generation varint | item-count delta + 2^31 u32 | byte delta + 2^40 u64
@@ -14,8 +14,9 @@
 //                                                                    when flags & hasSplit
 //   effects: count varint, then each: kind u8 | key bytes | value bytes (puts only)
 //
-// Keys are whole engine keys. `generation` stamps idempotency records and, with flag `expires`, says which generations
-// are dropped.
+// Keys are whole engine keys. `epoch` is the version of the partition's range. `generation` is the age group of the
+// entry's idempotency record (the stored outcome for retries) and, with flag `expires`, says which generations are
+// dropped.
 //
 // `extensions` are further flags. An entry with an unknown one was written by a later version. A replica that ignored
 // it would diverge from the others, so the entry is rejected. An extension's data comes before the effects, in the
@@ -50,7 +51,7 @@ const bytesBias = 2 ** 40;
 export interface IdempotencyRecord {
   /** Identity of the write over all its attempts, 16 bytes. */
   readonly requestToken: Uint8Array;
-  /** Token of the item's partition key, 16 hex digits: the record lives where the item lives. */
+  /** The token (hash) of the item's partition key, 16 hex digits: the record is in the item's partition. */
   readonly token: string;
   /** The outcome in MessagePack, which is returned to a retry. */
   readonly outcome: Uint8Array;

@@ -11,24 +11,24 @@ export const rangeChunkBytes = 256 << 10;
 export const vectorBytesMax = 2 ** 30;
 /** The time since their last search after which a partition's vectors may be evicted for another's. */
 export const vectorsIdleMs = 60_000;
-/** An index with more vectors than this is searched by graphs, which may miss some of the nearest. */
+/** An index with more vectors than this is searched by graphs (HNSW), which may miss some of the nearest. */
 export const exactVectorsMax = 200_000;
 /** A smaller partition of such an index has no graph, because a walk would compare too many of its vectors. */
 export const graphRowsMin = 4_000;
-/** The pause between two rounds of linking rows into a graph; the second applies while a search is running. */
+/** The pause between two rounds of linking vectors into a graph; the second applies while a search is running. */
 export const linkingPauseMs = 1;
 export const linkingPauseInSearchMs = 50;
 /** The share of a partition's vectors that a walk of its graph may compare; beyond that, comparing all is as fast. */
 export const walkedShareMax = 0.4;
 /** The share of a partition's vectors that may wait to be linked while its graph is used. */
 export const unlinkedShareMax = 0.1;
-/** The number pairs that a vector search compares before it yields the thread: about 4 ms of work. */
+/** The pairs of numbers that a vector search compares before it yields the thread: about 4 ms of work. */
 export const comparedPerSlice = 2_000_000;
 /** The number of dimensions from which a vector takes longer to compare than to filter. */
 export const filteredFirstFrom = 128;
 /** Items fetched at a time for the entries of a local index: the entries may be small and the items large. */
 export const fetchedItemsMax = 32;
-/** How long idempotency records are kept at least. Records of one generation are deleted together. */
+/** How long idempotency records are kept at least. Records of one generation (age group) are deleted together. */
 export const recordsKeptMs = 120_000;
 export const generationLastsMs = 60_000;
 
@@ -54,7 +54,7 @@ export const queuedChangesForSplitMax = 4_000;
 /** Items that a sweep (index backfill or TTL) has in flight at a time. */
 export const sweepItemsMax = 256;
 
-/** Recorded changes are archived when they reach this size or this age. */
+/** Recorded changes are archived (copied to the object store for backups) when they reach this size or this age. */
 export const recordedBytesMax = 4 << 20;
 export const recordedForMs = 60_000;
 /** The target size of one archive object. */

@@ -1,6 +1,6 @@
-// Keeps the states that a node's engine had within the last second, to serve stale reads. Routers request this when an
-// application should see the oldest data that DynamoDB may return for an eventually consistent read (`--reads worst`,
-// the fault `stale-reads`). A node keeps past states only while routers request them.
+// Keeps the states that a node's storage engine had within the last second, to serve stale reads. Routers request this
+// when an application should see the oldest data that DynamoDB may return for an eventually consistent read (`--reads
+// worst`, the fault `stale-reads`). A node keeps past states only while routers request them.
 //
 // A state is an engine snapshot. It stays open until the reads that use it have ended.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
@@ -18,6 +18,7 @@ interface PastState {
   readonly takenAt: number;
   readonly snapshot: EngineSnapshot;
   readers: number;
+  /** Whether the state is too old to be opened. Its snapshot closes when the last reader ends. */
   isOver: boolean;
 }
 
@@ -36,7 +37,7 @@ export class PastStates {
 
   keep(): void {
     this.#keptUntil = this.#clock.now() + keptForMs;
-    if (this.#timer === undefined) this.#take();
+    if (this.#timer === undefined) this.#takeSnapshot();
   }
 
   /** Releases all states. Call it before the engine closes. */
@@ -67,7 +68,7 @@ export class PastStates {
     };
   }
 
-  #take = (): void => {
+  #takeSnapshot = (): void => {
     const now = this.#clock.now();
     this.#forgetBefore(now - readAgeMsMax);
     if (now >= this.#keptUntil) {
@@ -76,13 +77,13 @@ export class PastStates {
       return;
     }
     this.#states.push({ takenAt: now, snapshot: this.#engine.snapshot(), readers: 0, isOver: false });
-    this.#timer = this.#clock.after(periodMs, this.#take);
+    this.#timer = this.#clock.after(periodMs, this.#takeSnapshot);
   };
 
   #forgetBefore(time: number): void {
-    const over = this.#states.filter(({ takenAt }) => takenAt < time);
-    this.#states = this.#states.slice(over.length);
-    for (const state of over) {
+    const expired = this.#states.filter(({ takenAt }) => takenAt < time);
+    this.#states = this.#states.slice(expired.length);
+    for (const state of expired) {
       state.isOver = true;
       if (state.readers === 0) state.snapshot.close();
     }

@@ -1,5 +1,5 @@
 // The mutable state of one replica of a partition, shared by its parts: applying entries, writes, reads, indexes,
-// splits, expiry. It decides nothing; partition.ts says which part does what.
+// splits, expiry. It holds no logic; partition.ts says which part does what.
 //
 // `descriptor`, `statistics`, `streams` and `archive` are replicated: they follow from the entries applied so far,
 // which may be slightly ahead of what engine reads show (`whenVisible`). `locks`, `watches` and
@@ -29,7 +29,7 @@ export interface StoredMetadata {
 }
 
 export class ReplicaState {
-  /** The table, range and epoch, as of the last applied split. */
+  /** The table, token range and epoch (the range's version), as of the last applied split. */
   descriptor: PartitionDescriptor;
   /** The range to assume when the stored state records none. */
   readonly origin: RangeVersion;
@@ -52,7 +52,7 @@ export class ReplicaState {
   /** Idempotency records are grouped by age into generations, which expire as a whole. */
   readonly recordGenerations: RecordGenerations;
   retried = new RetriedRequests();
-  /** In a child, the parent's retried requests, which apply to the first state loaded. */
+  /** In a partition created by a split, the parent's retried requests, which apply to the first state loaded. */
   inherited: RetriedRequests | undefined = undefined;
   readonly locks: LockTable;
   /** Detects changes to the items that a TransactGetItems has read and must still validate. */
@@ -61,7 +61,7 @@ export class ReplicaState {
   role: Role = "follower";
   /** Replica id; 0 when unknown. */
   leader = 0;
-  /** Term in which this replica leads and may decide; 0 while it may not. */
+  /** Term in which this replica leads and may evaluate writes; 0 while it may not. */
   readyTerm = 0;
 
   /** The in-memory vectors, only in a vector index that has been searched. */

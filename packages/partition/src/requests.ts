@@ -1,15 +1,15 @@
-// The requests to a partition and its replies. Replies other than "ok" let the router correct its map or its choice of
-// replica. Only "unknown" means that the write may or may not happen.
+// The requests to a partition and its replies. Replies other than "ok" let the router correct its cluster map or its
+// choice of replica. Only "unknown" means that the write may or may not happen.
 import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
 
 export interface WriteRequest<Command> {
   readonly command: Command;
-  /** The partition's range epoch that the router knows. */
+  /** The version of the partition's range that the router knows. Each split increments it. */
   readonly epoch: number;
   /** Identity of the write over all its attempts, 16 bytes; empty when it needs none. */
   readonly requestToken: Uint8Array;
-  /** 0 the first time; a retry first looks for the record of an earlier attempt. */
+  /** 0 the first time; a retry first looks for the idempotency record of an earlier attempt. */
   readonly attempt: number;
   /** The span of a traced request. */
   readonly span?: Span | undefined;

@@ -1,6 +1,6 @@
-// The statistics of a partition, part of its replicated state: its item and byte counts, which idempotency generations
-// have records (so that expiry and snapshots know their ranges without a search), the progress of global index
-// backfills, the sizes of its local indexes, and, after a split, its range.
+// The statistics of a partition, part of its replicated state: its item and byte counts, which generations (age groups)
+// of idempotency records exist (so that expiry and snapshots know their ranges without a search), the progress of
+// global index backfills, the sizes of its local indexes, and, after a split, its range.
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 import type { IndexSizeDelta } from "@azimuth/operations/index-entries.ts";
 import type { RangeVersion } from "./descriptor.ts";
@@ -12,14 +12,14 @@ export interface PartitionStatistics {
   readonly generations: readonly number[];
   /** Changes that wait in the index queue. */
   readonly queued: number;
-  /** Highest TableDefinition.indexVersion under which anything was decided here. */
+  /** Highest TableDefinition.indexVersion under which a write was evaluated here. */
   readonly indexVersion: number;
   /** Global indexes added to the live table for which this partition has finished the backfill. */
   readonly builtIndexes: readonly number[];
   /** The sizes of the local indexes in this partition. */
   readonly localIndexes: readonly IndexSize[];
   /**
-   * The range since the last split, or the split that created this partition; undefined if it is as the map gave it.
+   * The range since the last split, or the split that created this partition; undefined if there was neither.
    */
   readonly range: RangeVersion | undefined;
   /** The last split of this partition, until the next. */
@@ -28,7 +28,7 @@ export interface PartitionStatistics {
 
 export interface LastSplit {
   readonly child: number;
-  /** The child's first token. */
+  /** The first token (key hash) of the child, the new partition. */
   readonly at: string;
   readonly voters: readonly number[];
 }

@@ -1,5 +1,5 @@
-// Lists the key ranges of a partition's state in the engine. A snapshot carries them, and they are deleted with the
-// replica. The ranges depend on the partition's statistics, which are read from the engine here too.
+// Lists the key ranges of a partition's state in the storage engine. A snapshot carries them, and they are deleted with
+// the replica. The ranges depend on the partition's statistics, which are read from the engine here too.
 import type { KeyRange } from "@azimuth/replication/state-machine.ts";
 import type { EngineReader } from "@azimuth/storage/engine.ts";
 import { archiveRange, archiveRecordKey, archiveStateKey } from "@azimuth/storage/keys/archive-key.ts";
@@ -67,7 +67,7 @@ export function readMetadata(
   });
 }
 
-/** Reads the change clock from the last archive record, which has the latest time. */
+/** Reads the latest change timestamp (ChangeClock) from the last change that waits to be archived. */
 function readClock(
   reader: EngineReader, partition: number, { through, clock }: ArchiveState, done: (changedAt: number) => void,
 ): void {

@@ -1,7 +1,7 @@
-// Scans all items of a partition, on its leader, and turns some into tasks: to backfill a new index, or to delete
+// Scans all items of a partition, on its leader, and turns some into write tasks: to backfill a new index, or to delete
 // expired items. It reads a chunk, waits until its tasks are done, and continues after it, so that it holds no snapshot
-// open and has at most a few hundred tasks in flight. A task reads its item again. The sweep pauses while the index
-// queue is long, so that it does not cause clients' writes to be throttled.
+// open and has at most a few hundred tasks in flight. A task reads its item again. The sweep pauses while the queue of
+// changes for global indexes is long, so that it does not cause clients' writes to be throttled.
 import type { Outcome } from "@azimuth/operations/operation.ts";
 import type { KeyValue } from "@azimuth/storage/engine.ts";
 import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
@@ -47,12 +47,12 @@ export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: Wri
   const run = (chunk: readonly KeyValue[]): void => {
     const tasks = chunk.map(({ key, value }) => sweep.taskOf(key, value)).filter((task) => task !== undefined);
     const last = (chunk.at(-1) as KeyValue).key;
-    const behind = Buffer.concat([last, Buffer.of(0)]);
+    const nextStart = Buffer.concat([last, Buffer.of(0)]);
     let waiting = tasks.length;
     let failed = false;
     const settle = (): void => {
       if (waiting > 0) return;
-      if (!failed) return next(behind);
+      if (!failed) return next(nextStart);
       deps.clock.after(queueRetryPauseMs, () => (isOver() ? sweep.done(false) : run(chunk)));
     };
     if (waiting === 0) deps.clock.defer(settle);

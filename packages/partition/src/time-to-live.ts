@@ -1,5 +1,6 @@
 // Deletes expired items, on the partition's leader. The storage node runs a sweep once per interval. Each deletion is
-// an ordinary write, decided on the current state of the item, so that an item whose TTL was extended meanwhile stays.
+// an ordinary write, evaluated against the current state of the item, so that an item whose TTL was extended meanwhile
+// stays.
 //
 // An item has expired when the table's TTL attribute is a number of seconds since 1970 that is past, but not by more
 // than five years (then it is treated as malformed, as DynamoDB does).

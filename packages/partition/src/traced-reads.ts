@@ -1,5 +1,5 @@
-// Records which state a traced, eventually consistent read saw, so that a write that it missed can be named later. The
-// log index is taken after the read. It may therefore be too high but never too low, and no read is wrongly called
+// Records which state a traced, eventually consistent read saw, so that a write that it missed can be identified later.
+// The log index is taken after the read. It may therefore be too high but never too low, and no read is wrongly called
 // stale.
 import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
 import type { PointReadCommand, RangeReadCommand } from "@azimuth/operations/operation.ts";

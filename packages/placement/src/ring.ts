@@ -51,7 +51,10 @@ export function createRing<Node extends RingNode>(members: readonly Node[]): Rin
   };
 }
 
-/** Returns a partition's angle. Its first token alone would put the partitions of all tables at the same places. */
+/**
+ * Returns a partition's angle. Its first token (key hash) alone would put the partitions of all tables at the same
+ * places.
+ */
 export function angleOf(tableId: number, firstToken: string): string {
   return hash("md5", `${tableId}/${firstToken}`, "hex");
 }

@@ -1,8 +1,9 @@
-// The mutable state of one replica's Raft core. The files that each handle one message or transition share it. It
-// decides nothing: it holds the state, queues messages, and computes what follows from the state.
+// The mutable state of one replica's Raft core. The files that each handle one message or transition share it. It has
+// no protocol logic: it holds the state, queues messages, and computes what follows from the state.
 //
-// There are two outboxes. `messages` leave with the next Ready. `durableMessages` refer to state that must survive a
-// crash (a vote, an acknowledged entry), so they leave only after the Ready that stores this state is durable.
+// There are two outboxes. `messages` leave with the next Ready (the batch of output for the host). `durableMessages`
+// refer to state that must survive a crash (a vote, an acknowledged entry), so they leave only after the Ready that
+// stores this state is durable.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { isVoter, members } from "./membership/configuration.ts";
 import { RaftLog } from "./log/raft-log.ts";

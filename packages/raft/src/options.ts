@@ -15,7 +15,7 @@ export interface RaftOptions {
   /** The limit on appends in flight to one follower, by count and by bytes, before the leader waits for a response. */
   readonly inflightAppendsMax: number;
   readonly inflightBytesMax: number;
-  /** Bytes handed to the applier in one Ready. */
+  /** Bytes handed to the applier in one Ready (batch of output). */
   readonly committedBytesPerReadyMax: number;
   /** Bytes proposed and not yet committed before proposals are dropped. */
   readonly uncommittedBytesMax: number;

@@ -1,8 +1,8 @@
 // One replica's Raft core: a synchronous state machine. It uses no disk, network, clock, promises or random numbers;
 // its host passes in everything it needs.
 //
-// The host feeds it (`tick`, `step`, `propose`, `readIndex`, ...) and then, while `hasReady()`, takes a Ready and does
-// what it says:
+// The host feeds it (`tick`, `step`, `propose`, `readIndex`, ...) and then, while `hasReady()`, takes a Ready (a batch
+// of output) and does what it says:
 // 1. Send `messages` immediately. The core holds back messages that may not leave yet.
 // 2. Store `snapshot`, `entries` and `hardState`, in that order and atomically: all of one Ready or nothing (a
 //    configuration entry is safe to hold only together with the commit index that came with it). Sync if `mustSync`.

@@ -1,6 +1,6 @@
-// Group commit: puts everything that the groups of this node want to store into one write and one sync of the node's
-// log. Only one write is in flight. Entries that arrive meanwhile form the next write, so the slower the disk, the more
-// a sync carries. Writes are stored, and their completions run, in the order they were added.
+// Group commit: puts everything that the Raft groups of this node want to store into one write and one sync of the
+// node's log. Only one write is in flight. Entries that arrive meanwhile form the next write, so the slower the disk,
+// the more a sync carries. Writes are stored, and their completions run, in the order they were added.
 import type { GroupWrite } from "@azimuth/storage/log-store.ts";
 import type { HostContext } from "./host-context.ts";
 

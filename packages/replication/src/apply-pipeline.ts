@@ -1,6 +1,6 @@
-// Writes committed entries to the engine: one batch for all groups that have some. Each group's applied index, term and
-// configuration are in the same batch, so that data and position cannot disagree after a crash. Only one batch is in
-// flight; the next accumulates meanwhile. Nothing is synced, because the log can replay it.
+// Writes committed entries to the storage engine: one batch for all Raft groups that have some. Each group's applied
+// index, term and configuration are in the same batch, so that data and position cannot disagree after a crash. Only
+// one batch is in flight; the next accumulates meanwhile. Nothing is synced, because the log can replay it.
 //
 // Invariant: entries of a group are applied in log order, each exactly once per engine state.
 import { assert, unreachable } from "@azimuth/foundation/assert.ts";
@@ -74,7 +74,7 @@ export class ApplyPipeline {
       this.#inFlight = true;
       this.#context.clock.after(lateMs, () => {
         this.#inFlight = false;
-        this.#goOn();
+        this.#resume();
       });
       return;
     }
@@ -86,11 +86,11 @@ export class ApplyPipeline {
     this.#context.engine.write(operations, () => {
       this.#inFlight = false;
       for (const work of works) this.#finish(work);
-      this.#goOn();
+      this.#resume();
     });
   }
 
-  #goOn(): void {
+  #resume(): void {
     this.kick();
     if (!this.#inFlight) for (const callback of this.#idleCallbacks.splice(0)) callback();
   }
@@ -148,7 +148,7 @@ export class ApplyPipeline {
   }
 }
 
-/** A leader may decide once an entry of its own term is applied: everything before it is visible then. */
+/** A leader may evaluate writes once an entry of its own term is applied: everything before it is visible then. */
 function announceReadiness(group: Group): void {
   if (group.role !== "leader" || group.readyTerm === group.term || group.applied.term !== group.term) return;
   group.readyTerm = group.term;

@@ -1,10 +1,10 @@
-// Truncates the log of each group, so that it does not grow forever. An entry may be deleted once its effect is durable
-// in the engine and no other replica needs it to catch up:
+// Truncates the log of each Raft group, so that it does not grow forever. An entry may be deleted once its effect is
+// durable in the storage engine and no other replica needs it to catch up:
 //
-//   cut at min(durable applied index, slowest replica's match (leader), snapshots being sent) - a tail
+//   truncate at min(durable applied index, slowest replica's match (leader), snapshots being sent) - a tail
 //
-// The host runs it every few seconds. It flushes the engine first when the last flush was long ago, because only a
-// flush makes effects durable. Once much was applied since the last flush, it does both immediately.
+// The replication host runs it every few seconds. It flushes the engine first when the last flush was long ago, because
+// only a flush makes effects durable. Once much was applied since the last flush, it does both immediately.
 //
 // Every replica decides this alone, because the entries that it keeps matter only while it leads. A replica that stays
 // behind for long does not hold the log forever: above a limit of entries or bytes, which is lower where a node has
@@ -93,7 +93,7 @@ export function cutIndex(group: Group, pinned: number, limits: ReplicationLimits
     || buggify("a log is cut without regard for slow replicas");
   const idle = group.appliedAtLastCheck === log.lastIndex();
   const needed = excessive ? durable : Math.min(durable, slowestMatch(group));
-  // A tail of at most half the limits, so that a forced cut gains something.
+  // A tail of at most half the limits, so that a forced truncation gains something.
   const cut = idle || log.bytes >= limits.logBytesMax
     ? needed
     : needed - Math.min(limits.logTailEntries, Math.floor(limits.logEntriesMax / 2));

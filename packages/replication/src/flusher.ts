@@ -1,5 +1,6 @@
-// Shares flushes of the engine: all requests for a flush that arrive while one is in flight share the next one. When a
-// flush is done, every group's applied index as of its start is durable, and recovery no longer needs the log below it.
+// Shares flushes of the storage engine: all requests for a flush that arrive while one is in flight share the next one.
+// When a flush is done, every Raft group's applied index as of its start is durable, and recovery no longer needs the
+// log below it.
 import type { HostContext } from "./host-context.ts";
 
 export class Flusher {
@@ -22,7 +23,7 @@ export class Flusher {
     this.#waiting.push(done);
     if (this.#inFlight) return;
     this.#inFlight = true;
-    // Deferred, so that all callers in one turn share the flush.
+    // Deferred, so that all callers in one turn of the event loop share the flush.
     this.#context.clock.defer(() => this.#start());
   }
 

@@ -1,9 +1,10 @@
 // Creates the replicas of this node, opens them again after a restart, and destroys them.
 //
-// The order of the writes keeps this safe in a crash. Creating: the engine's applied record is durable before the log
-// knows the group, so that a group in the log always has a state. For a partition created by a split this also means
-// that the split itself is durable in the engine before the child exists. Destroying: the state is deleted before the
-// log, so that a crash in between leaves a replica known to be empty, never data without an owner.
+// The order of the writes keeps this safe in a crash. Creating: the storage engine's record of the applied index is
+// durable before the log knows the group, so that a group in the log always has a state. For a partition created by a
+// split this also means that the split itself is durable in the engine before the child exists. Destroying: the state
+// is deleted before the log, so that a crash in between leaves a replica known to be empty, never data without an
+// owner.
 //
 // Every bootstrap member starts from the same synthetic history: entry 1 of term 1, applied, with the given
 // configuration. Starting at 1 and not at 0 makes a leader's first probe of an empty replica fail, which is how that

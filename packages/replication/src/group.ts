@@ -1,9 +1,9 @@
 // One replica of a Raft group on this node: Raft's state machine, the replicated state machine above it, and
 // the entries on their way between them. Plain state with a few accessors; the pipelines (append-pipeline.ts,
-// apply-pipeline.ts) and the turn (turn.ts) move it.
+// apply-pipeline.ts) and the host's work loop (turn.ts) update it.
 //
 // Invariants:
-// - `applied` describes what is visible in the engine; it never passes what Raft has committed.
+// - `applied` describes what is visible in the storage engine; it never passes what Raft has committed.
 // - `incarnation` changes whenever `raft` is replaced or the group is closed: completions of work begun under
 //   an earlier incarnation are ignored.
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -69,6 +69,7 @@ export class Group {
   /** The applied index at compaction's last check of this group. */
   appliedAtLastCheck = 0;
 
+  /** Whether the group is idle and no longer ticked (quiescence.ts). */
   quiet = false;
   idleTicks = 0;
   /** The last log index at the previous tick, to distinguish idle groups from working ones. */
@@ -123,6 +124,7 @@ export class Group {
     this.#committedAtStart = 0;
   }
 
+  /** Whether the group has proposals, reads, writes or a snapshot in progress. */
   get busy(): boolean {
     return this.waiters.size > 0 || this.reads.size > 0 || this.committed.length > 0 || this.storing > 0
       || this.loading || this.receiving;

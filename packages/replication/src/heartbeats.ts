@@ -1,7 +1,7 @@
-// Sends the heartbeats of all groups shared with another node as one message per turn, so their cost is per pair of
-// nodes and not per group. The same message, empty if need be, shows that this node is alive. Groups that went quiet
-// (quiescence.ts) rely on it: they send no messages, and their followers wake when the leader's node falls silent. This
-// file also detects silent nodes.
+// Sends the heartbeats of all Raft groups shared with another node as one message per turn of the event loop, so their
+// cost is per pair of nodes and not per group. The same message, empty if need be, shows that this node is alive.
+// Idle groups that went quiet (quiescence.ts) rely on it: they send no messages, and their followers wake when the
+// leader's node falls silent. This file also detects silent nodes.
 import { blankMessage } from "@azimuth/raft/core.ts";
 import type { Message, ReplicaId } from "@azimuth/raft/types.ts";
 import type { Heartbeat } from "@azimuth/rpc/messages.ts";
@@ -59,6 +59,7 @@ export class Heartbeats {
     this.#served.clear();
   }
 
+  /** Records that a message from the node arrived. */
   heard(node: number): void {
     this.#lastHeard.set(node, this.#context.clock.now());
     this.#silent.delete(node);
@@ -93,6 +94,7 @@ export class Heartbeats {
   }
 }
 
+/** Converts a Raft heartbeat or its response to the compact form that is batched; `messageOf` is the inverse. */
 export function beatOf(group: number, message: Message): Heartbeat {
   return {
     group,

@@ -1,6 +1,6 @@
-// The contract of the multi-raft host, which runs many Raft groups on one event loop, one log and one engine
-// (replication-host.ts). Partitions and the control plane propose and read through it, and reports show replicas as
-// it describes them. It also defines how a replica's id holds the number of its node.
+// The contract of the multi-raft host, which runs many Raft groups on one event loop, one log and one storage engine
+// (replication-host.ts). Partitions and the control plane propose and read through it, and status reports use its
+// description of a replica. It also defines how a replica's id holds the number of its node.
 import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
 import type { ConfigChange, ConfigState, ReplicaId, Role } from "@azimuth/raft/types.ts";
 import type { StateMachine } from "./state-machine.ts";
@@ -39,6 +39,7 @@ export interface ReplicaStatus {
   readonly applied: number;
   readonly firstIndex: number;
   readonly lastIndex: number;
+  /** Whether the group is idle and sends no heartbeats of its own (quiescence.ts). */
   readonly quiet: boolean;
   /** False while the replica has no state yet (waits for a snapshot). */
   readonly initialised: boolean;
@@ -72,7 +73,7 @@ export interface ReplicationHost {
   destroyGroup(group: number, done: () => void): void;
   /**
    * `waiter` runs exactly once, never before this call returns. Returns the log index at which the entry was
-   * accepted, so that the caller can keep an overlay of what it proposed; 0 when it was not accepted. The steps
+   * accepted, so that the caller can track its unapplied proposals; 0 when it was not accepted. The steps
    * of the replication are traced within `span`.
    */
   propose(group: number, data: Uint8Array, waiter: (result: ProposalResult) => void, span?: Span): number;
@@ -84,7 +85,10 @@ export interface ReplicationHost {
   groups(): readonly number[];
 }
 
-/** Replica ids are `generation × 4096 + node number`, so that a message finds its node by the id. */
+/**
+ * Replica ids are `generation × 4096 + node number`, so that a message finds its node by the id. The generation is the
+ * membership version at which the replica was added.
+ */
 export const replicaIdsPerGeneration = 4096;
 
 /** Returns a replica's node number; 0 for replica 0, which means none. */

@@ -1,5 +1,5 @@
 // The state that the parts of the multi-raft host share: its dependencies (clock, log, engine, transport), its groups,
-// and the function that asks for another turn.
+// and the function that asks for another round of work (turn.ts).
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -40,7 +40,7 @@ export interface HostContext {
   send(node: number, message: WireMessage): void;
   /** Queues the group for the next turn, after something happened to it. */
   touch(group: Group): void;
-  /** Wakes a quiet group, so that it is ticked again. */
+  /** Wakes a quiet (idle) group, so that it is ticked again. */
   wake(group: Group): void;
 }
 

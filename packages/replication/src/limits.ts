@@ -6,19 +6,22 @@ export interface ReplicationLimits {
   readonly tickMs: number;
   readonly electionTimeoutTicks: number;
   readonly heartbeatTicks: number;
-  /** Ticks without work before a group goes quiet; 0 turns quiescence off. */
+  /** Ticks without work before a group goes quiet (stops ticking); 0 turns quiescence off. */
   readonly quietAfterTicks: number;
   /** Ticks that a proposal waits for its outcome after leadership was lost, before it gets `unknown`. */
   readonly orphanedProposalTicks: number;
 
-  /** Messages that wait for the next turn; further ones are dropped, which Raft tolerates. */
+  /** Messages that wait for the next round of work (turn.ts); further ones are dropped, which Raft tolerates. */
   readonly inboxMessagesMax: number;
   /** Bytes of entry data in one write of the log. */
   readonly appendBatchBytesMax: number;
   /** Bytes of entry data and number of entries in one batch of the engine. */
   readonly applyBatchBytesMax: number;
   readonly applyBatchEntriesMax: number;
-  /** Bytes committed and not yet applied; above it, groups that have some take no further Ready. */
+  /**
+   * Bytes committed and not yet applied; above it, groups that have some take no further Ready (Raft's batch of
+   * output).
+   */
   readonly applyQueueBytesMax: number;
   /** Proposals and reads of one group that wait, and bytes of one proposal. */
   readonly waitersPerGroupMax: number;

@@ -13,7 +13,7 @@ interface ConfirmedReads {
 }
 
 export class PendingReads {
-  #asked: ReadDone[] = [];
+  #requested: ReadDone[] = [];
   #inFlight: { readonly id: number; readonly waiting: readonly ReadDone[] } | undefined;
   /** Ordered by index: confirmed indexes never decrease within a term, and sorting covers the rest. */
   #confirmed: ConfirmedReads[] = [];
@@ -25,19 +25,20 @@ export class PendingReads {
 
   /** Whether reads wait for a round and none is in flight. */
   get mayBegin(): boolean {
-    return this.#asked.length > 0 && this.#inFlight === undefined;
+    return this.#requested.length > 0 && this.#inFlight === undefined;
   }
 
+  /** Queues a read for the next round. */
   ask(done: ReadDone): void {
-    this.#asked.push(done);
+    this.#requested.push(done);
     this.#size++;
   }
 
   /** Starts a round, identified by `id`, for the reads requested since the last call. */
   begin(id: number): void {
     assert(this.#inFlight === undefined, "a round of reads is in flight");
-    this.#inFlight = { id, waiting: this.#asked };
-    this.#asked = [];
+    this.#inFlight = { id, waiting: this.#requested };
+    this.#requested = [];
   }
 
   confirm(read: ConfirmedRead, applied: number): void {
@@ -64,10 +65,10 @@ export class PendingReads {
   }
 
   dropAll(leader: number): void {
-    const all = [this.#inFlight?.waiting ?? [], ...this.#confirmed.map((read) => read.waiting), this.#asked];
+    const all = [this.#inFlight?.waiting ?? [], ...this.#confirmed.map((read) => read.waiting), this.#requested];
     this.#inFlight = undefined;
     this.#confirmed = [];
-    this.#asked = [];
+    this.#requested = [];
     for (const waiting of all) this.#finish(waiting, { kind: "not-leader", leader });
   }
 

@@ -12,6 +12,7 @@ const numberMax = 2 ** 48;
 /** How far ahead of a replica's own term and log a message may be. */
 const leapMax = 2 ** 32;
 
+/** The receiving replica's own term and last log index. */
 export interface Standing {
   readonly term: number;
   readonly lastIndex: number;

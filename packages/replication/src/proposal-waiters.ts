@@ -1,5 +1,5 @@
-// The callers that wait for a proposed entry of one group to be applied. An entry is named by index and term. When the
-// entry applied at an index has another term than the waiter's, the waiter's entry lost its place and can never be
+// The callers that wait for a proposed entry of one group to be applied. An entry is identified by index and term. When
+// the entry applied at an index has another term than the waiter's, the waiter's entry was overwritten and can never be
 // applied (Raft's log matching: one committed entry per index). That is the only certain "no" after a proposal was
 // accepted.
 //

@@ -1,7 +1,8 @@
-// Lets idle groups go quiet (quiesce), so that they cost nothing. A group without work for a while stops its clock: the
-// leader sends a last heartbeat marked `quiesce` with its term and commit index; a follower that has exactly that state
-// stops too. Nothing is exchanged for the group from then on. Anything but a matching quiesce beat wakes it: a message,
-// a proposal, a read, the loss of the connection to the leader's node, or that node's silence (heartbeats.ts).
+// Lets idle Raft groups go quiet (quiesce), so that they cost nothing. A group without work for a while stops its
+// clock: the leader sends a last heartbeat marked `quiesce` with its term and commit index; a follower that has exactly
+// that state stops too. Nothing is exchanged for the group from then on. Anything but a matching quiesce beat wakes it:
+// a message, a proposal, a read, the loss of the connection to the leader's node, or that node's silence
+// (heartbeats.ts).
 //
 // Why it is safe: a quiet group only stops measuring time. Elections stay as they are (a woken follower still runs its
 // timeout and asks for pre-votes), and reads still need a round of heartbeats. A follower that cannot go quiet sends a

@@ -1,8 +1,8 @@
-// The multi-raft host: runs all replicas of one node on one event loop, one log and one engine.
+// The multi-raft host: runs all replicas of one node on one event loop, one log and one storage engine.
 //
 // Raft itself is pure (packages/raft). The host gives it time (one timer ticks all groups that are awake), messages,
 // disk and an applier, each shared by all groups:
-//   turn.ts              step what arrived, take every group's Ready
+//   turn.ts              feed messages to Raft, take every group's Ready (its batch of output)
 //   append-pipeline.ts   one synced log write for all groups
 //   apply-pipeline.ts    one engine batch for all groups
 //   heartbeats.ts, quiescence.ts   cost per pair of nodes, none for idle groups
@@ -39,7 +39,7 @@ import { SnapshotSender } from "./snapshot-sender.ts";
 import type { StateMachine } from "./state-machine.ts";
 import { Turn } from "./turn.ts";
 
-/** The first pause before the founder of a new group campaigns again. */
+/** The first pause before an initial member of a new group campaigns again. */
 const founderPauseMsMin = 2;
 
 export interface ReplicationHostOptions {
@@ -50,7 +50,7 @@ export interface ReplicationHostOptions {
   readonly log: Logger;
   readonly engine: Engine;
   readonly logStore: LogStore;
-  /** Best effort, like Transport.send. Messages of one turn should travel together. */
+  /** Best effort, like Transport.send. Messages of one turn of the event loop should travel together. */
   readonly send: (toNode: number, message: WireMessage) => void;
   readonly limits?: Partial<ReplicationLimits>;
   /** Absent if nothing is traced. */
@@ -256,17 +256,17 @@ class Host implements NodeReplicationHost {
   drain(done: () => void): void {
     const { clock, limits } = this.#context;
     let left = 2 * limits.electionTimeoutTicks;
-    const given = new Set<Group>();
-    const gone = new Set<Group>();
+    const handedOver = new Set<Group>();
+    const noLongerLed = new Set<Group>();
     const round = (): void => {
       const groups = [...this.#context.groups.values()];
-      for (const group of given) if (!group.leads) gone.add(group);
+      for (const group of handedOver) if (!group.leads) noLongerLed.add(group);
       // A leadership that comes back was sent by a node that is also draining. It stays here, or the two nodes would
       // pass it back and forth.
-      const led = groups.filter((group) => group.leads && !gone.has(group));
+      const led = groups.filter((group) => group.leads && !noLongerLed.has(group));
       if (led.length === 0 || left-- <= 0 || this.#stopped) return done();
       for (const group of led) {
-        given.add(group);
+        handedOver.add(group);
         this.#handOver(group);
       }
       clock.after(limits.tickMs, round);

@@ -14,7 +14,7 @@ export interface ReplicationTracing {
 }
 
 /** A span that ends when a replica has stored, or the group has committed, a log entry. */
-interface Awaited {
+interface PendingSpan {
   readonly index: number;
   readonly since: number;
   readonly span: Span;
@@ -22,7 +22,7 @@ interface Awaited {
 }
 
 /** The waits of one group in the order of its log: for each replica's disk, and for the commit. */
-type Queues = Map<ReplicaId | "commit", Awaited[]>;
+type Queues = Map<ReplicaId | "commit", PendingSpan[]>;
 
 /** A faster log write is not reported as an event. */
 const slowLogWriteMs = 5;
@@ -46,7 +46,7 @@ export class ReplicationTracer {
     const queues: Queues = this.#queuesByGroup.get(group) ?? new Map();
     this.#queuesByGroup.set(group, queues);
     const since = this.#clock.now();
-    const enqueue = (key: ReplicaId | "commit", awaited: Awaited): void => {
+    const enqueue = (key: ReplicaId | "commit", awaited: PendingSpan): void => {
       if (queues.get(key)?.push(awaited) === undefined) queues.set(key, [awaited]);
     };
     const partition = group.id;
@@ -79,7 +79,10 @@ export class ReplicationTracer {
     if (type === "append-response" && !reject && term === group.term) this.#reach(group, from, index);
   }
 
-  /** Notes a Ready's change of leader and its committed entries. Call it before the group takes on the new role. */
+  /**
+   * Notes the change of leader and the committed entries in a Ready (Raft's batch of output). Call it before the group
+   * takes on the new role.
+   */
   ready(group: Group, { roleChange, committed }: Ready): void {
     if (roleChange !== undefined) this.#leaderChanged(group, roleChange);
     const last = committed.at(-1);
@@ -143,11 +146,11 @@ export class ReplicationTracer {
   }
 }
 
-function takeWhile(queue: Awaited[], isTaken: (awaited: Awaited) => boolean): readonly Awaited[] {
+function takeWhile(queue: PendingSpan[], isTaken: (awaited: PendingSpan) => boolean): readonly PendingSpan[] {
   const count = queue.findIndex((awaited) => !isTaken(awaited));
   return queue.splice(0, count < 0 ? queue.length : count);
 }
 
-function abandon(queue: readonly Awaited[]): void {
+function abandon(queue: readonly PendingSpan[]): void {
   for (const { span } of queue) span.end({ unfinished: true });
 }

@@ -1,5 +1,5 @@
 // Encodes two parts of the stream by which a leader sends its state to another replica (snapshot-sender.ts): the
-// metadata in its header, and the checksum over every chunk's pairs.
+// metadata in its header, and the checksum over every chunk's key-value pairs.
 import { crc32 } from "node:zlib";
 import type { SnapshotMeta } from "@azimuth/raft/types.ts";
 import { decodeShaped, encodeBody, expectShape, MalformedBody } from "@azimuth/rpc/body-codec.ts";

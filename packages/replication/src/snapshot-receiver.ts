@@ -1,7 +1,7 @@
-// Receives a group's state from its leader, on a replica that is new or too far behind for the log, and makes it this
-// replica's own.
+// Receives a Raft group's state from its leader, on a replica that is new or too far behind for the log, and makes it
+// this replica's own.
 //
-//   header → empty the log (synced) → empty the ranges → continue
+//   header → empty the log (synced) → delete the state's key ranges → continue
 //   chunks → ordinary batches → continue
 //   last   → applied record, flush → step the `snapshot` message: Raft makes it the log's start → load → installed
 //

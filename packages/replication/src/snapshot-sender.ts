@@ -1,12 +1,12 @@
-// Sends a group's state to a replica that is too far behind for the log.
+// Sends a Raft group's state to a replica that is too far behind for the log.
 //
 //   header → continue → chunks, a few ahead of the acknowledgements → last (empty) → installed
 //
-// The state is an engine snapshot; its index, term and configuration are read from the applied record within that same
-// snapshot, so they belong together by construction. At most `snapshotSendsMax` streams per node, bounded in rate.
-// While a stream runs, the log is not truncated above its index, or the receiver would need the next snapshot
-// immediately. A failure is reported to Raft after a pause: until then Raft considers the snapshot in flight and sends
-// none.
+// The state is a snapshot of the storage engine; its index, term and configuration are read from the record of the
+// applied index within that same snapshot, so they belong together by construction. At most `snapshotSendsMax` streams
+// per node, bounded in rate. While a stream runs, the log is not truncated above its index, or the receiver would need
+// the next snapshot immediately. A failure is reported to Raft after a pause: until then Raft considers the snapshot in
+// flight and sends none.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import type { Message, ReplicaId } from "@azimuth/raft/types.ts";
 import type { SnapshotReplyMessage } from "@azimuth/rpc/messages.ts";

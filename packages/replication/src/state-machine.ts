@@ -23,7 +23,7 @@ export interface StoredState {
 
 export interface StateMachine {
   /**
-   * Turns one committed entry into engine writes, pushed to `batch`. Synchronous and deterministic: a pure
+   * Turns one committed entry into storage engine writes, pushed to `batch`. Synchronous and deterministic: a pure
    * function of earlier entries and this one; `config` is the group's configuration as of this entry. The host adds
    * the applied index to the same batch. Returns a value for the proposer's waiter on this node, if there is one
    * ("stale" outcomes are expressed here).
@@ -31,7 +31,7 @@ export interface StateMachine {
   apply(entry: AppliedEntry, batch: WriteOperation[], config: ConfigState): unknown;
   /** The batches up to and including `index` are visible in the engine. */
   appliedThrough(index: number): void;
-  /** `leader` is 0 when unknown. A new leader may decide only once `leaderReady` was called. */
+  /** `leader` is 0 when unknown. A new leader may evaluate writes only once `leaderReady` was called. */
   roleChanged(role: Role, leader: number, term: number): void;
   /** This replica leads and has applied an entry of its own term: all before is visible in the engine. */
   leaderReady(term: number): void;

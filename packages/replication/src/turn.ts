@@ -4,7 +4,8 @@
 //   step what arrived → for every touched group: reads, Ready → one log write for all
 //   → one engine batch for all → heartbeats, one message per node
 //
-// Turns are deferred to the end of the event loop's turn, so that everything that arrived together is handled
+// A group is touched when something has happened to it. A Ready is Raft's batch of output: what to store, send and
+// apply. Turns are deferred to the end of the event loop's turn, so that everything that arrived together is handled
 // together. This is all the batching there is; nothing waits for a timer.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";

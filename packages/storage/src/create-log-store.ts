@@ -1,5 +1,5 @@
-// Implements the node's log (contract: log-store.ts) on top of Files. Each append is one synced write, however many
-// groups it holds.
+// Implements the node's Raft log (contract: log-store.ts) on top of Files. Each append is one synced write, however
+// many groups it holds.
 //
 // An append becomes one frame (log-format.ts) at the end of the last segment; when it is durable, the groups in memory
 // adopt it and the caller is notified. A full segment is followed by a new one, whose header is written in the same

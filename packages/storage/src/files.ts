@@ -1,4 +1,4 @@
-// The interface for the files that a storage node writes itself: its log, its identity, its copy of the map.
+// The interface for the files that a storage node writes itself: its log, its identity, its copy of the cluster map.
 // real-files.ts implements it. The simulator puts a disk under it that loses what was not synced, tears writes, stalls,
 // fills up and fails (simulated-files.ts). Names are plain names within one directory.
 //

@@ -1,4 +1,4 @@
-// The bytes of the node's log: segments of frames, one frame for each append, one section for each group in it.
+// The bytes of the node's Raft log: segments of frames, one frame for each append, one section for each group in it.
 //
 //   segment  header, then frames
 //   header   magic:4 version:4 number:8 firstSequence:8 length:4  tombstones  crc:4

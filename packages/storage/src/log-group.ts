@@ -1,9 +1,9 @@
-// One group's part of the log in memory: its small state, and a slot for each live entry that gives the segment and
-// offset of its data. Recently used data is kept in the slots up to a bound shared by all groups (EntryCache); the rest
-// is read from its file, and checked against the checksum taken when it left the cache.
+// One Raft group's part of the log in memory: its metadata (term, vote, commit index), and a slot for each live entry
+// that gives the segment and offset of its data. Recently used data is kept in the slots up to a bound shared by all
+// groups (EntryCache); the rest is read from its file, and checked against the checksum taken when it left the cache.
 //
 // Invariants: slots are the entries start.index + 1 … lastIndex without a gap; every slot, and the group's latest
-// section, is counted in the `live` of the segment that holds it.
+// section (log-format.ts), is counted in the `live` of the segment that holds it.
 import { crc32 } from "node:zlib";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Entry, EntryKind, HardState, SnapshotMeta } from "@azimuth/raft/types.ts";
@@ -184,7 +184,7 @@ export class StoredGroup implements GroupLog {
     const kept = Math.max(0, Math.min(this.#slots.length, section.keptLast - this.#start.index));
     if (kept < this.#slots.length) for (const slot of this.#slots.splice(kept)) this.#drop(slot);
     if (slots.length > 0 && (this.#slots.length === 0 || first > this.lastIndex() + 1)) this.#beginAt(first);
-    slots.forEach((slot, at) => this.#place(first + at, slot));
+    slots.forEach((slot, at) => this.#putSlot(first + at, slot));
     const compacted = Math.max(0, Math.min(this.#slots.length, section.start.index - this.#start.index));
     if (compacted > 0) for (const slot of this.#slots.splice(0, compacted)) this.#drop(slot);
     this.#start = section.start;
@@ -196,7 +196,7 @@ export class StoredGroup implements GroupLog {
     this.#start = { index: first - 1, term: 0 };
   }
 
-  #place(index: number, slot: Slot): void {
+  #putSlot(index: number, slot: Slot): void {
     const at = index - this.#start.index - 1;
     const before = this.#slots[at];
     assert(at >= 0 && at <= this.#slots.length, `entry ${index} of group ${this.group} would leave a gap`);

@@ -1,5 +1,6 @@
-// Turns the writes of one append (GroupWrites) into the sections that the log will hold for each group, without
-// changing any state yet. A group may appear several times in one append (removed, then created anew).
+// Turns the writes of one append (GroupWrites) into the sections that the log will hold for each Raft group
+// (log-format.ts), without changing any state yet. A group may appear several times in one append (removed, then
+// created anew).
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Entry } from "@azimuth/raft/types.ts";
 import type { Section } from "./log-format.ts";

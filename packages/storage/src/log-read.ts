@@ -13,19 +13,19 @@ export interface EntryPlace {
   readonly length: number;
 }
 
-/** Calls `take` with the data at each place, in their order. The data is shorter where the file ends too soon. */
+/** Calls `take` with the data at each location, in their order. The data is shorter where the file ends too soon. */
 export function readEntries<Place extends EntryPlace>(
   places: readonly Place[], take: (place: Place, data: Uint8Array) => void,
 ): void {
   for (let next = 0; next < places.length;) {
-    const together = places.slice(next, endOfRead(places, next));
-    const [{ segment, offset }, last] = [together[0]!, together.at(-1)!];
+    const batch = places.slice(next, endOfRead(places, next));
+    const [{ segment, offset }, last] = [batch[0]!, batch.at(-1)!];
     const bytes = segment.file.read(offset, last.offset + last.length - offset);
-    for (const place of together) {
+    for (const place of batch) {
       const at = place.offset - offset;
       take(place, bytes.subarray(at, at + place.length));
     }
-    next += together.length;
+    next += batch.length;
   }
 }
 

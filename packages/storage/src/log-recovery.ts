@@ -1,11 +1,12 @@
-// Reads the log back after a restart, and distinguishes a torn tail, which a crash may leave, from damage to synced
-// data.
+// Reads the node's Raft log back after a restart, and distinguishes a torn tail, which a crash may leave, from damage
+// to synced data.
 //
-// Only one append is ever in flight, so a frame with sequence number n proves that all before n were synced, as does a
-// segment that begins at n, or the marker that a clean shutdown leaves. Unreadable bytes are a torn tail only if they
-// belong to the very last append in the last segment and nothing proves that it was synced. A torn tail is truncated.
-// Everything else is damage: of one group, when only that group's section is wrong, of all groups when a frame is gone.
-// The damaged groups are reported and quarantined until they are removed; no repair is attempted.
+// Only one append is ever in flight, so a frame (one append, log-format.ts) with sequence number n proves that all
+// before n were synced, as does a segment that begins at n, or the marker that a clean shutdown leaves. Unreadable
+// bytes are a torn tail only if they belong to the very last append in the last segment and nothing proves that it was
+// synced. A torn tail is truncated. Everything else is damage: of one group, when only that group's section is wrong,
+// of all groups when a frame is gone. The damaged groups are reported and quarantined until they are removed; no repair
+// is attempted.
 import { crc32 } from "node:zlib";
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -87,8 +88,8 @@ export function writeCleanClose(files: Files, sequence: number): void {
 function readCleanClose(files: Files): number {
   const content = files.readWhole(cleanCloseName);
   if (content?.length !== 12) return 0;
-  const right = new ByteReader(content, 8).uint32() === crc32(content.subarray(0, 8));
-  return right ? new ByteReader(content).uint64() : 0;
+  const isValid = new ByteReader(content, 8).uint32() === crc32(content.subarray(0, 8));
+  return isValid ? new ByteReader(content).uint64() : 0;
 }
 
 function scanSegment(files: Files, name: string): ScannedSegment {

@@ -1,4 +1,4 @@
-// The contract of the node's replicated log: one synced, checksummed, segmented file set shared by all groups of a
+// The contract of the node's replicated log: one synced, checksummed, segmented file set shared by all Raft groups of a
 // node. create-log-store.ts implements it on top of Files.
 //
 // - One `append` is one write and one sync, for however many groups. While a sync is in flight the next batch

@@ -26,7 +26,7 @@ export type MemoryEngineWork = "read" | "write" | "flush";
 
 export interface MemoryEngineOptions {
   readonly clock: Clock;
-  /** Milliseconds until an operation completes; by default it completes at the end of the turn. */
+  /** Milliseconds until an operation completes; by default it completes at the end of this turn of the event loop. */
   readonly latencyMs?: (work: MemoryEngineWork) => number;
   /** Receives the error of `disk.failNextWrite`. */
   readonly onFatal?: (error: Error) => void;

@@ -23,7 +23,7 @@ export class SimulatedKill extends Error {
 
 export interface SimulatedDiskOptions {
   readonly clock: Clock;
-  /** Milliseconds a synced append takes; without it, until the end of the turn. */
+  /** Milliseconds a synced append takes; without it, until the end of this turn of the event loop. */
   readonly latencyMs?: (bytes: number) => number;
 }
 

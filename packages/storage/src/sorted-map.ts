@@ -46,7 +46,7 @@ export class SortedMap {
     return { chunks: this.#chunks };
   }
 
-  /** Returns the current state, valid until the next change: for a read that ends within this turn. */
+  /** Returns the current state, valid until the next change: for a read that completes synchronously. */
   peek(): SortedImage {
     return { chunks: this.#chunks };
   }

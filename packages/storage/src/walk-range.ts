@@ -1,4 +1,4 @@
-// Reads a range of the engine from beginning to end, chunk by chunk. Callers that have to pause, or to close
+// Reads a range of the storage engine from beginning to end, chunk by chunk. Callers that have to pause, or to close
 // the iterator from outside, use the iterator itself (engine.ts).
 import type { EngineReader, IterateOptions, KeyValue } from "./engine.ts";
 

@@ -1,7 +1,7 @@
 // An item's old image as its difference to the new one. Most writes change a small part of an item, so the log entry
 // and the record of a stream with both images carry little more than one.
 //
-//   the old image's size field | same bytes after that varint | same bytes at the end varint | the old bytes between
+//   the old image's size field | common prefix length varint | common suffix length varint | the old bytes between
 import { ByteReader, ByteWriter, concatBytes } from "@azimuth/foundation/bytes.ts";
 
 /** The length of an item's leading size field (model/item-codec.ts), which differs even when what follows does not. */

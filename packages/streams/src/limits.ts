@@ -12,7 +12,7 @@ export const recordBytesPerReadMax = 1 << 20;
 export const shardsPerPageMax = 100;
 export const streamsPerPageMax = 100;
 
-/** Whether changes go to it, or are about to. */
+/** Whether changes are written to the stream, or are about to. */
 export function isWritten(stream: StreamDefinition | undefined): boolean {
   return stream?.status === "ENABLING" || stream?.status === "ENABLED";
 }

@@ -1,7 +1,7 @@
 // Sequence numbers of stream records. One is made of two numbers that grow along the history of an item and that every
-// replica of its partition agrees on: the epoch of the partition's range, which a split raises in both halves, and the
-// index of the log entry that changed the item. So they are ordered within a shard and from a shard to its children,
-// whichever replica leads.
+// replica of its partition agrees on: the epoch (version) of the partition's range, which a split raises in both
+// halves, and the index of the log entry that changed the item. So they are ordered within a shard and from a shard to
+// its children, whichever replica leads.
 //
 //   1 · epoch, 8 digits · log index, 16 digits
 //

@@ -1,5 +1,5 @@
-// Ids of shards: `shardId-` · the millisecond at which the shard began, 20 digits · `-` · the first token of its range,
-// 16 hex digits. Consumers such as the Kinesis client library read the time in it, as in DynamoDB's own ids.
+// Ids of shards: `shardId-` · the millisecond at which the shard began, 20 digits · `-` · the first token (key hash) of
+// its range, 16 hex digits. Consumers such as the Kinesis client library read the time in it, as in DynamoDB's own ids.
 //
 // A partition keeps its first token permanently, since a split gives the second half away. So the id leads to the
 // partition that has the shard's records, without any lookup in a list.

@@ -41,8 +41,8 @@ export function readIterator(iterator: string): ShardIterator | undefined {
   try {
     const [shardId, position, madeAt] = JSON.parse(fromUtf8(text)) as [string, ShardPosition, number];
     const isPosition = position === "oldest" || (Number.isSafeInteger(position) && position >= 0);
-    const isWhole = typeof shardId === "string" && isPosition && Number.isFinite(madeAt);
-    return isWhole ? { streamArn, shardId, position, madeAt } : undefined;
+    const isValid = typeof shardId === "string" && isPosition && Number.isFinite(madeAt);
+    return isValid ? { streamArn, shardId, position, madeAt } : undefined;
   } catch {
     return undefined;
   }

@@ -15,7 +15,7 @@ export type ChangeName = (typeof changeNames)[number];
 /** A change of an item; the two images always differ. */
 export interface ItemChange {
   readonly name: ChangeName;
-  /** Milliseconds since 1970 at the leader that decided it. */
+  /** Milliseconds since 1970 at the leader that executed it. */
   readonly time: number;
   /** Whether the item was deleted by TTL. */
   readonly isExpiry: boolean;

@@ -1,5 +1,6 @@
-// Converts dispatch results into outcomes or errors for the client. An internal error names its cause: the last
-// response of each process that was tried, or that it did not respond.
+// Converts the results of sending a command to a node (delivery/dispatch.ts) into the node's outcome or an error for
+// the client. An internal error names its cause: the last response of each process that was tried, or that it did not
+// respond.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { partitionEndOf, type DispatchResult } from "../delivery/dispatch.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -31,7 +32,10 @@ export function parseBounded<Parsed>(parse: () => Parsed): Parsed {
   }
 }
 
-/** A RangeReadPlan or a StreamReadPlan. */
+/**
+ * A read that may span partitions: a RangeReadPlan or a StreamReadPlan. `next` returns the command that continues after
+ * the partition whose range ends at `lastToken`.
+ */
 interface Route<Command> {
   readonly command: Command;
   next(outcomes: readonly Outcome[], lastToken: string): Command | undefined;

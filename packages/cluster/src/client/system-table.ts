@@ -1,5 +1,6 @@
 // A client for a system table: a table that holds the routers' shared state and is hidden from clients. The table is
-// created on first use. Its requests bypass admission control and the request log, because they are not client traffic.
+// created on first use. Its requests bypass admission control and the router's log of requests, because they are not
+// client traffic.
 //
 // Every item has a partition key `of` and a sort key `at`, both strings.
 import { enforcementTag } from "@azimuth/capacity/enforcement.ts";
@@ -57,6 +58,7 @@ export class SystemTable {
     return this.#deps.catalog.find(this.#definition.name);
   }
 
+  /** Creates the table if it does not exist. */
   async make(): Promise<void> {
     const deadline = this.#deps.clock.now() + deadlineMs;
     const wanted = { definition: this.#definition, partitions: 1 };

@@ -43,7 +43,7 @@ export interface TableCatalogDeps {
 const lookUpsPerRequestMax = 100;
 const lookUpWithinMs = 2000;
 /** How long requests wait for a table or an index that is being created, if they wait for tables at all. */
-const comesUpWithinMs = 3000;
+const creationWaitMs = 3000;
 const pauseMs = 10;
 const prepared = Promise.resolve();
 
@@ -79,7 +79,7 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
    * Returns the table as the control plane knows it now; undefined if there is none. With `isNeeded`, throws if the
    * control plane is unreachable.
    */
-  const ask = async (name: string, trace: string, isNeeded = false): Promise<TableDefinition | undefined> => {
+  const describe = async (name: string, trace: string, isNeeded = false): Promise<TableDefinition | undefined> => {
     // `patienceMs` is the wire name of the control plane's wait timeout.
     const command = { operation: "DescribeTable", name, patienceMs: tableWaitMs } as const;
     const result = await promised<ControlResult>((done) =>
@@ -111,9 +111,9 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
   const lookUp = async (name: string, context: LookUpContext, indexName?: string): Promise<void> => {
     const { trace, deadline, onRetry } = context;
     onRetry?.();
-    let waitUntil = tableWaitMs === 0 ? 0 : Math.min(deadline, clock.now() + comesUpWithinMs);
+    let waitUntil = tableWaitMs === 0 ? 0 : Math.min(deadline, clock.now() + creationWaitMs);
     for (;;) {
-      const table = await ask(name, trace);
+      const table = await describe(name, trace);
       if (table === undefined) return;
       if (!isBeingMade(table, indexName)) return follow(table, indexName);
       // An import or restore may take hours.
@@ -128,7 +128,7 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
   /** Looks up the stream of an existing or a deleted table. Only the map knows deleted tables. */
   const lookUpStream = async (arn: string, { trace }: LookUpContext): Promise<void> => {
     if (hasStream(arn)) return;
-    const table = await ask(tableNameOf(arn), trace, true);
+    const table = await describe(tableNameOf(arn), trace, true);
     await promised<void>((done) => deps.refreshMap(done));
     if (table !== undefined) await follow(table, undefined);
   };
@@ -141,8 +141,8 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
       if (stream !== undefined) return lookUpStream(stream, context);
       if (names.every((name) => isKnown(name, indexName))) return prepared;
       const missing = names.map(tableNameOf).filter((name) => name !== "" && !isKnown(name, indexName));
-      const asked = [...new Set(missing)].slice(0, lookUpsPerRequestMax);
-      return Promise.all(asked.map((name) => lookUp(name, context, indexName))).then(() => {});
+      const toLookUp = [...new Set(missing)].slice(0, lookUpsPerRequestMax);
+      return Promise.all(toLookUp.map((name) => lookUp(name, context, indexName))).then(() => {});
     },
   };
 }

@@ -1,5 +1,6 @@
 // All commands that the control plane accepts: table operations from routers (model/src/table-commands.ts),
-// registration from nodes, and the changes that the autoadmin decides on. They are plain data for MessagePack.
+// registration from nodes, and the changes that the autoadmin (the control plane's background planner) decides on. They
+// are plain data for MessagePack.
 //
 // The body of a request with the method "control" is a ControlRequest, and that of its response a ControlOutcome.
 import type { LeaseRequest, Grants } from "@azimuth/capacity/lease.ts";
@@ -14,7 +15,10 @@ export interface RegisterNodeCommand {
   readonly endpoint: string;
   /** The random identity of the data directory. A different one means that the disk was lost. */
   readonly incarnation: string;
-  /** The node number that a founding member already uses. It is granted if it is free and reserved for founders. */
+  /**
+   * The node number that a founder (one of the cluster's initial nodes) already uses. It is granted if it is free and
+   * reserved for founders.
+   */
   readonly founder?: number | undefined;
 }
 
@@ -30,7 +34,10 @@ export interface SetNodeStateCommand {
 export const nodeActions = ["drain", "use", "remove"] as const;
 export type NodeAction = (typeof nodeActions)[number];
 
-/** An operator's action on a node. Its tag and member names are stored in the log of group 0, so they cannot change. */
+/**
+ * An operator's action on a node. Its tag and member names are stored in the log of the control plane (Raft group 0),
+ * so they cannot change.
+ */
 export interface NodeActionCommand {
   readonly operation: "NodeWish";
   readonly name: string;
@@ -50,8 +57,8 @@ export interface DeleteCredentialCommand {
 }
 
 /**
- * Changes the account if it is at the given version, and is ignored otherwise. Without changes it only checks the
- * version.
+ * Changes the account (the IAM records) if it is at the given version, and is ignored otherwise. Without changes it
+ * only checks the version.
  */
 export interface ChangeAccountCommand {
   readonly operation: "ChangeAccount";
@@ -70,7 +77,7 @@ export interface BootstrapCommand {
   readonly isEncrypted?: boolean;
 }
 
-/** Records that the conversion of the archive is complete. It cannot be undone. */
+/** Records that every object of the archive (the backup store) is now encrypted. It cannot be undone. */
 export interface ArchiveEncryptedCommand {
   readonly operation: "ArchiveEncrypted";
 }
@@ -133,9 +140,9 @@ export interface StartReplacementCommand {
 export interface StartSplitCommand {
   readonly operation: "StartSplit";
   readonly partition: number;
-  /** The first token of the second half. The default is the middle of the range. */
+  /** The first token (key hash) of the second half. The default is the middle of the range. */
   readonly at?: string | undefined;
-  /** The epoch of the range on which the request is based. If absent, any epoch matches. */
+  /** The epoch (version) of the range on which the request is based. If absent, any epoch matches. */
   readonly epoch?: number | undefined;
 }
 

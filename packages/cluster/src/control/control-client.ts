@@ -1,7 +1,7 @@
-// Sends control commands to the leader of group 0. It tries the process that responded last, then each node that holds
-// group 0, and follows their leader hints. Until the deadline it retries commands that certainly were not executed. A
-// command with an unknown outcome is retried only if it is idempotent, or if the control plane can deduplicate it by
-// its request token (control-plane, decide/idempotency.ts).
+// Sends control commands to the leader of the control plane (Raft group 0). It tries the process that responded last,
+// then each node that holds group 0, and follows their leader hints. Until the deadline it retries commands that
+// certainly were not executed. A command with an unknown outcome is retried only if it is idempotent, or if the control
+// plane can deduplicate it by its request token (control-plane, decide/idempotency.ts).
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain } from "@azimuth/rpc/messages.ts";
@@ -51,6 +51,7 @@ export interface ControlClientDeps {
 /** The process to try first, shared by all commands. */
 interface Target {
   leader: string | undefined;
+  /** The round-robin position among the candidates. */
   turn: number;
 }
 
@@ -120,14 +121,14 @@ class PendingCommand {
     this.#preferred.leader = undefined;
     if (result.kind !== "response") {
       this.#retryCauses.noteSilence(target, result);
-      return this.#lost();
+      return this.#handleUnknownOutcome();
     }
     if (result.status === "not-leader") {
       return this.#redirected(target, decodeBody<{ readonly leader: number }>(result.body).leader);
     }
     this.#retryCauses.note(target, `${reasonIn(result.body) ?? result.status} at`);
     // A node may respond "unavailable" to a command that is already in its log.
-    if (result.status === "unavailable") this.#lost();
+    if (result.status === "unavailable") this.#handleUnknownOutcome();
     else this.#pauseThenRetry();
   }
 
@@ -141,7 +142,7 @@ class PendingCommand {
   }
 
   /** Handles an attempt that may have taken effect, or still may. */
-  #lost(): void {
+  #handleUnknownOutcome(): void {
     this.#mayHaveHappened = true;
     this.#attempts++;
     if (this.#options.isIdempotent || this.#options.identity !== undefined) this.#pauseThenRetry();

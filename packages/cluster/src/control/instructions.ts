@@ -1,7 +1,8 @@
-// The instructions that the autoadmin sends to the leader of a partition (notice topic "instruction"), and their
-// execution on a node. Instructions may be lost, repeated or late. Each change includes the membership that the
-// autoadmin saw, and is proposed only while the group still has that membership. A late copy is therefore harmless, and
-// the autoadmin repeats an instruction until the reports show its effect.
+// The instructions that the autoadmin (the control plane's background planner) sends to the leader of a partition
+// (notice topic "instruction"), and their execution on a node. Instructions may be lost, repeated or late. Each change
+// includes the membership that the autoadmin saw, and is proposed only while the group still has that membership. A
+// late copy is therefore harmless, and the autoadmin repeats an instruction until the nodes' status reports show its
+// effect.
 import { sameMembers } from "@azimuth/raft/membership/configuration.ts";
 import { utf8 } from "@azimuth/foundation/bytes.ts";
 import type { ConfigChangeStep } from "@azimuth/raft/types.ts";
@@ -16,7 +17,7 @@ export interface SplitInstruction {
   readonly group: number;
   /** The number of the new partition. */
   readonly child: number;
-  /** The first token of the new partition. */
+  /** The first token (key hash) of the new partition. */
   readonly at: string;
 }
 

@@ -1,7 +1,7 @@
 // The report that a storage node sends to the control plane's leader every half second, and immediately when a role
-// changes: which replicas it holds, and their state. These reports are all that the autoadmin knows about the nodes.
-// They are never stored, so a new leader of group 0 starts without any and measures every node's silence from the start
-// of its own leadership.
+// changes: which replicas it holds, and their state. These reports are all that the autoadmin (the control plane's
+// background planner) knows about the nodes. They are never stored, so a new leader of the control plane (Raft group 0)
+// starts without any and measures every node's silence from the start of its own leadership.
 //
 // A report is dropped as stale unless its sequence number is above the last one of the same session.
 import type { GroupStatus, ReplicaStatus } from "@azimuth/replication/host-api.ts";
@@ -33,7 +33,9 @@ export interface GroupReport extends ReportedStatus {
   readonly localIndexes?: readonly { readonly indexId: number; readonly items: number; readonly bytes: number }[];
   /** The partition's last split. Absent if none. */
   readonly lastSplit?: SplitDone;
-  /** The best token at which to split. Only the leader of a partition that has grown too large reports it. */
+  /**
+   * The best token (key hash) at which to split. Only the leader of a partition that has grown too large reports it.
+   */
   readonly splitAt?: string;
   /** True on the leader if a split cannot start now because indexes are lagging. */
   readonly splitRests?: boolean;
@@ -42,7 +44,7 @@ export interface GroupReport extends ReportedStatus {
    * means that the table was deleted and only its streams remain. Absent if it never had a stream.
    */
   readonly stream?: StreamReported;
-  /** The progress of the table's archive on this partition. Absent if it never had an archive. */
+  /** The progress of the table's archive (for backups) on this partition. Absent if it never had an archive. */
   readonly archived?: ArchiveReported;
   /**
    * The traffic that the replica has served since it was opened. Absent if none. Every node of group 0 remembers it.
@@ -72,6 +74,7 @@ export type PartitionCounts = Required<Pick<GroupReport, "items" | "bytes" | "bu
 
 export interface NodeReport {
   readonly node: number;
+  /** The random identity of the node's data directory. */
   readonly incarnation: string;
   /** A random id, generated at each start of the process. `sequence` increases within a session. */
   readonly session: string;

@@ -1,6 +1,7 @@
-// Delta encoding of a node's reports. Most replicas are idle and unchanged after half a second, so a delta report lists
-// only those that differ from the last full report, and names that report. A lost report is harmless: each delta is
-// based on a full report, and a receiver that lacks it requests a new one.
+// Delta encoding of the status reports that a node sends to the control plane (node-report.ts). Most replicas are idle
+// and unchanged after half a second, so a delta report lists only those that differ from the last full report, and
+// names that report. A lost report is harmless: each delta is based on a full report, and a receiver that lacks it
+// requests a new one.
 import type { GroupReport, NodeReport } from "./node-report.ts";
 
 /** The topic of the notice that asks a node for a full report. */
@@ -13,32 +14,32 @@ const changedShareMax = 0.25;
 
 /** Turns full reports into delta reports, on the sender. */
 export class ReportDeltaEncoder {
-  #whole: NodeReport | undefined;
+  #lastFull: NodeReport | undefined;
   #groupsById = new Map<number, GroupReport>();
   #deltaCount = 0;
 
   /** Makes the next report a full one. */
   forget(): void {
-    this.#whole = undefined;
+    this.#lastFull = undefined;
   }
 
-  /** Returns the report to send in place of this full report. */
+  /** Delta-encodes a full report: returns the report to send in its place. */
   thin(report: NodeReport): NodeReport {
     const changed = this.#changesIn(report);
-    if (this.#whole === undefined || changed === undefined) {
-      this.#whole = report;
+    if (this.#lastFull === undefined || changed === undefined) {
+      this.#lastFull = report;
       this.#groupsById = new Map(report.groups.map((group) => [group.group, group]));
       this.#deltaCount = 0;
       return report;
     }
     this.#deltaCount++;
-    return { ...report, groups: changed, since: this.#whole.sequence };
+    return { ...report, groups: changed, since: this.#lastFull.sequence };
   }
 
   /** Returns the changed replicas, or undefined if a full report is required or preferable. */
   #changesIn({ groups, incarnation }: NodeReport): readonly GroupReport[] | undefined {
-    const isOther = incarnation !== this.#whole?.incarnation || groups.length !== this.#groupsById.size;
-    if (isOther || this.#deltaCount >= changesMax) return undefined;
+    const hasOtherReplicas = incarnation !== this.#lastFull?.incarnation || groups.length !== this.#groupsById.size;
+    if (hasOtherReplicas || this.#deltaCount >= changesMax) return undefined;
     const changed: GroupReport[] = [];
     for (const group of groups) {
       const before = this.#groupsById.get(group.group);
@@ -52,21 +53,21 @@ export class ReportDeltaEncoder {
 /** Turns delta reports back into full reports, on a receiver. */
 export class ReportDeltaDecoder {
   /** The last full report of each node. */
-  readonly #wholeByNode = new Map<number, NodeReport>();
+  readonly #lastFullByNode = new Map<number, NodeReport>();
 
   /** Returns the full report, or undefined if the report on which the delta is based never arrived. */
   complete(report: NodeReport): NodeReport | undefined {
     const { since, ...rest } = report;
-    const whole = this.#wholeByNode.get(report.node);
+    const lastFull = this.#lastFullByNode.get(report.node);
     if (since === undefined) {
-      const isOld = whole?.session === report.session && whole.sequence > report.sequence;
-      if (!isOld) this.#wholeByNode.set(report.node, report);
+      const isOld = lastFull?.session === report.session && lastFull.sequence > report.sequence;
+      if (!isOld) this.#lastFullByNode.set(report.node, report);
       return report;
     }
-    if (whole?.session !== report.session || whole.sequence !== since) return undefined;
-    if (report.groups.length === 0) return { ...rest, groups: whole.groups };
+    if (lastFull?.session !== report.session || lastFull.sequence !== since) return undefined;
+    if (report.groups.length === 0) return { ...rest, groups: lastFull.groups };
     const changedById = new Map(report.groups.map((group) => [group.group, group]));
-    return { ...rest, groups: whole.groups.map((group) => changedById.get(group.group) ?? group) };
+    return { ...rest, groups: lastFull.groups.map((group) => changedById.get(group.group) ?? group) };
   }
 }
 

@@ -1,12 +1,12 @@
 // Delivers one command from a router or a storage node to the replica that can execute it, and returns the outcome. The
-// sender finds that replica from the cluster map and from the results of its attempts: a leader hint, a stale epoch, a
-// broken connection. It retries until the deadline, so that a client sees a failover as latency and not as an error. A
-// write keeps its request token across attempts, and a retry is marked as such: the partition then looks for the
-// idempotency record of an earlier attempt before it decides.
+// sender finds that replica from the cluster map and from the results of its attempts: a leader hint, a stale epoch
+// (the version of a partition's range), a broken connection. It retries until the deadline, so that a client sees a
+// failover as latency and not as an error. A write keeps its request token across attempts, and a retry is marked as
+// such: the partition then looks for the idempotency record of an earlier attempt before it executes the write.
 //
-// A command for an item goes to the partition that holds the item's token at the time of each attempt. A batch of index
-// changes was grouped by partition, so it is valid only for one partition with its current range. If the range has
-// changed, the batch fails and its sender regroups it.
+// A command for an item goes to the partition that holds the item's token (its partition key's hash) at the time of
+// each attempt. A batch of index changes was grouped by partition, so it is valid only for one partition with its
+// current range. If the range has changed, the batch fails and its sender regroups it.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -49,7 +49,7 @@ export interface DispatchContext {
    * it.
    */
   readonly takesLong?: boolean;
-  /** Is called each time the command has to wait for something other than a response, such as an election. */
+  /** Called each time the command has to wait for something other than a response, such as an election. */
   readonly onRetry?: () => void;
 }
 
@@ -87,7 +87,9 @@ export interface DispatchDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly requester: Requester;
-  /** The copy of the map. It learns of splits from the replicas' responses, before group 0 has recorded them. */
+  /**
+   * The copy of the map. It learns of splits from the replicas' responses, before the control plane has recorded them.
+   */
   readonly follower: MapFollower;
   readonly zone: string;
   /** Returns whether a node was unreachable just now, in which case others are tried first. */
@@ -198,6 +200,7 @@ class Delivery {
   readonly #isBatch: boolean;
   #attempts = 0;
   #corrections = 0;
+  /** The round-robin position among the partition's replicas. */
   #turn = 0;
   #refreshes = 0;
   #mayHaveHappened = false;
@@ -410,16 +413,16 @@ class Delivery {
   /** Returns whether a read should still try the leader. There is none without a majority of the replicas. */
   #isLeaderSought({ voters }: PartitionRecord): boolean {
     if (this.#context.prefersLeader !== true) return false;
-    const heard = voters.filter((replica) => !this.#isSilent(nodeOfReplica(replica)));
-    return heard.length * 2 > voters.length && this.#deps.clock.now() - this.#began < leaderSoughtMs;
+    const reachable = voters.filter((replica) => !this.#isSilent(nodeOfReplica(replica)));
+    return reachable.length * 2 > voters.length && this.#deps.clock.now() - this.#began < leaderSoughtMs;
   }
 
   #leaderGuess(partition: PartitionRecord): number {
     const known = this.#leaders.get(partition.partition);
     if (known !== undefined && !this.#isSilent(known)) return known;
     const nodes = partition.voters.map(nodeOfReplica);
-    const heard = nodes.filter((node) => !this.#isSilent(node));
-    const pool = heard.length > 0 ? heard : nodes;
+    const reachable = nodes.filter((node) => !this.#isSilent(node));
+    const pool = reachable.length > 0 ? reachable : nodes;
     // Commands for partitions without a known leader start at different nodes, so that they do not all go to one.
     const first = this.#isBatch ? 0 : partition.partition;
     return pool[(this.#turn + first) % pool.length] as number;

@@ -1,6 +1,7 @@
-// The cluster map: the tables, partitions and nodes of the cluster. Group 0 stores it, and all other processes follow
-// it through a watch. Each record has the revision (the index in group 0's log) that last changed it, and a watcher
-// requests everything above the revision that it has. The map is plain data that can be written as JSON.
+// The cluster map: the tables, partitions and nodes of the cluster. The control plane (Raft group 0) stores it, and all
+// other processes follow it through a watch (a subscription to its changes). Each record has the revision (the index in
+// group 0's log) that last changed it, and a watcher requests everything above the revision that it has. The map is
+// plain data that can be written as JSON.
 import type { TableDefinition } from "@azimuth/model/table.ts";
 
 /**
@@ -29,7 +30,7 @@ export interface PartitionRecord {
   /** The partition number, from 1, which is also its Raft group id (0 is `controlGroup`). */
   readonly partition: number;
   readonly tableId: number;
-  /** The token range [firstToken, lastToken], both included, each as 16 lower-case hex digits. */
+  /** The range of tokens (partition key hashes), both ends included, each as 16 lower-case hex digits. */
   readonly firstToken: string;
   readonly lastToken: string;
   /** The version of the range, which a split increments. Every request includes it. */
@@ -84,7 +85,7 @@ export interface ClusterMap {
   readonly nextTable: number;
   /** The next partition number. A number below it that is not listed was deleted, unless a split is creating it. */
   readonly nextPartition: number;
-  /** True if every object of the archive is encrypted under the cluster key. */
+  /** True if every object of the archive (the backup store) is encrypted under the cluster key. */
   readonly isArchiveEncrypted?: boolean;
   /** The record of the control plane's own group (0). It is undefined until the cluster is initialized. */
   readonly control: PartitionRecord | undefined;

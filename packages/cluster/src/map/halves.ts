@@ -1,5 +1,5 @@
-// Computes the records of both halves of a split partition. Group 0 uses it to record the split, and other processes
-// use it when a replica reports the split before the map shows it (MapFollower.learnSplit).
+// Computes the records of both halves of a split partition. The control plane uses it to record the split, and other
+// processes use it when a replica reports the split before the cluster map shows it (MapFollower.learnSplit).
 import { assert } from "@azimuth/foundation/assert.ts";
 import { previousToken } from "@azimuth/placement/token.ts";
 import type { PartitionRecord } from "./cluster-map.ts";
@@ -9,13 +9,16 @@ import { generationOf } from "./replica-fate.ts";
 export interface SplitDone {
   /** The partition number of the second half. */
   readonly child: number;
-  /** The first token of the second half. */
+  /** The first token (key hash) of the second half. */
   readonly at: string;
   /** The voters of both groups at the time of the split. */
   readonly voters: readonly number[];
 }
 
-/** A replica's response to a request with an epoch from before its last split. `epoch` is that of both halves. */
+/**
+ * A replica's response to a request with an epoch (range version) from before its last split. `epoch` is that of both
+ * halves.
+ */
 export interface ReportedSplit extends SplitDone {
   readonly epoch: number;
 }

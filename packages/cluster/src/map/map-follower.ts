@@ -1,7 +1,7 @@
 // The copy of the cluster map that each router and storage node keeps, so that a request finds its partition without
-// contacting the control plane. Changes from group 0 arrive through `applyDelta` (map-watch-client.ts). A delta that is
-// older than the copy changes nothing, so the copy never moves backwards. It may be stale: a request includes the epoch
-// by which it was routed, and nodes reject a wrong one.
+// contacting the control plane (Raft group 0). Its changes arrive through `applyDelta` (map-watch-client.ts). A delta
+// that is older than the copy changes nothing, so the copy never moves backwards. It may be stale: a request includes
+// the epoch (the version of the partition's range) by which it was routed, and nodes reject a wrong one.
 //
 // After a split the copy may also be ahead of group 0. A replica that rejects a request reports the split, and
 // `learnSplit` adds both halves, so that requests find them even while group 0 is unavailable. A storage node must not
@@ -150,7 +150,7 @@ export class MapFollower implements GroupLookup {
     return this.#indexed().partitionsByTable.get(tableId) ?? [];
   }
 
-  /** Returns the partition that holds a token, or undefined if the table is unknown or being deleted. */
+  /** Returns the partition that holds a token (key hash), or undefined if the table is unknown or being deleted. */
   partitionFor(tableId: number, token: string): PartitionRecord | undefined {
     const partitions = this.partitionsOf(tableId);
     let low = 0;

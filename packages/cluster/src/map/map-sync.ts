@@ -1,6 +1,6 @@
 // Brings a process's copy of the cluster map up to date, for requests that must see earlier writes. A refresh is not
-// enough for that, because it reads from any replica of group 0, which may lag. Here the leader returns its revision,
-// and the copy is refreshed until it has reached that revision.
+// enough for that, because it reads from any replica of the control plane, which may lag. Here the leader returns its
+// revision, and the copy is refreshed until it has reached that revision.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ControlClient, ControlResult } from "../control/control-client.ts";
 import type { MapFollower } from "./map-follower.ts";

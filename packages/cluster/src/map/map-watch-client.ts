@@ -1,6 +1,6 @@
-// Keeps a process's copy of the cluster map current. It watches one process that holds group 0, and moves on to the
-// next when that one is silent, down or has no map. A cheap request every few seconds distinguishes a dead watch from
-// an idle one.
+// Keeps a process's copy of the cluster map current. It watches one process that holds a replica of the control plane
+// (Raft group 0), and moves on to the next when that one is silent, down or has no map. A cheap request every few
+// seconds distinguishes a dead watch from an idle one.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
@@ -35,17 +35,17 @@ export function createMapWatchClient(deps: MapWatchDeps): MapWatchClient {
   const { clock, requester, follower } = deps;
   let timer: Timer | undefined;
   let source: string | undefined;
-  let turn = 0;
+  let nextCandidate = 0;
   let stopped = false;
 
   const schedule = (delayMs: number): void => {
     timer?.cancel();
-    if (!stopped) timer = clock.after(delayMs, () => ask(() => {}));
+    if (!stopped) timer = clock.after(delayMs, () => requestChanges(() => {}));
   };
 
-  const ask = (done: () => void): void => {
+  const requestChanges = (done: () => void): void => {
     const candidates = deps.candidates();
-    source ??= candidates[turn++ % candidates.length];
+    source ??= candidates[nextCandidate++ % candidates.length];
     const target = source;
     if (target === undefined || stopped) {
       schedule(retryPauseMs);
@@ -73,14 +73,14 @@ export function createMapWatchClient(deps: MapWatchDeps): MapWatchClient {
   };
 
   return {
-    start: () => ask(() => {}),
+    start: () => requestChanges(() => {}),
     handleNotice: apply,
     peerDown(peer) {
       if (peer !== source) return;
       source = undefined;
       schedule(0);
     },
-    refresh: ask,
+    refresh: requestChanges,
     stop() {
       stopped = true;
       timer?.cancel();

@@ -7,7 +7,7 @@ import { controlGroup } from "./cluster-map.ts";
 import type { MapFollower } from "./map-follower.ts";
 
 export interface NodeNames {
-  /** The numbers of the nodes on which group 0 starts. */
+  /** The numbers of the nodes on which the control plane (Raft group 0) starts. */
   readonly founders: readonly number[];
   nameOf(node: number): string | undefined;
   /** Returns the number of a node, or 0 if no node has this name. */
@@ -44,8 +44,8 @@ export function createNodeNames(options: NodeNamesOptions): NodeNames {
     return follower.node(node)?.name ?? (name === "" || follower.nodeByName(name) !== undefined ? undefined : name);
   };
   const numberOf = (name: string): number => {
-    const place = members.findIndex((member) => member.name === name) + 1;
-    return follower.nodeByName(name)?.number ?? (follower.node(place) === undefined ? place : 0);
+    const position = members.findIndex((member) => member.name === name) + 1;
+    return follower.nodeByName(name)?.number ?? (follower.node(position) === undefined ? position : 0);
   };
   const controlNodes = (): readonly number[] => {
     const record = follower.group(controlGroup);
@@ -55,8 +55,8 @@ export function createNodeNames(options: NodeNamesOptions): NodeNames {
   const controlNames = (): readonly string[] => {
     const named = controlNodes().map(nameOf).filter((name): name is string => name !== undefined);
     const names = named.length > 0 ? named : members.map(({ name }) => name);
-    const heard = names.filter((name) => !isSilent(name));
-    return heard.length > 0 ? heard : names;
+    const reachable = names.filter((name) => !isSilent(name));
+    return reachable.length > 0 ? reachable : names;
   };
   return {
     founders,

@@ -1,11 +1,12 @@
 // Decides from the cluster map which replicas a node should create or destroy, and assigns the ids of new ones.
 // Creating a replica is harmless. Destroying one is not, and the node's map may be stale (after a restart it may have
-// read from a lagging replica of group 0). So a replica is destroyed only on proof that also holds in every later map:
+// read from a lagging replica of the control plane). So a replica is destroyed only on proof that also holds in every
+// later map:
 //
 //   - its partition is not listed although the map's counter has passed it, and no split is creating it: it was
 //     deleted;
-//   - the record is at least as new as the replica (a replica's generation is the configEpoch at which it was
-//     added) and does not list it: it was removed, and ids are never reused.
+//   - the record is at least as new as the replica (a replica's generation is the configEpoch, the membership version,
+//     at which it was added) and does not list it: it was removed, and ids are never reused.
 import { nodeOfReplica, replicaIdOf, replicaIdsPerGeneration } from "@azimuth/replication/host-api.ts";
 import type { ReplicaId } from "@azimuth/raft/types.ts";
 import type { PartitionRecord } from "./cluster-map.ts";

@@ -13,7 +13,9 @@ import type { NodeRecord } from "./cluster-map.ts";
 const failuresPerAddress = 3;
 
 interface Addresses {
+  /** The address from the command line. */
   readonly given: string;
+  /** The address from the cluster map. */
   recorded: string;
   useRecorded: boolean;
   failures: number;

@@ -1,12 +1,12 @@
 // The protocol that distributes the cluster map to all processes, and its server; map-watch-client.ts is the client. A
-// watcher sends a request (method "watch", body WatchRequest) to any process that holds a replica of group 0. It
-// receives a MapDelta with everything above its revision, and from then on a notice (topic "map", body MapDelta)
-// whenever the map changes there. A broken connection ends the watch, and so does inactivity: the watcher repeats its
-// request every few seconds, there or elsewhere. A replica that lags behind the watcher sends nothing until it has
-// caught up.
+// watcher sends a request (method "watch", body WatchRequest) to any process that holds a replica of the control plane
+// (Raft group 0). It receives a MapDelta with everything above its revision, and from then on a notice (topic "map",
+// body MapDelta) whenever the map changes there. A broken connection ends the watch, and so does inactivity: the
+// watcher repeats its request every few seconds, there or elsewhere. A replica that lags behind the watcher sends
+// nothing until it has caught up.
 //
 // Any other process that has a map responds "elsewhere", with its whole map if that is newer than the watcher's. So a
-// process that knows only the founding nodes finds group 0 even if none of them holds it any more.
+// process that knows only the cluster's initial nodes finds group 0 even if none of them holds it any more.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { AccountEntry, ClusterMap, CredentialRecord, NodeRecord, PartitionRecord } from "./cluster-map.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";

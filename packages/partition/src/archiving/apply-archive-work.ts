@@ -1,5 +1,7 @@
-// Applies the archive work of log entries, on every replica. The record of a change is the entry itself: it has the
-// item's key and new value and is stored unchanged, so recording costs one more put.
+// Applies the archive work of log entries (archive-work.ts), on every replica. The archive holds a table's items and
+// changes in an object store, for backups. A change is recorded in the engine until it is archived. The record of a
+// change is the entry itself: it has the item's key and new value and is stored unchanged, so recording costs one more
+// put.
 import type { WriteOperation } from "@azimuth/storage/engine.ts";
 import { archiveRecordKey, archiveStateKey } from "@azimuth/storage/keys/archive-key.ts";
 import type { AppliedEntry } from "@azimuth/replication/state-machine.ts";
@@ -27,7 +29,7 @@ export function applyArchiveWork(
       const { from: _from, items: _items, ...rest } = archive;
       const settled = Math.max(archive.settled, work.time - 1);
       if (archive.isOpen) dropRecords(partition, archive.through, index, batch);
-      return become(state, {
+      return setState(state, {
         ...rest, number: work.number, isOpen: true, through: index, settled, bytesSince: 0, former: [],
       }, batch);
     }
@@ -35,16 +37,16 @@ export function applyArchiveWork(
       if (!archive.isOpen || work.number !== archive.number) return;
       const { from: _from, items: _items, ...rest } = archive;
       dropRecords(partition, archive.through, index, batch);
-      return become(state, { ...rest, isOpen: false, through: index, former: [] }, batch);
+      return setState(state, { ...rest, isOpen: false, through: index, former: [] }, batch);
     }
     case "advance":
       changeClock.applied(work.time);
-      return become(state, archive, batch);
+      return setState(state, archive, batch);
     case "archived": {
       // A deposed leader may have proposed this.
       if (!archive.isOpen || work.through < archive.through) return;
       dropRecords(partition, archive.through, work.through, batch);
-      return become(state, {
+      return setState(state, {
         ...archive, through: work.through, settled: Math.max(archive.settled, work.settled),
         bytesSince: archive.bytesSince + work.bytes,
         former: archive.former.filter(({ through }) => through > work.through),
@@ -53,10 +55,10 @@ export function applyArchiveWork(
     case "items": {
       if (!archive.isOpen) return;
       const { time, bytes } = work;
-      return become(state, { ...archive, from: archive.from ?? time, items: { time, bytes }, bytesSince: 0 }, batch);
+      return setState(state, { ...archive, from: archive.from ?? time, items: { time, bytes }, bytesSince: 0 }, batch);
     }
     case "restored":
-      return become(state, { ...archive, restored: work.upTo === "all" ? "all" : Uint8Array.from(work.upTo) }, batch);
+      return setState(state, { ...archive, restored: work.upTo === "all" ? "all" : Uint8Array.from(work.upTo) }, batch);
   }
 }
 
@@ -72,7 +74,7 @@ export function splitArchive(
   batch.push({ kind: "put", key: archiveStateKey(child.partition), value: encodeArchiveState(begun) });
   const { epoch, lastToken } = before;
   const former = archive.isOpen ? [...archive.former, { epoch, lastToken, through: index }] : [];
-  become(state, { ...archive, former }, batch);
+  setState(state, { ...archive, former }, batch);
 }
 
 function dropRecords(partition: number, after: number, through: number, batch: WriteOperation[]): void {
@@ -81,7 +83,7 @@ function dropRecords(partition: number, after: number, through: number, batch: W
   batch.push({ kind: "delete-range", start, end });
 }
 
-function become(state: ReplicaState, next: ArchiveState, batch: WriteOperation[]): void {
+function setState(state: ReplicaState, next: ArchiveState, batch: WriteOperation[]): void {
   state.archive = { ...next, clock: state.changeClock.now };
   batch.push({
     kind: "put", key: archiveStateKey(state.descriptor.partition), value: encodeArchiveState(state.archive),

@@ -1,5 +1,5 @@
-// Reports a failed step of archiving or restoring. Both change the partition only through its log, and both can repeat
-// any step, so their failures never have to end the process.
+// Reports a failed step of archiving (copying a table to the object store, for backups) or restoring. Both change the
+// partition only through its log, and both can repeat any step, so their failures never have to end the process.
 import { StoreProblem } from "@azimuth/archive/object-store.ts";
 import type { Backoff } from "@azimuth/foundation/errors/backoff.ts";
 import type { PartitionDeps } from "../deps.ts";

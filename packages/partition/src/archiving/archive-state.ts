@@ -1,6 +1,6 @@
-// The replicated state of a partition's archiving: whether changes are recorded, and how far they are archived. A
-// change is recorded by the entry that makes it, and the record is deleted once the leader has logged that it is
-// archived. So neither a split nor a leader change loses one.
+// The replicated state of a partition's archiving (copying items and changes to an object store, for backups): whether
+// changes are recorded, and how far they are archived. A change is recorded by the entry that makes it, and the record
+// is deleted once the leader has logged that it is archived. So neither a split nor a leader change loses one.
 //
 // Each change has a timestamp. It is the leader's wall clock, but never earlier than a timestamp already issued here
 // (ChangeClock), and all parts of a transaction have its commit time. So an item at a point in time is its last version
@@ -8,14 +8,15 @@
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 
 export interface ArchiveState {
-  /** The highest archiving number (TableDefinition.archiving) that was opened here. */
+  /** The latest archiving period opened here. Periods are numbered (TableDefinition.archiving). */
   readonly number: number;
+  /** Whether changes are being recorded. */
   readonly isOpen: boolean;
   /** Changes up to this log index are archived, and their records are deleted. */
   readonly through: number;
   /** Every change that is not archived yet is later than this time, in milliseconds since 1970. */
   readonly settled: number;
-  /** The time of this archiving's first copy of all items: the earliest restore point. Absent until there is one. */
+  /** The time of this period's first copy of all items: the earliest restore point. Absent until there is one. */
   readonly from?: number;
   /** The newest archived copy of all items. */
   readonly items?: { readonly time: number; readonly bytes: number };
@@ -29,6 +30,7 @@ export interface ArchiveState {
   readonly restored?: Uint8Array | "all";
 }
 
+/** The partition's token range before a split. `epoch` is the version of that range. */
 export interface FormerRange {
   readonly epoch: number;
   readonly lastToken: string;

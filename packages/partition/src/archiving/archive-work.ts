@@ -1,5 +1,5 @@
-// What a log entry does for the archive of its table, besides its effects, and its encoding in the entry
-// (entry-codec.ts).
+// What a log entry does for its table's archive (the items and changes kept in an object store, for backups), besides
+// its puts and deletes, and its encoding in the entry (entry-codec.ts).
 //
 //   kind u8, then
 //   1 change    time varint | clock varint: by how much the partition's clock is ahead of that
@@ -17,12 +17,15 @@ import type { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 export type ArchiveWork =
   /** The entry changes an item, at `time`; no change that is decided after it is earlier than `clock`. */
   | { readonly kind: "change"; readonly time: number; readonly clock: number }
+  /** Starts recording changes, for the archiving period `number`; "close" stops it. */
   | { readonly kind: "open"; readonly number: number; readonly time: number }
   | { readonly kind: "close"; readonly number: number }
   | { readonly kind: "advance"; readonly time: number }
   /** The new ArchiveState.through and settled, and the size of the archived changes. */
   | { readonly kind: "archived"; readonly through: number; readonly settled: number; readonly bytes: number }
+  /** A copy of all items as of `time` was archived. */
   | { readonly kind: "items"; readonly time: number; readonly bytes: number }
+  /** A restore has loaded the items up to this key. */
   | { readonly kind: "restored"; readonly upTo: Uint8Array | "all" };
 
 const kinds = ["change", "open", "close", "advance", "archived", "items", "restored"] as const;

@@ -1,12 +1,12 @@
-// Archives a partition's part of its table, on the leader, outside the write path. Point-in-time recovery and backups
-// read the archive (packages/archive):
+// Copies a partition's items and changes to the archive (an object store), on the leader, outside the write path.
+// Point-in-time recovery and backups read the archive (packages/archive):
 //
-//  the map says that the table is archived → log that changes are recorded → archive all items as of one entry
+//  the cluster map says that the table is archived → log that changes are recorded → archive all items as of one entry
 //   → from then on archive the recorded changes periodically, and log the progress
 //
-// When a point in time must be restorable immediately, the map says so (TableArchiving.through). The leader then logs
-// that all future changes are later, and archives up to that time. A transaction that was prepared before that time may
-// still commit with an earlier timestamp, so the archiver waits for its lock.
+// When a point in time must be restorable immediately, the cluster map says so (TableArchiving.through). The leader
+// then logs that all future changes are later, and archives up to that time. A transaction that was prepared before
+// that time may still commit with an earlier timestamp, so the archiver waits for its lock.
 //
 // The archived content is determined by the log. So a new leader that repeats the last step changes nothing, and a
 // deposed leader that is still running does no harm.
@@ -47,7 +47,7 @@ export class Archiver {
   /** The end of the backoff after a failure, in Clock.now time. */
   #backoffUntil = 0;
   readonly #backoff = new Backoff();
-  #sentAt = 0;
+  #archivedAt = 0;
 
   constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath) {
     this.#deps = deps;
@@ -69,7 +69,7 @@ export class Archiver {
     // The archive is keyed by the table's UUID, which is never reused.
     const { archiving, uuid } = table;
     if (archiving === undefined) return;
-    const work = this.#wantedBy(archiving);
+    const work = this.#requiredWork(archiving);
     if (work !== undefined) this.#run("table", () => this.#propose(() => work()));
     if (!archive.isOpen || clock.now() < this.#backoffUntil) return;
     if (this.#areChangesDue(archiving)) this.#run("changes", () => this.#archiveChanges(deps, uuid));
@@ -88,8 +88,8 @@ export class Archiver {
     }).finally(() => this.#busy.delete(what));
   }
 
-  /** Returns the work to log so that this partition matches the map. */
-  #wantedBy({ number, isOn, through = 0 }: TableArchiving): (() => ArchiveWork) | undefined {
+  /** Returns the work to log so that this partition matches the cluster map. */
+  #requiredWork({ number, isOn, through = 0 }: TableArchiving): (() => ArchiveWork) | undefined {
     const { archive, changeClock, streams } = this.#state;
     if (streams.isRetired === true) return undefined;
     const { clock } = this.#deps;
@@ -106,7 +106,7 @@ export class Archiver {
     if (through > archive.settled || archive.former.length > 0 || recordedBytes >= recordedBytesMax) return true;
     if (recordedBytes === 0) return false;
     if (buggify("changes are archived before their time")) return true;
-    return this.#deps.clock.now() - this.#sentAt >= recordedForMs;
+    return this.#deps.clock.now() - this.#archivedAt >= recordedForMs;
   }
 
   async #archiveChanges(deps: ArchiveDeps, table: string): Promise<void> {
@@ -120,18 +120,18 @@ export class Archiver {
     let after = archive.through;
     let bytes = 0;
     for (let isLast = false; !isLast;) {
-      const piece = await this.#recordedIn(after, through);
-      isLast = piece.isLast;
+      const chunk = await this.#recordedIn(after, through);
+      isLast = chunk.isLast;
       if (this.#isOver(readyTerm)) return;
-      const place = { ...rangeOf(range), after, through: piece.through, settled: isLast ? settled : archive.settled };
-      after = piece.through;
-      if (piece.changes.count === 0 && settled === archive.settled && former === undefined) continue;
-      const object = piece.changes.finish();
-      await deps.store.put(changesKey(table, place), object);
+      const span = { ...rangeOf(range), after, through: chunk.through, settled: isLast ? settled : archive.settled };
+      after = chunk.through;
+      if (chunk.changes.count === 0 && settled === archive.settled && former === undefined) continue;
+      const object = chunk.changes.finish();
+      await deps.store.put(changesKey(table, span), object);
       deps.archived(object.length);
-      if (piece.changes.count > 0) bytes += object.length;
+      if (chunk.changes.count > 0) bytes += object.length;
     }
-    this.#sentAt = this.#deps.clock.now();
+    this.#archivedAt = this.#deps.clock.now();
     if (this.#isOver(readyTerm) || buggify("what was archived is archived again")) return;
     const isNothing = bytes === 0 && settled === archive.settled && former === undefined;
     const isDone = isNothing || await this.#propose(() => ({ kind: "archived", through, settled, bytes }));
@@ -186,38 +186,39 @@ export class Archiver {
       probe("an archive waited for a transaction from before it");
       return;
     }
-    // Done in one turn, because the next entry may be applied right after and would be missing from the snapshot.
+    // This runs synchronously, because the next entry may be applied right after and would be missing from the
+    // snapshot.
     const { descriptor, time, index, snapshot } = await this.#visible(() => ({
       descriptor: this.#state.descriptor, time: this.#state.changeClock.now, index: this.#applied(),
       snapshot: this.#deps.engine.snapshot(),
     }));
     const object: ItemsObject = { ...rangeOf(descriptor), index, time };
-    let [pieces, bytes] = [0, 0];
+    let [chunkCount, bytes] = [0, 0];
     const add = async (items: readonly ArchivedItem[]): Promise<void> => {
       const [first] = items;
       if (first === undefined) return;
       const content = encodeItems(items);
-      await deps.store.put(itemsKey(table, object, pieces++, readToken(first.key, 0)), content);
+      await deps.store.put(itemsKey(table, object, chunkCount++, readToken(first.key, 0)), content);
       deps.archived(content.length);
       bytes += content.length;
     };
     try {
       let items: ArchivedItem[] = [];
-      let waiting = 0;
+      let bufferedBytes = 0;
       const { tableId, firstToken, lastToken } = descriptor;
       for await (const pairs of pagesOf(snapshot, partitionRange(tableId, firstToken, lastToken))) {
         if (this.#isOver(readyTerm)) return;
         for (const { key, value } of pairs) items.push({ key: key.subarray(tablePrefixBytes), value });
-        waiting += pairs.reduce((sum, { value }) => sum + value.length, 0);
-        if (waiting < archivedPieceBytes) continue;
+        bufferedBytes += pairs.reduce((sum, { value }) => sum + value.length, 0);
+        if (bufferedBytes < archivedPieceBytes) continue;
         await add(items);
-        [items, waiting] = [[], 0];
+        [items, bufferedBytes] = [[], 0];
       }
       await add(items);
     } finally {
       snapshot.close();
     }
-    await deps.store.put(wholeItemsKey(table, object, pieces), new Uint8Array(0));
+    await deps.store.put(wholeItemsKey(table, object, chunkCount), new Uint8Array(0));
     if (!this.#isOver(readyTerm)) await this.#propose(() => ({ kind: "items", time, bytes }));
   }
 
@@ -227,12 +228,13 @@ export class Archiver {
     return Math.max(appliedIndex, this.#deps.host.status(partition)?.applied ?? 0);
   }
 
+  /** Returns true if this replica no longer leads in `term`, or the table is deleted. */
   #isOver(term: number): boolean {
     return this.#state.readyTerm !== term || this.#deps.findTable(this.#state.descriptor.tableId) === undefined;
   }
 
   /** Calls `read` once every applied entry is visible in the engine, and returns its result. */
-  #visible<Seen>(read: () => Seen): Promise<Seen> {
+  #visible<Result>(read: () => Result): Promise<Result> {
     return new Promise((resolve) => this.#state.whenVisible(() => resolve(read())));
   }
 

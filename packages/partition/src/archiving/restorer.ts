@@ -1,6 +1,6 @@
-// Loads the items of a restored table from the source's archive, on the leader of each partition. Items go through the
-// write path, so replicas and indexes receive them like any change. Progress is logged with every page, and the next
-// leader resumes from there: loading an item twice is idempotent.
+// Loads the items of a restored table from the source table's archive (its items and changes in an object store), on
+// the leader of each partition. Items go through the write path, so replicas and indexes receive them like any change.
+// Progress is logged with every page, and the next leader resumes from there: loading an item twice is idempotent.
 import { openTableAt } from "@azimuth/archive/table-at.ts";
 import type { ArchivedItem } from "@azimuth/archive/archive-format.ts";
 import { bytesName, concatBytes } from "@azimuth/foundation/bytes.ts";
@@ -58,7 +58,7 @@ export class Restorer {
     const after = restored instanceof Uint8Array ? restored : undefined;
     const table = await openTableAt(store, source, time);
     for await (const page of table.items({ first: descriptor.firstToken, last: descriptor.lastToken }, after)) {
-      for (const items of piecesOf(page)) {
+      for (const items of batchesOf(page)) {
         while (!isOver() && this.#state.statistics.queued >= queuedChangesForSweepMax) await this.#pause();
         while (!isOver() && !(await this.#submit(this.#put(items)))) await this.#pause();
         if (isOver()) return;
@@ -92,7 +92,7 @@ export class Restorer {
         }
         return decision;
       });
-      return { ...together(decisions), archiveWork: { kind: "restored", upTo } };
+      return { ...mergeDecisions(decisions), archiveWork: { kind: "restored", upTo } };
     });
   }
 
@@ -105,7 +105,7 @@ export class Restorer {
   }
 }
 
-function* piecesOf(page: readonly ArchivedItem[]): Generator<readonly ArchivedItem[]> {
+function* batchesOf(page: readonly ArchivedItem[]): Generator<readonly ArchivedItem[]> {
   let items: ArchivedItem[] = [];
   let bytes = 0;
   for (const item of page) {
@@ -119,7 +119,7 @@ function* piecesOf(page: readonly ArchivedItem[]): Generator<readonly ArchivedIt
 }
 
 /** Merges decisions into one, in order. */
-function together(decisions: readonly TaskDecision[]): TaskDecision {
+function mergeDecisions(decisions: readonly TaskDecision[]): TaskDecision {
   const sum = (field: "itemCountDelta" | "itemBytesDelta"): number =>
     decisions.reduce((total, decision) => total + decision[field], 0);
   const [first] = decisions;

@@ -34,7 +34,9 @@ export class Admission {
     return this.#meter?.metered ?? nothingMetered;
   }
 
-  /** The token that divides the traffic of a partition that has been hot for long enough to split. */
+  /**
+   * The token (partition key hash) that divides the traffic of a partition that has been hot for long enough to split.
+   */
   get splitAt(): string | undefined {
     const at = this.#meter?.splitAt;
     if (at !== undefined) probe("a partition was too busy and its traffic could be divided");
@@ -43,14 +45,14 @@ export class Admission {
 
   write({ command, attempt }: WriteRequest<WriteCommand>, done: Done, submit: Submit): void {
     if (this.#state.readyTerm === 0) return submit(done);
-    this.#pass(command, attempt === 0, done, submit);
+    this.#admit(command, attempt === 0, done, submit);
   }
 
   read({ command }: ReadRequest<PointReadCommand | RangeReadCommand>, done: Done, submit: Submit): void {
-    this.#pass(command, true, done, submit);
+    this.#admit(command, true, done, submit);
   }
 
-  #pass(command: Command, mayThrottle: boolean, done: Done, submit: Submit): void {
+  #admit(command: Command, mayThrottle: boolean, done: Done, submit: Submit): void {
     const meter = this.#meter;
     if (meter === undefined || !isCharged(command)) return submit(done);
     const direction = command.kind === "write" ? "write" : "read";

@@ -1,8 +1,9 @@
-// Computes the capacity units that a request consumed, from its command and outcome. Nodes use it to meter partitions,
-// routers to meter tables. Local indexes are charged to the table; global indexes are charged separately.
+// Computes the capacity units that a request consumed, from its command and outcome (the node's result). Nodes use it
+// to meter partitions, routers to meter tables. Local indexes are charged to the table; global indexes are charged
+// separately.
 //
 // A failed condition is charged, and so is each SDK attempt. A transaction is charged double, entirely when it prepares
-// its items: its other steps and its ledger are internal work.
+// its items: its other steps and its record in the transaction ledger are internal work.
 import type { Outcome, PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import type { PageOutcome } from "@azimuth/operations/queries/range-read.ts";
 import { readUnits, type IndexUnits } from "@azimuth/operations/request/capacity.ts";

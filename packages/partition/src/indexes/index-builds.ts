@@ -3,7 +3,7 @@
 //
 // Each item goes through the write path: it is read again, and a log entry queues it. So old items and new writes reach
 // the index in the right order. Before it starts, the leader logs the version of the table's indexes. A later leader
-// with an older map then rejects writes until it knows the index, so no write misses it.
+// with an older cluster map then rejects writes until it knows the index, so no write misses it.
 //
 // When the index has applied everything queued up to the end of the scan, the leader logs that this partition is done.
 // The control plane makes the index ACTIVE once all partitions are. A new leader restarts the backfill.
@@ -43,8 +43,8 @@ export class IndexBuilds {
     const stop = (): void => {
       this.#building = false;
     };
-    const isOver = (): boolean => this.#state.readyTerm !== readyTerm;
-    this.#submit({ built: [] }, (ok) => (ok ? this.#fill(index.indexId, isOver, stop) : stop()));
+    const lostLeadership = (): boolean => this.#state.readyTerm !== readyTerm;
+    this.#submit({ built: [] }, (ok) => (ok ? this.#backfill(index.indexId, lostLeadership, stop) : stop()));
   }
 
   #toBuild(): IndexDefinition | undefined {
@@ -55,14 +55,14 @@ export class IndexBuilds {
       && index.backfilling && !statistics.builtIndexes.includes(index.indexId));
   }
 
-  #fill(indexId: number, isOver: () => boolean, stop: () => void): void {
+  #backfill(indexId: number, lostLeadership: () => boolean, stop: () => void): void {
     sweepItems(this.#deps, this.#state, this.#writes, {
       taskOf: (key, value) => this.#taskOf(indexId, key, value),
       done: (complete) => {
         if (!complete) return stop();
         const { partition } = this.#state.descriptor;
         const through = this.#deps.host.status(partition)?.applied ?? 0;
-        this.#finish(indexId, through, isOver, stop);
+        this.#finish(indexId, through, lostLeadership, stop);
       },
     });
   }
@@ -82,10 +82,10 @@ export class IndexBuilds {
     return { ...task, grows: "new" };
   }
 
-  #finish(indexId: number, through: number, isOver: () => boolean, stop: () => void): void {
-    if (isOver()) return stop();
+  #finish(indexId: number, through: number, lostLeadership: () => boolean, stop: () => void): void {
+    if (lostLeadership()) return stop();
     if (!this.#queue.isThrough(through)) {
-      this.#deps.clock.after(queueRetryPauseMs, () => this.#finish(indexId, through, isOver, stop));
+      this.#deps.clock.after(queueRetryPauseMs, () => this.#finish(indexId, through, lostLeadership, stop));
       return;
     }
     const { descriptor, statistics } = this.#state;

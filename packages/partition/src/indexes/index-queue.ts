@@ -1,6 +1,6 @@
 // Sends changes to global secondary indexes. The leader reads this partition's queue in order, sends the changes to the
 // leaders of the index partitions, and removes a batch from the queue through the log once all of it is acknowledged.
-// It never gives up: an undelivered batch is sent again, to the partitions that the map shows by then.
+// It never gives up: an undelivered batch is sent again, to the partitions that the cluster map shows by then.
 //
 // No progress is kept across leaders. A new one starts at the oldest record, and the index partitions' high-water marks
 // (index-writes.ts) discard duplicates. Changes for a deleted index are removed unsent.
@@ -26,7 +26,7 @@ export class IndexQueue {
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   /** Incremented by each reset, which invalidates the work in flight. */
-  #run = 0;
+  #resetCount = 0;
   #busy = false;
   #mayHaveMore = false;
   /** The last record that is acknowledged. */
@@ -56,7 +56,7 @@ export class IndexQueue {
 
   /** Abandons the work in flight, after a change of leadership or state. */
   reset(): void {
-    this.#run++;
+    this.#resetCount++;
     this.#busy = false;
     this.#mayHaveMore = false;
     this.#cursor = undefined;
@@ -74,7 +74,7 @@ export class IndexQueue {
   }
 
   #read(): void {
-    const run = this.#run;
+    const resetCount = this.#resetCount;
     const { start, end } = indexQueueRange(this.#state.descriptor.partition);
     const from = this.#cursor === undefined ? start : Buffer.concat([this.#cursor, Buffer.of(0)]);
     this.#busy = true;
@@ -87,7 +87,7 @@ export class IndexQueue {
         change: decodeChange(Uint8Array.from(value)),
       }));
       iterator.close();
-      if (run !== this.#run) return;
+      if (resetCount !== this.#resetCount) return;
       this.#oldest = records[0]?.position.index;
       if (records.length > 0) return this.#deliver(records, records);
       this.#busy = false;
@@ -97,18 +97,18 @@ export class IndexQueue {
 
   /** Sends the unacknowledged changes of a batch, to all their index partitions concurrently. */
   #deliver(batch: readonly WaitingRecord[], remaining: readonly WaitingRecord[]): void {
-    const run = this.#run;
-    const { wanted, unplaced } = this.#sort(remaining);
+    const resetCount = this.#resetCount;
+    const { wanted, unplaced } = this.#groupByPartition(remaining);
     const failed = [...unplaced];
     let waiting = wanted.size;
     const settle = (): void => {
-      if (waiting > 0 || run !== this.#run) return;
+      if (waiting > 0 || resetCount !== this.#resetCount) return;
       if (failed.length === 0 && buggify("an index change is sent again")) failed.push(...remaining);
       this.#isFailing = failed.length > 0;
       if (!this.#isFailing) return this.#acknowledged(batch);
       const inOrder = remaining.filter((record) => failed.includes(record));
       this.#deps.clock.after(queueRetryPauseMs, () => {
-        if (run === this.#run) this.#deliver(batch, inOrder);
+        if (resetCount === this.#resetCount) this.#deliver(batch, inOrder);
       });
     };
     if (waiting === 0) return settle();
@@ -121,8 +121,11 @@ export class IndexQueue {
     }
   }
 
-  /** Groups changes by index partition, and drops those of deleted indexes. */
-  #sort(records: readonly WaitingRecord[]) {
+  /**
+   * Groups changes by index partition (`wanted`), and drops those of deleted indexes. `unplaced` are the changes whose
+   * partition is not in this node's map yet.
+   */
+  #groupByPartition(records: readonly WaitingRecord[]) {
     const { tableId } = this.#state.descriptor;
     const table = this.#deps.findTable(tableId);
     const live = new Set((table?.indexes ?? [])
@@ -165,7 +168,7 @@ export class IndexQueue {
   /** Removes acknowledged records, one entry at a time, so that each is subtracted from the count only once. */
   #remove(): void {
     if (this.#removing || this.#toRemove.length === 0) return;
-    const run = this.#run;
+    const resetCount = this.#resetCount;
     const keys = this.#toRemove;
     this.#toRemove = [];
     this.#removing = true;
@@ -178,7 +181,7 @@ export class IndexQueue {
       outcome: {},
     }));
     this.#writes.submitTask({ ...removal, passesSeal: true }, ({ status }) => {
-      if (run !== this.#run) return;
+      if (resetCount !== this.#resetCount) return;
       this.#removing = false;
       if (status === "ok") return this.#remove();
       if (status === "wrong-epoch") {
@@ -189,7 +192,7 @@ export class IndexQueue {
       if (status !== "unavailable") return;
       this.#toRemove = [...keys, ...this.#toRemove];
       this.#deps.clock.after(queueRetryPauseMs, () => {
-        if (run === this.#run) this.#remove();
+        if (resetCount === this.#resetCount) this.#remove();
       });
     });
   }

@@ -1,5 +1,5 @@
-// The batches of changes that a base partition sends to a partition of one of its global indexes, and how they are
-// applied there.
+// The batches of changes that a base partition (a partition of the table) sends to a partition of one of its global
+// indexes, and how they are applied there.
 //
 // The sender reads its queue in order and retries each batch until it is acknowledged before it sends the next; a new
 // leader of the base partition begins with the oldest record that is still in the queue. So the changes of one source
@@ -19,9 +19,10 @@ import { nothingToDo, type TaskDecision, type WriteTask } from "../writes/write-
 export const indexWriteMethod = "index-write";
 
 export interface IndexWriteChange {
-  /** The change's position in the source's queue. */
+  /** The change's position in the source's queue: its log index, and its ordinal within that entry. */
   readonly index: number;
   readonly ordinal: number;
+  /** The token (hash) of the index's partition key. */
   readonly token: string;
   /** The key, without the index's prefix. */
   readonly key: Uint8Array;

@@ -19,8 +19,8 @@ export function settleIndexes(
   const deadline = clock.now() + settleWithinMs;
   const poll = (): void => {
     if (state.readyTerm === 0) return done({ status: "not-leader", leader: state.leaderNode });
-    const isOver = queue.isThrough(written) || queue.isFailing || clock.now() >= deadline;
-    if (isOver) done({ status: "ok", outcome: {} });
+    const isDone = queue.isThrough(written) || queue.isFailing || clock.now() >= deadline;
+    if (isDone) done({ status: "ok", outcome: {} });
     else clock.after(pollPeriodMs, poll);
   };
   poll();

@@ -1,6 +1,6 @@
-// Counts the items and bytes that a split will give to the child, while writes continue. It walks over an engine
-// snapshot and at the end corrects the count for every key that was written since. The snapshot's values of those keys
-// are looked up at the end of the walk, so that little is left to do once writes are held back.
+// Counts the items and bytes that a split will give to the child (the new partition), while writes continue. It walks
+// over an engine snapshot and at the end corrects the count for every key that was written since. The snapshot's values
+// of those keys are looked up at the end of the walk, so that little is left to do once writes are held back.
 //
 // Writes are tracked from before the snapshot is taken: a key tracked too early costs a lookup, one tracked too late
 // would be counted wrongly.
@@ -12,6 +12,7 @@ import type { EntryEffect } from "../entry-codec.ts";
 import { rangeChunkBytes } from "../limits.ts";
 import type { IndexSize } from "../statistics.ts";
 
+/** The running totals of one key range: of the table or of a local index. */
 interface Counted {
   readonly indexId: number;
   readonly start: Uint8Array;
@@ -20,6 +21,7 @@ interface Counted {
   bytes: number;
 }
 
+/** A key that was written during the measurement; `of` is its range. */
 interface Touched {
   readonly key: Uint8Array;
   readonly of: Counted;
@@ -40,7 +42,7 @@ export class SplitMeasure {
   #iterator: EngineIterator | undefined;
   #closed = false;
 
-  /** Measures the data under these ids (the table or index, then local indexes) with tokens in [first, last]. */
+  /** Measures the data under these ids (the table or index, then local indexes) with key hashes in [first, last]. */
   constructor(ids: readonly number[], first: string, last: string) {
     this.#counted = ids.map((indexId) => ({ indexId, ...partitionRange(indexId, first, last), items: 0, bytes: 0 }));
   }

@@ -12,7 +12,7 @@ import { walkRange } from "@azimuth/storage/walk-range.ts";
 import { rangeChunkBytes } from "../limits.ts";
 import type { ReplicaState } from "../replica-state.ts";
 
-interface Found {
+interface SplitSearch {
   readonly epoch: number;
   readonly term: number;
   /** The partition's size when the search started. */
@@ -21,33 +21,36 @@ interface Found {
   at: string | undefined;
 }
 
-const growthBeforeNext = 1.25;
+const growthBeforeRecompute = 1.25;
 /** The minimum share of all bytes in the first half, if there is a choice. */
 const smallestPart = 0.25;
 
 export class SplitPoint {
   readonly #engine: Pick<Engine, "iterate">;
   readonly #state: ReplicaState;
-  #found: Found | undefined;
+  #found: SplitSearch | undefined;
 
   constructor(engine: Pick<Engine, "iterate">, state: ReplicaState) {
     this.#engine = engine;
     this.#state = state;
   }
 
-  /** Returns the first token of the second half; undefined while it is unknown or not needed. Call it periodically. */
+  /**
+   * Returns the first token (key hash) of the second half; undefined while it is unknown or not needed. Call it
+   * periodically.
+   */
   find(bytesMax: number): string | undefined {
     const { readyTerm: term, statistics: { bytes }, descriptor: { epoch } } = this.#state;
     if (term === 0 || bytes <= bytesMax) return undefined;
     const found = this.#found;
-    const isOld = found?.epoch !== epoch || found.term !== term || bytes >= found.bytes * growthBeforeNext;
-    if (!isOld) return found.at;
+    const isStale = found?.epoch !== epoch || found.term !== term || bytes >= found.bytes * growthBeforeRecompute;
+    if (!isStale) return found.at;
     this.#found = { epoch, term, bytes, at: found?.epoch === epoch ? found.at : undefined };
     this.#walk(this.#found);
     return this.#found.at;
   }
 
-  #walk(found: Found): void {
+  #walk(found: SplitSearch): void {
     const { tableId, firstToken, lastToken } = this.#state.descriptor;
     const range = { ...partitionRange(tableId, firstToken, lastToken), chunkBytes: rangeChunkBytes };
     let passed = 0;

@@ -1,7 +1,8 @@
-// The split of a partition: the log entry that divides it, and its effect on both halves.
+// The split of a partition: the log entry that divides it, and its effect on both halves. A partition is a range of
+// tokens (partition key hashes), and its epoch is the version of that range.
 //
 //   parent [first, last] of epoch e  →  parent [first, before `at`] of epoch e + 1
-//                                       child  [at, last] of epoch e + 1, a group of its own with the same voters
+//                                       child  [at, last] of epoch e + 1, a Raft group of its own with the same voters
 //
 // No data moves: keys are ordered by table and token, so the child's are in the engine already, on every replica that
 // has applied the entry, and the same on all of them. Its group starts from there with the synthetic initial log
@@ -11,8 +12,8 @@
 // The leader prepares the entry (splitter.ts); every replica checks it again when it is applied, by the log alone.
 // Invariants:
 // - the parent's index queue is empty, so every change it sent is acknowledged and the child starts as a new source;
-// - nothing was applied between the preparation of the entry and the entry itself, so its statistics and marks are
-//   exact;
+// - nothing was applied between the preparation of the entry and the entry itself, so its statistics and high-water
+//   marks (indexes/index-writes.ts) are exact;
 // - no membership change is in progress: the group's voters are the child's.
 import type { ConfigState } from "@azimuth/raft/types.ts";
 import { sameMembers } from "@azimuth/raft/membership/configuration.ts";

@@ -1,4 +1,4 @@
-// Splits a partition, on its leader, in these steps:
+// Splits a partition, on its leader. The child is the new partition, which gets the upper part of the range:
 //
 //  count the child's data, while writes continue (split-measure.ts)
 //   → hold new writes back until earlier ones are applied and the index queue is empty
@@ -27,11 +27,11 @@ import type { WritePath } from "../writes/write-path.ts";
 export interface SplitRequest {
   /** The number of the new partition. */
   readonly child: number;
-  /** The child's first token. */
+  /** The child's first token (partition key hash). */
   readonly at: string;
 }
 
-interface Run extends SplitRequest {
+interface SplitAttempt extends SplitRequest {
   readonly measure: SplitMeasure;
   /** Whether the entry is being built or is in flight. */
   proposing: boolean;
@@ -42,7 +42,7 @@ export class Splitter {
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   readonly #indexQueue: IndexQueue;
-  #run: Run | undefined;
+  #run: SplitAttempt | undefined;
   /** The end of the backoff after an attempt timed out, in Clock.now time. */
   #backoffUntil = 0;
 
@@ -63,7 +63,7 @@ export class Splitter {
     if (!this.#isMembershipSettled() || this.isBackingOff) return false;
     const { tableId, localIndexes = [], lastToken } = descriptor;
     const measure = new SplitMeasure([tableId, ...localIndexes], request.at, lastToken);
-    const run: Run = { ...request, measure, proposing: false };
+    const run: SplitAttempt = { ...request, measure, proposing: false };
     this.#run = run;
     this.#state.whenVisible(() => {
       if (this.#run === run) measure.walk(this.#deps.engine, () => this.#seal(run));
@@ -100,7 +100,8 @@ export class Splitter {
     return this.#state.statistics.queued > queuedChangesForSplitMax || this.#indexQueue.isFailing;
   }
 
-  #seal(run: Run): void {
+  /** Holds new writes back, and proposes the split once earlier ones are applied and the index queue is empty. */
+  #seal(run: SplitAttempt): void {
     if (this.#isIndexBehind()) return this.reset();
     const { clock } = this.#deps;
     clock.after(sealedMsMax, () => {
@@ -127,7 +128,7 @@ export class Splitter {
     }, () => done(marks));
   }
 
-  #propose(run: Run, [own, ...localIndexes]: readonly IndexSize[], marks: readonly KeyValue[]): void {
+  #propose(run: SplitAttempt, [own, ...localIndexes]: readonly IndexSize[], marks: readonly KeyValue[]): void {
     const { partition, epoch } = this.#state.descriptor;
     const status = this.#deps.host.status(partition);
     if (this.#run !== run || own === undefined || status === undefined) return;

@@ -1,6 +1,6 @@
 // Applies the change stream work of log entries, on every replica: writes the record of a change beside the change
 // itself, in the same batch, and keeps the list of shards. Like all of apply it reads nothing: the new image of an item
-// is in the entry's own effect.
+// is in the entry's own put.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { WriteOperation } from "@azimuth/storage/engine.ts";
 import { tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
@@ -24,15 +24,15 @@ export function applyStreamWork(
     case "change":
       return addRecord(state, work, index, effects, batch);
     case "open": {
-      if (work.stream > streams.newest) return become(state, withOpened(streams, work, descriptor, index), batch);
+      if (work.stream > streams.newest) return setState(state, withOpened(streams, work, descriptor, index), batch);
       const open = openShard(streams);
       // A leader may have proposed this twice.
       if (open?.stream !== work.stream || open.view === work.view) return;
-      return become(state, withView(streams, work.view), batch);
+      return setState(state, withView(streams, work.view), batch);
     }
     case "close":
       if (openShard(streams)?.stream !== work.stream) return;
-      return become(state, withClosed(streams, work.time, index), batch);
+      return setState(state, withClosed(streams, work.time, index), batch);
     case "trim": {
       const trimmed = withTrimmed(streams, work.through, work.time);
       const { partition } = descriptor;
@@ -40,7 +40,7 @@ export function applyStreamWork(
       if (trimmed.trimmed > streams.trimmed) {
         batch.push({ kind: "delete-range", start: start as Uint8Array, end: end as Uint8Array });
       }
-      return become(state, trimmed, batch);
+      return setState(state, trimmed, batch);
     }
     case "retire":
       return retire(state, work.time, index, batch);
@@ -74,7 +74,7 @@ function retire(state: ReplicaState, time: number, index: number, batch: WriteOp
   state.statistics = { ...state.statistics, items: 0, bytes: 0, queued: 0, localIndexes: [] };
   state.locks.clear();
   state.watches.clear();
-  become(state, { ...withClosed(state.streams, time, index), isRetired: true }, batch);
+  setState(state, { ...withClosed(state.streams, time, index), isRetired: true }, batch);
 }
 
 /** Writes the stream state of both halves of a split, unless the table never had a stream. */
@@ -88,10 +88,10 @@ export function splitStreams(
   if (state.streams.newest === 0 && state.streams.isRetired !== true) return;
   const divided = divideStreams(state.streams, at, parent, child);
   batch.push({ kind: "put", key: streamShardsKey(child.partition), value: encodeStreamState(divided.child) });
-  become(state, divided.parent, batch);
+  setState(state, divided.parent, batch);
 }
 
-function become(state: ReplicaState, streams: StreamState, batch: WriteOperation[]): void {
+function setState(state: ReplicaState, streams: StreamState, batch: WriteOperation[]): void {
   state.streams = streams;
   batch.push({ kind: "put", key: streamShardsKey(state.descriptor.partition), value: encodeStreamState(streams) });
 }

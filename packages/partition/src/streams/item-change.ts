@@ -1,8 +1,9 @@
-// Computes the stream record of a decision: the leader compares the item before and after. It does so for every
-// decision, whatever made it (a client's write, the commit of a transaction, an expiry), so that no change of an item
-// can bypass the stream. A write that leaves the item as it was has no record.
+// Computes the stream record of a write: the leader compares the item before and after. It does so for every write,
+// whatever made it (a client's write, the commit of a transaction, an expiry), so that no change of an item can bypass
+// the stream. A write that leaves the item as it was has no record.
 //
-// Whether a stream is open follows from the entries of the log, not from the map, so that every leader agrees on it.
+// Whether a stream is open follows from the entries of the log, not from the cluster map, so that every leader agrees
+// on it.
 import { equalBytes } from "@azimuth/foundation/bytes.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import { equalItems } from "@azimuth/model/value-compare.ts";

@@ -1,6 +1,7 @@
-// Reconciles a partition's streams with the map, on its leader. When a stream is enabled or disabled, or the table is
-// deleted, the leader proposes an entry for that. The control plane considers the change complete when every partition
-// reports it (plan-tables.ts): from then on no change is missed. Records older than a day are trimmed by an entry, too.
+// Reconciles a partition's streams with the cluster map, on its leader. When a stream is enabled or disabled, or the
+// table is deleted, the leader proposes an entry for that. The control plane considers the change complete when every
+// partition reports it (plan-tables.ts): from then on no change is missed. Records older than a day are trimmed by an
+// entry, too.
 //
 // A stale map changes nothing: streams are numbered, and one that was open here is never reopened.
 import type { KeyValue } from "@azimuth/storage/engine.ts";
@@ -30,11 +31,11 @@ export class StreamManager {
 
   /** Reconciles with the map. Call it periodically and when the map changes. */
   poll(): void {
-    const work = this.#state.readyTerm === 0 || this.#isBusy ? undefined : this.#wanted();
+    const work = this.#state.readyTerm === 0 || this.#isBusy ? undefined : this.#requiredWork();
     if (work !== undefined) this.#submit(work);
   }
 
-  #wanted(): StreamWork | undefined {
+  #requiredWork(): StreamWork | undefined {
     const { descriptor: { tableId }, streams } = this.#state;
     const table = this.#deps.findTable(tableId);
     if (table?.tableId !== tableId || streams.isRetired === true) return undefined;
@@ -49,8 +50,8 @@ export class StreamManager {
     const { number: stream, view } = written;
     // The view only widens: records with too much data are harmless, but a leader with a stale map must not write too
     // little.
-    const isTooSmall = open?.stream === stream && open.view !== view && view === "NEW_AND_OLD_IMAGES";
-    return stream > streams.newest || isTooSmall ? { kind: "open", stream, view, time } : undefined;
+    const isViewTooNarrow = open?.stream === stream && open.view !== view && view === "NEW_AND_OLD_IMAGES";
+    return stream > streams.newest || isViewTooNarrow ? { kind: "open", stream, view, time } : undefined;
   }
 
   /** Removes records older than a day. Call it periodically. */
@@ -82,7 +83,7 @@ export class StreamManager {
 
 /** Returns the log index of the last record in the leading run of records no newer than `latest`. */
 function lastOf(pairs: readonly KeyValue[], latest: number): number | undefined {
-  const young = pairs.findIndex(({ value }) => timeOfRecord(value) > latest);
-  const last = pairs.at((young < 0 ? pairs.length : young) - 1);
-  return young === 0 || last === undefined ? undefined : indexOfStreamRecord(last.key);
+  const firstNewer = pairs.findIndex(({ value }) => timeOfRecord(value) > latest);
+  const last = pairs.at((firstNewer < 0 ? pairs.length : firstNewer) - 1);
+  return firstNewer === 0 || last === undefined ? undefined : indexOfStreamRecord(last.key);
 }

@@ -32,8 +32,8 @@ export class StreamReads {
 
   submit({ command, epoch }: ReadRequest<StreamReadCommand>, done: (reply: PartitionReply) => void): void {
     const state = this.#state;
-    const isElsewhere = (): boolean => epoch !== state.descriptor.epoch || command.tableId !== state.descriptor.tableId;
-    if (isElsewhere()) return done({ status: "wrong-epoch" });
+    const isMisrouted = (): boolean => epoch !== state.descriptor.epoch || command.tableId !== state.descriptor.tableId;
+    if (isMisrouted()) return done({ status: "wrong-epoch" });
     const { readyTerm, loads, leaderNode } = state;
     if (readyTerm === 0) return done({ status: "not-leader", leader: leaderNode });
     const respond: Respond = (outcome) => {
@@ -45,7 +45,7 @@ export class StreamReads {
       if (result.kind === "not-leader") return done({ status: "not-leader", leader: nodeOfReplica(result.leader) });
       // The shard list may be ahead of the engine, where a closed shard could still lack its last records.
       state.whenVisible(() => {
-        if (isElsewhere()) return done({ status: "wrong-epoch" });
+        if (isMisrouted()) return done({ status: "wrong-epoch" });
         try {
           this.#serve(command, respond);
         } catch (error) {
@@ -93,16 +93,16 @@ export class StreamReads {
   }
 
   #begin(shard: Shard, start: StreamStart, respond: Respond): void {
-    const begins = (position: ShardPosition): void => respond({ position } satisfies ShardPositionOutcome);
+    const respondWith = (position: ShardPosition): void => respond({ position } satisfies ShardPositionOutcome);
     const applied = this.#deps.host.status(this.#state.descriptor.partition)?.applied ?? 0;
     const last = shard.closed?.through ?? applied;
     switch (start.type) {
       case "TRIM_HORIZON":
-        return begins("oldest");
+        return respondWith("oldest");
       case "LATEST":
-        return begins(last + 1);
+        return respondWith(last + 1);
       case "AT_TIMESTAMP":
-        return this.#seek(Math.max(shard.after, this.#state.streams.trimmed) + 1, last + 1, start.time, begins);
+        return this.#seek(Math.max(shard.after, this.#state.streams.trimmed) + 1, last + 1, start.time, respondWith);
       default: {
         const { epoch, index, type } = start;
         if (epoch !== shard.epoch || index < shard.after || index > last) {
@@ -110,7 +110,7 @@ export class StreamReads {
         }
         const position = type === "AT_SEQUENCE_NUMBER" ? index : index + 1;
         this.#rejectTrimmed(shard, position);
-        return begins(position);
+        return respondWith(position);
       }
     }
   }
@@ -122,10 +122,10 @@ export class StreamReads {
     const iterator = this.#deps.engine.iterate(this.#between(middle, to - 1));
     iterator.next(1, ([found]) => {
       const isLater = found === undefined || timeOfRecord(found.value) >= time;
-      const behind = found === undefined ? 0 : indexOfStreamRecord(found.key) + 1;
+      const afterFound = found === undefined ? 0 : indexOfStreamRecord(found.key) + 1;
       iterator.close();
       if (isLater) this.#seek(from, middle, time, done);
-      else this.#seek(behind, to, time, done);
+      else this.#seek(afterFound, to, time, done);
     });
   }
 

@@ -1,5 +1,5 @@
 // The replicated state of a partition's change streams: the shards that can be read here, and how far old records were
-// removed. A shard has the changes of one stream to one range of tokens:
+// removed. A shard has the changes of one stream to one range of tokens (partition key hashes):
 //
 //   enabling a stream opens a shard, disabling it closes the shard;
 //   a split closes the partition's shard and opens one in each half, whose parent it is.
@@ -20,7 +20,7 @@ export interface Shard {
   readonly stream: number;
   /** The images that new records hold, which may be more than the stream shows. */
   readonly view: StreamView;
-  /** The epoch of the partition's range while the shard was open. */
+  /** The epoch (version) of the partition's range while the shard was open. */
   readonly epoch: number;
   /** Milliseconds since 1970; unique among the shards of one partition. */
   readonly openedAt: number;

@@ -1,6 +1,6 @@
-// What a log entry does to the partition's change streams, besides its effects, and its encoding in the entry
-// (entry-codec.ts). A change of an item holds only what the entry lacks: the new image and the key are in the effect
-// that writes the item.
+// What a log entry does to the partition's change streams, besides its effects (puts and deletes), and its encoding in
+// the entry (entry-codec.ts). A change of an item holds only what the entry lacks: the new image and the key are in the
+// effect that writes the item.
 //
 //   kind u8, then
 //   1 change   stream varint | time varint | flags u8 (1 the item was there before, 2 expired, 4 an image follows)
@@ -36,6 +36,7 @@ export type StreamWork =
   | { readonly kind: "trim"; readonly through: number; readonly time: number }
   /** The table is deleted: everything but its streams is removed. */
   | { readonly kind: "retire"; readonly time: number }
+  /** A split closes the open shard and opens one in each half. */
   | { readonly kind: "divide"; readonly time: number };
 
 const kinds = ["change", "open", "close", "trim", "retire", "divide", "patched"] as const;

@@ -10,6 +10,7 @@ export const watchesMax = 100_000;
 interface Watch {
   readonly item: string;
   readonly openedAt: number;
+  /** Whether no entry has touched the item or its lock since the watch was opened. */
   clean: boolean;
 }
 

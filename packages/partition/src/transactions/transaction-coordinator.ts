@@ -3,9 +3,10 @@
 //   begin in the ledger → prepare every item → commit in the ledger → commit every item → respond → finish in the
 //   ledger
 //
-// The coordinator has no state that matters: the ledger's record decides (operations, transaction-ledger.ts). It may
-// die at any step, and another coordinator may take the transaction over. It only ever commits a run whose items it has
-// all seen prepared, and only reports success once every item shows it.
+// The ledger is the system table that records whether each transaction committed (packages/operations,
+// transaction-ledger.ts). A run is one attempt to execute a transaction. The coordinator has no state that matters: it
+// may die at any step, and another coordinator may take the transaction over. It only ever commits a run whose items it
+// has all seen prepared, and only reports success once every item shows it.
 import { hash } from "node:crypto";
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -44,6 +45,7 @@ export interface WriteTransaction {
   /** The transaction's id, 16 bytes; the same for all requests with one client token. */
   readonly id: Uint8Array;
   readonly payloadHash: string;
+  /** The transaction's actions, one for each item. */
   readonly parts: readonly WriteCommand[];
   /** Id of the ledger's table. */
   readonly ledger: number;
@@ -99,7 +101,7 @@ export async function runTransaction(
  */
 async function beginOrJoin(
   deps: CoordinatorDeps, transaction: WriteTransaction, event: LedgerEvent,
-): Promise<LedgerResponse | SilentLedger> {
+): Promise<LedgerResponse | LedgerUnavailable> {
   const { clock, random } = deps;
   for (;;) {
     const answer = await askLedger(deps, transaction, event);
@@ -140,7 +142,7 @@ async function prepareAndCommit(
     case "over":
       // Another process has aborted it meanwhile, because it took too long.
       probe("a transaction was aborted before its coordinator could commit it");
-      await endAll(deps, transaction, run, parts);
+      await abortAll(deps, transaction, run, parts);
       return { kind: "unavailable", reason: tookTooLong };
     default:
       return { kind: "unknown", reason: reasonOf(committed) };
@@ -162,8 +164,8 @@ async function prepareItem(
     const result = await deps.deliver(command, deadline);
     if (result.kind !== "ok" || result.outcome.refused?.type !== conflictError.type) return result;
     const { holder, ownRun } = result.outcome as ConflictOutcome;
-    const mayEnd = ownRun !== undefined && deps.clock.now() < deadline;
-    if (mayEnd && await endOwnRun(deps, transaction, ownRun, command)) continue;
+    const mayAbort = ownRun !== undefined && deps.clock.now() < deadline;
+    if (mayAbort && await abortOwnRun(deps, transaction, ownRun, command)) continue;
     const isHolderYounger = command.age < holder;
     const pauseMs = waitPauseMs * (0.5 + deps.random.next());
     if (!isHolderYounger || deps.clock.now() + pauseMs >= waitUntil) return result;
@@ -175,7 +177,7 @@ async function prepareItem(
  * Removes a lock left by an earlier run of the same transaction, which was reported to the client as failed. It is not
  * a conflict, but only the ledger can confirm that the run is over, which is final. Returns false if the lock stays.
  */
-async function endOwnRun(
+async function abortOwnRun(
   deps: CoordinatorDeps, transaction: WriteTransaction, run: string, item: ParticipantItem,
 ): Promise<boolean> {
   const settled = await askLedger(deps, transaction, { event: "settle", run, force: false });
@@ -212,14 +214,14 @@ async function cancel(
   if (settled.state !== "over") return { kind: "unknown", reason: reasonOf(settled) };
   const refusals = results.map((result) => (result.kind === "ok" ? (result.outcome.refused ?? undefined) : undefined));
   const touched = transaction.parts.filter((_, position) => refusals[position] === undefined);
-  await endAll(deps, transaction, run, touched);
+  await abortAll(deps, transaction, run, touched);
   if (refusals.some((refusal) => refusal !== undefined)) return { kind: "cancelled", refusals };
   if (results.some((result) => result.kind === "gone")) return { kind: "gone" };
   return { kind: "unavailable", reason: firstReason(results) };
 }
 
 /** Releases the run's locks. Partitions that cannot be reached now release theirs later (transaction-recovery.ts). */
-async function endAll(
+async function abortAll(
   deps: CoordinatorDeps,
   transaction: WriteTransaction,
   run: string,
@@ -269,12 +271,12 @@ function firstReason(results: readonly DeliveryResult[]): string {
 }
 
 /** The ledger did not respond, or its table is deleted. */
-interface SilentLedger {
+interface LedgerUnavailable {
   readonly state: "silent";
   readonly reason: string;
 }
 
-function reasonOf(answer: LedgerResponse | SilentLedger): string {
+function reasonOf(answer: LedgerResponse | LedgerUnavailable): string {
   return answer.state === "silent" ? answer.reason : `its transaction is ${answer.state}`;
 }
 
@@ -282,7 +284,7 @@ async function askLedger(
   deps: CoordinatorDeps,
   { id, ledger, deadline }: Pick<WriteTransaction, "id" | "ledger" | "deadline">,
   event: LedgerEvent,
-): Promise<LedgerResponse | SilentLedger> {
+): Promise<LedgerResponse | LedgerUnavailable> {
   const result = await deps.deliver(ledgerCommand(ledger, id, event), deadline);
   if (result.kind === "ok") return result.outcome as unknown as LedgerResponse;
   return { state: "silent", reason: "reason" in result ? result.reason : "the ledger of transactions is gone" };

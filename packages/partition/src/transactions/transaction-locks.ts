@@ -1,7 +1,7 @@
 // The locks of transactions in this partition: one per item, made by a prepare and removed by a commit or abort
 // (transaction-writes.ts). Locks are replicated and stored like items, in a separate keyspace. They are few and
-// often looked up, so every replica also keeps them in memory, as of the entries it has applied. The leader's
-// later decisions are in its overlay, as for items.
+// often looked up, so every replica also keeps them in memory, as of the entries it has applied. Locks that the leader
+// has proposed but not applied are in its overlay (writes/overlay.ts), as items are.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -20,8 +20,12 @@ import { tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
 export const coordinatorMs = 6000;
 
 export interface Lock {
-  /** The transaction's id, 16 bytes. With `ledger`, the id of the ledger's table, it locates the ledger record. */
+  /**
+   * The transaction's id, 16 bytes. With `ledger`, the id of the ledger's table, it locates the ledger record, which
+   * says whether the transaction committed.
+   */
   readonly id: Uint8Array;
+  /** The id of this attempt to execute the transaction. */
   readonly run: string;
   readonly ledger: number;
   /** The transaction's priority in conflicts: the smaller string is the older transaction. */
@@ -30,6 +34,7 @@ export interface Lock {
   readonly patienceMs?: number | undefined;
   /** What a commit does to the item (`committedItem`): one effect at most. */
   readonly effects: readonly LockedEffect[];
+  /** The result of the transaction's action on this item. */
   readonly answer: PartOutcome;
   /** A lower bound on the change's archive timestamp. Absent if archiving was off when the lock was made. */
   readonly since?: number;
@@ -91,7 +96,7 @@ export class LockTable {
     this.#held.clear();
   }
 
-  /** Drops the locks beyond the range's new last token, which belong to another partition. */
+  /** Drops the locks beyond the range's new last token (key hash), which belong to another partition. */
   keepThrough(lastToken: string): void {
     for (const [name, { key }] of this.#held) if (readToken(key, tablePrefixBytes) > lastToken) this.#held.delete(name);
   }

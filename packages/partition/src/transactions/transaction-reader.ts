@@ -30,9 +30,9 @@ export async function readTransaction(
     const name = toHex(deps.random.bytes(watchBytes));
     const steps = (step: TransactionReadCommand["step"]): Promise<DeliveryResult[]> =>
       Promise.all(parts.map((part, position) => deps.read(readCommand(part, step, `${name}/${position}`), deadline)));
-    const looked = await steps("look");
-    const outcomes = looked.map((result) => (result.kind === "ok" ? result.outcome : undefined));
-    const failure = looked.find((result) => result.kind !== "ok");
+    const firstReads = await steps("look");
+    const outcomes = firstReads.map((result) => (result.kind === "ok" ? result.outcome : undefined));
+    const failure = firstReads.find((result) => result.kind !== "ok");
     if (failure !== undefined) return failed(failure);
     const refusals = outcomes.map((outcome) => outcome?.refused ?? undefined);
     if (refusals.some((refusal) => refusal !== undefined)) return { kind: "cancelled", refusals };

@@ -1,7 +1,8 @@
 // The leader's part in reads that must take account of transactions.
 //
-// A strong read of an item that a transaction holds asks the ledger for its outcome. Once a transaction is committed,
-// no strong read may return the value before it, even if the commit has not reached this partition yet.
+// A strong read of an item that a transaction holds asks the ledger (the system table of transaction states) for its
+// outcome. Once a transaction is committed, no strong read may return the value before it, even if the commit has not
+// reached this partition yet.
 //
 // A transactional read (TransactGetItems) reads every item (step "look"), then verifies that none has changed since, so
 // all values were current at one point in time between the two steps. For that the leader watches the item from before
@@ -43,7 +44,7 @@ export interface LockedReads {
 }
 
 export function createLockedReads(deps: PartitionDeps, state: ReplicaState): LockedReads {
-  /** Runs that the ledger no longer knows but whose locks were still here when last checked. */
+  /** Runs (transaction attempts) that the ledger no longer knows but whose locks were still here when last checked. */
   const ended = new Set<string>();
 
   function itemKeyOf({ tableId, position }: PointReadCommand): Uint8Array {

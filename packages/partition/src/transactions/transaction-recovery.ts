@@ -1,5 +1,6 @@
-// Finishes or undoes the transactions of coordinators that died. It runs on every storage node, for the partitions it
-// leads:
+// Finishes or undoes the transactions of coordinators that died. The ledger is the system table that records whether
+// each run (one attempt to execute a transaction) committed. Recovery works on every storage node, for the partitions
+// it leads:
 //
 // - for a lock that is older than any transaction should take, it asks the ledger for the outcome of the run, and
 //   commits or releases the item. A run that is still pending after some more time is first aborted in the ledger,
@@ -31,11 +32,12 @@ export interface RecoveryDeps extends CoordinatorDeps {
 }
 
 /** Age of a lock at which the leader asks the ledger about its transaction. */
-const askAfterMs = 2000;
-const askWithinMs = 3000;
+const queryAfterMs = 2000;
+const queryTimeoutMs = 3000;
 /** Ledger records that are in no final state for this long are resolved. */
 const settleAfterMs = 30_000;
 const recordSweepMs = 20_000;
+/** The limit on concurrent ledger queries. */
 const asksMax = 100;
 
 export interface TransactionRecovery extends TransactionDeps {
@@ -45,13 +47,13 @@ export interface TransactionRecovery extends TransactionDeps {
 
 export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecovery {
   const { clock } = deps;
-  const asked = new Set<HeldLock>();
-  const askedAt = new WeakMap<HeldLock, number>();
+  const resolving = new Set<HeldLock>();
+  const queriedAt = new WeakMap<HeldLock, number>();
   const settling = new Set<string>();
   let sweptAt = clock.now();
 
   function poll(): void {
-    endLocks();
+    resolveLocks();
     const isEarly = buggify("a ledger is swept early");
     if (!isEarly && clock.now() - sweptAt < recordSweepMs) return;
     sweptAt = clock.now();
@@ -64,32 +66,32 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
   }
 
   /** Resolves the least recently queried locks first, so that an unreachable ledger partition cannot starve others. */
-  function endLocks(): void {
+  function resolveLocks(): void {
     const due: { readonly partition: Partition; readonly held: HeldLock; readonly isEarly: boolean }[] = [];
     for (const partition of deps.partitions()) {
       if (partition.readyTerm === 0 || partition.locks.size === 0) continue;
       for (const held of partition.locks.all()) {
-        if (asked.has(held)) continue;
+        if (resolving.has(held)) continue;
         const age = clock.now() - held.seenAt;
         const isEarly = buggify("a lock is ended early");
-        if (isEarly || age >= askAfterMs) due.push({ partition, held, isEarly });
+        if (isEarly || age >= queryAfterMs) due.push({ partition, held, isEarly });
       }
     }
-    const lastAsked = (held: HeldLock): number => askedAt.get(held) ?? 0;
+    const lastAsked = (held: HeldLock): number => queriedAt.get(held) ?? 0;
     due.sort((one, other) => lastAsked(one.held) - lastAsked(other.held));
-    const slots = asksMax - asked.size;
-    for (const { partition, held, isEarly } of due.slice(0, slots)) void endLock(partition, held, isEarly);
+    const slots = asksMax - resolving.size;
+    for (const { partition, held, isEarly } of due.slice(0, slots)) void resolveLock(partition, held, isEarly);
   }
 
   /** Resolves one lock. A pending run is aborted only after its coordinator's timeout, unless `isEarly`. */
-  async function endLock(partition: Partition, held: HeldLock, isEarly: boolean): Promise<void> {
-    asked.add(held);
-    askedAt.set(held, clock.now());
+  async function resolveLock(partition: Partition, held: HeldLock, isEarly: boolean): Promise<void> {
+    resolving.add(held);
+    queriedAt.set(held, clock.now());
     const lock = decodeLock(held.value);
     const force = isEarly || clock.now() - held.seenAt >= (lock.patienceMs ?? coordinatorMs);
-    const response = await ask(lock, { event: "settle", run: lock.run, force });
+    const response = await queryLedger(lock, { event: "settle", run: lock.run, force });
     if (response !== undefined && response.state !== "pending") {
-      if (clock.now() - held.seenAt >= askAfterMs) {
+      if (clock.now() - held.seenAt >= queryAfterMs) {
         if (response.state === "over") probe("a lock was ended whose transaction nobody had committed");
         else probe("a lock was ended whose transaction another had committed");
       }
@@ -98,17 +100,17 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
       const command = response.state === "committed"
         ? commitCommand(lock, response.record, item)
         : itemCommand("TransactionAbort", lock, lock.run, item);
-      await deps.deliver(command, clock.now() + askWithinMs);
+      await deps.deliver(command, clock.now() + queryTimeoutMs);
     }
-    asked.delete(held);
+    resolving.delete(held);
   }
 
   /** Returns undefined if the ledger does not respond, or this node's map does not have it yet. */
-  async function ask(
+  async function queryLedger(
     { id, ledger }: Pick<Lock, "id" | "ledger">,
     event: LedgerEvent,
   ): Promise<LedgerResponse | undefined> {
-    const result = await deps.deliver(ledgerCommand(ledger, id, event), clock.now() + askWithinMs);
+    const result = await deps.deliver(ledgerCommand(ledger, id, event), clock.now() + queryTimeoutMs);
     return result.kind === "ok" ? (result.outcome as unknown as LedgerResponse) : undefined;
   }
 
@@ -130,11 +132,11 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
     if (age < (isOver ? rememberedForMs : settleAgeMs) || settling.size >= asksMax || settling.has(run)) return;
     if (!isOver) probe("a sweep of the ledger settled a transaction");
     settling.add(run);
-    const deadline = clock.now() + askWithinMs;
+    const deadline = clock.now() + queryTimeoutMs;
     const settle = async (): Promise<void> => {
-      if (isOver) await ask({ id, ledger }, { event: "forget", run });
+      if (isOver) await queryLedger({ id, ledger }, { event: "forget", run });
       else if (state === "committed") await commitAll(deps, { id, ledger, deadline }, record);
-      else await ask({ id, ledger }, { event: "settle", run, force: true });
+      else await queryLedger({ id, ledger }, { event: "settle", run, force: true });
       settling.delete(run);
     };
     void settle();
@@ -143,7 +145,7 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
   return {
     poll,
     stateOf(lock, done) {
-      void ask(lock, { event: "settle", run: lock.run, force: false }).then((response) => {
+      void queryLedger(lock, { event: "settle", run: lock.run, force: false }).then((response) => {
         switch (response?.state) {
           case "pending":
           case "committed":

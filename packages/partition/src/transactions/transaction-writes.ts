@@ -1,7 +1,7 @@
 // The three steps of a transaction at one item's partition, as tasks of the write path:
 //
-//   prepare   decides the part as the write alone would be decided; if it may be done, locks the item and keeps the
-//             effects in the lock
+//   prepare   evaluates the part (the action on this item) like a single write; if it succeeds, locks the item and
+//             keeps the effects (puts and deletes) in the lock
 //   commit    applies the lock's effects and removes the lock
 //   abort     removes the lock
 //
@@ -31,8 +31,9 @@ import { nothingToDo, type Lookup, type TaskDecision, type WriteTask } from "../
 export interface TransactionCommand extends WriteCommand {
   readonly operation: "TransactionPrepare" | "TransactionCommit" | "TransactionAbort";
   readonly id: Uint8Array;
+  /** The id of this attempt to execute the transaction. */
   readonly run: string;
-  /** Id of the ledger's table. */
+  /** The id of the ledger, the system table that records whether each transaction committed. */
   readonly ledger: number;
   /** For a prepare: Lock.age. */
   readonly age?: string;
@@ -140,7 +141,7 @@ function prepare(
       const own = equalBytes(lock.id, command.id) ? { ownRun: lock.run } : {};
       return nothingToDo({ refused: conflictError, holder: lock.age, ...own });
     }
-    return nothingToDo({ state: "prepared", answer: lock.answer, ...dated(lock.since) });
+    return nothingToDo({ state: "prepared", answer: lock.answer, ...sinceField(lock.since) });
   }
   const { part } = command;
   assert(part !== undefined && equalBytes(part.position.key, command.position.key), "a prepare brings its part");
@@ -155,16 +156,16 @@ function prepare(
     const { id, run, ledger, age = "", patienceMs } = command;
     const lock: Lock = {
       id, run, ledger, age, effects: lockedEffects(part.position.key, decision.after), answer,
-      ...(patienceMs === undefined || patienceMs === null ? {} : { patienceMs }), ...dated(timeNow()),
+      ...(patienceMs === undefined || patienceMs === null ? {} : { patienceMs }), ...sinceField(timeNow()),
     };
     const effects = [{ kind: "put" as const, key: keys.lock, value: encodeLock(lock) }];
-    return { ...nothingToDo({ state: "prepared", answer, ...dated(lock.since) }), effects };
+    return { ...nothingToDo({ state: "prepared", answer, ...sinceField(lock.since) }), effects };
   } catch (error) {
     return nothingToDo(errorOutcomeOf(error, log));
   }
 }
 
-function dated(since: number | undefined): Pick<Lock, "since"> {
+function sinceField(since: number | undefined): Pick<Lock, "since"> {
   return since === undefined ? {} : { since };
 }
 
@@ -195,6 +196,7 @@ function end(decision: TaskDecision, command: TransactionCommand, keys: Keys, lo
   return { ...decision, effects: [...decision.effects, { kind: "delete", key: keys.lock }] };
 }
 
+/** Returns whether the lock belongs to the command's transaction and run. */
 function isOf(lock: Lock, { id, run }: TransactionCommand): boolean {
   return lock.run === run && equalBytes(lock.id, id);
 }

@@ -1,6 +1,6 @@
-// A best-first walk over one layer of the vector graph. It always follows the links of the nearest row that it has not
-// expanded yet, and ends when that row is farther than all of the `width` nearest so far. It goes step by step, so that
-// its caller can pause it or abandon it.
+// A best-first walk over one layer of the vector graph (HNSW), whose nodes are rows: the numbers of vectors. It always
+// follows the links of the nearest row that it has not expanded yet, and ends when that row is farther than all of the
+// `width` nearest so far. It goes step by step, so that its caller can pause it or abandon it.
 import { RowHeap } from "./row-heap.ts";
 
 /** For each row, the rows that it links to. */

@@ -1,6 +1,7 @@
-// Measures the recall of walks over a vector graph, and tunes their width. No single width is right: text embeddings
-// need a narrow walk, while among random vectors even a wide one misses much. So some searches run both ways, by a walk
-// and by exact comparison. Every search does until a round of checks has reached the target recall.
+// Measures the recall of walks over a vector graph, and tunes their width (the number of candidates kept; `ef` in
+// HNSW). No single width is right: text embeddings need a narrow walk, while among random vectors even a wide one
+// misses much. So some searches run both ways, by a walk and by exact comparison. Every search does until a round of
+// checks has reached the target recall.
 import type { Ranked } from "@azimuth/operations/vectors/nearest.ts";
 
 /** The share of the true nearest neighbours that walks must find. */

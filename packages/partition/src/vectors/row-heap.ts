@@ -1,5 +1,5 @@
-// A binary heap of row numbers with the lowest rank on top. A walk of the vector graph pushes thousands of rows, so
-// ranks and rows are stored in two arrays and no object is allocated for an entry.
+// A binary heap of row numbers (one row per vector) with the lowest rank (distance) on top. A walk of the vector graph
+// pushes thousands of rows, so ranks and rows are stored in two arrays and no object is allocated for an entry.
 
 export class RowHeap {
   readonly #ranks: number[] = [];
@@ -15,14 +15,14 @@ export class RowHeap {
   }
 
   push(row: number, rank: number): void {
-    let place = this.size;
-    while (place > 0) {
-      const above = (place - 1) >> 1;
-      if (this.#ranks[above]! <= rank) break;
-      this.#set(place, this.#rows[above]!, this.#ranks[above]!);
-      place = above;
+    let position = this.size;
+    while (position > 0) {
+      const parent = (position - 1) >> 1;
+      if (this.#ranks[parent]! <= rank) break;
+      this.#set(position, this.#rows[parent]!, this.#ranks[parent]!);
+      position = parent;
     }
-    this.#set(place, row, rank);
+    this.#set(position, row, rank);
   }
 
   /** Removes and returns the row with the lowest rank. The heap must not be empty. */
@@ -31,19 +31,19 @@ export class RowHeap {
     const top = this.#rows[0]!;
     const row = this.#rows.pop()!;
     const rank = ranks.pop()!;
-    let place = 0;
-    for (let below = 1; below < ranks.length; below = 2 * place + 1) {
-      if (below + 1 < ranks.length && ranks[below + 1]! < ranks[below]!) below++;
-      if (ranks[below]! >= rank) break;
-      this.#set(place, this.#rows[below]!, ranks[below]!);
-      place = below;
+    let position = 0;
+    for (let child = 1; child < ranks.length; child = 2 * position + 1) {
+      if (child + 1 < ranks.length && ranks[child + 1]! < ranks[child]!) child++;
+      if (ranks[child]! >= rank) break;
+      this.#set(position, this.#rows[child]!, ranks[child]!);
+      position = child;
     }
-    if (ranks.length > 0) this.#set(place, row, rank);
+    if (ranks.length > 0) this.#set(position, row, rank);
     return top;
   }
 
-  #set(place: number, row: number, rank: number): void {
-    this.#rows[place] = row;
-    this.#ranks[place] = rank;
+  #set(position: number, row: number, rank: number): void {
+    this.#rows[position] = row;
+    this.#ranks[position] = rank;
   }
 }

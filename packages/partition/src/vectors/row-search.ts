@@ -1,6 +1,7 @@
 // Finds the nearest among the vectors that a partition has in memory, in the cheaper of two ways: it compares all, or
-// it walks their graph. A walk is only taken where it promises to compare a small share of the rows, so a filter that
-// few rows pass, or vectors for which the gauge asks too wide a walk, get an exact search.
+// it walks their graph (HNSW). Each vector is one row. A walk is only taken where it promises to compare a small share
+// of the rows, so a filter that few rows pass, or vectors that need too wide a walk to reach the target recall
+// (recall-gauge.ts), get an exact search.
 //
 // A search is a generator that yields after every few milliseconds of computing. Rows may change while it pauses.
 import { Nearest, type Ranked } from "@azimuth/operations/vectors/nearest.ts";
@@ -15,7 +16,7 @@ export interface RowsFound {
   readonly nearest: readonly Ranked[];
 }
 
-interface Wanted extends Goal {
+interface SearchGoal extends Goal {
   readonly topK: number;
 }
 
@@ -29,23 +30,23 @@ export function* searchRows(
   rows: VectorRows, search: VectorSearch, range: RowRange | undefined,
 ): Generator<void, RowsFound> {
   const { graph, gauge } = rows;
-  const wanted: Wanted = {
+  const goal: SearchGoal = {
     rank: rows.ranker(search.rank), accepts: rows.filter(search.accepts, range), width: gauge.width, topK: search.topK,
   };
-  const mayWalk = graph !== undefined && isWorthWalking(rows, graph, wanted);
-  const walked = mayWalk ? yield* walkGraph(rows, graph, wanted) : undefined;
+  const mayWalk = graph !== undefined && isWorthWalking(rows, graph, goal);
+  const walked = mayWalk ? yield* walkGraph(rows, graph, goal) : undefined;
   if (walked?.length === search.topK && !gauge.wantsCheck()) return { way: "graph", nearest: walked };
   const filtersFirst = range !== undefined || search.definition.dimensions >= filteredFirstFrom;
   const nearest = new Nearest(search.topK);
   for (let from = 0; from < rows.length; from += rows.rowsPerSlice) {
     if (from > 0) yield;
-    compareFrom(rows, from, wanted, filtersFirst, nearest);
+    compareFrom(rows, from, goal, filtersFirst, nearest);
   }
-  if (walked !== undefined) gauge.record(wanted.width, walked, nearest.all());
+  if (walked !== undefined) gauge.record(goal.width, walked, nearest.all());
   return { way: "exact", nearest: nearest.all() };
 }
 
-function isWorthWalking(rows: VectorRows, graph: VectorGraph, { accepts, width }: Wanted): boolean {
+function isWorthWalking(rows: VectorRows, graph: VectorGraph, { accepts, width }: SearchGoal): boolean {
   if (graph.unlinked.size >= unlinkedShareMax * rows.length) return false;
   if (rows.insistsOnGraph) return true;
   let passing = 0;
@@ -57,11 +58,11 @@ function isWorthWalking(rows: VectorRows, graph: VectorGraph, { accepts, width }
 
 /** Returns undefined if the walk became too long, as when no row near the query passes the filter. */
 function* walkGraph(
-  rows: VectorRows, graph: VectorGraph, wanted: Wanted,
+  rows: VectorRows, graph: VectorGraph, goal: SearchGoal,
 ): Generator<void, readonly Ranked[] | undefined> {
   // Copied first: a row that is linked while the walk pauses may be linked where the walk has already been.
   const candidates = new Set(graph.unlinked);
-  const walk = graph.walk(wanted);
+  const walk = graph.walk(goal);
   for (let pauseAt = rows.rowsPerSlice; walk.step();) {
     if (walk.compared > walkedShareMax * rows.length && !rows.insistsOnGraph) return undefined;
     if (walk.compared < pauseAt) continue;
@@ -69,20 +70,20 @@ function* walkGraph(
     yield;
   }
   for (const { row } of walk.finish()) candidates.add(row);
-  const nearest = new Nearest(wanted.topK);
+  const nearest = new Nearest(goal.topK);
   let compared = 0;
   for (const row of candidates) {
-    if (wanted.accepts(row)) nearest.offer({ rank: wanted.rank(row), key: rows.keyOf(row) });
+    if (goal.accepts(row)) nearest.offer({ rank: goal.rank(row), key: rows.keyOf(row) });
     if (++compared % rows.rowsPerSlice === 0) yield;
   }
   return nearest.all();
 }
 
-function compareFrom(rows: VectorRows, from: number, wanted: Wanted, filtersFirst: boolean, nearest: Nearest): void {
+function compareFrom(rows: VectorRows, from: number, goal: SearchGoal, filtersFirst: boolean, nearest: Nearest): void {
   const to = Math.min(from + rows.rowsPerSlice, rows.length);
   for (let row = from; row < to; row++) {
-    if (filtersFirst && !wanted.accepts(row)) continue;
-    const rank = wanted.rank(row);
-    if (nearest.mayTake(rank) && (filtersFirst || wanted.accepts(row))) nearest.offer({ rank, key: rows.keyOf(row) });
+    if (filtersFirst && !goal.accepts(row)) continue;
+    const rank = goal.rank(row);
+    if (nearest.mayTake(rank) && (filtersFirst || goal.accepts(row))) nearest.offer({ rank, key: rows.keyOf(row) });
   }
 }

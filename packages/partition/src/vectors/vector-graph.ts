@@ -1,6 +1,6 @@
 // A graph in which each vector links to some that are near it, so that a search walks to the nearest and need not
-// compare all: a hierarchical navigable small world (HNSW; Malkov and Yashunin, 2016). Every row is in the lowest layer
-// and one in 16 of each layer in the next; a search descends from the top, so its first steps are long.
+// compare all: a hierarchical navigable small world (HNSW; Malkov and Yashunin, 2016). Every row (vector) is in the
+// lowest layer and one in 16 of each layer in the next; a search descends from the top, so its first steps are long.
 //
 // The graph knows row numbers only. Linking a row is expensive, so a row that is new or has changed waits in
 // `unlinked`, where searches find it, until the owner has time for `linkNext`. A deleted row stays as a waypoint until
@@ -112,9 +112,9 @@ export class VectorGraph {
 /** Unlinks a row and links its neighbours to each other, so that paths through it stay connected. */
 function bypass(layer: Layer, row: number): void {
   const neighbours = layer[row] ?? [];
-  neighbours.forEach((neighbour, place) => {
+  neighbours.forEach((neighbour, position) => {
     const links = layer[neighbour]!.filter((other) => other !== row);
-    const next = neighbours[(place + 1) % neighbours.length]!;
+    const next = neighbours[(position + 1) % neighbours.length]!;
     if (next !== neighbour && !links.includes(next) && links.length < 2 * linksPerRow) links.push(next);
     layer[neighbour] = links;
   });

@@ -50,11 +50,11 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
     done: (outcome: SearchOutcome) => void,
   ): void {
     const opened = openSearch(command, table);
-    const isPresent = engine === deps.engine;
-    const attempt = (count: number): void => find(opened, engine, range, isPresent, (nearest) => {
+    const isCurrentState = engine === deps.engine;
+    const attempt = (count: number): void => find(opened, engine, range, isCurrentState, (nearest) => {
       engine.get(nearest.map(({ key }) => key), (entries) => {
-        const hits = entries.flatMap((entry, place) =>
-          (entry === undefined ? [] : [opened.hitOf(nearest[place]!.key, new Uint8Array(entry))]));
+        const hits = entries.flatMap((entry, position) =>
+          (entry === undefined ? [] : [opened.hitOf(nearest[position]!.key, new Uint8Array(entry))]));
         if (hits.length < nearest.length && count < searchesMax) return attempt(count + 1);
         done({ hits: hits.toSorted(compareRanked) });
       });
@@ -63,19 +63,19 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
   }
 
   function find(
-    opened: VectorSearch, engine: EngineReader, range: RowRange, isPresent: boolean, found: Found,
+    opened: VectorSearch, engine: EngineReader, range: RowRange, isCurrentState: boolean, found: Found,
   ): void {
-    if (!isPresent) return findInEngine(opened, engine, range, found);
-    keep(opened, () => {
+    if (!isCurrentState) return findInEngine(opened, engine, range, found);
+    ensureLoaded(opened, () => {
       const rows = state.vectors;
       if (rows === undefined || !hasMemory(rows.bytes)) return findInEngine(opened, engine, range, found);
       maybeLink();
-      findInRows(opened, rows, isWhole(range) ? undefined : range, found);
+      findInRows(opened, rows, isWholePartition(range) ? undefined : range, found);
     });
   }
 
   /** Loads the vectors into memory, if they fit. */
-  function keep({ definition }: VectorSearch, done: () => void): void {
+  function ensureLoaded({ definition }: VectorSearch, done: () => void): void {
     if (state.vectors !== undefined && whenFilled.length === 0) return done();
     whenFilled.push(done);
     if (whenFilled.length === 1) state.whenVisible(() => fill(definition));
@@ -131,15 +131,15 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
   function findInRows(opened: VectorSearch, rows: VectorRows, range: RowRange | undefined, found: Found): void {
     const searching = searchRows(rows, opened, range);
     searchesRunning++;
-    const goOn = (): void => {
+    const resume = (): void => {
       const step = searching.next();
-      if (step.done !== true) return clock.defer(goOn);
+      if (step.done !== true) return clock.defer(resume);
       searchesRunning--;
       if (step.value.way === "graph") probe("a search was answered by a graph");
       vectors?.searched(step.value.way);
       found(step.value.nearest);
     };
-    goOn();
+    resume();
   }
 
   function findInEngine(opened: VectorSearch, engine: EngineReader, range: RowRange, found: Found): void {
@@ -153,7 +153,7 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
     }, () => found(nearest.all()));
   }
 
-  function isWhole({ start, end }: RowRange): boolean {
+  function isWholePartition({ start, end }: RowRange): boolean {
     const { tableId, firstToken, lastToken } = state.descriptor;
     const own = partitionRange(tableId, firstToken, lastToken);
     assert(own.end.length > 0, "the range of a partition has an end");

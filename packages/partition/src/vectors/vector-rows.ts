@@ -1,9 +1,9 @@
 // The vectors of one partition of a vector index, in memory: one row for each entry, with all vectors contiguous in one
 // array, because a search scans them. The rest of an entry is read from the engine when it is among the nearest.
 //
-// Rows follow the log: `note` receives the effects of an entry when it is applied, and they take effect once the entry
-// is visible in the engine (`show`), so that a search finds in the engine what it found here. A row that became free is
-// used again, and no other row moves: a search that pauses misses none.
+// Rows follow the log: `note` receives the puts and deletes of a log entry when it is applied, and they take effect
+// once the entry is visible in the engine (`show`), so that a search finds in the engine what it found here. A row that
+// became free is used again, and no other row moves: a search that pauses misses none.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { bytesName, compareBytes, equalBytes } from "@azimuth/foundation/bytes.ts";
 import type { Item } from "@azimuth/model/attribute-value.ts";
@@ -120,9 +120,9 @@ export class VectorRows {
     const offset = row * dimensions;
     if (offset + dimensions > this.#vectors.length) this.#grow();
     const packed = packedVector(item, this.#definition);
-    const place = new Uint8Array(this.#vectors.buffer, offset * bytesPerDimension, packed.length);
-    if (row === this.length || !equalBytes(place, packed)) this.#graph?.changed(row);
-    place.set(packed);
+    const slot = new Uint8Array(this.#vectors.buffer, offset * bytesPerDimension, packed.length);
+    if (row === this.length || !equalBytes(slot, packed)) this.#graph?.changed(row);
+    slot.set(packed);
     this.#norms[row] = normOf(this.#vectors, offset, dimensions);
     this.#keys[row] = Uint8Array.from(key);
     if (schema !== undefined) {

@@ -47,8 +47,8 @@ export function writeOperationOf(command: WriteCommand): WriteOperation {
 }
 
 /**
- * Of the ledger's events only "begin" counts as growth, because a started transaction must be able to end. Deletions do
- * not count either, though they add some bytes to the log.
+ * Of the transaction ledger's events only "begin" counts as growth, because a started transaction must be able to end.
+ * Deletions do not count either, though they add some bytes to the log.
  */
 export function growthOf(command: WriteCommand): Growth | undefined {
   const { operation } = command;

@@ -1,5 +1,5 @@
-// Deletes idempotency records that no retry can need any more: whole generations at a time (record-generations.ts),
-// by an entry of the log that the leader proposes.
+// Deletes idempotency records that no retry can need any more: whole generations (age groups) at a time
+// (record-generations.ts), by an entry of the log that the leader proposes.
 import type { ReplicationHost } from "@azimuth/replication/host-api.ts";
 import { encodeEntry } from "../entry-codec.ts";
 import type { ReplicaState } from "../replica-state.ts";

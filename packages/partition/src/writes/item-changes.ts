@@ -20,7 +20,7 @@ import { collectionBytesMax } from "../limits.ts";
 import { nothingToDo, type Lookup, type TaskDecision } from "./write-task.ts";
 import { tokenBytes } from "@azimuth/storage/keys/token-bytes.ts";
 
-/** An item as a decision found it. Keys are full engine keys. */
+/** An item as it was before a write. Keys are full engine keys. */
 export interface FoundItem {
   readonly key: Uint8Array;
   /** The key of its item collection's size; undefined in a table whose collections are not counted. */
@@ -28,7 +28,10 @@ export interface FoundItem {
   readonly before: Uint8Array | undefined;
 }
 
-/** Returns a decision on an item with all that follows from it. Checks size limits unless they are "prechecked". */
+/**
+ * Extends an operation's decision (the new item and the response) with the index and statistics changes that follow
+ * from it. Checks size limits unless they are "prechecked".
+ */
 export function followDecision(
   table: TableDefinition,
   { key, collection, before }: FoundItem,
@@ -52,7 +55,8 @@ export function followDecision(
   if (limits === "checked") checkSizeWithLocalEntries(after, maintenance);
   const { localBytesBefore, localBytesAfter } = maintenance;
   const collectionDelta = sizeOf(after) + localBytesAfter - sizeOf(before) - localBytesBefore;
-  return addIndexes(table, plain, maintenance, collection && grown(lookup, collection, collectionDelta, limits));
+  const resized = collection && resizeCollection(lookup, collection, collectionDelta, limits);
+  return addIndexes(table, plain, maintenance, resized);
 }
 
 function addIndexes(
@@ -68,8 +72,8 @@ function addIndexes(
       changes.push({ indexId: index.indexId, token, key, value });
       continue;
     }
-    const whole = wholeKey(index.indexId, key);
-    unseen.push(value === undefined ? { kind: "delete", key: whole } : { kind: "put", key: whole, value });
+    const fullKey = wholeKey(index.indexId, key);
+    unseen.push(value === undefined ? { kind: "delete", key: fullKey } : { kind: "put", key: fullKey, value });
   }
   const hasGlobal = table.indexes?.some((index) => index.kind === "global") === true;
   const indexVersion = table.indexVersion ?? 0;
@@ -98,7 +102,7 @@ export function collectionKeyOf(table: TableDefinition, itemKey: Uint8Array): Ui
   return collectionKey(table.tableId, itemKey.subarray(0, end));
 }
 
-function grown(lookup: Lookup, key: Uint8Array, delta: number, limits: "checked" | "prechecked") {
+function resizeCollection(lookup: Lookup, key: Uint8Array, delta: number, limits: "checked" | "prechecked") {
   const stored = lookup(key);
   const bytes = (stored === undefined ? 0 : decodeCollectionSize(stored)) + delta;
   if (limits === "checked") checkCollectionSize(bytes, delta);

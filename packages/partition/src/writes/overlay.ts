@@ -1,5 +1,5 @@
-// The leader's view of decided but not yet applied writes, on top of the engine, so that writes pipeline without locks
-// and each decision sees the one before. Keyed by whole engine keys.
+// The leader's view of writes that are decided (evaluated and proposed) but not yet applied, on top of the storage
+// engine, so that writes pipeline without locks and each decision sees the one before. Keyed by whole engine keys.
 //
 // A decision reads the engine first (asynchronously) and decides later; an entry applied in between would be seen in
 // neither place if it left the overlay immediately. So entries applied while a read is in flight stay until that read

@@ -1,7 +1,8 @@
-// Decides to which generation an idempotency record belongs, and when a generation is so old that no retry needs its
-// records any more. Generations are numbers that grow along the log for as long as any is kept; a new one begins when
-// the newest has lasted long enough, and one is dropped when its last record is old enough. The child of a split begins
-// with those of its parent; from then on each has its own, since no token is in both.
+// Decides to which generation (age group) an idempotency record (the stored outcome of a write) belongs, and when a
+// generation is so old that no retry needs its records any more. Generations are numbers that grow along the log for as
+// long as any is kept; a new one begins when the newest has lasted long enough, and one is dropped when its last record
+// is old enough. The child of a split begins with those of its parent; from then on each has its own, since no key is
+// in both.
 //
 // Each replica measures the age of a generation by its own monotonic clock, from when it proposed or applied the record
 // or loaded the state that holds it. That is never before the record was made. So no record is deleted too early,

@@ -1,8 +1,8 @@
-// Tracks, on one replica, the retries that its partition has decided. A first attempt can be a duplicate only when a
+// Tracks, on one replica, the retries that its partition has executed. A first attempt can be a duplicate only when a
 // retry overtook it, so all other first attempts skip the lookup of an idempotency record (write-path.ts).
 //
-// Invariant: each record of a retry in the replica's state has its token here, or is of a generation up to
-// `#unknownThrough`.
+// Invariant: each record of a retry in the replica's state has its request token here, or is of a generation (age
+// group) up to `#unknownThrough`.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 
 export class RetriedRequests {

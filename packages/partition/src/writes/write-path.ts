@@ -1,15 +1,16 @@
 // Executes writes at the leader of a partition. Requests queue up while the keys of the previous batch are read; then
-// each is decided in order against overlay and engine, and proposed immediately, so that writes to one item pipeline
-// without a lock.
+// each is decided (evaluated) in order against the storage engine and the overlay of writes that are not applied yet,
+// and proposed immediately, so that writes to one item pipeline without a lock.
 //
 // The rules (docs/internals/decisions/0008-the-log-carries-effects.md):
-// - decide only as a ready leader, in the term in which the keys were read;
+// - decide only as a ready leader (one that has applied an entry of its own term), in the term in which the keys were
+//   read;
 // - a success is returned after its entry is applied;
 // - a rejection is returned only when the state it saw is applied and leadership at the time of the decision is
 //   confirmed by ReadIndex;
-// - a retry (attempt > 0) looks for the record of an earlier attempt, and its rejection is recorded too, so that an
-//   earlier attempt still in flight cannot be applied after the response. A first attempt needs no lookup unless a
-//   retry of it was seen before it.
+// - a retry (attempt > 0) looks for the idempotency record of an earlier attempt, and its rejection is recorded too, so
+//   that an earlier attempt still in flight cannot be applied after the response. A first attempt needs no lookup
+//   unless a retry of it was seen before it.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -41,8 +42,8 @@ export interface WritePath {
   submitTask(task: WriteTask, done: (reply: PartitionReply) => void): void;
   appliedThrough(index: number): void;
   /**
-   * Holds back undecided writes. `quiet` runs whenever no earlier write is in flight, which may be several times,
-   * because tasks with `passesSeal` still run.
+   * Holds back undecided writes, for a split. `quiet` runs whenever no earlier write is in flight, which may be several
+   * times, because tasks with `passesSeal` still run.
    */
   seal(quiet: () => void): void;
   unseal(): void;
@@ -89,7 +90,7 @@ class LeaderWritePath implements WritePath {
   #undecided = 0;
   /** The stream that an in-flight entry opens: changes that follow it in the log belong to that stream. */
   #opening: Extract<StreamWork, { readonly kind: "open" }> | undefined;
-  /** The callback of `seal`, while sealed. */
+  /** The callback of `seal`, while writes are held back for a split. */
   #quiet: (() => void) | undefined;
 
   constructor(deps: PartitionDeps, state: ReplicaState) {
@@ -159,7 +160,7 @@ class LeaderWritePath implements WritePath {
 
   #schedule(): void {
     if (this.#scheduled || this.#reading) return;
-    if (!this.#hasWork()) return this.#checkQuiet();
+    if (!this.#hasWork()) return this.#checkDrained();
     this.#scheduled = true;
     this.#deps.clock.defer(() => {
       this.#scheduled = false;
@@ -185,7 +186,7 @@ class LeaderWritePath implements WritePath {
 
   seal(quiet: () => void): void {
     this.#quiet = quiet;
-    this.#deps.clock.defer(() => this.#checkQuiet());
+    this.#deps.clock.defer(() => this.#checkDrained());
   }
 
   unseal(): void {
@@ -193,14 +194,14 @@ class LeaderWritePath implements WritePath {
     this.#schedule();
   }
 
-  #checkQuiet(): void {
+  #checkDrained(): void {
     if (this.#undecided === 0 && !this.#reading && !this.#scheduled) this.#quiet?.();
   }
 
   /** Reads the keys that the next batch needs and the overlay lacks, then decides the batch. */
   #readBatch(): void {
     if (this.#reading) return;
-    if (!this.#hasWork()) return this.#checkQuiet();
+    if (!this.#hasWork()) return this.#checkDrained();
     const batch = this.#takeBatch();
     const term = this.#state.readyTerm;
     if (term === 0) {
@@ -212,7 +213,7 @@ class LeaderWritePath implements WritePath {
     const generation = this.#state.recordGenerations.current();
     const keys: Uint8Array[] = [];
     const found = new Map<string, Uint8Array | undefined>();
-    const want = (key: Uint8Array): void => {
+    const addKey = (key: Uint8Array): void => {
       const name = bytesName(key);
       if (found.has(name) || this.#overlay.get(name) !== undefined) return;
       found.set(name, undefined);
@@ -220,8 +221,8 @@ class LeaderWritePath implements WritePath {
     };
     for (const pending of batch) {
       pending.recordKeys = this.#recordKeysOf(pending.task, generation);
-      for (const key of pending.task.keys) want(key);
-      for (const key of pending.recordKeys) want(key);
+      for (const key of pending.task.keys) addKey(key);
+      for (const key of pending.recordKeys) addKey(key);
     }
     const decide = (values: readonly (Uint8Array | undefined)[]): void => {
       let position = 0;
@@ -340,7 +341,7 @@ class LeaderWritePath implements WritePath {
       if (this.#opening === works.streamWork) this.#opening = undefined;
       if (index !== 0) this.#settle(index, result);
       pending.done(replyToProposal(result, outcome));
-      this.#checkQuiet();
+      this.#checkDrained();
     }, pending.trace?.span);
     if (index === 0) return;
     const { streamWork } = works;

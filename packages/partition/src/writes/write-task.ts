@@ -18,12 +18,12 @@ export type Lookup = (key: Uint8Array) => Uint8Array | undefined;
 export type Growth = "new" | "acknowledged";
 
 export interface WriteTask {
-  /** The range epoch that the sender knows. */
+  /** The version of the partition's range that the sender knows. */
   readonly epoch: number;
   /** Identity over all attempts, 16 bytes; empty when it needs none. */
   readonly requestToken: Uint8Array;
   readonly attempt: number;
-  /** The token under which its idempotency record is stored. */
+  /** The token (partition key hash) under which its idempotency record is stored. */
   readonly token: string;
   readonly keys: readonly Uint8Array[];
   /** Whether the task runs while other writes are held back, because a split is waiting for it. */
@@ -38,7 +38,7 @@ export interface WriteTask {
 }
 
 export interface TaskDecision {
-  /** Effects on the task's keys, which later tasks may read before they are applied. */
+  /** Puts and deletes of the task's keys, which later tasks may read before they are applied. */
   readonly effects: readonly EntryEffect[];
   /** Effects on keys that no task reads. */
   readonly unseen: readonly EntryEffect[];

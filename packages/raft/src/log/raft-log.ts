@@ -1,5 +1,5 @@
-// The log of one Raft group as the Raft core sees it: the durable entries with the unstable end laid over
-// them, and three cursors that say how far entries are committed, handed to the applier and applied.
+// The log of one Raft group as the Raft core sees it: the durable entries with the unstable (not yet durable) end laid
+// over them, and three cursors that say how far entries are committed, handed to the applier and applied.
 //
 // Invariant: start ≤ applied ≤ handed ≤ committed ≤ lastIndex, where `handed` is the last committed entry
 // given to the applier. Only entries that are durable here are handed to the applier, so what is applied can

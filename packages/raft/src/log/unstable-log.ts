@@ -4,11 +4,11 @@
 // Invariants: `entries[k].index === offset + k`; everything below `offset` is durable and may be read from the view;
 // the view's own entries at or above `offset` are stale and never read.
 //
-// Each write handed to a Ready is remembered as "Ready n makes everything through index i durable". When an entry at
-// index j is overwritten while its write is in flight, `i` of every such write is lowered to j - 1. So a late
-// completion can never mark a newer entry stable, even if an old leader's entry comes back at the same index and term
-// after having been overwritten in between (the ABA problem: at the time of that completion the disk may still pass
-// through the state in between).
+// Each write handed to a Ready (a numbered batch of output for the host) is remembered as "Ready n makes everything
+// through index i durable". When an entry at index j is overwritten while its write is in flight, `i` of every such
+// write is lowered to j - 1. So a late completion can never mark a newer entry stable, even if an old leader's entry
+// comes back at the same index and term after having been overwritten in between (the ABA problem: at the time of that
+// completion the disk may still pass through the state in between).
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Entry, SnapshotMeta } from "../types.ts";
 

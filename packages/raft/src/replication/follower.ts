@@ -61,8 +61,7 @@ export function handleHeartbeat(core: RaftCore, message: Message): void {
 }
 
 /**
- * The state of the snapshot is at hand, staged by the host; decides whether it becomes this replica's
- * state.
+ * Decides whether a snapshot, whose data the host has already staged, becomes this replica's state.
  */
 export function handleSnapshot(core: RaftCore, message: Message): void {
   const { snapshot } = message;

@@ -25,7 +25,7 @@ export class Progress {
   active = false;
   #wasActive = false;
   pendingSnapshot = 0;
-  /** Latest read position this replica has confirmed. */
+  /** The latest round of ReadIndex heartbeats (read-queue.ts) that this replica has confirmed. */
   readPosition = 0;
   /** Whether the last read round was confirmed without this replica; it is then skipped until the next heartbeat. */
   isSpared = false;

@@ -1,8 +1,8 @@
 // What a leader sends to keep its followers' logs like its own: appends, heartbeats, and the offer of a
 // snapshot.
 //
-// Proposals and acknowledgements only mark that replication is wanted; the appends are made once per Ready,
-// so that everything proposed in one turn travels in one message per follower.
+// Proposals and acknowledgements only mark that replication is wanted; the appends are made once per Ready (the batch
+// of output for the host), so that everything proposed in between travels in one message per follower.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { RaftCore } from "../core.ts";

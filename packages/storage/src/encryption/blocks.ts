@@ -1,5 +1,5 @@
-// AES-256 on many single blocks by one native call, for the ciphers of the engine. Creating a cipher costs as much as
-// encrypting 10 KB, so one is kept, and the modes of operation are built on it.
+// Runs AES-256 on many single blocks in one native call, for the ciphers of the storage engine. Creating a cipher costs
+// as much as encrypting 10 KB, so one is kept, and the modes of operation are built on it.
 import { createCipheriv, createDecipheriv } from "node:crypto";
 
 export const blockBytes = 16;

@@ -1,5 +1,5 @@
-// An engine that encrypts keys and values for the underlying engine. It sits directly above RocksDB, below the write
-// buffer and the read cache, so writes arrive in large batches and items in memory cost nothing.
+// A storage engine that encrypts keys and values for the underlying engine. It sits directly above RocksDB, below the
+// write buffer and the read cache, so writes arrive in large batches and items in memory cost nothing.
 //
 // The underlying engine must store and return copies, as RocksDB does: the memory of written values is reused, and
 // values are decrypted in place.
@@ -92,16 +92,16 @@ interface JoinedGets extends Pick<EngineReader, "get"> {
   submit(): void;
 }
 
-/** Combines all gets of one turn, because a cipher call costs more than the bytes of one item do. */
+/** Combines all gets of one turn of the event loop, because a cipher call costs more than the bytes of one item do. */
 function joinGets(clock: Clock, get: EngineReader["get"]): JoinedGets {
   let keys: Uint8Array[] = [];
   let waiting: { readonly from: number; readonly to: number; readonly done: Parameters<typeof get>[1] }[] = [];
   const submit = (): void => {
     if (waiting.length === 0) return;
-    const [asked, callers] = [keys, waiting];
+    const [batchKeys, callers] = [keys, waiting];
     keys = [];
     waiting = [];
-    get(asked, (values) => {
+    get(batchKeys, (values) => {
       for (const { from, to, done } of callers) done(values.slice(from, to));
     });
   };

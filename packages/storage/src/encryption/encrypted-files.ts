@@ -1,5 +1,6 @@
-// An encrypting wrapper of Files. A small file is an envelope (envelope.ts). A file that is appended to is one stream
-// of AES-256 in counter mode, so every byte stays in its place and recovery detects torn and damaged records as usual.
+// An encrypting wrapper of Files. A small file is encrypted and authenticated as a whole (envelope.ts). A file that is
+// appended to is one stream of AES-256 in counter mode, so every byte stays in its place and recovery detects torn and
+// damaged records as usual.
 //
 // A stream has a key of its own, from a random salt at the end of the file's name: inside the file, one damaged bit of
 // the salt would make a whole synced file look like a torn write. Only the process that created a file appends to it,
@@ -83,9 +84,9 @@ function encryptFile(
     isReadOnly: !isNew,
     appendSynced(parts, done) {
       assert(isNew, `${name} is encrypted and was created earlier, so it takes no appends`);
-      const pieces = inPieces(parts).map((piece) => appended.update(piece));
-      file.appendSynced(pieces, (error) => {
-        for (const piece of pieces) free(piece);
+      const chunks = inChunks(parts).map((chunk) => appended.update(chunk));
+      file.appendSynced(chunks, (error) => {
+        for (const chunk of chunks) free(chunk);
         done(error);
       });
     },
@@ -96,17 +97,17 @@ function encryptFile(
 }
 
 /** Joins the parts of a short append and splits those of a long one. The result is valid until the next call. */
-function inPieces(parts: readonly Uint8Array[]): readonly Uint8Array[] {
+function inChunks(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   if (parts.reduce((sum, { length }) => sum + length, 0) <= pieceBytes) {
     const writer = new ByteWriter(scratch ??= Buffer.allocUnsafeSlow(pieceBytes));
     for (const part of parts) writer.raw(part);
     return [writer.finish()];
   }
-  const pieces: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   for (const part of parts) {
-    for (let at = 0; at < part.length; at += pieceBytes) pieces.push(part.subarray(at, at + pieceBytes));
+    for (let at = 0; at < part.length; at += pieceBytes) chunks.push(part.subarray(at, at + pieceBytes));
   }
-  return pieces;
+  return chunks;
 }
 
 function streamAt(key: KeyObject, offset: number) {

@@ -1,6 +1,6 @@
-// Encrypts the engine's write operations, and decrypts stored pairs. Keys go through key-cipher.ts. A value goes
-// through pair-cipher.ts, unless it is the short outcome of an idempotency record (outcome-cipher.ts, since format
-// version 3). An encrypted outcome is one block, and an encrypted pair is longer.
+// Encrypts the storage engine's write operations, and decrypts stored key-value pairs. Keys go through key-cipher.ts. A
+// value goes through pair-cipher.ts, unless it is the short outcome (write result) of an idempotency record
+// (outcome-cipher.ts, since format version 3). An encrypted outcome is one block, and an encrypted pair is longer.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { KeyValue, WriteOperation } from "../engine.ts";
 import type { BufferedWrites } from "../write-buffer/buffered-writes.ts";
@@ -22,19 +22,19 @@ export interface EncryptedWrites {
 }
 
 export class EngineCipher {
-  readonly #ofKeys: KeyCipher;
-  readonly #ofPairs: PairCipher;
-  readonly #ofOutcomes: OutcomeCipher;
+  readonly #keyCipher: KeyCipher;
+  readonly #pairCipher: PairCipher;
+  readonly #outcomeCipher: OutcomeCipher;
   #spare: Uint8Array | undefined;
 
   constructor(dataKey: Uint8Array, version: FormatVersion, random: Random) {
-    this.#ofKeys = new KeyCipher(dataKey, version);
-    this.#ofPairs = new PairCipher(subkey(dataKey, "values"), random);
-    this.#ofOutcomes = new OutcomeCipher(subkey(dataKey, "outcomes"));
+    this.#keyCipher = new KeyCipher(dataKey, version);
+    this.#pairCipher = new PairCipher(subkey(dataKey, "values"), random);
+    this.#outcomeCipher = new OutcomeCipher(subkey(dataKey, "outcomes"));
   }
 
   encryptKeys(keys: readonly Uint8Array[]): readonly Uint8Array[] {
-    return this.#ofKeys.encryptEach(keys);
+    return this.#keyCipher.encryptEach(keys);
   }
 
   /** Encrypts a batch into one buffer: the pairs, then the keys, then the outcomes. */
@@ -46,8 +46,8 @@ export class EngineCipher {
     const into = this.#memoryFor(outcomesAt + blockBytes * places.length);
     const { buffer } = into;
     const stored = new DataView(buffer);
-    this.#ofKeys.encrypt(keys, new DataView(buffer, keysAt));
-    const finishPair = this.#ofPairs.encrypt(writes, places, into);
+    this.#keyCipher.encrypt(keys, new DataView(buffer, keysAt));
+    const finishPair = this.#pairCipher.encrypt(writes, places, into);
 
     let [nextKey, nextOutcome] = [0, outcomesAt];
     const takeKey = (): Uint8Array => {
@@ -69,7 +69,7 @@ export class EngineCipher {
       nextOutcome += blockBytes;
       return { kind, key, value: new Uint8Array(buffer, nextOutcome - blockBytes, blockBytes) };
     });
-    this.#ofOutcomes.encrypt(into.subarray(outcomesAt, nextOutcome));
+    this.#outcomeCipher.encrypt(into.subarray(outcomesAt, nextOutcome));
     const release = (): void => {
       if (into.length === keptBytes) this.#spare = into;
     };
@@ -80,21 +80,21 @@ export class EngineCipher {
   decryptValues(
     keys: readonly Uint8Array[], stored: readonly (Uint8Array | undefined)[],
   ): readonly (Uint8Array | undefined)[] {
-    const pairs = this.#ofPairs.decrypt(stored.filter((value) => value !== undefined).filter(isPair));
+    const pairs = this.#pairCipher.decrypt(stored.filter((value) => value !== undefined).filter(isPair));
     let next = 0;
     return stored.map((value, place) =>
-      value && (isPair(value) ? pairs[next++]!.value : this.#ofOutcomes.decrypt({ key: keys[place]!, value })));
+      value && (isPair(value) ? pairs[next++]!.value : this.#outcomeCipher.decrypt({ key: keys[place]!, value })));
   }
 
   decryptPairs(stored: readonly KeyValue[]): readonly KeyValue[] {
-    const decrypted = this.#ofPairs.decrypt(stored.map(({ value }) => value).filter(isPair));
+    const decrypted = this.#pairCipher.decrypt(stored.map(({ value }) => value).filter(isPair));
     let next = 0;
     const pairs = stored.map((pair) =>
-      (isPair(pair.value) ? decrypted[next++]! : { key: noKey, value: this.#ofOutcomes.decrypt(pair) }));
+      (isPair(pair.value) ? decrypted[next++]! : { key: noKey, value: this.#outcomeCipher.decrypt(pair) }));
     // A value without a copy of its key belongs to a short key (key-cipher.ts), unless the key is empty.
     const short = stored.filter(({ key }, place) => pairs[place]!.key.length === 0 && key.length > 0);
     if (short.length === 0) return pairs;
-    const keys = this.#ofKeys.decrypt(short.map(({ key }) => key));
+    const keys = this.#keyCipher.decrypt(short.map(({ key }) => key));
     next = 0;
     return pairs.map((pair, place) => (stored[place] === short[next] ? { ...pair, key: keys[next++]! } : pair));
   }
@@ -107,10 +107,10 @@ export class EngineCipher {
       const place = places[each]!;
       const keyAt = writes.keyAt(place);
       const valueAt = writes.valueAt(place);
-      this.#ofKeys.add(keys, keyAt, valueAt);
+      this.#keyCipher.add(keys, keyAt, valueAt);
       if (writes.kindOf(place) !== "delete-range") continue;
       assertBounds(memory.subarray(keyAt, valueAt), memory.subarray(valueAt, writes.endOf(place)));
-      this.#ofKeys.add(keys, valueAt, writes.endOf(place));
+      this.#keyCipher.add(keys, valueAt, writes.endOf(place));
     }
     return keys;
   }

@@ -1,4 +1,5 @@
-// Encrypts and authenticates content that is written whole: data keys, small files, objects of the archive.
+// Encrypts and authenticates content that is written whole: data keys, small files, objects of the archive (the backup
+// store).
 //
 //   magic "AZE1":4 · salt:32 · AES-256-GCM of the content · tag:16
 //

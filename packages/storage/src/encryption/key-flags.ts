@@ -1,5 +1,5 @@
-// The flags by which a node or a router finds the cluster key. They name files and never hold the key, because command
-// lines are visible to every user of a machine.
+// The flags by which a node or a router finds the cluster key, which encrypts data at rest. They name files and never
+// hold the key, because command lines are visible to every user of a machine.
 import type { FlagValues } from "@azimuth/foundation/flags.ts";
 
 export const keyFlags = {

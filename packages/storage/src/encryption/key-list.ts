@@ -1,7 +1,10 @@
 // A list of keys in one buffer, with the offsets of their encrypted forms in another. The ciphers take keys this way
 // because an object for each key would cost as much as encrypting it.
 
-/** A key is three numbers: where it begins, how many of its bytes keep their order, and where its codes end. */
+/**
+ * A key is three numbers: where it begins, how many of its bytes keep their order, and where its encrypted form (its
+ * "codes") ends.
+ */
 const stride = 3;
 
 export class KeyList {

@@ -1,8 +1,8 @@
-// Encrypts the keys of the engine so that they keep their order. Each byte becomes two: its value plus a pseudorandom
-// offset that depends on all bytes before it. Two keys therefore agree up to their first difference, compare there as
-// before, and are unrelated after it. This is the order-preserving form of Chenette, Lewi, Weis and Wu, "Practical
-// Order-Revealing Encryption with Limited Leakage" (2016), with bytes as digits; docs/guides/encryption.md says what it
-// leaks.
+// Encrypts the keys of the storage engine so that they keep their order. Each byte becomes a two-byte code: its value
+// plus a pseudorandom offset that depends on all bytes before it. Two keys therefore agree up to their first
+// difference, compare there as before, and are unrelated after it. This is the order-preserving form of Chenette, Lewi,
+// Weis and Wu, "Practical Order-Revealing Encryption with Limited Leakage" (2016), with bytes as digits;
+// docs/guides/encryption.md says what it leaks.
 //
 // The offset is the CBC-MAC of the bytes before, in blocks of up to 15 bytes and their count. Only a last block has
 // fewer than 15, so no message is a prefix of another, as CBC-MAC requires.
@@ -12,7 +12,7 @@ import type { KeyList } from "./key-list.ts";
 const stepBytes = blockBytes - 1;
 /** The number of possible offsets, chosen so that an offset plus a byte stays below 2¹⁶. */
 const offsets = 0x10000 - 0xff;
-/** The number of keys whose blocks for one step fill a piece. */
+/** The number of keys whose blocks for one step fill one cipher call (`pieceBytes`). */
 const keysAtOnce = pieceBytes / (stepBytes + 1) / blockBytes;
 const blockWords = blockBytes / 4;
 
@@ -48,7 +48,7 @@ export class OrderedCipher {
     this.#blocks = new Blocks(key);
   }
 
-  /** Writes the codes of all keys, except their tails. */
+  /** Writes the codes of all keys, except their tails (the final bytes that need not keep their order). */
   encrypt(keys: KeyList, codes: DataView): void {
     const plain = viewOf(keys.memory);
     for (let first = 0; first < keys.count; first += keysAtOnce) {
@@ -70,14 +70,14 @@ export class OrderedCipher {
     const keys = encrypted.map(() => Buffer.allocUnsafe(length));
     const prefixes = Buffer.alloc(encrypted.length * blockBytes);
     const scratch = viewOf(prefixes);
-    for (let place = 0; place < length; place++) {
-      const count = place % stepBytes;
-      if (count === 0 && place > 0) prefixes.set(this.#blocks.encrypt(scratch, prefixes.length));
+    for (let position = 0; position < length; position++) {
+      const count = position % stepBytes;
+      if (count === 0 && position > 0) prefixes.set(this.#blocks.encrypt(scratch, prefixes.length));
       const macs = viewOf(this.#blocks.encrypt(scratch, prefixes.length));
       for (let each = 0, at = 0; each < keys.length; each++, at += blockBytes) {
-        const code = encrypted[each]![2 * place]! << 8 | encrypted[each]![2 * place + 1]!;
+        const code = encrypted[each]![2 * position]! << 8 | encrypted[each]![2 * position + 1]!;
         const byte = code - offsetOf(macs.getInt32(at, true));
-        keys[each]![place] = byte;
+        keys[each]![position] = byte;
         prefixes[at + count]! ^= byte;
         prefixes[at + stepBytes]! ^= count ^ (count + 1);
       }
@@ -103,7 +103,7 @@ function takeTexts({ keys, first, count, from }: Step, plain: DataView): number 
       texts[text + 2] = plain.getInt32(at + 8, true);
       texts[text + 3] = plain.getInt32(at + 12, true);
     }
-    shared[each] = from > 0 || each === 0 ? 0 : Math.min(bytesLikeBefore(text), lengthBefore, length, stepBytes);
+    shared[each] = from > 0 || each === 0 ? 0 : Math.min(sharedPrefixBytes(text), lengthBefore, length, stepBytes);
     longest = Math.max(longest, length);
     lengthBefore = length;
   }
@@ -111,7 +111,7 @@ function takeTexts({ keys, first, count, from }: Step, plain: DataView): number 
 }
 
 /** Returns the length of the prefix that a text shares with the previous one. */
-function bytesLikeBefore(text: number): number {
+function sharedPrefixBytes(text: number): number {
   for (let word = 0; word < blockWords; word++) {
     const difference = texts[text + word]! ^ texts[text + word - blockWords]!;
     if (difference !== 0) return 4 * word + ((31 - Math.clz32(difference & -difference)) >> 3);
@@ -148,12 +148,12 @@ function addOffsets({ keys, first, count, from }: Step, codes: DataView): void {
     const left = keys.orderedBytes(first + each) - from;
     const codesAt = keys.codesAt(first + each) + 2 * from;
     const own = each * blockWords;
-    let place = shared[each]!;
-    for (let copied = 0; copied < 2 * place; copied += 2) {
+    let position = shared[each]!;
+    for (let copied = 0; copied < 2 * position; copied += 2) {
       codes.setUint16(codesAt + copied, codes.getUint16(codesBefore + copied, true), true);
     }
-    for (const end = Math.min(left, stepBytes); place < end; place++, at += blockWords) {
-      codes.setUint16(codesAt + 2 * place, offsetOf(blocks[at]!) + bytesOfTexts[4 * own + place]!);
+    for (const end = Math.min(left, stepBytes); position < end; position++, at += blockWords) {
+      codes.setUint16(codesAt + 2 * position, offsetOf(blocks[at]!) + bytesOfTexts[4 * own + position]!);
     }
     if (left > stepBytes) for (let word = 0; word < blockWords; word++) states[own + word] = blocks[at++]!;
     codesBefore = codesAt;

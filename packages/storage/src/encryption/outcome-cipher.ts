@@ -1,4 +1,5 @@
-// Encrypts the value of an idempotency record, if it has fewer than 16 bytes, as one block of AES-256:
+// Encrypts the value of an idempotency record (the stored outcome of a write), if it has fewer than 16 bytes, as one
+// block of AES-256:
 //
 //   encrypted ((value · zeros · length:1) XOR the record's encrypted request token)
 //

@@ -1,4 +1,4 @@
-// Encrypts the values of the engine, each together with its key, by AES-256 in counter mode:
+// Encrypts the values of the storage engine, each together with its key, by AES-256 in counter mode:
 //
 //   nonce:12 · number of the first block:4 · encrypted (key length:4 · key · value)
 //
@@ -32,7 +32,7 @@ export class PairCipher {
 
   /**
    * Encrypts the memory of writes laid out with `pairSpacing` to the same offsets of `into`. Returns a function that
-   * completes the value of one of the `places` there and returns its offset.
+   * completes the value of one of the `places` (ids of operations in `writes`) there and returns its offset.
    */
   encrypt(writes: BufferedWrites, places: readonly number[], into: Uint8Array): (place: number) => number {
     const { memory } = writes;

@@ -1,4 +1,5 @@
-// Reads and creates the file of the cluster key, under which the data keys of all nodes and the archive are encrypted.
+// Reads and creates the file of the cluster key, under which the data keys of all nodes and the archive (the backup
+// store) are encrypted.
 import { randomBytes } from "node:crypto";
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";

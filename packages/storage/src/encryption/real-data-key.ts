@@ -1,5 +1,5 @@
-// A node's data key: random, and kept in its directory in an envelope under the cluster key. The file's presence marks
-// a directory as encrypted, and it gives the format version of the engine's pairs (engine-cipher.ts):
+// A node's data key: random, and kept in its directory encrypted under the cluster key (envelope.ts). The file's
+// presence marks a directory as encrypted, and it gives the format version of the engine's pairs (engine-cipher.ts):
 //
 //  version 1       key:32, under the label "data-key"
 //   later versions  version:1 · key:32, under another label, so that programs that know only version 1 cannot open it

@@ -1,8 +1,8 @@
-// Opens a node's directory, with encryption if there is a cluster key. Unencrypted data is converted first:
+// Opens a node's directory, with encryption if there is a cluster key. Unencrypted data is encrypted first:
 //
-//   1. The data key is written. From then on the directory opens only with the key, and `rocksdb` stays as it is.
-//   2. All of `rocksdb` is copied to `rocksdb-encrypted` and flushed. After a crash the same pairs are copied again.
-//   3. `rocksdb` is renamed and then deleted, so a half-deleted database is never copied.
+//   1. The node's own data key is written. From then on the directory opens only with the key, and `rocksdb` stays as
+//   it is. 2. All of `rocksdb` is copied to `rocksdb-encrypted` and flushed. After a crash the same pairs are copied
+//   again. 3. `rocksdb` is renamed and then deleted, so a half-deleted database is never copied.
 //   4. The files of the log are replaced one by one (encrypted-files.ts).
 import { existsSync, lstatSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,6 +1,7 @@
-// The record of how far a group's log is applied on this node: "a" | group (8 bytes) → index, term and configuration.
+// The record of how far a Raft group's log is applied on this node: "a" | group (8 bytes) → index, term and
+// configuration.
 //
-// Written in the same batch as the effects of the entries it counts, so that after a crash the state and this
+// It is written in the same batch as the changes of the entries it counts, so that after a crash the state and this
 // record always agree, and the log is applied again from exactly the next entry.
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 import { assert } from "@azimuth/foundation/assert.ts";

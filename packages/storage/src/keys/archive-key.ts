@@ -1,5 +1,5 @@
-// Keys of a partition's archiving state: its progress, and the log entries whose changes are not archived yet, by log
-// index (packages/partition, archiving/).
+// Keys of a partition's archiving state (for backups): its progress, and the log entries whose changes are not archived
+// yet, by log index (packages/partition, archiving/).
 import { indexOfRecord, recordKey, recordsHeadKey, recordsRange } from "./partition-record-key.ts";
 import { archiveSpace } from "./spaces.ts";
 

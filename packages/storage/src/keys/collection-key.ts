@@ -1,6 +1,6 @@
 // The size of an item collection, which is everything that a table has under one partition key: "n" | table (4 bytes)
-// | token (8) | partition key (delimited) → bytes of all its items and local index entries. It is kept only for
-// tables with local secondary indexes, where a collection may not grow beyond 10 GB.
+// | token (8, the partition key's hash) | partition key (delimited) → bytes of all its items and local index entries.
+// It is kept only for tables with local secondary indexes, where a collection may not grow beyond 10 GB.
 import { ByteReader, ByteWriter, concatBytes } from "@azimuth/foundation/bytes.ts";
 import { collectionSpace } from "./spaces.ts";
 import { tokenRange } from "./token-bytes.ts";

@@ -1,9 +1,10 @@
 // Idempotency records, by which a retry is recognised: "r" | generation (4 bytes) | table id (4 bytes) | token (8
 // bytes) | request token (16 bytes) → the outcome.
 //
-// A generation is a span of time: expired generations are dropped with one range delete each. Within one, a partition's
-// records are contiguous, so they split and move with their partition; the table's id keeps them apart from those of
-// another table's partition with the same tokens, which may be added, removed and replaced on the same node.
+// The token is the partition key's hash; the request token identifies a write across its retries. A generation is a
+// span of time: expired generations are dropped with one range delete each. Within one, a partition's records are
+// contiguous, so they split and move with their partition; the table's id keeps them apart from those of another
+// table's partition with the same tokens, which may be added, removed and replaced on the same node.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { EngineReader } from "../engine.ts";
 import { idempotencySpace } from "./spaces.ts";
@@ -47,7 +48,7 @@ export function generationsIn(
 ): void {
   const end = Buffer.of(idempotencySpace + 1);
   const found: number[] = [];
-  const lookAt = (generation: number): void => {
+  const seekFrom = (generation: number): void => {
     if (generation > wordMax) return done(found);
     const range = idempotencyRange(of.tableId, generation, of.firstToken, of.lastToken);
     const iterator = reader.iterate({ start: range.start, end });
@@ -58,10 +59,10 @@ export function generationsIn(
       const isInRange = key.compare(range.end) < 0;
       if (isInRange) found.push(generation);
       // A key after the range may belong to a later generation and precede that generation's range.
-      lookAt(isInRange ? generation + 1 : Math.max(generation + 1, key.readUInt32BE(1)));
+      seekFrom(isInRange ? generation + 1 : Math.max(generation + 1, key.readUInt32BE(1)));
     });
   };
-  lookAt(0);
+  seekFrom(0);
 }
 
 /** Returns the key prefix, followed by `spaceBytes` for the caller to fill. */

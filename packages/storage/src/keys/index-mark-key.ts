@@ -1,6 +1,7 @@
-// How far an index partition has applied the changes that one base partition sends it: "m" | index partition (8
-// bytes) | base partition (8) → the position of the last change applied (packages/partition, index-writes.ts). It is
-// written in the batch of the changes it counts, so that each change takes effect once however often it arrives.
+// How far an index partition has applied the changes that one base partition (of the table) sends it (a high-water
+// mark): "m" | index partition (8 bytes) | base partition (8) → the position of the last change applied
+// (packages/partition, index-writes.ts). It is written in the batch of the changes it counts, so that each change takes
+// effect once however often it arrives.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 import type { QueuePosition } from "./index-queue-key.ts";

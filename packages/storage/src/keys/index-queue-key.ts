@@ -1,7 +1,7 @@
 // Changes that wait to reach a global secondary index: "q" | partition (8 bytes) | log index (8) | ordinal (4) → what
 // changes (packages/partition, index-queue.ts).
 //
-// A record is made by the entry of the base partition's log that changed the item, so the order of the keys is the
+// A record is made by the entry of the table partition's log that changed the item, so the order of the keys is the
 // order of the changes, and the position (log index, ordinal) identifies a change permanently.
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 import { assert } from "@azimuth/foundation/assert.ts";

@@ -1,8 +1,8 @@
 // Keys of items: "i" | table id (4 bytes) | token (8 bytes) | partition key (delimited) | sort key (final).
 //
-// An index is a table of its own here, with its own id. The token comes first, so a partition is a contiguous range and
-// a split moves no data; items of one partition key are adjacent, in the order of their sort keys. Operations handle
-// only the part after the table id, "the key below the table's prefix".
+// An index is a table of its own here, with its own id. The token (the partition key's hash) comes first, so a
+// partition is a contiguous range and a split moves no data; items of one partition key are adjacent, in the order of
+// their sort keys. Operations handle only the part after the table id, "the key below the table's prefix".
 import { assert } from "@azimuth/foundation/assert.ts";
 import { decodeOrderedBytes, encodeOrderedBytes, type Decoded, type KeyForm } from "./ordered-bytes.ts";
 import { decodeOrderedNumber, encodeOrderedNumber } from "./ordered-number.ts";
@@ -70,7 +70,10 @@ export function wholeKey(tableId: number, key: Uint8Array): Uint8Array {
 /** The length of what `collectionOf` returns. */
 export const collectionNameLength = tablePrefixBytes + tokenBytes;
 
-/** Returns the table and token of an item's full key, both as `bytesName` strings; undefined for other keys. */
+/**
+ * Returns the prefix of an item's full key that holds its table and token; undefined for other keys. Argument and
+ * result are bytes as strings (`bytesName`).
+ */
 export function collectionOf(keyName: string): string | undefined {
   if (keyName.length <= collectionNameLength || keyName.charCodeAt(0) !== itemSpace) return undefined;
   return keyName.slice(0, collectionNameLength);

@@ -1,5 +1,6 @@
-// Locks of transactions on items: "l" | table id (4 bytes) | token (8 bytes) | partition key (delimited) | sort key
-// (final), the item's own key in another space, so that a lock always stays in the partition of its item.
+// Locks of transactions on items: "l" | table id (4 bytes) | token (8 bytes, the key's hash) | partition key
+// (delimited) | sort key (final), the item's own key in another keyspace, so that a lock always stays in the partition
+// of its item.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { tablePrefix } from "./item-key.ts";
 import { itemSpace, lockSpace } from "./spaces.ts";

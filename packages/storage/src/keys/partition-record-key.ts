@@ -1,6 +1,6 @@
-// Keys of records that a partition stores by the index of the log entry that made them: space | partition (8 bytes) → a
-// head with their metadata, and after it, in log order, space | partition (8) | log index (8) → each record. They are
-// keyed by the partition that made them, so they stay with it when it is split.
+// Keys of records that a partition stores by the index of the log entry that made them: keyspace | partition (8 bytes)
+// → a head with their metadata, and after it, in log order, keyspace | partition (8) | log index (8) → each record.
+// They are keyed by the partition that made them, so they stay with it when it is split.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 

@@ -1,5 +1,5 @@
-// Encodes tokens as parts of keys: a token is 16 lower-case hex digits in memory and 8 bytes on disk, in the same
-// order.
+// Encodes tokens (partition key hashes) as parts of keys: a token is 16 lower-case hex digits in memory and 8 bytes on
+// disk, in the same order.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { placeHex } from "@azimuth/foundation/bytes.ts";
 

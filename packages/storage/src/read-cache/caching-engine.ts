@@ -1,8 +1,9 @@
-// An engine with a read cache, for hot items: a write reads the item that it replaces, and queries read the same few
-// items. Cache hits call back before `get` or `next` returns. Results are always the same as the underlying engine's
-// (read-cache.ts).
+// A storage engine with a read cache, for hot items: a write reads the item that it replaces, and queries read the same
+// few items. Cache hits call back before `get` or `next` returns. Results are always the same as the underlying
+// engine's (read-cache.ts).
 //
-// Short ranges are cached by the token in their keys: a write to any item of that token invalidates them.
+// Short ranges are cached by the token (partition key hash) in their keys: a write to any item of that token
+// invalidates them.
 //
 // A cached value has its own buffer, which a write of the same length reuses, and readers get copies. Otherwise each
 // write of a hot item would leave a long-lived buffer behind, which only a full garbage collection frees.
@@ -16,18 +17,19 @@ import { ReadCache } from "./read-cache.ts";
 
 /** The size limit of the value cache, and separately of the range cache. */
 const cachedBytesMax = 32 * 1024 * 1024;
-/** The largest value that is cached; a larger one costs more to copy than it saves. */
+/** The largest value that is cached; a larger one costs more to copy than to read again. */
 const valueBytesMax = 16 * 1024;
+/** The number of key areas (`areaOf`). */
 const areas = 1 << 16;
 /** The value cache is cleared after this many writes with fewer keys read, as on a node that no longer leads. */
 const review = { operations: 1 << 16, keysReadMin: 1 << 10 } as const;
 
 /** `null` stands for a key that has no value. */
-type Known = Uint8Array | null;
+type CachedValue = Uint8Array | null;
 
 export class CachingEngine implements Engine {
   readonly #engine: BufferingEngine;
-  readonly #values: ReadCache<Known>;
+  readonly #values: ReadCache<CachedValue>;
   readonly #ranges: ReadCache<KnownRanges>;
   readonly #rangeCache: RangeCache;
   /** Indexed by `areaOf`: 1 once a value, or a range, was read there. Writes elsewhere skip the cache. */
@@ -40,7 +42,7 @@ export class CachingEngine implements Engine {
 
   constructor(engine: BufferingEngine, bytesMax = cachedBytesMax) {
     this.#engine = engine;
-    this.#values = new ReadCache(new RecentValues<Known>(bytesMax, (value) => value?.length ?? 0));
+    this.#values = new ReadCache(new RecentValues<CachedValue>(bytesMax, (value) => value?.length ?? 0));
     this.#ranges = new ReadCache(new RecentValues<KnownRanges>(bytesMax, bytesOfRanges));
     this.#rangeCache = new RangeCache(engine, this.#ranges);
   }
@@ -56,10 +58,10 @@ export class CachingEngine implements Engine {
     });
     if (missing.length === 0) return done(filledIn(known, missing));
     for (const key of missing) this.#hasValues[areaOf(key)] = 1;
-    const asked = missing.map((key) => this.#values.beginRead(bytesName(key)));
+    const pendingReads = missing.map((key) => this.#values.beginRead(bytesName(key)));
     this.#engine.get(missing, (found) => {
-      asked.forEach((one, at) => {
-        if (one !== undefined) this.#values.endRead(one, keep(found[at], null));
+      pendingReads.forEach((read, at) => {
+        if (read !== undefined) this.#values.endRead(read, copyForCache(found[at], null));
       });
       done(filledIn(known, found));
     });
@@ -104,7 +106,7 @@ export class CachingEngine implements Engine {
 
   #note(key: Uint8Array, value: Uint8Array | undefined): void {
     const area = areaOf(key);
-    if (this.#hasValues[area] === 1) this.#values.written(bytesName(key), (before) => keep(value, before));
+    if (this.#hasValues[area] === 1) this.#values.written(bytesName(key), (before) => copyForCache(value, before));
     const collection = this.#hasRanges[area] === 1 ? collectionOf(bytesName(key)) : undefined;
     if (collection !== undefined) this.#ranges.written(collection);
   }
@@ -121,7 +123,7 @@ export class CachingEngine implements Engine {
 
   #forget(start: string, end: string): void {
     this.#values.writtenBetween(start, end);
-    // A range may begin within a collection, whose name sorts before it.
+    // A range may begin within a collection, whose key prefix sorts before it.
     this.#ranges.writtenBetween(start.slice(0, collectionNameLength), end);
   }
 }
@@ -132,7 +134,7 @@ function areaOf(key: Uint8Array): number {
 }
 
 /** Returns the copy of a value to cache, reusing `before` if it fits; undefined if the value is too long. */
-function keep(value: Uint8Array | undefined, before: Known): Known | undefined {
+function copyForCache(value: Uint8Array | undefined, before: CachedValue): CachedValue | undefined {
   if (value === undefined) return null;
   if (value.length > valueBytesMax) return undefined;
   return copyInto(before?.length === value.length ? before : Buffer.allocUnsafeSlow(value.length), value);

@@ -1,11 +1,11 @@
 // Caches short ranges of items. A range is cached if it was read to its end in one chunk, is short, and is within one
-// collection: the items of one table whose keys have the same token.
+// collection: the items of one table whose keys have the same token (partition key hash).
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { EngineIterator, EngineReader, IterateOptions, KeyValue } from "../engine.ts";
 import { collectionOfRange } from "../keys/item-key.ts";
 import type { PendingRead, ReadCache } from "./read-cache.ts";
 
-/** The largest range that is cached; copying a longer one costs more than it saves. */
+/** The largest range that is cached; copying a longer one costs more than reading it again. */
 const rangeBytesMax = 32 * 1024;
 const pairBytes = 200;
 /** Cached ranges per collection. With more, its queries vary so much that none repeats. */
@@ -42,19 +42,19 @@ export class RangeCache {
     const name = `${options.reverse === true ? "<" : ">"}${start.length} ${start}${end}`;
     const range = this.#known.get(collection)?.get(name);
     if (range !== undefined) return iteratorOver(range.pairs);
-    const asked = this.#known.beginRead(collection);
+    const pendingRead = this.#known.beginRead(collection);
     const iterator = this.#engine.iterate(options);
-    return asked === undefined ? iterator : this.#noting(iterator, asked, name);
+    return pendingRead === undefined ? iterator : this.#cachingIterator(iterator, pendingRead, name);
   }
 
-  #noting(iterator: EngineIterator, asked: PendingRead, name: string): EngineIterator {
-    let isOver = false;
+  #cachingIterator(iterator: EngineIterator, pendingRead: PendingRead, name: string): EngineIterator {
+    let hasEnded = false;
     const end = (range: KnownRange | undefined): void => {
-      if (isOver) return;
-      isOver = true;
-      const known = range && this.#known.get(asked.name);
+      if (hasEnded) return;
+      hasEnded = true;
+      const known = range && this.#known.get(pendingRead.name);
       const others = known === undefined || known.size >= rangesMax ? [] : known;
-      this.#known.endRead(asked, range && new Map([...others, [name, range]]));
+      this.#known.endRead(pendingRead, range && new Map([...others, [name, range]]));
     };
     return {
       next: (bytesMax, done) => iterator.next(bytesMax, (pairs, isLast) => {

@@ -1,6 +1,6 @@
-// A cache, keyed by name, for a store whose writes are visible as soon as they are called and whose reads take time. It
-// never differs from the store: a write replaces or removes the cached value in the same call, and a read that was in
-// flight when its name was written is not cached.
+// A cache, keyed by name (a key as a string), for a store whose writes are visible as soon as they are called and whose
+// reads take time. It never differs from the store: a write replaces or removes the cached value in the same call, and
+// a read that was in flight when its name was written is not cached.
 import { BusyMap } from "@azimuth/foundation/busy-map.ts";
 import { RecentMisses } from "./recent-misses.ts";
 import type { RecentValues } from "./recent-values.ts";

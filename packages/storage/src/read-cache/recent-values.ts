@@ -1,6 +1,6 @@
-// A map of values by name, bounded in bytes, that approximates LRU with two generations. A value that is used moves to
-// the young generation; when that reaches half the limit, it becomes the old one and the old one is dropped. So
-// eviction needs no work per value.
+// A map of values by name (a key as a string), bounded in bytes, that approximates LRU with two generations. A value
+// that is used moves to the young generation; when that reaches half the limit, it becomes the old one and the old one
+// is dropped. So eviction needs no work per value.
 
 /** The approximate overhead of an entry besides its name and value. */
 const entryBytes = 200;

@@ -1,5 +1,5 @@
-// The writes that go to the engine as one batch (buffering-engine.ts), with lookups by key until then. They are indexed
-// only when a read needs it, so a follower that serves no reads pays only for a copy.
+// The writes that go to the storage engine as one batch (buffering-engine.ts), with lookups by key until then. They are
+// indexed only when a read needs it, so a follower that serves no reads pays only for a copy.
 //
 // Keys and values are copied into memory that later batches reuse. If they were held by reference, they would survive
 // minor garbage collections, and so would the messages that contain them.
@@ -72,7 +72,9 @@ export class BufferedWrites {
     }
   }
 
-  /** Returns the value that these writes leave under a key's name: null if deleted, undefined if untouched. */
+  /**
+   * Returns the value that these writes leave under a key (as a `bytesName`): null if deleted, undefined if untouched.
+   */
   find(name: string): Uint8Array | null | undefined {
     this.#index();
     const last = this.#lastByName.get(name);
@@ -83,7 +85,7 @@ export class BufferedWrites {
     return this.kindOf(last) === "put" ? concatBytes(this.#value(last)) : null;
   }
 
-  /** False only if none of these writes touches an item of the collection. */
+  /** False only if none of these writes touches an item of the collection (one table and partition key hash). */
   mayChange(collection: string): boolean {
     this.#index();
     return this.#deletedRanges.length > 0 || this.#collections.has(collection);
@@ -97,6 +99,7 @@ export class BufferedWrites {
     return this.condensedPlaces().map((place) => this.#operation(place));
   }
 
+  /** Returns the places of the operations that `condensed` returns. */
   condensedPlaces(): readonly number[] {
     const condensed: number[] = [];
     let run: number[] = [];

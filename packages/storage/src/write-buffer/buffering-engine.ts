@@ -1,7 +1,7 @@
-// An engine that buffers writes in memory, where reads see them immediately, and passes them to the underlying engine
-// in large batches. So a write is acknowledged as soon as it is committed, without a trip through another thread, and
-// keys that each partition rewrites constantly (its applied index, its statistics) reach RocksDB once per batch. A
-// crash loses the buffer, as it loses RocksDB's memtable: the replicated log replays both.
+// A storage engine that buffers writes in memory, where reads see them immediately, and passes them to the underlying
+// engine in large batches. So a write is acknowledged as soon as it is committed, without a trip through another
+// thread, and keys that each partition rewrites constantly (its applied index, its statistics) reach RocksDB once per
+// batch. A crash loses the buffer, as it loses RocksDB's memtable: the replicated log replays both.
 //
 // Invariants:
 // - the state is that of the underlying engine, with all buffered batches laid over it in order;
@@ -19,7 +19,7 @@ import { BufferedWrites, type Spacing } from "./buffered-writes.ts";
 import { laterIterator, laterSnapshot } from "./deferred-readers.ts";
 
 export interface WriteBufferLimits {
-  /** A batch is sealed when it has this many bytes, or this long after its first write. */
+  /** A batch is sealed (closed to further writes) when it has this many bytes, or this long after its first write. */
   readonly batchBytes: number;
   readonly batchMs: number;
   /** Backpressure: while more batches than this are sealed and unwritten, writers' callbacks are held. */

@@ -4,7 +4,7 @@ import { assert } from "@azimuth/foundation/assert.ts";
 import type { EngineIterator, EngineSnapshot } from "../engine.ts";
 
 /** Calls `made` once, now or later. */
-type Make<Thing> = (made: (thing: Thing) => void) => void;
+type Make<Reader> = (made: (reader: Reader) => void) => void;
 
 export function laterIterator(make: Make<EngineIterator>): EngineIterator {
   const use = whenMade(make);
@@ -39,13 +39,13 @@ export function laterSnapshot(make: Make<EngineSnapshot>): EngineSnapshot {
   };
 }
 
-function whenMade<Thing>(make: Make<Thing>): (call: (thing: Thing) => void) => void {
-  const calls: ((thing: Thing) => void)[] = [];
-  let thing: Thing | undefined;
+function whenMade<Reader>(make: Make<Reader>): (call: (reader: Reader) => void) => void {
+  const calls: ((reader: Reader) => void)[] = [];
+  let reader: Reader | undefined;
   make((made) => {
     for (const call of calls) call(made);
     calls.length = 0;
-    thing = made;
+    reader = made;
   });
-  return (call) => (thing === undefined ? void calls.push(call) : call(thing));
+  return (call) => (reader === undefined ? void calls.push(call) : call(reader));
 }

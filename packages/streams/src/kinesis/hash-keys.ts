@@ -33,9 +33,9 @@ export function readHashKey(decimal: string): HashKey | undefined {
 export function evenRanges(parts: number): readonly HashKeyRange[] {
   assert(parts >= 1, "hash keys are divided into at least one range");
   const width = count / BigInt(parts);
-  return Array.from({ length: parts }, (_part, place) => ({
-    first: keyOf(width * BigInt(place)),
-    last: keyOf((place === parts - 1 ? count : width * BigInt(place + 1)) - 1n),
+  return Array.from({ length: parts }, (_part, position) => ({
+    first: keyOf(width * BigInt(position)),
+    last: keyOf((position === parts - 1 ? count : width * BigInt(position + 1)) - 1n),
   }));
 }
 

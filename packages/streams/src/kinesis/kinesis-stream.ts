@@ -16,8 +16,12 @@ export interface KinesisShard extends HashKeyRange {
   readonly openedAt: number;
   /** One parent after a split, two after a merge; absent for the stream's initial shards. */
   readonly parents?: readonly number[];
-  /** When it closed (milliseconds since 1970), and the place after its last record. Absent while it is open. */
+  /**
+   * When it closed (milliseconds since 1970), and the position (places.ts) after its last record. Absent while it is
+   * open.
+   */
   readonly closed?: { readonly at: number; readonly place: number };
+  /** Marks a shard that a resharding has listed but that accepts no records yet. */
   readonly isComing?: true;
 }
 
@@ -92,7 +96,7 @@ export function endingShards({ shards }: KinesisStream): readonly KinesisShard[]
   return shards.filter(({ number }) => ending.has(number));
 }
 
-/** Completes a resharding. `ends` has the place after the last record of each closing shard. */
+/** Completes a resharding. `ends` has the position after the last record of each closing shard. */
 export function finishResharding(
   stream: KinesisStream, ends: ReadonlyMap<number, number>, at: number,
 ): KinesisStream {

@@ -36,7 +36,7 @@ export function rejectRepeatedSubject(kind: ConditionKind, leaf: ConditionLeaf, 
   if (message !== undefined) throw expressionError(kind, message);
 }
 
-/** The function calls of a leaf, inner ones first. */
+/** The function calls of a leaf (a condition without AND, OR or NOT), inner ones first. */
 function callsIn(leaf: ConditionLeaf): readonly FunctionCall[] {
   const calls: FunctionCall[] = [];
   for (const operand of leaf.kind === "call" ? [leaf.call] : operandsOf(leaf)) {

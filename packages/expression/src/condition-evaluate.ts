@@ -9,7 +9,7 @@ import { readPath } from "./document-path.ts";
 import { boundValue } from "./static-checks.ts";
 import type { Comparator, ConditionNode, FunctionCall, Operand } from "./syntax-tree.ts";
 
-type Found = AttributeValue | undefined;
+type MaybeValue = AttributeValue | undefined;
 
 export function evaluateNode(node: ConditionNode, bindings: Bindings, item: Item): boolean {
   switch (node.kind) {
@@ -35,7 +35,7 @@ export function evaluateNode(node: ConditionNode, bindings: Bindings, item: Item
   }
 }
 
-function compare(operator: Comparator, left: Found, right: Found): boolean {
+function compare(operator: Comparator, left: MaybeValue, right: MaybeValue): boolean {
   if (left === undefined || right === undefined) return operator === "<>";
   if (operator === "=") return equalValues(left, right);
   if (operator === "<>") return !equalValues(left, right);
@@ -49,7 +49,7 @@ function compare(operator: Comparator, left: Found, right: Found): boolean {
   }
 }
 
-function read(operand: Operand, bindings: Bindings, item: Item): Found {
+function read(operand: Operand, bindings: Bindings, item: Item): MaybeValue {
   switch (operand.kind) {
     case "path":
       return readPath(operand, bindings, item);
@@ -75,7 +75,7 @@ function evaluateCall(call: FunctionCall, bindings: Bindings, item: Item): boole
 }
 
 /** The size() function: UTF-16 code units of S (as DynamoDB counts), bytes of B, or elements of a collection. */
-function sizeOf(value: Found): Found {
+function sizeOf(value: MaybeValue): MaybeValue {
   switch (value?.type) {
     case "S":
     case "B":

@@ -10,6 +10,7 @@ import { isReservedWord } from "./reserved-words.ts";
 import { forEachOperand, isSum } from "./syntax-tree.ts";
 import type { Operand, PathOperand } from "./syntax-tree.ts";
 
+/** The number of operands by function name, here and in `updateFunctions`. */
 export const conditionFunctions: ReadonlyMap<string, number> = new Map([
   ["attribute_exists", 1],
   ["attribute_not_exists", 1],
@@ -24,7 +25,10 @@ export const updateFunctions: ReadonlyMap<string, number> = new Map([
   ["list_append", 2],
 ]);
 
-/** The default limit fits router-generated text. A client's text is checked against `expressionBytesMax` earlier. */
+/**
+ * Rejects an empty or oversized text. The default limit is for text that the router generated. A client's text is
+ * checked against `expressionBytesMax` earlier.
+ */
 export function checkText(kind: ExpressionKind, text: string, bytesMax = translatedBytesMax): void {
   if (text === "") throw expressionError(kind, "The expression can not be empty;");
   const size = Buffer.byteLength(text);
@@ -36,15 +40,15 @@ export function checkText(kind: ExpressionKind, text: string, bytesMax = transla
 
 /** Checks that every function exists and is allowed in this kind of expression. */
 export function checkFunctionNames(kind: ExpressionKind, operands: readonly Operand[]): void {
-  const [allowed, elsewhere, place] = kind === "UpdateExpression"
+  const [allowed, otherFunctions, description] = kind === "UpdateExpression"
     ? [updateFunctions, conditionFunctions, "an update expression"]
     : [conditionFunctions, updateFunctions, "a condition expression"];
   const names = functionNames(operands);
-  const unknown = names.find((name) => !allowed.has(name) && !elsewhere.has(name));
+  const unknown = names.find((name) => !allowed.has(name) && !otherFunctions.has(name));
   if (unknown !== undefined) throw expressionError(kind, `Invalid function name; function: ${unknown}`);
   const misplaced = names.find((name) => !allowed.has(name));
   if (misplaced !== undefined) {
-    throw expressionError(kind, `The function is not allowed in ${place}; function: ${misplaced}`);
+    throw expressionError(kind, `The function is not allowed in ${description}; function: ${misplaced}`);
   }
 }
 

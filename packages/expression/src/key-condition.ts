@@ -97,8 +97,8 @@ export function resolveCompositeTerms(
   termByName: ReadonlyMap<string, SortCondition>, { partition, sort }: CompositeKeySchema,
 ): ResolvedCompositeCondition {
   const isFixed = ({ name }: KeyAttributeSchema): boolean => termByName.get(name)?.operator === "=";
-  const open = partition.filter((attribute) => !isFixed(attribute));
-  if (open.length > 0) throw equalityRequired("HASH", open);
+  const unbound = partition.filter((attribute) => !isFixed(attribute));
+  if (unbound.length > 0) throw equalityRequired("HASH", unbound);
   const last = sort.findLastIndex(({ name }) => termByName.has(name));
   const gaps = sort.slice(0, Math.max(last, 0)).filter((attribute) => !isFixed(attribute));
   if (gaps.length > 0) throw equalityRequired("RANGE", gaps, sort[last]);
@@ -110,8 +110,8 @@ export function resolveCompositeTerms(
   };
 }
 
-function equalityRequired(role: string, attributes: readonly KeyAttributeSchema[], because?: KeyAttributeSchema) {
-  const reason = because && ` because a condition is present on key attribute ${because.name}`;
+function equalityRequired(role: string, attributes: readonly KeyAttributeSchema[], conditioned?: KeyAttributeSchema) {
+  const reason = conditioned && ` because a condition is present on key attribute ${conditioned.name}`;
   return validationException(
     `${role} key attributes ${attributes.map(({ name }) => name).join(", ")} ` +
       `must have equality conditions specified in the query${reason ?? ""}`,

@@ -13,7 +13,8 @@ export const placeholderBytesMax = 255;
 export const expressionValuesBytesMax = 2 * 1024 * 1024;
 
 /**
- * The maximum size of an expression generated from legacy parameters (about 2,000 attributes). Nothing above applies.
+ * The maximum size of an expression generated from legacy parameters (about 2,000 attributes). The limits above do not
+ * apply to it.
  */
 export const translatedBytesMax = 32_768;
 /** Longer texts are compiled each time, so that the caches stay small. */

@@ -35,7 +35,7 @@ function findUndefinedIn(part: Operand, bindings: Bindings): string | undefined 
   return name === undefined ? undefined : undefinedNameMessage(String(name));
 }
 
-/** Requires that the placeholder is defined. */
+/** Returns the value of a placeholder, which must be defined. */
 export function boundValue(name: string, bindings: Bindings): AttributeValue {
   const value = bindings.values.get(name);
   if (value === undefined) throw new Error(`${name} is not defined: the expression was not checked`);

@@ -92,12 +92,13 @@ export function forEachOperand(operand: Operand, visit: (part: Operand) => void)
   visit(operand);
 }
 
-/** Within another value, a sum is a call of `+` or `-`. */
+/** Represents an addition or subtraction as a call of the function `+` or `-`, so that it can be an operand. */
 export function asOperand(value: Operand | Arithmetic): Operand {
   if (value.kind !== "arithmetic") return value;
   return { kind: "function", name: value.operator, operands: [value.left, value.right] };
 }
 
+/** Returns whether a function name stands for an addition or a subtraction. */
 export function isSum(name: string): boolean {
   return name === "+" || name === "-";
 }

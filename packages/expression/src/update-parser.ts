@@ -24,15 +24,15 @@ export interface ParsedUpdate {
 const sectionKeywords: readonly UpdateSection[] = ["SET", "REMOVE", "ADD", "DELETE"];
 
 export class UpdateParser extends OperandParser {
-  readonly #nestsSums: boolean;
+  readonly #allowsNestedSums: boolean;
 
-  constructor(text: string, nestsSums: boolean) {
+  constructor(text: string, allowsNestedSums: boolean) {
     super("UpdateExpression", text);
-    this.#nestsSums = nestsSums;
+    this.#allowsNestedSums = allowsNestedSums;
   }
 
   override parseOperand(): ParsedOperand {
-    if (!this.#nestsSums || !this.isSymbol("(")) return super.parseOperand();
+    if (!this.#allowsNestedSums || !this.isSymbol("(")) return super.parseOperand();
     return { operand: asOperand(this.parseParenthesized(() => this.#parseSetValue()).value), parenthesized: true };
   }
 
@@ -67,7 +67,7 @@ export class UpdateParser extends OperandParser {
     const first: ParsedValue = this.isSymbol("(")
       ? this.parseParenthesized(() => this.#parseSetValue())
       : { value: this.parseBareOperand(), parenthesized: false };
-    if (first.value.kind === "arithmetic" && !this.#nestsSums) return first;
+    if (first.value.kind === "arithmetic" && !this.#allowsNestedSums) return first;
     if (!(this.isSymbol("+") || this.isSymbol("-"))) return first;
     const operator = this.advance().value as "+" | "-";
     this.operatorCount++;

@@ -38,7 +38,7 @@ export function compileUpdate(text: string): Update {
   return cache.get(text);
 }
 
-/** Compiles the update of a command, which may come from a PartiQL statement, where sums and functions nest freely. */
+/** Like `compileUpdate`, but also for text generated from a PartiQL statement, where sums and functions nest freely. */
 export function compileAnyUpdate(text: string): Update {
   return nestedCache.get(text);
 }
@@ -85,14 +85,14 @@ export function pickTouched(paths: readonly DocumentPath[], item: Item): Item {
   return selectPaths(paths, item);
 }
 
-function compile(text: string, nests: boolean): Update {
+function compile(text: string, allowsNesting: boolean): Update {
   checkText("UpdateExpression", text);
-  const parser = new UpdateParser(text, nests);
+  const parser = new UpdateParser(text, allowsNesting);
   const { actions, sections } = parser.parseWhole();
   const operands = actions.flatMap(operandsOfAction);
   checkPaths("UpdateExpression", operands);
   checkFunctionNames("UpdateExpression", operands);
-  if (!nests) operands.forEach(checkNesting);
+  if (!allowsNesting) operands.forEach(checkNesting);
   checkSections(sections);
   return { actions, placeholders: parser.placeholders, operatorCount: parser.operatorCount };
 }

@@ -20,8 +20,9 @@ export function checkPlaceholdersAllowed({ expressions, names, values }: GivenEx
   if (names !== undefined && expressions.every(([, text]) => text === undefined)) {
     throw validationException("ExpressionAttributeNames can only be specified when using expressions");
   }
-  const takers = expressions.filter(([kind]) => kind !== "ProjectionExpression");
-  if (values === undefined || takers.length === 0 || takers.some(([, text]) => text !== undefined)) return;
+  const valueExpressions = expressions.filter(([kind]) => kind !== "ProjectionExpression");
+  if (values === undefined || valueExpressions.length === 0) return;
+  if (valueExpressions.some(([, text]) => text !== undefined)) return;
   throw validationException("ExpressionAttributeValues can only be specified when using expressions");
 }
 

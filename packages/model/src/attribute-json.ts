@@ -52,7 +52,7 @@ export function rejectNullMember(json: Json, name: string): void {
 
 const nullValue = "The supplied Item contains a null AttributeValue";
 
-/** The one member of an attribute value that is set; throws when there is none, or more than one. */
+/** Returns the type of an attribute value: its one member that is set. Throws when there is none, or more than one. */
 export function soleType(json: Json): AttributeType {
   if (json === null) throw new MalformedValueException(nullValue);
   let found: AttributeType | undefined;
@@ -75,8 +75,8 @@ export function soleType(json: Json): AttributeType {
 
 /** Returns the error for a value with several types. An error in one of them takes precedence, in written order. */
 function severalTypes(json: JsonObject): DynamoDbException {
-  const set = Object.keys(json).filter((member) => isAttributeType(member) && (json[member] ?? null) !== null);
-  return firstError(set.map((member) => ({ [member]: json[member] }))) ?? new MalformedValueException(
+  const types = Object.keys(json).filter((member) => isAttributeType(member) && (json[member] ?? null) !== null);
+  return firstError(types.map((member) => ({ [member]: json[member] }))) ?? new MalformedValueException(
     "Supplied AttributeValue has more than one datatypes set, must contain exactly one of the supported datatypes",
   );
 }
@@ -246,7 +246,7 @@ function untilRepeated(
   return shown.map((element) => JSON.stringify(element));
 }
 
-/** The JSON of the API for a value. */
+/** Converts a value to the API's JSON. */
 export function valueToJson(value: AttributeValue): JsonObject {
   switch (value.type) {
     case "B":
@@ -372,8 +372,8 @@ function base64Error(text: string): string {
   const length = Buffer.byteLength(text);
   if (length === 1) return "Buffer is too short for base64 encoding";
   if (length % 4 !== 0) return `Base64 encoded length is expected a multiple of 4 bytes but found: ${length}`;
-  const leavesBits = /(?:[^AQgw]==|[^AEIMQUYcgkosw048=]=)$/.test(text.slice(-3));
-  return leavesBits ? "Invalid last non-pad Base64 character dectected" : "";
+  const hasTrailingBits = /(?:[^AQgw]==|[^AEIMQUYcgkosw048=]=)$/.test(text.slice(-3));
+  return hasTrailingBits ? "Invalid last non-pad Base64 character dectected" : "";
 }
 
 export function checkListType(json: Json): readonly Json[] {
@@ -381,6 +381,7 @@ export function checkListType(json: Json): readonly Json[] {
   throw typeof json === "object" ? misplaced(json) : serializationException("Unexpected field type");
 }
 
+/** Returns the name of a JSON token in DynamoDB's error messages, as does `numberToken`. */
 export function booleanToken(json: boolean): string {
   return json ? "TRUE_VALUE" : "FALSE_VALUE";
 }

@@ -1,5 +1,6 @@
 // The AWS APIs that a cluster's endpoint serves, one row each. Endpoint variables, request signing, IAM actions and
-// audit records are derived from this table. It is on a low layer so that clients need not load the services.
+// audit records are derived from this table. It is in this low-level package so that clients need not load the
+// services.
 
 export interface AwsApi {
   /** The service name in the credential scope of a signature, and in the `eventSource` of audit records. */
@@ -12,7 +13,7 @@ export interface AwsApi {
   readonly namespace?: string;
   /** The service name in resource types, such as AWS::KMS::Key. Defaults to the namespace. */
   readonly typeName?: string;
-  /** Whether a trail omits the API's events unless IncludeGlobalServiceEvents is set. */
+  /** Whether a CloudTrail trail omits the API's events unless IncludeGlobalServiceEvents is set. */
   readonly isGlobal?: true;
   /** The operations that Azimuth's own clients send to this API. They send all others to DynamoDB. */
   readonly clientOperations?: readonly string[];

@@ -1,6 +1,6 @@
 // Backups, and the backup commands that routers send to the control plane. A backup is a retained point in time of a
-// table's archive (packages/archive), with the table's definition at that time. All types are plain data. Times are
-// milliseconds since 1970.
+// table's archive (its snapshots and changes in an object store, packages/archive), with the table's definition at that
+// time. All types are plain data. Times are milliseconds since 1970.
 import type { OnDemandMaximum, TableDefinition, TableRecovery, Throughput } from "./table.ts";
 
 /** The longest point-in-time recovery period, which is also the retention of deleted tables' backups. */
@@ -62,6 +62,7 @@ export interface ListBackupsCommand {
   readonly table?: string | undefined;
   /** If absent, backups of all kinds are listed. */
   readonly kind?: BackupKind | undefined;
+  /** With `before`, the range of creation times to list. */
   readonly from?: number | undefined;
   readonly before?: number | undefined;
   /** Lists only backups whose ids follow this one. */
@@ -74,14 +75,14 @@ export interface RestoreOverrides {
   readonly billingMode?: TableDefinition["billingMode"];
   readonly throughput?: Throughput;
   readonly onDemandMaximum?: OnDemandMaximum;
-  /** `key`: as in TableDefinition.encryptionKey. */
+  /** `key` is a KMS key's ARN, as in TableDefinition.encryptionKey. */
   readonly encryption?: { readonly key?: string };
   readonly globalIndexes?: readonly {
     readonly name: string; readonly throughput?: Throughput; readonly onDemandMaximum?: OnDemandMaximum;
   }[];
   readonly localIndexes?: readonly string[];
   readonly vectorIndexes?: readonly string[];
-  /** The `indexShape` of each global and local index above. Absent: they are matched with the source's by name. */
+  /** The `indexShape` of each global and local index above. If absent, they are matched with the source's by name. */
   readonly shapes?: readonly (readonly [name: string, shape: string])[];
 }
 

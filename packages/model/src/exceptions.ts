@@ -58,7 +58,8 @@ export function invalidParameter(problem: string): DynamoDbException {
 
 /**
  * The error for a value that is not exactly one AttributeValue: empty, of several types, or null. DynamoDB handles such
- * a request in its older validator, which reports the message without the newer validator's error count.
+ * a request in the older of its two validators, which reports the message without the prefix "1 validation error
+ * detected".
  */
 export class MalformedValueException extends DynamoDbException {
   constructor(message: string) {

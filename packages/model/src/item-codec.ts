@@ -20,8 +20,8 @@ import {
 
 export function encodeItem(item: Item): Uint8Array {
   begin();
-  const sizePlace = reserveUint32();
-  fillUint32(sizePlace, writeAttributes(item));
+  const sizeOffset = reserveUint32();
+  fillUint32(sizeOffset, writeAttributes(item));
   return finish();
 }
 
@@ -60,7 +60,7 @@ export function encodeItemFromJson(
   depth = 0,
 ): Uint8Array {
   begin();
-  const sizePlace = reserveUint32();
+  const sizeOffset = reserveUint32();
   let count = 0;
   for (const _name in item) count++;
   writeVarint(count);
@@ -74,7 +74,7 @@ export function encodeItemFromJson(
       throw new MalformedValueException(explain(error.message, name));
     }
   }
-  fillUint32(sizePlace, size);
+  fillUint32(sizeOffset, size);
   return finish();
 }
 

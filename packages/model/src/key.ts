@@ -1,7 +1,7 @@
 // Primary keys of items and of requests: finds the key attributes, and rejects keys that are missing, of the wrong
 // type, empty or too long, with DynamoDB's messages. Keys are checked on the request's JSON (after
-// checkAttributeMapType and value validation) before the item is encoded, because the router needs them to place the
-// item.
+// checkAttributeMapType and value validation) before the item is encoded, because the router needs them to find the
+// item's partition.
 import type { AttributeValue, Item, KeyType } from "./attribute-value.ts";
 import { isJsonObject, parseValue, type Json, type JsonObject } from "./attribute-json.ts";
 import { invalidParameter, validationException } from "./exceptions.ts";

@@ -51,8 +51,8 @@ const isInteger32 = (value: number): boolean => value >= -(2 ** 31) && value < 2
 const noNumber = "The parameter cannot be converted to a numeric value";
 
 /**
- * Like `parseNumber`, with the errors of DynamoDB's older validator, which parses a Java BigDecimal: digits and a
- * 32-bit scale. The magnitude computed from them also wraps around at 32 bits.
+ * Like `parseNumber`, with the errors of the older of DynamoDB's two request validators, which parses a Java
+ * BigDecimal: digits and a 32-bit scale. The magnitude computed from them also wraps around at 32 bits.
  */
 export function parseBigDecimal(text: string): string {
   if (text === "") throw validationException(noNumber);

@@ -19,7 +19,10 @@ export class ConstraintList {
     this.failWhole(`Value ${shown} at '${path}' failed to satisfy constraint: ${rule}`);
   }
 
-  /** Adds a failure in the newer validator's format: with the member's name in the request, and without the value. */
+  /**
+   * Adds a failure in the format of the newer of DynamoDB's two validators: with the member's name in the request, and
+   * without the value.
+   */
   failMember(name: string, rule: string): void {
     this.failWhole(`Value at '${name}' failed to satisfy constraint: ${rule}`);
   }
@@ -60,15 +63,15 @@ export class ConstraintList {
   }
 
   length(value: unknown, path: string, min: number, max?: number): void {
-    if (value !== null && value !== undefined) this.#measured(value, lengthOf(value), path, min, max);
+    if (value !== null && value !== undefined) this.#checkLength(value, lengthOf(value), path, min, max);
   }
 
   /** Checks the length of a text in code points, not UTF-16 units. */
   characters(text: string | null | undefined, path: string, min: number, max?: number): void {
-    if (text !== null && text !== undefined) this.#measured(text, [...text].length, path, min, max);
+    if (text !== null && text !== undefined) this.#checkLength(text, [...text].length, path, min, max);
   }
 
-  #measured(value: unknown, length: number, path: string, min: number, max = Number.POSITIVE_INFINITY): void {
+  #checkLength(value: unknown, length: number, path: string, min: number, max = Number.POSITIVE_INFINITY): void {
     if (length < min) this.fail(value, path, `Member must have length greater than or equal to ${min}`);
     if (length > max) this.fail(value, path, `Member must have length less than or equal to ${max}`);
   }

@@ -11,6 +11,7 @@ export interface ScalableTarget {
   readonly roleArn: string;
   /** Milliseconds since 1970. */
   readonly createdAt: number;
+  /** Whether scaling out is suspended. The next two say the same of scaling in and of scheduled scaling. */
   readonly isOutSuspended: boolean;
   readonly isInSuspended: boolean;
   readonly isScheduledSuspended: boolean;
@@ -32,6 +33,7 @@ export interface ScalingPolicy {
   readonly percent: number;
   readonly outCooldownSeconds: number;
   readonly inCooldownSeconds: number;
+  /** The policy's DisableScaleIn. */
   readonly isInDisabled: boolean;
   /** TargetTrackingScalingPolicyConfiguration as it was given. */
   readonly given: Readonly<Record<string, unknown>>;
@@ -43,7 +45,9 @@ export function isSameTarget(
   return (left.index ?? undefined) === (right.index ?? undefined) && left.direction === right.direction;
 }
 
-/** Differs after every change through the API, and is empty for a target that is not registered. */
+/**
+ * Returns a version that differs after every change through the API, and is empty for a target that is not registered.
+ */
 export function versionOfTarget(target: ScalableTarget | undefined): string {
   return target === undefined ? "" : `${target.arn}#${target.revision ?? 0}`;
 }

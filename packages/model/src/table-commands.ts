@@ -1,6 +1,6 @@
 // The table commands that routers send to the control plane, and their outcomes. They are the contract between
-// packages/operations, which parses the requests, and packages/control-plane, which decides. All are plain data for
-// MessagePack.
+// packages/operations, which parses the requests, and packages/control-plane, which executes them. All are plain data
+// for MessagePack.
 import type { BackupCommand, BackupOutcome } from "./backup.ts";
 import type { ScalableTarget } from "./scaling.ts";
 import type {
@@ -24,7 +24,7 @@ export type NewTable =
 
 /** A command that may wait for a table to finish a state transition (control-plane/src/wait-queue.ts). */
 export interface MayWait {
-  /** The wait timeout, under its serialised name. If absent, the command is decided immediately. */
+  /** The wait timeout (`patienceMs` is a serialised name). If absent, the command is executed immediately. */
   readonly patienceMs?: number | undefined;
 }
 
@@ -38,7 +38,10 @@ export interface CreateTableCommand {
 export interface DeleteTableCommand {
   readonly operation: "DeleteTable";
   readonly name: string;
-  /** Set by the job that fills a new table, to delete it; clients cannot. Another table with the name is kept. */
+  /**
+   * The import or restore job that is filling the table (TableDefinition.filling). Only that job sets it, to delete its
+   * own table. Another table with the name is kept.
+   */
   readonly filling?: string;
 }
 
@@ -52,7 +55,7 @@ export interface ListTablesCommand {
   /** Lists only names after this one, in byte order. */
   readonly exclusiveStart?: string | undefined;
   readonly limit: number;
-  /** Asks for the revision of the cluster map too. */
+  /** Also returns the current revision of the cluster map, the control plane's record of tables and partitions. */
   readonly withRevision?: true;
 }
 
@@ -92,7 +95,7 @@ export interface UpdateTableCommand {
 export type IndexUpdate =
   /** `attributes`: definitions of the index's key attributes, which the table may have already. */
   | { readonly kind: "create"; readonly index: NewIndex; readonly attributes: readonly KeyAttribute[] }
-  /** `isVector`: it was named among the vector indexes. */
+  /** `isVector` is set if the request named it in VectorIndexUpdates. */
   | { readonly kind: "delete"; readonly name: string; readonly isVector?: boolean }
   | { readonly kind: "change"; readonly changes: readonly IndexCapacityChange[] };
 
@@ -132,10 +135,11 @@ export interface SetResourcePolicyCommand {
 export interface SetScalingCommand {
   readonly operation: "SetScaling";
   readonly name: string;
+  /** Identifies the scalable target. */
   readonly whose: Pick<ScalableTarget, "index" | "direction">;
   /** If absent, auto scaling is disabled. */
   readonly target?: ScalableTarget | undefined;
-  /** The command is ignored unless the stored target has this `versionOfTarget`. Absent: it is unconditional. */
+  /** The command is ignored unless the stored target has this `versionOfTarget`. If absent, it is unconditional. */
   readonly expected?: string;
 }
 
@@ -173,7 +177,7 @@ export type TableCommand = MayWait & InRegion & (
   | SetScalingCommand | SetInsightsCommand | SetKinesisDestinationCommand | BackupCommand
 );
 
-/** The sum over a table's partitions (one replica of each), as last reported. */
+/** The sum over a table's partitions (one replica of each), as the storage nodes last reported it. */
 export interface TableSizes {
   readonly itemCount: number;
   readonly bytes: number;

@@ -1,5 +1,6 @@
-// The description of a table that every process has: the definition that CreateTable made, with the ids and
-// ranges that the control plane assigned. It is plain JSON-able data and part of the cluster map.
+// The description of a table that every process has: the definition that CreateTable made, with the ids and ranges that
+// the control plane assigned. It is plain JSON-able data and part of the cluster map, the control plane's record of
+// tables, partitions and nodes.
 import type { KeyType } from "./attribute-value.ts";
 import type { ScalableTarget } from "./scaling.ts";
 
@@ -23,7 +24,7 @@ export interface Throughput {
   readonly writeUnits: number;
 }
 
-/** Provisioned units of one direction that all tables and indexes of the account may have together. */
+/** The read units, and likewise the write units, that all tables and indexes of the account may have together. */
 export const accountUnitsMax = 80_000;
 
 /** When UpdateTable last changed provisioned units (control-plane/src/unit-changes.ts); milliseconds since 1970. */
@@ -123,7 +124,9 @@ export interface StreamDefinition {
   readonly status: "ENABLING" | "ENABLED" | "DISABLING" | "DISABLED";
   /** When it was disabled, in milliseconds since 1970. It gets no records afterwards, and is deleted a day later. */
   readonly disabledAt?: number;
-  /** Marks an internal stream, invisible to clients, for a table that forwards its changes but has no stream. */
+  /**
+   * Marks an internal stream, invisible to clients, for a table that forwards its changes to Kinesis but has no stream.
+   */
   readonly isHidden?: true;
   readonly policy?: ResourcePolicy | undefined;
 }
@@ -142,7 +145,10 @@ export interface KinesisDestination {
   readonly problem?: string;
 }
 
-/** Whether the changes of a table are archived: for point-in-time recovery, or while a backup is made. */
+/**
+ * Whether the changes of a table are archived (copied to an object store): for point-in-time recovery, or while a
+ * backup is made.
+ */
 export interface TableArchiving {
   /** The number of the archiving period, starting at 1. It increases each time archiving begins. */
   readonly number: number;
@@ -194,7 +200,7 @@ export interface TableDefinition {
   readonly throughput: Throughput;
   /** The units that clients see while the table is UPDATING to `throughput`. */
   readonly throughputBefore?: Throughput | undefined;
-  /** Set only in the response to UpdateTable, which shows the warm throughput from before a raise. */
+  /** Set only in the response to UpdateTable, which shows the warm throughput from before an increase. */
   readonly isWarming?: true;
   readonly unitChanges?: UnitChanges;
   readonly onDemandMaximum?: OnDemandMaximum | undefined;
@@ -220,11 +226,11 @@ export interface TableDefinition {
   readonly scaling?: readonly ScalableTarget[];
   /** The enabled Contributor Insights, if any. */
   readonly insights?: readonly KeyInsights[];
-  /** Local and global secondary indexes in the order of their creation; absent: none. */
+  /** Local and global secondary indexes in the order of their creation; absent if there are none. */
   readonly indexes?: readonly IndexDefinition[];
   /**
    * Increases whenever an index is added or removed. A partition remembers the highest version under which it was
-   * written. A leader with an older cluster map decides no writes, because it would miss an index.
+   * written. A leader with an older cluster map accepts no writes, because it would miss an index.
    */
   readonly indexVersion?: number;
   /** The attribute that holds an item's expiry time in seconds; absent if time to live is disabled. */
@@ -235,9 +241,9 @@ export interface TableDefinition {
   readonly streams?: readonly StreamDefinition[];
   /** The import or restore that is filling the table, which stays CREATING until it ends. */
   readonly filling?: string;
-  /** Absent: it was never archived. */
+  /** Absent if the table was never archived. */
   readonly archiving?: TableArchiving;
-  /** Absent: point-in-time recovery is disabled. */
+  /** Absent if point-in-time recovery is disabled. */
   readonly recovery?: TableRecovery;
   /** Present for a table that was restored from an archive. */
   readonly restored?: TableRestore;

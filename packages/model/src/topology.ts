@@ -1,6 +1,6 @@
 // Describes where the processes of a cluster run: a region, its availability zones, and the storage nodes and routers
-// in each zone. Local clusters, the simulator and the lab all name and place their processes by it. Processes are
-// assigned to zones round-robin (node-1 in az-1, node-2 in az-2, …).
+// in each zone. Local clusters, the simulator and the browser lab all name and place their processes by it. Processes
+// are assigned to zones round-robin (node-1 in az-1, node-2 in az-2, …).
 
 export interface PlacedProcess {
   readonly name: string;

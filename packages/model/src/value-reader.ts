@@ -1,6 +1,6 @@
-// The byte-level half of decoding items. Bounds are asserted: encoded items come from our own disk and wire
-// under checksums, so a read past the end is a broken invariant. Attribute names repeat from item to item, so
-// a small table of names already seen saves making the same string again.
+// The byte-level half of decoding items. Bounds are asserted: encoded items come from our own disk and wire under
+// checksums, so a read past the end is a broken invariant. Attribute names repeat from item to item, so a small table
+// of names already seen avoids decoding the same string again.
 import { AssertionError, assert } from "@azimuth/foundation/assert.ts";
 import { utf8 } from "@azimuth/foundation/bytes.ts";
 
@@ -48,7 +48,7 @@ export class EncodedReader {
     return value;
   }
 
-  /** Moves past a length and that many bytes; returns the end. The content starts at `end - length`. */
+  /** Moves past `length` bytes and returns the end. The content starts at `end - length`. */
   take(length: number): number {
     const end = this.position + length;
     if (end > this.buffer.length) this.corrupt("length");
@@ -93,7 +93,7 @@ export class EncodedReader {
     for (let at = start; at < end; at++) hash = (Math.imul(hash, 31) + this.buffer[at]!) | 0;
     const slot = (hash ^ (hash >>> 15)) & (nameCacheSlots - 1);
     const cached = nameCache[slot];
-    if (cached !== undefined && this.#holds(cached.bytes, start, length)) return cached;
+    if (cached !== undefined && this.#matches(cached.bytes, start, length)) return cached;
     return (nameCache[slot] = this.#readName(start, end));
   }
 
@@ -103,7 +103,7 @@ export class EncodedReader {
     return { bytes, name, json: utf8(`${JSON.stringify(name)}:`) };
   }
 
-  #holds(bytes: Uint8Array, start: number, length: number): boolean {
+  #matches(bytes: Uint8Array, start: number, length: number): boolean {
     if (bytes.length !== length) return false;
     for (let at = 0; at < length; at++) if (bytes[at] !== this.buffer[start + at]) return false;
     return true;

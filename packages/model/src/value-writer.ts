@@ -32,13 +32,13 @@ function reserve(length: number): void {
 /** Reserves space for a 32-bit number that is filled in later, and returns its offset. */
 export function reserveUint32(): number {
   reserve(4);
-  const place = position;
+  const offset = position;
   position += 4;
-  return place;
+  return offset;
 }
 
-export function fillUint32(place: number, value: number): void {
-  scratch.writeUInt32BE(value, place);
+export function fillUint32(offset: number, value: number): void {
+  scratch.writeUInt32BE(value, offset);
 }
 
 export function writeByte(value: number): void {

@@ -1,6 +1,6 @@
 // Warm throughput: how many read and write units per second a table or a global index can serve instantly. It is the
 // largest of its initial throughput, the most that was ever provisioned, and the requested value; it never decreases
-// (source: packages/operations/docs/messages.md, Q).
+// (packages/operations/docs/messages.md, source Q).
 import type { TableDefinition, Throughput } from "./table.ts";
 
 /** Units per second of a new on-demand table or index (developer guide, "Initial throughput for on-demand mode"). */

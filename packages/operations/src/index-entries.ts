@@ -6,10 +6,11 @@
 //   global   token of the index partition key | index partition key and sort key (each delimited) | tie
 //            | the item's partition key (delimited) | its sort key (final)
 //
-// Entries are therefore sorted by index key, then by the tie-breaker, a hash of the item's key (tie-order.ts; older
-// indexes have none), and no two items share an entry. The value is a binary item with the projected attributes. These
-// keys follow the index's own prefix (storage/src/keys/item-key.ts). A vector index is a global index; if it has no key
-// of its own, it uses the item's token (vectors/vector-values.ts).
+// A token is the hash of a partition key. A delimited attribute is encoded so that more may follow it; a final one ends
+// the key. Entries are sorted by index key, then by the tie-breaker (`tie`), a hash of the item's key (tie-order.ts;
+// older indexes have none), and no two items share an entry. The value is a binary item with the projected attributes.
+// These keys follow the index's own prefix (storage/src/keys/item-key.ts). A vector index is a global index; if it has
+// no key of its own, it uses the item's token (vectors/vector-values.ts).
 import { equalBytes } from "@azimuth/foundation/bytes.ts";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { decodeItem, encodeItem, encodedItemSize } from "@azimuth/model/item-codec.ts";
@@ -209,14 +210,14 @@ export function projectedNames(table: TableDefinition, index: IndexDefinition): 
     case "ALL":
       return undefined;
     case "KEYS_ONLY":
-      return ownNames(table, index);
+      return alwaysProjectedNames(table, index);
     case "INCLUDE":
-      return [...ownNames(table, index), ...index.projection.attributes];
+      return [...alwaysProjectedNames(table, index), ...index.projection.attributes];
   }
 }
 
 /** Returns the attributes that every entry of the index has, regardless of its projection. */
-function ownNames(table: TableDefinition, index: IndexDefinition): readonly string[] {
+function alwaysProjectedNames(table: TableDefinition, index: IndexDefinition): readonly string[] {
   const keys = entryKeyNames(table, index);
   if (index.vector === undefined) return keys;
   const { attribute, schema = [] } = index.vector;

@@ -63,7 +63,7 @@ const startKey: ValueLocation = {
   },
 };
 
-const returnedImage: ValueLocation = {
+const returnValuesChoice: ValueLocation = {
   values: () => [],
   validate({ ReturnValues: choice }) {
     if (typeof choice !== "string" || choice === "ALL_OLD" || choice === "NONE") return;
@@ -98,11 +98,11 @@ const expressions = (...kinds: Parameters<typeof parseActionExpressions>[1]): Va
 const olderRules: Readonly<Record<string, OlderRules>> = {
   PutItem: {
     members: "PutItem",
-    locations: [returnedImage, attributes("Item"), placeholders, byAttribute("Expected")],
+    locations: [returnValuesChoice, attributes("Item"), placeholders, byAttribute("Expected")],
   },
   DeleteItem: {
     members: "DeleteItem",
-    locations: [returnedImage, attributes("Key"), placeholders, byAttribute("Expected")],
+    locations: [returnValuesChoice, attributes("Key"), placeholders, byAttribute("Expected")],
   },
   UpdateItem: {
     members: "UpdateItem",
@@ -142,13 +142,13 @@ export function withOlderValidator(operation: RouterOperation): RouterOperation 
   };
 }
 
-/** `found` is the newer validator's error. If it is about members, it stands unless the older one rejects a member. */
+/** If the newer validator's error is about members, it stands unless the older one rejects a member. */
 function validateIfUnparsable(
-  request: Request, { members, locations }: OlderRules, found: DynamoDbException, context: ParseContext,
+  request: Request, { members, locations }: OlderRules, newerError: DynamoDbException, context: ParseContext,
 ): void {
   if (!locations.some((location) => location.values(request).some((value) => isUnparsable(value)))) return;
   if (members !== undefined) checkMembersAsOlder(members, request, context);
-  if (/satisfy constraint: |Can not use both/.test(found.message)) return;
+  if (/satisfy constraint: |Can not use both/.test(newerError.message)) return;
   for (const location of locations) location.validate(request);
 }
 

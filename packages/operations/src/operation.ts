@@ -1,5 +1,5 @@
 // The structure of an operation: three pure parts in one file per operation (such as put-item.ts), and one line in
-// registry.ts.
+// registry.ts. A command is a validated request as the router sends it to a storage node; an outcome is the result.
 //
 //   parse(input, context)    in the router: validate in DynamoDB's order, parse expressions, compute the key →
 //                            a command; or throw the exact DynamoDbException
@@ -20,7 +20,7 @@ export type Token = string;
 /** Position of an item: what the router needs to find its partition, and the node to find its key. */
 export interface ItemPosition {
   readonly token: Token;
-  /** Key on disk below the table's prefix: token | partition key | sort key (storage/src/keys/item-key.ts). */
+  /** The storage key without the table's prefix: token | partition key | sort key (storage/src/keys/item-key.ts). */
   readonly key: Uint8Array;
 }
 
@@ -39,7 +39,7 @@ export interface ParseContext {
    * times with millisecond precision.
    */
   readonly isInternal?: boolean;
-  /** The client's name for this endpoint: the request's Host header. */
+  /** The host name by which the client reached this endpoint: the request's Host header. */
   readonly host?: string | undefined;
   /** For BatchExecuteStatement: the error for each statement that the caller's policies deny. */
   readonly denials?: readonly (DynamoDbException | undefined)[];
@@ -95,7 +95,7 @@ export interface RangeReadCommand {
   readonly fetch?: boolean | undefined;
   /** The start of the range. The router sends the command to the partition that holds this token. */
   readonly token: Token;
-  /** Keys below the table's prefix, in [start, end); both empty for the whole table. */
+  /** Storage keys without the table's prefix, in [start, end); both empty for the whole table. */
   readonly start: Uint8Array;
   readonly end: Uint8Array;
   readonly reverse: boolean;
@@ -104,14 +104,17 @@ export interface RangeReadCommand {
   readonly [member: string]: unknown;
 }
 
-/** The starting point of GetShardIterator. The router has already parsed sequence numbers and times. */
+/**
+ * The starting point of GetShardIterator. The router has already parsed sequence numbers and times. A sequence number
+ * consists of the partition's epoch (the version of its token range) and an index in its Raft log.
+ */
 export type StreamStart =
   | { readonly type: "TRIM_HORIZON" | "LATEST" }
   | { readonly type: "AT_SEQUENCE_NUMBER" | "AFTER_SEQUENCE_NUMBER"; readonly epoch: number; readonly index: number }
   /** Milliseconds since 1970. */
   | { readonly type: "AT_TIMESTAMP"; readonly time: number };
 
-/** A read of a table's change stream. The leader of one partition responds for that partition. */
+/** A read of a table's change stream. Each partition's leader serves that partition's shards. */
 export type StreamReadCommand = {
   readonly kind: "stream-read";
   readonly tableId: number;
@@ -138,6 +141,7 @@ export interface ShardsOutcome extends Outcome {
     /** The view type of the shard's newest records. */
     readonly view: StreamView;
     readonly parent?: string;
+    /** The shard's first sequence number. */
     readonly starts: SequencePosition;
     /** Absent while the shard is open. */
     readonly ends?: SequencePosition;
@@ -176,6 +180,7 @@ export interface Outcome {
   readonly [member: string]: unknown;
 }
 
+/** The result of evaluating a write on the partition's leader. */
 export interface Decision {
   /** The item after the write, or null for none. Absent if the item is unchanged (an error or a no-op). */
   readonly after?: Uint8Array | null;
@@ -184,7 +189,10 @@ export interface Decision {
 
 export interface WriteOperation<Command extends WriteCommand = WriteCommand> {
   readonly kind: "write";
-  /** `before`: the latest decided state of the command's item, in binary (model/item-codec.ts); undefined: none. */
+  /**
+   * `before` is the encoded item (model/item-codec.ts) after all writes that the leader has evaluated, even uncommitted
+   * ones. It is undefined if there is no item.
+   */
   decide(before: Uint8Array | undefined, command: Command, context: WriteContext): Decision;
 }
 
@@ -196,8 +204,8 @@ export interface PointReadOperation<Command extends PointReadCommand = PointRead
 /** Consumes a range in key order until it has a page. */
 export interface RangeReader {
   /**
-   * Takes the next pair (key below the prefix, binary item) and, where the command says `fetch`, the item of an
-   * index entry; true when the page is complete.
+   * Takes the next key (without the table's prefix), its encoded item and, if the command has `fetch`, the table's item
+   * for an index entry. Returns true when the page is complete.
    */
   accept(key: Uint8Array, value: Uint8Array, fetched?: Uint8Array): boolean;
   /** `exhausted`: the range ended within this partition before the page was complete. */

@@ -1,6 +1,7 @@
-// The plan that an operation's `parse` returns to the router: which commands to send where, and how to build the
-// response from their outcomes. `reply` returns the JSON text of the response body, or throws the DynamoDbException for
-// an outcome. Plans live for one request and hold no state: `next` and `reply` receive all outcomes so far.
+// The plan that an operation's `parse` returns to the router: which commands (validated internal requests) to send
+// where, and how to build the response from their outcomes (results). `reply` returns the JSON text of the response
+// body, or throws the DynamoDbException for an outcome. Plans live for one request and hold no state: `next` and
+// `reply` receive all outcomes so far.
 import type { TableCommand, TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type {
   Outcome, ParseContext, PointReadCommand, RangeReadCommand, StreamReadCommand, Token, WriteCommand,
@@ -10,7 +11,10 @@ import type { TransactGetPlan, TransactWritePlan } from "./transact-plan.ts";
 
 export interface RouterOperation {
   readonly name: string;
-  /** Names (or ARNs) of tables the request mentions, before validation: the router makes sure its map knows them. */
+  /**
+   * Returns the table names or ARNs in the unvalidated request, so that the router can look up those that its cached
+   * cluster map lacks.
+   */
   tableNames(input: unknown): readonly string[];
   /** Throws the exact DynamoDbException for an invalid request. */
   parse(input: unknown, context: ParseContext): Plan;
@@ -33,16 +37,16 @@ export interface PointReadPlan {
 }
 
 /**
- * A page of a Query or Scan. The router sends `command` to the partition of its token; then, while `next` gives one,
- * the next command, to the partition of that command's token; then `reply` with the outcomes in order.
+ * A page of a Query or Scan. The router sends `command`, and then each command that `next` returns, to the partition
+ * that holds the command's token (a partition key hash). Then it calls `reply` with the outcomes in order.
  */
 export interface RangeReadPlan {
   readonly kind: "range-read";
   readonly command: RangeReadCommand;
   /**
    * Returns the next command, or undefined if the page is complete. `lastToken` is the last token of the partition that
-   * returned the last outcome, as the router knew it when it sent the command. The request's epoch guarantees that the
-   * node had the same view.
+   * returned the last outcome, as the router knew it when it sent the command. The request's epoch (the version of the
+   * partition's token range) guarantees that the node had the same view.
    */
   next(outcomes: readonly Outcome[], lastToken: Token): RangeReadCommand | undefined;
   reply(outcomes: readonly Outcome[]): string;
@@ -60,15 +64,17 @@ export interface StreamReadPlan {
 
 /**
  * A search for the nearest vectors of an index. The router sends `command` to the partition of its token, or to all
- * partitions of the index at once, each for its own range; then `reply` with the outcomes in any order.
+ * partitions of the index at once, each for its own range. Then it calls `reply` with the outcomes in any order.
  */
 export interface SearchPlan {
   readonly kind: "search";
   readonly command: RangeReadCommand;
+  /** Whether the command goes to all partitions of the index. */
   readonly isEverywhere: boolean;
   reply(outcomes: readonly Outcome[]): string;
 }
 
+/** One item operation of a batch. */
 export interface BatchPart {
   readonly kind: "write" | "point-read";
   readonly command: WriteCommand | PointReadCommand;
@@ -86,11 +92,11 @@ export type PartResult =
 export interface BatchPlan {
   readonly kind: "batch";
   readonly parts: readonly BatchPart[];
-  /** Failed parts become unprocessed keys or items; throws when none succeeded. */
+  /** Failed parts become unprocessed keys or items. Throws if none succeeded. */
   reply(results: readonly PartResult[]): string;
 }
 
-/** A table operation, decided by the control plane. */
+/** A table operation, executed by the control plane (the Raft group that stores the cluster's metadata). */
 export interface ControlPlan {
   readonly kind: "control";
   readonly command: TableCommand;

@@ -1,6 +1,6 @@
 // Every operation, by name: one line here and one file each. Operations on an unimplemented feature share a file. The
-// router parses and replies (routerOperations); nodes decide and read (nodeOperations), selected by the `operation` of
-// a command.
+// router parses requests and builds responses (routerOperations). Storage nodes evaluate the writes and reads
+// (nodeOperations), selected by the `operation` of the command that the router sends.
 import {
   createBackupOnRouter, deleteBackupOnRouter, describeBackupOnRouter, listBackupsOnRouter,
 } from "./backups/backup-operations.ts";
@@ -99,13 +99,16 @@ export const routerOperations: ReadonlyMap<string, RouterOperation> = new Map(
   onRouter.map((operation) => [operation.name, withOlderValidator(operation)]),
 );
 
-/** The operations of the DynamoDB Streams API, which has its own name on the same endpoint. */
+/** The operations of the DynamoDB Streams API, which has its own X-Amz-Target prefix on the same endpoint. */
 export const streamOperations: ReadonlyMap<string, RouterOperation> = new Map(
   [describeStreamOnRouter, getRecordsOnRouter, getShardIteratorOnRouter, listStreamsOnRouter]
     .map((operation) => [operation.name, operation]),
 );
 
-/** The parts of a batch are PutItem, DeleteItem and GetItem; a page is read alike for Query and Scan. */
+/**
+ * Batches are sent as PutItem, DeleteItem and GetItem. Query and Scan share one reader. "Ledger" updates the record of
+ * a transaction's commit decision.
+ */
 export const nodeOperations: ReadonlyMap<string, NodeOperation> = new Map<string, NodeOperation>([
   ["ConditionCheck", conditionCheckOnNode],
   ["DeleteItem", deleteItemOnNode],

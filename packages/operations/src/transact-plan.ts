@@ -23,11 +23,16 @@ export interface PartOutcome extends Outcome {
 }
 
 export type TransactWriteResult =
-  /** `replayed` is set if an earlier request with this token executed the transaction. */
+  /**
+   * `answers` has each part's outcome. `replayed` is set if an earlier request with this token executed the
+   * transaction.
+   */
   | { readonly kind: "done"; readonly answers: readonly PartOutcome[]; readonly replayed: boolean }
   /** Nothing was written. `refusals` has each part's error in order, or undefined for a part without one. */
   | { readonly kind: "cancelled"; readonly refusals: readonly Outcome["refused"][] }
+  /** An earlier request with this token is still running. */
   | { readonly kind: "in-progress" }
+  /** The token was already used for a request with other content. */
   | { readonly kind: "mismatch" };
 
 export interface TransactGetPlan {

@@ -88,6 +88,7 @@ export class Cursor {
     return inner;
   }
 
+  /** Records a reason to reject the statement, unless there is one already. `throwIfNoted` throws it. */
   note(problem: DynamoDbException): void {
     this.#problem ??= problem;
   }

@@ -4,8 +4,8 @@
 //   comparison = primary { comparator primary | IS [NOT] … | [NOT] IN … | [NOT] BETWEEN primary AND primary }
 //   primary    = literal | ? | path | call | "(" term ")"
 //
-// A term is a condition or an operand, and what surrounds it tells which has to stand there. AND and OR bind
-// weaker than NOT, NOT weaker than comparisons.
+// A term is a condition or an operand, and what surrounds it determines which is required. AND and OR have lower
+// precedence than NOT, and NOT lower than comparisons.
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { Cursor } from "./cursor.ts";
 import { callKeywords } from "./keywords.ts";
@@ -24,7 +24,7 @@ const comparators: Readonly<Record<string, Comparator>> = {
 const arithmetic: ReadonlySet<string> = new Set(["+", "-", "*", "/", "%", "||"]);
 
 /** Calls that are conditions, with their number of operands. */
-const tests: ReadonlyMap<string, number> = new Map([
+const conditionCalls: ReadonlyMap<string, number> = new Map([
   ["attribute_exists", 1], ["attribute_not_exists", 1], ["attribute_type", 2], ["begins_with", 2], ["contains", 2],
 ]);
 
@@ -35,10 +35,10 @@ const assignedCalls: ReadonlyMap<string, number> = new Map([["list_append", 2], 
 export const setCalls: ReadonlySet<string> = new Set(["set_add", "set_delete"]);
 
 /** Dummy nodes that replace a rejected construct until the whole statement has parsed. */
-const somePath: PathReference = { kind: "path", path: [""], place: { line: 1, column: 1, length: 0 } };
-const anything: Condition = { kind: "missing", path: somePath };
+const dummyPath: PathReference = { kind: "path", path: [""], place: { line: 1, column: 1, length: 0 } };
+const dummyCondition: Condition = { kind: "missing", path: dummyPath };
 
-const someTruth: Operand = { kind: "literal", value: { type: "BOOL", value: true } };
+const dummyBoolean: Operand = { kind: "literal", value: { type: "BOOL", value: true } };
 
 export class ExpressionParser extends Cursor {
   /** Whether the parser is on the right side of SET, which allows other functions than a condition. */
@@ -49,7 +49,7 @@ export class ExpressionParser extends Cursor {
     const term = this.parseTerm();
     if ("condition" in term) return term.condition;
     this.note(validationException("WHERE clause must contain an expression that resolves to a boolean"));
-    return anything;
+    return dummyCondition;
   }
 
   parseTerm(): Term {
@@ -59,20 +59,20 @@ export class ExpressionParser extends Cursor {
   #parseChain(kind: "and" | "or", parse: () => Term): Term {
     const first = parse();
     if (!this.isKeyword(kind)) return first;
-    const conditions = [this.#joined(kind, first)];
-    while (this.maybeTakeKeyword(kind)) conditions.push(this.#joined(kind, this.#parseRightSide(parse)));
+    const conditions = [this.#asCondition(kind, first)];
+    while (this.maybeTakeKeyword(kind)) conditions.push(this.#asCondition(kind, this.#parseRightSide(parse)));
     return { condition: { kind, conditions } };
   }
 
   /** Converts an operand of AND, OR or NOT. A call of size counts as an expression, and is rejected as a number. */
-  #joined(kind: "and" | "or" | "not", term: Term): Condition {
+  #asCondition(kind: "and" | "or" | "not", term: Term): Condition {
     if ("condition" in term) return term.condition;
     const isSize = term.operand.kind === "call" && term.operand.name === "size";
     const message = kind === "not"
       ? "The argument to NOT must be a Type or Expression"
       : "The arguments to AND/OR must be Expressions";
     this.note(isSize ? operandTypeError(kind.toUpperCase(), "N") : validationException(message));
-    return anything;
+    return dummyCondition;
   }
 
   #parseRightSide<Side>(parse: () => Side): Side {
@@ -82,7 +82,7 @@ export class ExpressionParser extends Cursor {
 
   #parseNot(): Term {
     if (!this.maybeTakeKeyword("not")) return this.#parseComparison();
-    return { condition: { kind: "not", condition: this.#joined("not", this.nested(() => this.#parseNot())) } };
+    return { condition: { kind: "not", condition: this.#asCondition("not", this.nested(() => this.#parseNot())) } };
   }
 
   #parseComparison(): Term {
@@ -114,7 +114,7 @@ export class ExpressionParser extends Cursor {
       const where = this.assigning ? "Update" : "Condition";
       if (!isSum) this.note(validationException(`Unsupported operator in ${where} Expression. Operator: ${name}`));
       const right = this.#parseRightSide(() => this.#parsePrimary());
-      left = { operand: isSum ? this.#sum(name, [left, right], place) : somePath };
+      left = { operand: isSum ? this.#sum(name, [left, right], place) : dummyPath };
     }
     return left;
   }
@@ -146,12 +146,12 @@ export class ExpressionParser extends Cursor {
     if (this.maybeTakeKeyword("like")) {
       this.#parseRightSide(() => this.parseArithmetic());
       this.note(validationException("Unsupported operator in Condition Expression. Operator: LIKE"));
-      return anything;
+      return dummyCondition;
     }
     return undefined;
   }
 
-  /** `place`: where `left` begins. */
+  /** `place` is the position in the text at which `left` begins. */
   #parseIs(left: Term, place: Place): Condition {
     const negated = this.maybeTakeKeyword("not");
     const condition = this.#typeTest("operand" in left ? left.operand : undefined, parseTypeName(this), place);
@@ -163,12 +163,12 @@ export class ExpressionParser extends Cursor {
       this.note(validationException(
         "The left hand side argument to IS must be a Variable Reference, Literal, or Path",
       ));
-      return anything;
+      return dummyCondition;
     }
     if ("unsupported" in type) {
       this.note(errorAt(`Unsupported data type for IS operator: ${type.unsupported}. Supported data types are ` +
         "[MISSING, NULL, BOOLEAN, BLOB, STRING, NUMERIC, STRUCT, TUPLE, LIST]", place));
-      return anything;
+      return dummyCondition;
     }
     const { tested } = type;
     return tested === "MISSING" ? { kind: "missing", path: operand } : { kind: "type", path: operand, type: tested };
@@ -200,13 +200,13 @@ export class ExpressionParser extends Cursor {
       "IN operator must have a left hand argument of type Variable Reference and " +
         "right hand argument of type Seq with at least one member",
     ));
-    return anything;
+    return dummyCondition;
   }
 
   #operand(operator: string, term: Term): Operand {
     if ("operand" in term) return term.operand;
     this.note(operandTypeError(operator, "BOOL"));
-    return somePath;
+    return dummyPath;
   }
 
   #parsePrimary(): Term {
@@ -234,7 +234,7 @@ export class ExpressionParser extends Cursor {
     if (value === "missing") {
       this.advance();
       this.note(validationException("MISSING must be compared using IS operator"));
-      return { operand: somePath };
+      return { operand: dummyPath };
     }
     const rejection = value === "select"
       ? errorAt("Unsupported token in expression: SELECT", this.current.place)
@@ -266,24 +266,25 @@ export class ExpressionParser extends Cursor {
     const terms: Term[] = [];
     if (!this.isSymbol(")")) {
       do terms.push(name === "count" && this.maybeTakeSymbol("*")
-        ? { operand: somePath }
+        ? { operand: dummyPath }
         : this.nested(() => this.parseTerm()));
       while (this.maybeTakeSymbol(","));
     }
     this.takeSymbol(")", "RIGHT_PAREN");
     // The attribute_* functions accept a condition as an operand, because they use only its type.
-    const takesTruth = name.startsWith("attribute_");
-    const operands = terms.map((term) => (takesTruth && "condition" in term ? someTruth : this.#operand(name, term)));
+    const acceptsCondition = name.startsWith("attribute_");
+    const operands = terms.map((term) =>
+      (acceptsCondition && "condition" in term ? dummyBoolean : this.#operand(name, term)));
     const call: Call = { kind: "call", name, operands, place };
     if (this.assigning && setCalls.has(name)) return { operand: call };
-    const inConditions = name === "size" ? 1 : tests.get(name);
+    const inConditions = name === "size" ? 1 : conditionCalls.get(name);
     if (this.assigning && inConditions !== undefined) {
       this.note(validationException(`The function is not allowed in an update expression; function: ${name}`));
     }
     const count = this.assigning ? assignedCalls.get(name) : inConditions;
     if (count === undefined) this.note(errorAt(`Unrecognized function: ${name}`, place));
     else if (operands.length !== count) this.note(operandCountError(name, operands.length));
-    return tests.has(name) ? { condition: { kind: "test", call } } : { operand: call };
+    return conditionCalls.has(name) ? { condition: { kind: "test", call } } : { operand: call };
   }
 
   /** Parses a path. The next token is a name. */

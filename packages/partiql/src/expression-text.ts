@@ -30,7 +30,7 @@ export class ExpressionWriter {
     return paths.map((path) => this.#path(path)).join(",");
   }
 
-  /** The condition must be without comparisons of conditions (truth.ts). */
+  /** The condition must not compare a condition with a value, as in `contains(a, 'x') = false` (truth.ts). */
   condition(condition: Condition): string {
     return this.#condition(condition, "or");
   }

@@ -60,7 +60,10 @@ export function checkInsertedKey(item: InsertStatement["item"], schema: KeySchem
   }
 }
 
-/** Returns the item that EXISTS tests, and the condition on it. A second value for the key is a condition. */
+/**
+ * Returns the target of a condition check: the item that EXISTS tests, and the condition on it. A second value for the
+ * key is a condition.
+ */
 export function checkTarget(where: Condition | undefined, schema: KeySchema, parameters: Parameters): WriteTarget {
   const { key, condition, missing } = keyEqualities(where, schema, parameters);
   if (!missing && condition.length > 0) return { key, condition };
@@ -95,7 +98,7 @@ function keyEqualities(where: Condition | undefined, schema: KeySchema, paramete
   return { key, condition, missing: key.size < names.length, contradicted };
 }
 
-/** The reads of a SELECT by key; undefined when it has to scan. */
+/** Returns the reads of a SELECT by key, or undefined if it has to scan. */
 export function keyReads(
   where: Condition | undefined, schema: KeySchema, parameters: Parameters,
 ): readonly KeyRead[] | undefined {
@@ -122,6 +125,7 @@ export function soleKey(
   return isSole ? key.set(schema.sort.name, value) : undefined;
 }
 
+/** One way to satisfy a condition: a conjunction of its parts. */
 type Branch = readonly Condition[];
 
 class Analysis {
@@ -140,7 +144,7 @@ class Analysis {
       case "or":
         return condition.conditions.every((part) => this.namesPartition(part));
       case "in":
-        return this.#isListed(condition, this.#schema.partition.name);
+        return this.#isInList(condition, this.#schema.partition.name);
       default:
         return equalityOf(condition, this.#parameters)?.name === this.#schema.partition.name;
     }
@@ -151,9 +155,9 @@ class Analysis {
       case "and": {
         // If one OR narrows the sort key in only some branches, its branches become reads. Several such ORs are a
         // filter.
-        const half = condition.conditions.filter((part) => this.#narrowsHalf(part));
+        const partial = condition.conditions.filter((part) => this.#narrowsSomeBranches(part));
         return condition.conditions.reduce<readonly Branch[]>((left, part) =>
-          bounded(product(left, half.length > 1 && half.includes(part) ? [[part]] : this.branches(part))), [[]]);
+          bounded(product(left, partial.length > 1 && partial.includes(part) ? [[part]] : this.branches(part))), [[]]);
       }
       case "or":
         this.#rejectNegatedKey(condition.conditions);
@@ -166,7 +170,7 @@ class Analysis {
       }
       case "in": {
         const { operand, choices } = condition;
-        if (!this.#keyNames.some((name) => this.#isListed(condition, name))) return [[condition]];
+        if (!this.#keyNames.some((name) => this.#isInList(condition, name))) return [[condition]];
         return bounded(choices.map((right) => [{ kind: "comparison", operator: "=", left: operand, right }]));
       }
       default:
@@ -207,7 +211,8 @@ class Analysis {
     return sort === undefined ? [partition.name] : [partition.name, sort.name];
   }
 
-  #isListed({ operand, choices }: Extract<Condition, { kind: "in" }>, name: string): boolean {
+  /** Returns whether an IN compares this attribute with constant values only. */
+  #isInList({ operand, choices }: Extract<Condition, { kind: "in" }>, name: string): boolean {
     return nameOf(operand) === name && choices.every((choice) => maybeValueOf(choice, this.#parameters) !== undefined);
   }
 
@@ -234,7 +239,7 @@ class Analysis {
     }
   }
 
-  #narrowsHalf(condition: Condition): boolean {
+  #narrowsSomeBranches(condition: Condition): boolean {
     if (condition.kind !== "or" || this.namesPartition(condition)) return false;
     const narrowing = condition.conditions.filter((part) => this.#narrowsKey(part));
     return narrowing.length > 0 && narrowing.length < condition.conditions.length;
@@ -279,6 +284,7 @@ function isClosed(sort: readonly SortCondition[]): boolean {
   return operators.includes("between") || (operators.includes(">=") && operators.includes("<="));
 }
 
+/** Throws if there are more branches than a SELECT may have reads. */
 function bounded(branches: readonly Branch[]): readonly Branch[] {
   if (branches.length <= readsMax) return branches;
   throw validationException("Too many decomposed read operations for a given query.");
@@ -348,15 +354,15 @@ function nameOf(operand: Operand): string | undefined {
   return operand.kind === "path" && operand.path.length === 1 ? String(operand.path[0]) : undefined;
 }
 
-function mentions(condition: Condition, isMeant: (name: string) => boolean): boolean {
+function mentions(condition: Condition, matches: (name: string) => boolean): boolean {
   switch (condition.kind) {
     case "and":
     case "or":
-      return condition.conditions.some((part) => mentions(part, isMeant));
+      return condition.conditions.some((part) => mentions(part, matches));
     case "not":
-      return mentions(condition.condition, isMeant);
+      return mentions(condition.condition, matches);
     default:
-      return operandsOf(condition).some((operand) => operandMentions(operand, isMeant));
+      return operandsOf(condition).some((operand) => operandMentions(operand, matches));
   }
 }
 
@@ -382,7 +388,7 @@ export function attributesOf(condition: Condition): readonly string[] {
   return [...names];
 }
 
-function operandMentions(operand: Operand, isMeant: (name: string) => boolean): boolean {
-  if (operand.kind === "call") return operand.operands.some((inner) => operandMentions(inner, isMeant));
-  return operand.kind === "path" && isMeant(String(operand.path[0]));
+function operandMentions(operand: Operand, matches: (name: string) => boolean): boolean {
+  if (operand.kind === "call") return operand.operands.some((inner) => operandMentions(inner, matches));
+  return operand.kind === "path" && matches(String(operand.path[0]));
 }

@@ -1,5 +1,5 @@
-// Parses literals (numbers, strings, and lists, maps and sets of literals) directly into attribute values. Errors
-// about a value name the path to it from the attribute it is for: `under root.a[1]`.
+// Parses literals (numbers, strings, and lists, maps and sets of literals; PartiQL calls a set a bag) directly into
+// attribute values. Errors about a value name the path to it from the attribute it is for: `under root.a[1]`.
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { parseStringSet } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException, invalidParameterText, validationException } from "@azimuth/model/exceptions.ts";
@@ -10,7 +10,7 @@ import { emptyComponent, errorAt, notWellFormed } from "./statement-error.ts";
 import { messageByKeyword } from "./keywords.ts";
 
 /** The dummy value for an invalid literal. The statement is rejected once it has parsed. */
-const placeholder: AttributeValue = { type: "NULL", value: true };
+const dummyValue: AttributeValue = { type: "NULL", value: true };
 
 export function isLiteralAhead(cursor: Cursor): boolean {
   const { kind, value } = cursor.current;
@@ -58,7 +58,7 @@ function rejectIon(cursor: Cursor, path: string): AttributeValue {
   const [, type] = ionTypes.find(([form]) => form.test(value)) ?? [];
   if (type === undefined) throw notWellFormed("");
   cursor.note(errorAt(`Ion Literals are not supported: ${type} under key ${path}`, place));
-  return placeholder;
+  return dummyValue;
 }
 
 function signedValue(cursor: Cursor, path: string, depth: number): AttributeValue {
@@ -82,7 +82,7 @@ function numberValue(cursor: Cursor, text: string, path: string): AttributeValue
   } catch (error) {
     if (!(error instanceof DynamoDbException)) throw error;
     cursor.note(validationException(`${error.message} under ${path}`));
-    return placeholder;
+    return dummyValue;
   }
 }
 
@@ -93,7 +93,7 @@ function parseElement(cursor: Cursor, path: string, depth: number): AttributeVal
   if (kind === "parameter") {
     cursor.advance();
     cursor.note(errorAt(`Unsupported data type: Parameter under key ${path}`, place));
-    return placeholder;
+    return dummyValue;
   }
   if (kind === "identifier" || kind === "quoted") {
     cursor.advance();
@@ -102,7 +102,7 @@ function parseElement(cursor: Cursor, path: string, depth: number): AttributeVal
       `Unsupported data type: ${isCall ? value.toLowerCase() : "Id"} under key ${path}`, place,
     ));
     if (isCall) skipParentheses(cursor);
-    return placeholder;
+    return dummyValue;
   }
   throw unexpected(cursor);
 }
@@ -185,7 +185,7 @@ function parseBag(cursor: Cursor, path: string): AttributeValue {
   return bagValue(cursor, elements, written, path);
 }
 
-/** `type`: that of the first member, which all others must have. */
+/** `type` is that of the first member, which all others must have. */
 function parseBagMember(cursor: Cursor, path: string, type: string | undefined): AttributeValue {
   const { kind, place } = cursor.current;
   const wrong = "Unsupported data type in Bag. DynamoDB only supports either numbers or strings in bags";
@@ -204,10 +204,10 @@ function bagValue(
   const type = elements[0]?.type;
   const reject = (message: string): AttributeValue => {
     cursor.note(validationException(message));
-    return placeholder;
+    return dummyValue;
   };
   if (type === undefined) return reject("Empty bags are not supported");
-  if ((type !== "S" && type !== "N") || elements.some((element) => element.type !== type)) return placeholder;
+  if ((type !== "S" && type !== "N") || elements.some((element) => element.type !== type)) return dummyValue;
   const members = elements.map(({ value }) => value as string);
   if (new Set(members).size < members.length) {
     const ending = type === "S" ? "." : `! under ${path}`;

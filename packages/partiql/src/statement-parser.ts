@@ -22,7 +22,7 @@ import { clauseKeywords } from "./keywords.ts";
 const joins: ReadonlySet<string> = new Set(["join", "inner", "left", "right", "full", "cross", "outer", "natural"]);
 const indexName = /^[a-zA-Z0-9_.-]{3,255}$/;
 const unsupportedClauses = ["group", "having", "union", "intersect", "except"] as const;
-const nothing: ValueExpression = { kind: "literal", value: { type: "NULL", value: true } };
+const dummyValue: ValueExpression = { kind: "literal", value: { type: "NULL", value: true } };
 
 /** Throws the ValidationException for anything wrong with the text itself. */
 export function parseStatement(text: string): ParsedStatement {
@@ -252,7 +252,7 @@ class StatementParser extends ExpressionParser {
     if (operand?.kind === "parameter") return operand;
     const type = operand?.kind === "call" ? operand.name : "Id";
     this.note(errorAt(`Unsupported data type: ${type} under key root`, place));
-    return nothing;
+    return dummyValue;
   }
 
   #parseUpdate(): UpdateStatement {
@@ -314,7 +314,7 @@ class StatementParser extends ExpressionParser {
     this.assigning = false;
     if (this.isKeyword("is")) throw validationException("IS operator is not supported in update expressions");
     if ("condition" in term) this.note(validationException("Unsupported operator in Update Expression."));
-    const value = "operand" in term ? term.operand : nothing;
+    const value = "operand" in term ? term.operand : dummyValue;
     if (value.kind === "call" && setCalls.has(value.name)) return this.#setAction(path, value);
     return { kind: "set", path, value };
   }
@@ -333,7 +333,7 @@ class StatementParser extends ExpressionParser {
     } else {
       return { kind, path, value: second, place: first.place };
     }
-    return { kind, path, value: nothing, place };
+    return { kind, path, value: dummyValue, place };
   }
 
   #parseReturning(): Returning | undefined {

@@ -44,6 +44,7 @@ export type Condition =
   | { readonly kind: "truth"; readonly operator: Comparator; readonly condition: Condition; readonly with: Term }
   | { readonly kind: "between"; readonly operand: Operand; readonly lower: Operand; readonly upper: Operand }
   | { readonly kind: "in"; readonly operand: Operand; readonly choices: readonly Operand[] }
+  /** A call of a function that returns a boolean, such as begins_with. */
   | { readonly kind: "test"; readonly call: Call }
   | { readonly kind: "missing"; readonly path: PathReference | Literal }
   /** Tests that the attribute exists and has this type, named as in attribute_type. */
@@ -83,7 +84,7 @@ export type UpdateAction =
   | { readonly kind: "remove"; readonly path: Path }
   | SetAction;
 
-/** set_add and set_delete; `place` is that of the first argument. */
+/** set_add and set_delete; `place` is the position of the first argument in the text. */
 export interface SetAction {
   readonly kind: "set-add" | "set-delete";
   readonly path: Path;

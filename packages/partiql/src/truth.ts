@@ -1,16 +1,16 @@
-// Rewrites comparisons of conditions. PartiQL can compare a condition with a boolean, an attribute or another
-// condition: `contains(a, 'x') = false`. DynamoDB's expressions cannot, so such a comparison is rewritten with AND,
-// OR and NOT.
+// Rewrites comparisons of conditions (the "truth" nodes of the syntax tree). PartiQL can compare a condition with a
+// boolean, an attribute or another condition: `contains(a, 'x') = false`. DynamoDB's expressions cannot, so such a
+// comparison is rewritten with AND, OR and NOT.
 //
-// An attribute or a condition on the other side doubles what it is compared with; the limit on operators is checked
-// during the rewriting, before the text grows.
+// An attribute or a condition on the other side makes the compared condition appear twice; the limit on operators is
+// checked during the rewriting, before the text grows.
 import { maybeValueOf } from "./parameters.ts";
 import type { Parameters } from "./parameters.ts";
 import { operandTypeError, tooManyOperators } from "./statement-error.ts";
 import type { Condition, Operand, Term } from "./syntax-tree.ts";
 import { operatorsMax } from "./limits.ts";
 
-interface Plain {
+interface Rewritten {
   readonly condition: Condition;
   /** The number of operators in the condition. */
   readonly size: number;
@@ -18,37 +18,37 @@ interface Plain {
 
 /** Returns an equivalent condition without comparisons of conditions. */
 export function withoutTruth(condition: Condition, parameters: Parameters): Condition {
-  return plain(condition, parameters).condition;
+  return rewrite(condition, parameters).condition;
 }
 
-function plain(condition: Condition, parameters: Parameters): Plain {
+function rewrite(condition: Condition, parameters: Parameters): Rewritten {
   switch (condition.kind) {
     case "and":
     case "or": {
-      const parts = condition.conditions.map((part) => plain(part, parameters));
+      const parts = condition.conditions.map((part) => rewrite(part, parameters));
       return joined(condition.kind, parts);
     }
     case "not": {
-      const inner = plain(condition.condition, parameters);
+      const inner = rewrite(condition.condition, parameters);
       return inner.condition.kind === "not" ? { ...inner, condition: inner.condition.condition } : negated(inner);
     }
     case "truth":
-      return plainTruth(condition, parameters);
+      return rewriteComparison(condition, parameters);
     default:
       return { condition, size: 1 };
   }
 }
 
-function plainTruth(
+function rewriteComparison(
   { operator, condition, with: other }: Extract<Condition, { kind: "truth" }>, parameters: Parameters,
-): Plain {
+): Rewritten {
   if (operator !== "=" && operator !== "<>") throw operandTypeError(operator, "BOOL");
-  const equal = whenEqual(plain(condition, parameters), other, parameters);
+  const equal = whenEqual(rewrite(condition, parameters), other, parameters);
   return operator === "=" ? equal : negated(equal);
 }
 
-function whenEqual(one: Plain, other: Term, parameters: Parameters): Plain {
-  if ("condition" in other) return sameTruth(one, plain(other.condition, parameters));
+function whenEqual(one: Rewritten, other: Term, parameters: Parameters): Rewritten {
+  if ("condition" in other) return equivalence(one, rewrite(other.condition, parameters));
   const value = maybeValueOf(other.operand, parameters);
   if (value === undefined) {
     return joined("or", [
@@ -60,7 +60,7 @@ function whenEqual(one: Plain, other: Term, parameters: Parameters): Plain {
   return joined("and", [one, negated(one)]);
 }
 
-function sameTruth(one: Plain, other: Plain): Plain {
+function equivalence(one: Rewritten, other: Rewritten): Rewritten {
   return joined("or", [joined("and", [one, other]), joined("and", [negated(one), negated(other)])]);
 }
 
@@ -69,12 +69,12 @@ function equals(operand: Operand, value: boolean): Condition {
   return { kind: "comparison", operator: "=", left: operand, right };
 }
 
-function negated({ condition, size }: Plain): Plain {
+function negated({ condition, size }: Rewritten): Rewritten {
   if (condition.kind === "not") return { condition: condition.condition, size };
   return { condition: { kind: "not", condition }, size: size + 1 };
 }
 
-function joined(kind: "and" | "or", parts: readonly Plain[]): Plain {
+function joined(kind: "and" | "or", parts: readonly Rewritten[]): Rewritten {
   const size = parts.reduce((sum, part) => sum + part.size, parts.length - 1);
   if (size > operatorsMax) throw tooManyOperators();
   return { condition: { kind, conditions: parts.map(({ condition }) => condition) }, size };

@@ -3,7 +3,7 @@
 import type { Cursor } from "./cursor.ts";
 import { notWellFormed } from "./statement-error.ts";
 
-/** `tested`: as in attribute_type, or MISSING. */
+/** `tested` is the type to test for, named as in attribute_type, or MISSING. */
 export type TypeName = { readonly tested: string } | { readonly unsupported: string };
 
 const testedByName: ReadonlyMap<string, string> = new Map(Object.entries({

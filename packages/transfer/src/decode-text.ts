@@ -8,7 +8,7 @@ import { FileProblem, shown } from "./file-problem.ts";
 /** Three Unicode noncharacters, which no real text has in a row. */
 const damageMark = "\uffff\ufffe\uffff";
 const sampleBytes = 4096;
-const western = "windows-1252";
+const windows1252 = "windows-1252";
 
 export function isEncoding(name: string): boolean {
   return iconv.encodingExists(name);
@@ -18,14 +18,14 @@ export function isDamaged(text: string): boolean {
   return text.includes(damageMark);
 }
 
-/** Throws if the text has a byte that could not be decoded. `place` begins the message. */
+/** Throws if the text has a byte that could not be decoded. `place` names its location and begins the message. */
 export function rejectDamage(text: string, place: string): void {
   if (!isDamaged(text)) return;
   const guess = text.replaceAll(damageMark, "");
   throw new FileProblem(`${place} is not UTF-8`, {
-    flags: `. As ${western} it is ${shown(guess.trim())}: if that is right, add --encoding ${western}, ` +
+    flags: `. As ${windows1252} it is ${shown(guess.trim())}: if that is right, add --encoding ${windows1252}, ` +
       "otherwise name its encoding",
-    file: `, but perhaps ${western}, in which it reads ${shown(guess.trim())}; save the file as UTF-8`,
+    file: `, but perhaps ${windows1252}, in which it reads ${shown(guess.trim())}; save the file as UTF-8`,
   });
 }
 
@@ -33,28 +33,28 @@ export async function* decodeText(
   chunks: AsyncIterable<Uint8Array>, encoding: string | undefined,
 ): AsyncGenerator<string> {
   let decoder: ((bytes: Buffer | undefined) => string) | undefined;
-  let opening = Buffer.alloc(0);
+  let prefix = Buffer.alloc(0);
   for await (const chunk of chunks) {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
     if (decoder !== undefined) {
       yield decoder(bytes);
       continue;
     }
-    opening = Buffer.concat([opening, bytes]);
-    if (opening.length < sampleBytes) continue;
-    decoder = decoderFor(encoding ?? encodingOf(opening));
-    yield withoutMark(decoder(opening));
+    prefix = Buffer.concat([prefix, bytes]);
+    if (prefix.length < sampleBytes) continue;
+    decoder = decoderFor(encoding ?? encodingOf(prefix));
+    yield withoutBom(decoder(prefix));
   }
   if (decoder !== undefined) return yield decoder(undefined);
-  decoder = decoderFor(encoding ?? encodingOf(opening));
-  yield withoutMark(decoder(opening) + decoder(undefined));
+  decoder = decoderFor(encoding ?? encodingOf(prefix));
+  yield withoutBom(decoder(prefix) + decoder(undefined));
 }
 
-function encodingOf(opening: Buffer): string {
-  if (opening[0] === 0xff && opening[1] === 0xfe) return "utf-16le";
-  if (opening[0] === 0xfe && opening[1] === 0xff) return "utf-16be";
-  // Without a mark, every other byte of UTF-16 is mostly zero.
-  const sample = opening.subarray(0, sampleBytes);
+function encodingOf(prefix: Buffer): string {
+  if (prefix[0] === 0xff && prefix[1] === 0xfe) return "utf-16le";
+  if (prefix[0] === 0xfe && prefix[1] === 0xff) return "utf-16be";
+  // Without a byte-order mark, every other byte of UTF-16 is mostly zero.
+  const sample = prefix.subarray(0, sampleBytes);
   let [even, odd] = [0, 0];
   for (let at = 0; at < sample.length; at++) {
     if (sample[at] !== 0) continue;
@@ -66,7 +66,7 @@ function encodingOf(opening: Buffer): string {
   return even > many && odd < even / 4 ? "utf-16be" : "utf-8";
 }
 
-function withoutMark(text: string): string {
+function withoutBom(text: string): string {
   return text.startsWith("\ufeff") ? text.slice(1) : text;
 }
 
@@ -74,12 +74,12 @@ function withoutMark(text: string): string {
 function decoderFor(encoding: string): (bytes: Buffer | undefined) => string {
   if (/^utf-?8$/i.test(encoding)) return strictUtf8();
   const decoder = iconv.getDecoder(encoding);
-  let half = "";
+  let highSurrogate = "";
   return (bytes) => {
-    const text = half + (bytes === undefined ? decoder.end() ?? "" : decoder.write(bytes));
+    const text = highSurrogate + (bytes === undefined ? decoder.end() ?? "" : decoder.write(bytes));
     // The second half of a character beyond 16 bits may be in the next chunk.
     const end = bytes !== undefined && /[\ud800-\udbff]$/.test(text) ? text.length - 1 : text.length;
-    half = text.slice(end);
+    highSurrogate = text.slice(end);
     return text.slice(0, end);
   };
 }
@@ -118,7 +118,7 @@ function markDamage(bytes: Buffer): string {
       at += length;
       continue;
     }
-    parts.push(bytes.toString("utf8", from, at), damageMark, iconv.decode(bytes.subarray(at, at + 1), western));
+    parts.push(bytes.toString("utf8", from, at), damageMark, iconv.decode(bytes.subarray(at, at + 1), windows1252));
     from = ++at;
   }
   return parts.join("") + bytes.toString("utf8", from);

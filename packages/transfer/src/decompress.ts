@@ -4,7 +4,7 @@ import { createGunzip, createZstdDecompress } from "node:zlib";
 import { FileProblem } from "./file-problem.ts";
 import { compressionOfBytes, type Compression } from "./formats.ts";
 
-const signBytes = 4;
+const magicBytes = 4;
 
 export async function* decompressed(
   chunks: AsyncIterable<Uint8Array>, stated: Compression | undefined,
@@ -21,22 +21,22 @@ export async function* decompressed(
 async function* decompressedFrom(
   source: AsyncIterator<Uint8Array>, stated: Compression | undefined,
 ): AsyncGenerator<Uint8Array> {
-  let opening: Uint8Array = new Uint8Array(0);
-  let isOver = false;
-  while (!isOver && opening.length < signBytes) {
+  let prefix: Uint8Array = new Uint8Array(0);
+  let isAtEnd = false;
+  while (!isAtEnd && prefix.length < magicBytes) {
     const { value, done } = await source.next();
-    isOver = done === true;
-    if (!isOver) opening = Buffer.concat([opening, value as Uint8Array]);
+    isAtEnd = done === true;
+    if (!isAtEnd) prefix = Buffer.concat([prefix, value as Uint8Array]);
   }
   const whole = (async function* () {
-    yield opening;
-    if (!isOver) yield* { [Symbol.asyncIterator]: () => source };
+    yield prefix;
+    if (!isAtEnd) yield* { [Symbol.asyncIterator]: () => source };
   })();
-  if (/^(504b0304|d0cf11e0)$/.test(Buffer.from(opening.subarray(0, signBytes)).toString("hex"))) {
+  if (/^(504b0304|d0cf11e0)$/.test(Buffer.from(prefix.subarray(0, magicBytes)).toString("hex"))) {
     throw new FileProblem("This is a workbook or a zip archive; save its sheet as CSV first");
   }
-  const compression = compressionOfBytes(opening);
-  if (compression !== stated && opening.length > 0) {
+  const compression = compressionOfBytes(prefix);
+  if (compression !== stated && prefix.length > 0) {
     const found = compression === undefined ? "not compressed" : `compressed with ${compression}`;
     throw new FileProblem(`The file is ${found}, but InputCompressionType is ${stated?.toUpperCase() ?? "NONE"}`);
   }
@@ -45,17 +45,17 @@ async function* decompressedFrom(
   if (decompress === undefined) {
     throw new FileProblem("This Node has no zstd: it needs 22.15 or newer; compress the file with gzip");
   }
-  const plain = decompress();
+  const decompressor = decompress();
   const input = Readable.from(whole);
-  let broken: Error | undefined;
+  let inputError: Error | undefined;
   input.once("error", (error) => {
-    broken = error;
-    plain.destroy(error);
+    inputError = error;
+    decompressor.destroy(error);
   });
   try {
-    yield* input.pipe(plain) as AsyncIterable<Buffer>;
+    yield* input.pipe(decompressor) as AsyncIterable<Buffer>;
   } catch (error) {
-    throw broken ?? new FileProblem(`The archive is cut off or damaged: ${(error as Error).message}`);
+    throw inputError ?? new FileProblem(`The archive is cut off or damaged: ${(error as Error).message}`);
   } finally {
     input.destroy();
   }

@@ -5,7 +5,7 @@ export class FileProblem extends Error {
   /** The message for a user who cannot pass flags but can change the file. */
   readonly forFile: string;
 
-  /** `remedy`: what to do about it, as flags of a command and as a change of the file. */
+  /** `remedy` says how to fix the problem: with command-line flags, or by changing the file. */
   constructor(cause: string, remedy?: { readonly flags: string; readonly file: string }) {
     super(remedy === undefined ? cause : `${cause}${remedy.flags}`);
     this.forFile = remedy === undefined ? cause : `${cause}${remedy.file}`;

@@ -4,21 +4,21 @@ export type Compression = "gzip" | "zstd";
 
 export const formats: readonly Format[] = ["csv", "tsv", "jsonl", "json", "dynamodb-json", "ion"];
 
-const formatByEnding: Readonly<Record<string, Format>> = {
+const formatByExtension: Readonly<Record<string, Format>> = {
   csv: "csv", txt: "csv", tsv: "tsv", tab: "tsv", jsonl: "jsonl", ndjson: "jsonl", json: "json",
   ion: "ion",
 };
 
-const compressionByEnding: Readonly<Record<string, Compression>> = {
+const compressionByExtension: Readonly<Record<string, Compression>> = {
   gz: "gzip", gzip: "gzip", zst: "zstd", zstd: "zstd",
 };
 
 /** Returns the format and compression that a name's extensions indicate, in any case: Music.CSV.gz. */
 export function formatOfName(name: string): { readonly format?: Format; readonly compression?: Compression } {
-  const endings = name.toLowerCase().split(/[\\/]/).at(-1)?.split(".").slice(1) ?? [];
-  const compression = compressionByEnding[endings.at(-1) ?? ""];
-  if (compression !== undefined) endings.pop();
-  const format = formatByEnding[endings.at(-1) ?? ""];
+  const extensions = name.toLowerCase().split(/[\\/]/).at(-1)?.split(".").slice(1) ?? [];
+  const compression = compressionByExtension[extensions.at(-1) ?? ""];
+  if (compression !== undefined) extensions.pop();
+  const format = formatByExtension[extensions.at(-1) ?? ""];
   return { ...(format && { format }), ...(compression && { compression }) };
 }
 

@@ -15,19 +15,19 @@ export interface ExportFolder {
 }
 
 const folder = "AWSDynamoDB";
-const letters = "abcdefghijklmnopqrstuvwxyz234567";
-const nameLetters = 26;
+const base32Alphabet = "abcdefghijklmnopqrstuvwxyz234567";
+const nameLength = 26;
 
 export function exportKey({ id, prefix }: ExportFolder, name: string): string {
   return [...prefixParts(prefix), folder, id, name].join("/");
 }
 
 /** Returns a data file's key. It is deterministic, so that a file that is written again replaces the first. */
-export function dataFileKey({ id, prefix, isIncremental }: ExportFolder, number: number, ending: string): string {
+export function dataFileKey({ id, prefix, isIncremental }: ExportFolder, number: number, extension: string): string {
   const digest = BigInt(`0x${hash("sha256", `${id}/${number}`)}`);
-  const letterAt = (at: number): string => letters[Number((digest >> BigInt(5 * at)) & 31n)] as string;
-  const name = Array.from({ length: nameLetters }, (_, at) => letterAt(at)).join("");
-  return [...prefixParts(prefix), folder, ...(isIncremental ? [] : [id]), "data", `${name}.${ending}.gz`].join("/");
+  const letterAt = (at: number): string => base32Alphabet[Number((digest >> BigInt(5 * at)) & 31n)] as string;
+  const name = Array.from({ length: nameLength }, (_, at) => letterAt(at)).join("");
+  return [...prefixParts(prefix), folder, ...(isIncremental ? [] : [id]), "data", `${name}.${extension}.gz`].join("/");
 }
 
 function prefixParts(prefix: string | undefined): readonly string[] {

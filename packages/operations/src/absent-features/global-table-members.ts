@@ -9,7 +9,7 @@ import { namePattern } from "../request/table-name.ts";
 const RegionName = required({ shape: "String" });
 const IndexName = text(tableNameLengthMin, tableNameLengthMax, namePattern);
 
-const tracking = structure({
+const targetTracking = structure({
   DisableScaleIn: { shape: "Boolean" },
   ScaleInCooldown: { shape: "Integer" },
   ScaleOutCooldown: { shape: "Integer" },
@@ -22,7 +22,7 @@ const scaling = structure({
   AutoScalingDisabled: { shape: "Boolean" },
   AutoScalingRoleArn: text(1, 1600),
   ScalingPolicyUpdate: structure({
-    PolicyName: text(1, 256), TargetTrackingScalingPolicyConfiguration: required(tracking),
+    PolicyName: text(1, 256), TargetTrackingScalingPolicyConfiguration: required(targetTracking),
   }),
 });
 

@@ -28,19 +28,19 @@ const list: RouterOperation = {
 
 export const globalTablesOnRouter: readonly RouterOperation[] = [
   list,
-  onReplicas("DescribeTableReplicaAutoScaling", {}),
-  onReplicas("UpdateTableReplicaAutoScaling", scalingMembers),
+  replicaScalingOperation("DescribeTableReplicaAutoScaling", {}),
+  replicaScalingOperation("UpdateTableReplicaAutoScaling", scalingMembers),
   onGlobalTable("DescribeGlobalTable", {}, (name) => notFound(`Global table not found: ${doesNotExist(name)}`)),
   onGlobalTable("DescribeGlobalTableSettings", {}, (name) => notFound(doesNotExist(name))),
   onGlobalTable("UpdateGlobalTableSettings", settingsMembers, (name) => notFound(doesNotExist(name))),
-  onGlobalTable("CreateGlobalTable", creationMembers, olderKind),
+  onGlobalTable("CreateGlobalTable", creationMembers, legacyVersionUnsupported),
   onGlobalTable("UpdateGlobalTable", replicaMembers, (name, { ReplicaUpdates = [] }) =>
     ReplicaUpdates.some((update) => update?.Create !== undefined)
-      ? olderKind()
+      ? legacyVersionUnsupported()
       : notFound(`Global table not found: ${doesNotExist(name)}`)),
 ];
 
-function onReplicas(name: OperationName, members: DeclaredMembers): RouterOperation {
+function replicaScalingOperation(name: OperationName, members: DeclaredMembers): RouterOperation {
   return onTable(name, (table) => respondAboutTable(table, () => {
     throw new DynamoDbException("ResourceNotFoundException", doesNotExist(table));
   }), shapesOf(members));
@@ -69,7 +69,7 @@ function notFound(message: string): DynamoDbException {
   return new DynamoDbException("GlobalTableNotFoundException", message);
 }
 
-function olderKind(): DynamoDbException {
+function legacyVersionUnsupported(): DynamoDbException {
   return invalidParameter("DynamoDB global tables version 2017.11.29 is not supported. We recommend using DynamoDB " +
     "global tables version 2019.11.21, instead of version 2017.11.29 (Legacy).");
 }

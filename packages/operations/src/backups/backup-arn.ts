@@ -6,8 +6,8 @@ import { throwIfRejected } from "../request/reply-text.ts";
 import { tableArn } from "../request/table-name.ts";
 import type { DescriptionContext } from "../tables/table-description.ts";
 
-const arnForm = /^arn:[^/]+:table\/[^/]+\/backup\/([^/]{3,})$/;
-const idForm = /^[0-9]{14}-[0-9a-f]{8}$/;
+const arnPattern = /^arn:[^/]+:table\/[^/]+\/backup\/([^/]{3,})$/;
+const idPattern = /^[0-9]{14}-[0-9a-f]{8}$/;
 
 export function backupArn({ id, table }: BackupRecord, { region, accountId }: DescriptionContext): string {
   return `${tableArn(table.name, region, accountId)}/backup/${id}`;
@@ -15,9 +15,9 @@ export function backupArn({ id, table }: BackupRecord, { region, accountId }: De
 
 /** Returns the backup id in an ARN. Throws if the text is not a well-formed backup ARN. */
 export function backupIdIn(arn: string): string {
-  const id = arnForm.exec(arn)?.[1];
+  const id = arnPattern.exec(arn)?.[1];
   if (id === undefined) throw validationException("Invalid Backup ARN");
-  if (!idForm.test(id)) throw validationException("Invalid Request: BackupArn is not valid");
+  if (!idPattern.test(id)) throw validationException("Invalid Request: BackupArn is not valid");
   return id;
 }
 
@@ -32,7 +32,7 @@ export function backupTableIn(arn: string): string | undefined {
   return arn.split("/")[1];
 }
 
-/** Returns the backup in an outcome, provided that it is the one that the ARN names. */
+/** Returns the backup in the control plane's response, provided that it is the one that the ARN names. */
 export function backupIn(outcome: TableCommandOutcome, arn: string, context: DescriptionContext): BackupRecord {
   throwAboutBackup(outcome, arn);
   const { backup } = outcome;
@@ -40,6 +40,7 @@ export function backupIn(outcome: TableCommandOutcome, arn: string, context: Des
   return backup;
 }
 
+/** Throws if the control plane rejected the command. A missing backup is reported by its ARN. */
 export function throwAboutBackup(outcome: TableCommandOutcome, arn: string): void {
   if (outcome.refused?.type === "BackupNotFoundException") throw notFound(arn);
   throwIfRejected(outcome);

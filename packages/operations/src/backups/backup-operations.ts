@@ -28,8 +28,8 @@ const listMembers: Members = {
 export const createBackupOnRouter: RouterOperation = {
   name: "CreateBackup", tableNames: mentionedTable, parse: parseCreate,
 };
-export const describeBackupOnRouter = onBackup("DescribeBackup");
-export const deleteBackupOnRouter = onBackup("DeleteBackup");
+export const describeBackupOnRouter = singleBackupOperation("DescribeBackup");
+export const deleteBackupOnRouter = singleBackupOperation("DeleteBackup");
 export const listBackupsOnRouter: RouterOperation = {
   name: "ListBackups", tableNames: mentionedTable, parse: parseList,
 };
@@ -49,7 +49,7 @@ function parseCreate(input: unknown, context: ParseContext): ControlPlan {
   };
 }
 
-function onBackup(operation: "DescribeBackup" | "DeleteBackup"): RouterOperation {
+function singleBackupOperation(operation: "DescribeBackup" | "DeleteBackup"): RouterOperation {
   return {
     name: operation,
     tableNames: () => [],
@@ -64,8 +64,8 @@ function onBackup(operation: "DescribeBackup" | "DeleteBackup"): RouterOperation
         reply(outcome) {
           const backup = backupIn(outcome, arn, context);
           const described = backupDescription(backup, context) as { readonly BackupDetails: object };
-          const gone = { ...described, BackupDetails: { ...described.BackupDetails, BackupStatus: "DELETED" } };
-          return JSON.stringify({ BackupDescription: operation === "DeleteBackup" ? gone : described });
+          const deleted = { ...described, BackupDetails: { ...described.BackupDetails, BackupStatus: "DELETED" } };
+          return JSON.stringify({ BackupDescription: operation === "DeleteBackup" ? deleted : described });
         },
       };
     },
@@ -85,7 +85,7 @@ function parseList(input: unknown, context: ParseContext): ControlPlan {
       after: start === undefined ? undefined : backupIdIn(start),
       from: lower === -Infinity ? undefined : lower * 1000,
       before: upper === Infinity ? undefined : upper * 1000,
-      // No backup is ever made by AWS Backup.
+      // No backup is ever made by AWS Backup, so that type gets a filter that matches no table.
       ...(kind === "AWS_BACKUP" ? { table: "" } : kind === "ALL" ? {} : { kind }),
     },
     reply(outcome) {

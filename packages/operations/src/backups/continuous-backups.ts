@@ -40,9 +40,9 @@ export const updateContinuousBackupsOnRouter: RouterOperation = {
 function parse(input: unknown, context: ParseContext): ControlPlan {
   const request = readRequest<RecoveryRequest>(input, members);
   checkMembers("UpdateContinuousBackups", request, context);
-  const { PointInTimeRecoverySpecification: asked } = request;
-  const isEnabled = asked?.PointInTimeRecoveryEnabled === true;
-  const days = asked?.RecoveryPeriodInDays;
+  const { PointInTimeRecoverySpecification: specification } = request;
+  const isEnabled = specification?.PointInTimeRecoveryEnabled === true;
+  const days = specification?.RecoveryPeriodInDays;
   return {
     kind: "control",
     command: { operation: "SetRecovery", name: namedTable(request.TableName, context), isEnabled, days },
@@ -51,7 +51,10 @@ function parse(input: unknown, context: ParseContext): ControlPlan {
   };
 }
 
-/** Delays the response until the first whole second of a new archive, so that the reported times are restorable. */
+/**
+ * Delays the response until the table's new archive (its snapshots and changes in the object store) covers a whole
+ * second, so that the reported times are restorable.
+ */
 function followUp({ table, restorableTo = 0 }: TableCommandOutcome): FollowUp | undefined {
   if (table?.recovery === undefined) return undefined;
   const command = { operation: "DescribeRecovery", name: table.name } as const;

@@ -28,7 +28,7 @@ interface OverrideRequest {
   readonly VectorIndexOverride?: readonly VectorIndexRequest[];
 }
 
-interface MomentRequest extends OverrideRequest {
+interface PointInTimeRequest extends OverrideRequest {
   readonly SourceTableArn?: string;
   readonly SourceTableName?: string;
   readonly UseLatestRestorableTime?: boolean;
@@ -49,21 +49,21 @@ const overrideMembers: Members = {
   LocalSecondaryIndexOverride: indexMembers["LocalSecondaryIndexes"]!,
   VectorIndexOverride: vectorIndexesShape,
 };
-const momentMembers: Members = {
+const pointInTimeMembers: Members = {
   ...overrideMembers, SourceTableArn: "String", SourceTableName: "String", UseLatestRestorableTime: "Boolean",
   RestoreDateTime: "Long",
 };
 const backupMembers: Members = { ...overrideMembers, BackupArn: "String" };
 
 export const restoreTableToPointInTimeOnRouter: RouterOperation = {
-  name: "RestoreTableToPointInTime", tableNames: () => [], parse: parseMoment,
+  name: "RestoreTableToPointInTime", tableNames: () => [], parse: parsePointInTime,
 };
 export const restoreTableFromBackupOnRouter: RouterOperation = {
   name: "RestoreTableFromBackup", tableNames: () => [], parse: parseBackup,
 };
 
-function parseMoment(input: unknown, context: ParseContext): ControlPlan {
-  const request = readRequest<MomentRequest>(input, momentMembers);
+function parsePointInTime(input: unknown, context: ParseContext): ControlPlan {
+  const request = readRequest<PointInTimeRequest>(input, pointInTimeMembers);
   checkMembers("RestoreTableToPointInTime", request, context);
   const { SourceTableArn, SourceTableName, UseLatestRestorableTime: isLatest = false, RestoreDateTime } = request;
   const source = SourceTableArn ?? SourceTableName;
@@ -128,9 +128,11 @@ function overridesOf(request: OverrideRequest, context: ParseContext): RestoreOv
   const namesOf = (indexes: readonly { readonly IndexName: string }[]): readonly string[] =>
     indexes.map(({ IndexName }) => IndexName);
   const { GlobalSecondaryIndexOverride, LocalSecondaryIndexOverride, VectorIndexOverride } = request;
-  const keyed = [...GlobalSecondaryIndexOverride ?? [], ...LocalSecondaryIndexOverride ?? []];
+  const secondaryIndexes = [...GlobalSecondaryIndexOverride ?? [], ...LocalSecondaryIndexOverride ?? []];
   return {
-    ...(keyed.length === 0 ? {} : { shapes: keyed.map((index) => [index.IndexName, shapeOf(index)] as const) }),
+    ...(secondaryIndexes.length === 0 ? {} : {
+      shapes: secondaryIndexes.map((index) => [index.IndexName, shapeOf(index)] as const),
+    }),
     ...(request.BillingModeOverride === undefined ? {} : { billingMode: request.BillingModeOverride }),
     ...(provisioned === undefined ? {} : { throughput: throughputOf(provisioned) }),
     ...(onDemandMaximum === undefined ? {} : { onDemandMaximum }),
@@ -151,6 +153,7 @@ function overridesOf(request: OverrideRequest, context: ParseContext): RestoreOv
   };
 }
 
+/** Returns a text that identifies an index by its key and projection, to match it with an index of the source. */
 function shapeOf({ KeySchema = [], Projection }: IndexRequest): string {
   const namesOf = (type: string): readonly string[] =>
     KeySchema.filter((element) => element?.KeyType === type).map(({ AttributeName }) => AttributeName);

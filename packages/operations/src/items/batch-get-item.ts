@@ -35,6 +35,7 @@ interface BatchGetItemRequest {
   readonly ReturnConsumedCapacity?: CapacityMode;
 }
 
+/** The read of one key of the batch. */
 interface Part {
   readonly kind: "point-read";
   readonly command: GetItemCommand;

@@ -35,6 +35,7 @@ interface BatchWriteItemRequest {
   readonly ReturnItemCollectionMetrics?: string;
 }
 
+/** One put or delete of the batch. */
 interface Part {
   readonly kind: "write";
   readonly command: PutItemCommand | DeleteItemCommand;
@@ -44,7 +45,7 @@ interface Part {
 }
 
 /** An entry whose values are validated; `item` is encoded. */
-interface ReadEntry {
+interface ParsedEntry {
   readonly entry: WriteRequestEntry;
   readonly item: Uint8Array | undefined;
 }
@@ -96,18 +97,18 @@ function parse(input: unknown, context: ParseContext): BatchPlan {
   return { kind: "batch", parts, reply: (results) => reply(request, parts, results) };
 }
 
-function readEntry(entry: WriteRequestEntry): ReadEntry {
+function readEntry(entry: WriteRequestEntry): ParsedEntry {
   if ((entry.PutRequest === undefined) === (entry.DeleteRequest === undefined)) {
     throw validationException(
       "Supplied AttributeValue has more than one datatypes set, must contain exactly one of the supported datatypes",
     );
   }
-  const route = entry.PutRequest === undefined ? "DeleteRequest" : "PutRequest";
-  const { item } = readContent(route, entry[route]!);
+  const requestKind = entry.PutRequest === undefined ? "DeleteRequest" : "PutRequest";
+  const { item } = readContent(requestKind, entry[requestKind]!);
   return { entry, item };
 }
 
-function commandOf({ entry, item }: ReadEntry, table: TableDefinition): PutItemCommand | DeleteItemCommand {
+function commandOf({ entry, item }: ParsedEntry, table: TableDefinition): PutItemCommand | DeleteItemCommand {
   const key =
     item === undefined
       ? keyOfJsonKey(table.key, entry.DeleteRequest!.Key)

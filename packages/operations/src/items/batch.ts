@@ -1,6 +1,6 @@
 // The code that the batch operations share: a check of their tables' account, a check for duplicate items, and consumed
-// capacity by table. A batch is a list of independent item operations. Those that are throttled or find no leader are
-// returned to the client as unprocessed; the batch fails only if all of them fail.
+// capacity by table. A batch is a list of independent item operations. Those that are throttled or whose partition has
+// no leader are returned to the client as unprocessed; the batch fails only if all of them fail.
 import { tableExceeded } from "@azimuth/capacity/throttling.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import { capacityJson, type CapacityMode, type IndexUnits } from "../request/capacity.ts";
@@ -27,7 +27,7 @@ export class DistinctItems {
   }
 }
 
-/** Fails the whole batch if none of its parts succeeded. */
+/** Fails the whole batch if none of its item operations succeeded. */
 export function throwIfAllFailed(results: readonly PartResult[]): void {
   if (results.some((result) => "outcome" in result)) return;
   if (results.some((result) => "failed" in result && result.failed === "unavailable")) {

@@ -12,7 +12,7 @@ export interface ConditionCheckCommand extends ConditionalCommand, CommandPlaceh
 
 export const conditionCheckOnNode: WriteOperation<ConditionCheckCommand> = { kind: "write", decide };
 
-/** The check is charged as a write of the existing item. */
+/** Evaluates the condition on the partition's leader. The check is charged as a write of the existing item. */
 function decide(before: Uint8Array | undefined, command: ConditionCheckCommand): Decision {
   const holds = conditionHolds(command, () => bindPlaceholders(command), () => before && decodeItem(before));
   if (!holds) return conditionFailed(command, before);

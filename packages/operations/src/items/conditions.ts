@@ -15,7 +15,7 @@ export interface Conditional {
 
 export type ConditionalCommand = WriteCommand & Conditional;
 
-const nothing: Item = new Map();
+const emptyItem: Item = new Map();
 
 /** Evaluates the condition. `bindings` and `item` are computed only if there is one. */
 export function conditionHolds(
@@ -25,7 +25,7 @@ export function conditionHolds(
 ): boolean {
   if (typeof command.condition !== "string") return true;
   const condition = compileCondition(command.condition, "ConditionExpression");
-  return evaluateCondition(condition, bindings(), item() ?? nothing);
+  return evaluateCondition(condition, bindings(), item() ?? emptyItem);
 }
 
 /** Returns the members of a command that hold its condition. */
@@ -39,12 +39,12 @@ export function conditionMembersOf(request: {
   };
 }
 
-/** Returns the decision for a failed condition, which is charged like a write of the existing item. */
+/** Returns the result of a write whose condition failed, which is charged like a write of the existing item. */
 export function conditionFailed(command: Conditional, before: Uint8Array | undefined): Decision {
-  const shown = command.returnItemOnFailure && before !== undefined ? { item: before } : {};
+  const returned = command.returnItemOnFailure && before !== undefined ? { item: before } : {};
   return {
     outcome: {
-      refused: { type: "ConditionalCheckFailedException", message: conditionFailedMessage, ...shown },
+      refused: { type: "ConditionalCheckFailedException", message: conditionFailedMessage, ...returned },
       units: writeUnits(before === undefined ? 0 : encodedItemSize(before), 0),
     },
   };

@@ -1,6 +1,6 @@
 // The GetItem operation: reads the item of a key. The router checks the request (`parse`); a replica of the item's
-// partition selects the attributes that were asked for (`read`). Batches, transactions and PartiQL statements that
-// read one item use the same command.
+// partition selects the attributes that were asked for (`read`). Batches, transactions and PartiQL statements that read
+// one item send the replica the same command.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";
 import { encodedItemSize } from "@azimuth/model/item-codec.ts";

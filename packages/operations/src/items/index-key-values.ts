@@ -37,7 +37,10 @@ export function checkIndexKeysOfPut(table: TableDefinition, item: JsonObject): v
   checkVectorsOfPut(table, item);
 }
 
-/** Checks the values that the request itself assigns to index keys. Calls `given` only if there are index keys. */
+/**
+ * Checks the values that an update assigns to index keys, as far as they are known without the item. Calls `given` only
+ * if there are index keys.
+ */
 export function checkIndexKeysGiven(table: TableDefinition, given: () => readonly GivenAttribute[]): void {
   const keys = indexKeys(table);
   if (keys.length === 0) return;

@@ -37,7 +37,7 @@ export const writeMembers: Members = {
   ...placeholderMembers,
 };
 
-/** The outcome of a successful write. */
+/** The storage node's result for a successful write. `units` are the consumed write capacity units. */
 export interface WriteOutcome extends Outcome {
   readonly units: number;
   /** Encoded attributes that ReturnValues asked for. */
@@ -54,9 +54,9 @@ export function collectionKey(table: TableDefinition, item: JsonObject): JsonObj
   return { [name]: item[name] };
 }
 
-/** Builds the response to a write. `subject` is the item or the key. */
+/** Builds the response to a write. */
 export function writeReply(
-  request: WriteRequest, outcome: Outcome, table: TableDefinition, subject: JsonObject,
+  request: WriteRequest, outcome: Outcome, table: TableDefinition, itemOrKey: JsonObject,
 ): string {
   throwIfRejected(outcome);
   const { units, attributes, indexUnits, collectionBytes } = outcome as WriteOutcome;
@@ -71,7 +71,7 @@ export function writeReply(
       indexUnits ?? noIndexUnits,
     ),
     ItemCollectionMetrics: wantsCollection
-      ? collectionMetricsJson(collectionKey(table, subject), collectionBytes)
+      ? collectionMetricsJson(collectionKey(table, itemOrKey), collectionBytes)
       : undefined,
   });
 }

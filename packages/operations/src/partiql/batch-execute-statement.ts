@@ -43,14 +43,16 @@ interface Translated {
   plan(): Runnable;
 }
 
+/** The command for one statement, and a function that extracts the returned item from the command's result. */
 interface Runnable {
   readonly command: WriteCommand | PointReadCommand;
   itemOf(outcome: Outcome): string | undefined;
 }
 
+/** A statement to execute. `place` is its index in the request. */
 type Part = Runnable & { readonly kind: Translated["kind"]; readonly table: string; readonly place: number };
 
-interface Refused {
+interface Rejected {
   readonly error: DynamoDbException;
   readonly table: string | undefined;
 }
@@ -83,7 +85,7 @@ function parse(input: unknown, context: ParseContext): BatchPlan {
   const translated = request.Statements.map((statement) => attempt(() => translate(statement, context)));
   const kinds = new Set(translated.flatMap((each) => (each instanceof DynamoDbException ? [] : [each.kind])));
   if (kinds.size > 1) throw validationException("Read and write requests together in the same batch is not supported.");
-  const planned = translated.map((each, place): Part | Refused => {
+  const planned = translated.map((each, place): Part | Rejected => {
     const denial = context.denials?.[place];
     if (denial !== undefined) return { error: denial, table: undefined };
     if (each instanceof DynamoDbException) return { error: each, table: undefined };
@@ -144,12 +146,12 @@ function planRead(read: PlannedPointRead | undefined, request: BatchStatement, t
 
 function reply(
   request: BatchExecuteStatementRequest,
-  planned: readonly (Part | Refused)[],
+  planned: readonly (Part | Rejected)[],
   results: readonly PartResult[],
 ): string {
   const units = new Map<string, number>();
   const indexUnits = new Map<string, IndexUnits>();
-  const served = new Set<string>();
+  const succeededTables = new Set<string>();
   let position = 0;
   const responses = planned.map((part) => {
     const TableName = part.table && JSON.stringify(part.table);
@@ -162,18 +164,18 @@ function reply(
     if (ofIndexes) indexUnits.set(table, addIndexUnits(indexUnits.get(table) ?? noIndexUnits, ofIndexes));
     const item = attempt(() => part.itemOf(result.outcome));
     if (item instanceof DynamoDbException) return objectText({ Error: errorJson(item), TableName });
-    served.add(table);
+    succeededTables.add(table);
     return objectText({ Item: item, TableName });
   });
   // Statements that failed are charged, but a table on which all failed is not shown.
-  const shown = new Map([...units].filter(([table]) => served.has(table)));
+  const shown = new Map([...units].filter(([table]) => succeededTables.has(table)));
   const mode = shown.size === 0 ? "NONE" : request.ReturnConsumedCapacity;
   return objectText({
     Responses: `[${responses.join(",")}]`, ConsumedCapacity: batchCapacityJson(shown, mode, indexUnits),
   });
 }
 
-/** An error code is the exception's name without its suffix, with one exception. */
+/** An error code is the exception's name without its suffix, except for ValidationException. */
 function errorJson(error: DynamoDbException): string {
   const Code = error.type === "ValidationException" ? "ValidationError" : error.type.replace(/Exception$/, "");
   return JSON.stringify({ Code, Message: error.message, ...error.members });

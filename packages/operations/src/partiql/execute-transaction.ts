@@ -1,5 +1,5 @@
 // ExecuteTransaction: up to 100 PartiQL statements in one transaction: reads of single items, or writes with conditions
-// on other items (EXISTS). They become the parts of a TransactGetItems or a TransactWriteItems.
+// on other items (EXISTS). They become the actions of a TransactGetItems or a TransactWriteItems.
 //
 // A statement that is invalid for any table fails the request, with a message that names the statement. An error in a
 // statement's table or key cancels the transaction with a reason, as if the statement had been executed. All statements
@@ -41,13 +41,13 @@ interface ExecuteTransactionRequest {
 }
 
 /** A translated statement and its table. */
-interface ForTable<Ready> {
+interface ForTable<Translation> {
   readonly table: TableDefinition;
-  readonly ready: Ready;
+  readonly ready: Translation;
 }
 
 /** A translated statement, or the error with which it cancels the transaction. */
-type Prepared<Ready> = ForTable<Ready> | DynamoDbException;
+type Prepared<Translation> = ForTable<Translation> | DynamoDbException;
 
 const members: Members = {
   TransactStatements: {
@@ -103,16 +103,16 @@ function inStatement<Result>(position: number, run: () => Result): Result {
   }
 }
 
-function prepare<Kind extends Statement, Ready>(
+function prepare<Kind extends Statement, Translation>(
   bound: readonly BoundStatement<Kind>[],
   context: ParseContext,
-  makeReady: (bound: BoundStatement<Kind>, table: TableDefinition, position: number) => Ready,
-): readonly Prepared<Ready>[] {
+  translate: (bound: BoundStatement<Kind>, table: TableDefinition, position: number) => Translation,
+): readonly Prepared<Translation>[] {
   return bound.map((each, position) => {
     try {
       return inStatement(position, () => {
         const table = findStatementTable(tableOf(each.statement), context);
-        return { table, ready: makeReady(each, table, position) };
+        return { table, ready: translate(each, table, position) };
       });
     } catch (error) {
       if (error instanceof StatementKeyError) return validationException(keyMismatch);
@@ -124,8 +124,8 @@ function prepare<Kind extends Statement, Ready>(
 
 const keyMismatch = "The provided key element does not match the schema";
 
-function commandsOf<Ready, Command>(
-  prepared: readonly Prepared<Ready>[], commandOf: (ready: Ready, table: TableDefinition) => Command,
+function commandsOf<Translation, Command>(
+  prepared: readonly Prepared<Translation>[], commandOf: (ready: Translation, table: TableDefinition) => Command,
 ): readonly Command[] {
   return commandsOrCancel(prepared.map((each) => () => {
     if (each instanceof DynamoDbException) throw each;
@@ -134,18 +134,18 @@ function commandsOf<Ready, Command>(
 }
 
 /** Returns the translated statements, unless one of them cancels the transaction. */
-function allReady<Ready>(prepared: readonly Prepared<Ready>[]): readonly ForTable<Ready>[] {
-  return prepared.filter((each): each is ForTable<Ready> => !(each instanceof DynamoDbException));
+function allTranslated<Translation>(prepared: readonly Prepared<Translation>[]): readonly ForTable<Translation>[] {
+  return prepared.filter((each): each is ForTable<Translation> => !(each instanceof DynamoDbException));
 }
 
-interface ReadyGet extends ReadGet {
+interface TranslatedGet extends ReadGet {
   readonly toJson: (item: Uint8Array) => string;
 }
 
 function planReads(
   request: ExecuteTransactionRequest, bound: readonly BoundStatement<SelectStatement>[], context: ParseContext,
 ): TransactGetPlan {
-  const prepared = prepare(bound, context, (each, table): ReadyGet => {
+  const prepared = prepare(bound, context, (each, table): TranslatedGet => {
     if (each.statement.index !== undefined) {
       throw validationException("Reads on indices are not supported within transactions.");
     }
@@ -155,9 +155,9 @@ function planReads(
   });
   const parts = commandsOf(prepared, commandOfGet);
   rejectSharedItems(parts);
-  const replied = allReady(prepared).map(({ ready: { get, toJson } }) => ({ table: get.TableName, toJson }));
+  const replyContexts = allTranslated(prepared).map(({ ready: { get, toJson } }) => ({ table: get.TableName, toJson }));
   const { ReturnConsumedCapacity: mode } = request;
-  return { kind: "transact-get", parts, reply: (result) => replyOfGets(replied, mode, result) };
+  return { kind: "transact-get", parts, reply: (result) => replyOfGets(replyContexts, mode, result) };
 }
 
 function planWrites(
@@ -169,7 +169,7 @@ function planWrites(
     readAction(entryOf(each, request.TransactStatements[position] as TransactStatement, table)));
   const parts = commandsOf<ReadAction, WriteCommand>(prepared, commandOfAction);
   rejectSharedItems(parts);
-  const all = allReady(prepared);
+  const all = allTranslated(prepared);
   const actions = all.map(({ ready }) => ready);
   checkAggregateSize(actions);
   const tables = all.map(({ table }) => table);
@@ -182,8 +182,8 @@ function planWrites(
     clientToken: request.ClientRequestToken,
     payloadHash: hash("sha256", canonical(request.TransactStatements as unknown as Json)),
     reply(result) {
-      const answer = replyOfActions(choices, actions, tables, withDuplicateItemErrors(bound, result));
-      return answer === "{}" ? '{"Responses":[]}' : `{"Responses":[],${answer.slice(1)}`;
+      const body = replyOfActions(choices, actions, tables, withDuplicateItemErrors(bound, result));
+      return body === "{}" ? '{"Responses":[]}' : `{"Responses":[],${body.slice(1)}`;
     },
   };
 }

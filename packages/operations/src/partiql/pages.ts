@@ -17,23 +17,23 @@ export interface PagePosition {
 }
 
 const digestBytes = 16;
-const headBytes = digestBytes + 2;
+const headerBytes = digestBytes + 2;
 const base64 = /^[A-Za-z0-9+/]+={0,2}$/;
 
 export function encodeNextToken(request: StatementRequest, { read, lastKey }: PagePosition): string {
-  const head = [digestOf(request), Buffer.from([read >> 8, read & 0xff])];
-  return Buffer.concat([...head, encodeItem(lastKey)]).toString("base64");
+  const header = [digestOf(request), Buffer.from([read >> 8, read & 0xff])];
+  return Buffer.concat([...header, encodeItem(lastKey)]).toString("base64");
 }
 
 export function decodeNextToken(
   token: string, request: StatementRequest, attributes: readonly KeyAttribute[],
 ): PagePosition {
   const bytes = base64.test(token) ? Buffer.from(token, "base64") : Buffer.alloc(0);
-  if (bytes.length <= headBytes) throw invalidNextToken();
+  if (bytes.length <= headerBytes) throw invalidNextToken();
   if (!equalBytes(bytes.subarray(0, digestBytes), digestOf(request))) {
     throw validationException("NextToken does not match request");
   }
-  const lastKey = decodeKey(bytes.subarray(headBytes));
+  const lastKey = decodeKey(bytes.subarray(headerBytes));
   if (lastKey.size !== attributes.length || attributes.some(({ name, type }) => lastKey.get(name)?.type !== type)) {
     throw invalidNextToken();
   }

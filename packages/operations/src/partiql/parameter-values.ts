@@ -1,4 +1,5 @@
-// Reads the parameters of statements. Their errors always use the older validator's messages (../older-validator.ts).
+// Reads the parameters of statements. Their errors always use the messages of the older of DynamoDB's two request
+// validators (../older-validator.ts).
 import { parseValue, type Json } from "@azimuth/model/attribute-json.ts";
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";

@@ -14,7 +14,7 @@ import { attributesJson, placeholderParameters, type BoundStatement } from "./st
 
 export interface PlannedPointRead {
   readonly get: ExpressionParameters & { readonly TableName: string; readonly Key: JsonObject };
-  /** The columns of the item that was read. */
+  /** Returns the selected columns of the item that was read, as JSON text. */
   readonly toJson: (item: Uint8Array) => string;
 }
 

@@ -1,6 +1,6 @@
 // Turns a SELECT by key into reads of key ranges, in the order of the result. Reads of one partition value may not
-// overlap, or an item would be returned twice; where a condition says what the sort key is not, DynamoDB allows it,
-// and then the partition is read once with the whole WHERE as its filter.
+// overlap, or an item would be returned twice; if a condition excludes sort key values (`<>` or NOT), DynamoDB allows
+// the overlap, and then the partition is read once with the whole WHERE as its filter.
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { keyValueFits, partitionKeyBytesMax, sortKeyBytesMax, type KeyValue } from "@azimuth/model/key.ts";
@@ -43,7 +43,7 @@ export function readOrder(
   }
   const byPartition = orderBy.find(({ attribute }) => attribute === partition);
   const bySort = orderBy.find(({ attribute }) => attribute === sort);
-  if (byPartition === undefined && partitionsOf(reads) > 1) {
+  if (byPartition === undefined && partitionCount(reads) > 1) {
     throw validationException(
       "Must have hash key in ORDER BY clause when more than one hash key condition specified in WHERE clause.",
     );
@@ -60,7 +60,7 @@ export function rangedReads(
 ): readonly RangedRead[] {
   // A key that is too long is an error only if the statement names no other key.
   const fitting = reads.filter(keyFits);
-  const groups = [...grouped(fitting.length > 0 ? fitting : reads).values()]
+  const groups = [...groupByPartition(fitting.length > 0 ? fitting : reads).values()]
     .map((group) => rangesOfPartition(group, where, source, order.reverse));
   const sign = order.byPartition === "descending" ? -1 : 1;
   if (order.byPartition !== "as-written") {
@@ -81,11 +81,11 @@ function keyFits({ partition, sort }: KeyRead): boolean {
     && sort.every(({ operator, values }) => operator !== "=" || keyValueFits(values[0] as KeyValue, sortKeyBytesMax));
 }
 
-function partitionsOf(reads: readonly KeyRead[]): number {
-  return grouped(reads).size;
+function partitionCount(reads: readonly KeyRead[]): number {
+  return groupByPartition(reads).size;
 }
 
-function grouped(reads: readonly KeyRead[]): ReadonlyMap<string, readonly KeyRead[]> {
+function groupByPartition(reads: readonly KeyRead[]): ReadonlyMap<string, readonly KeyRead[]> {
   const groups = new Map<string, KeyRead[]>();
   for (const read of reads) {
     const { value } = read.partition;

@@ -1,6 +1,6 @@
-// Plans the SELECT of ExecuteStatement. If its WHERE names partition keys, it becomes reads of key ranges like those
-// of Query (reads.ts), otherwise a filtered Scan. Either way the storage nodes read pages as for Query and Scan, and
-// a page may go over several reads.
+// Plans the SELECT of ExecuteStatement. If its WHERE names partition keys, it becomes reads of key ranges like those of
+// Query (reads.ts), otherwise a filtered Scan. Either way the storage nodes read pages as for Query and Scan, and a
+// page may span several reads.
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";
 import { itemToJson } from "@azimuth/model/attribute-json.ts";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
@@ -60,7 +60,7 @@ export function planSelect(
   const all = keyReads(where, source.schema, bound.parameters);
   const order = readOrder(statement.orderBy, where !== undefined, all, source);
   const reads = all?.filter(({ impossible }) => !impossible);
-  if (reads?.length === 0) return planNothing(selection);
+  if (reads?.length === 0) return planEmptyResult(selection);
   return reads === undefined
     ? planScan(selection, where, context)
     : planReads(selection, rangedReads(reads, where, source, order), order.reverse);
@@ -91,7 +91,7 @@ function planScan(selection: Selection, where: Condition | undefined, context: P
 }
 
 /** Plans a SELECT that no partition can match. DynamoDB charges a fixed amount for it, regardless of the ranges. */
-function planNothing(selection: Selection): RangeReadPlan {
+function planEmptyResult(selection: Selection): RangeReadPlan {
   const { statement: { table }, source, request } = selection;
   const partition: AttributeValue = source.schema.partition.type === "N" ? { type: "N", value: "0" }
     : source.schema.partition.type === "B" ? { type: "B", value: new Uint8Array(1) } : { type: "S", value: "0" };
@@ -115,20 +115,20 @@ function planReads(selection: Selection, reads: readonly RangedRead[], reverse: 
   const commands = reads.slice(first).map((read) => commandOf(selection, read, reverse));
   const [command] = commands as [QueryCommand];
   const last = position && source.position(position.lastKey);
-  const begun = last !== undefined && isWithin(command, last)
+  const firstCommand = last !== undefined && isWithin(command, last)
     ? { ...command, ...restOfRange(command, last, reverse) }
     : command;
   /** Returns the read with which the next page begins: the one that ended this page, unless it is exhausted. */
   const readAfter = (lastKey: Item, pages: number): number | undefined => {
     const { range } = reads[first + pages - 1] as RangedRead;
-    const isSole = source.index === undefined && source.schema.sort === undefined;
-    const isDone = isSole || isEmpty(restOfRange(range, source.position(lastKey), reverse));
+    const hasOneItemPerKey = source.index === undefined && source.schema.sort === undefined;
+    const isDone = hasOneItemPerKey || isEmpty(restOfRange(range, source.position(lastKey), reverse));
     const next = first + pages - (isDone ? 0 : 1);
     return next < reads.length ? next : undefined;
   };
   return {
     kind: "range-read",
-    command: begun,
+    command: firstCommand,
     next: (outcomes) => {
       const next = commands[outcomes.length];
       return next && continued(next, outcomes, { token: next.token, start: next.start });

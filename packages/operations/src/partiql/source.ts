@@ -22,7 +22,7 @@ export interface ReadSource {
   /** The attributes of the last evaluated key. */
   readonly lastKeyAttributes: readonly KeyAttribute[];
   range(partition: AttributeValue, sort: SortCondition | undefined): KeyRange;
-  /** Returns the position of a last evaluated key, for comparison with ranges. */
+  /** Returns the storage key of a last evaluated key, for comparison with ranges. */
   position(lastKey: Item): Uint8Array;
 }
 

@@ -35,7 +35,7 @@ export interface BoundStatement<Kind extends Statement = Statement> {
   readonly parameters: Parameters;
   /** The WHERE clause, rewritten so that it has no comparisons between conditions. */
   readonly where: Condition | undefined;
-  /** The whole statement as expressions, before its key is taken out. */
+  /** The whole statement as expressions, including the conditions on the key. */
   readonly whole: ExpressionParameters;
   readonly bindings: Bindings;
 }
@@ -75,7 +75,7 @@ export function tableOf(statement: Statement): string {
   return statement.kind === "exists" ? statement.select.table : statement.table;
 }
 
-/** Returns the table of an unvalidated statement, for RouterOperation.tableNames. */
+/** Returns the table name in an unvalidated statement, for RouterOperation.tableNames. */
 export function mentionedInStatement(text: unknown): readonly string[] {
   const statement = maybeStatement(text);
   return statement === undefined ? [] : [tableOf(statement)];

@@ -86,13 +86,13 @@ function planKeyedWrite(
   statement: UpdateStatement | DeleteStatement, { parameters, where }: BoundStatement, table: TableDefinition,
 ): PlannedWrite {
   const { key, condition } = writeTarget(where, table.key, parameters);
-  const isThere = attribute(table.key.partition.name);
+  const keyPath = attribute(table.key.partition.name);
   const writer = new ExpressionWriter(parameters);
   const Key = attributesJson(key);
   const ReturnValues = statement.returning === undefined ? "NONE" : returnValues[statement.returning];
   if (statement.kind === "update") {
     const UpdateExpression = writer.update(statement.actions);
-    const exists: Condition = { kind: "not", condition: { kind: "missing", path: isThere } };
+    const exists: Condition = { kind: "not", condition: { kind: "missing", path: keyPath } };
     const ConditionExpression = writer.condition({ kind: "and", conditions: [exists, ...condition] });
     return {
       action: "Update",
@@ -101,7 +101,7 @@ function planKeyedWrite(
   }
   if (condition.length === 0) return { action: "Delete", request: { Key, ReturnValues } };
   const ConditionExpression = writer.condition({
-    kind: "or", conditions: [{ kind: "missing", path: isThere }, { kind: "and", conditions: condition }],
+    kind: "or", conditions: [{ kind: "missing", path: keyPath }, { kind: "and", conditions: condition }],
   });
   return {
     action: "Delete",

@@ -15,6 +15,7 @@ export interface ItemAccess {
   attributes(): readonly string[];
   readonly select?: string | undefined;
   readonly returnValues?: string | undefined;
+  /** The transactional operation that this access is part of, if any. */
   readonly enclosing?: string | undefined;
   /** Whether this is a PartiQL SELECT, which is a scan if it names no partition. */
   readonly mayScan?: boolean;
@@ -55,9 +56,12 @@ export function impliedSelect({ isProjected, isOfIndex }: Record<"isProjected" |
   return isProjected ? "SPECIFIC_ATTRIBUTES" : isOfIndex ? "ALL_PROJECTED_ATTRIBUTES" : "ALL_ATTRIBUTES";
 }
 
-/** A write that asks for the item when its condition fails can read all of it, like one with ALL_OLD. */
-export function returnedBy(write: JsonObject, asked: unknown): string {
-  return write["ReturnValuesOnConditionCheckFailure"] === "ALL_OLD" ? "ALL_OLD" : nameIn(asked) || "NONE";
+/**
+ * Returns a write's effective ReturnValues. A write that asks for the item when its condition fails can read all of it,
+ * like one with ALL_OLD.
+ */
+export function returnedBy(write: JsonObject, returnValues: unknown): string {
+  return write["ReturnValuesOnConditionCheckFailure"] === "ALL_OLD" ? "ALL_OLD" : nameIn(returnValues) || "NONE";
 }
 
 /** Numbers are in their shortest form, bytes in base64. */

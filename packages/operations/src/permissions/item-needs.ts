@@ -1,5 +1,6 @@
-// The permissions that the item operations require. A batch requires its own action, once for each table with all its
-// keys. A transaction has no action of its own: each part requires the action of the equivalent single operation.
+// The IAM permissions that the item operations require (each is a `Need`). A batch requires its own action, once for
+// each table with all its keys. A transaction has no action of its own: each part requires the action of the equivalent
+// single operation.
 //
 // Only members that the operation itself reads may count. A Select in a GetItem, for example, must not satisfy a
 // policy.
@@ -18,10 +19,10 @@ const actionByPart = {
 type Part = keyof typeof actionByPart;
 
 export const itemNeeds: Readonly<Record<string, ReadNeeds>> = {
-  GetItem: (request, context) => [oneItem("Get", request, context)],
-  PutItem: (request, context) => [oneItem("Put", request, context)],
-  UpdateItem: (request, context) => [oneItem("Update", request, context)],
-  DeleteItem: (request, context) => [oneItem("Delete", request, context)],
+  GetItem: (request, context) => [singleItemPermission("Get", request, context)],
+  PutItem: (request, context) => [singleItemPermission("Put", request, context)],
+  UpdateItem: (request, context) => [singleItemPermission("Update", request, context)],
+  DeleteItem: (request, context) => [singleItemPermission("Delete", request, context)],
   Query: rangeRead("Query"),
   Scan: rangeRead("Scan"),
   BatchGetItem: batch("BatchGetItem", (ofTable) => listIn(objectIn(ofTable)["Keys"])),
@@ -32,18 +33,18 @@ export const itemNeeds: Readonly<Record<string, ReadNeeds>> = {
   TransactWriteItems: transaction("TransactWriteItems", ["Put", "Update", "Delete", "ConditionCheck"]),
 };
 
-function oneItem(
+function singleItemPermission(
   kind: Part, part: JsonObject, context: ParseContext, within?: { readonly name: string; readonly request: JsonObject },
 ): Need {
   const target = tableTarget(part["TableName"], context);
-  const isAlone = within === undefined;
+  const isStandalone = within === undefined;
   return need(actionByPart[kind], target, itemKeys({
     request: within?.request ?? part,
     enclosing: within?.name,
-    partitions: () => partitionsOf(target, [part[kind === "Put" ? "Item" : "Key"]]),
+    partitions: () => partitionKeyValues(target, [part[kind === "Put" ? "Item" : "Key"]]),
     attributes: () => namedAttributes(part),
-    select: kind === "Get" ? selectOf(isAlone ? part : { ...part, AttributesToGet: null }) : undefined,
-    returnValues: kind === "Get" ? undefined : returnedBy(part, isAlone ? part["ReturnValues"] : undefined),
+    select: kind === "Get" ? selectOf(isStandalone ? part : { ...part, AttributesToGet: null }) : undefined,
+    returnValues: kind === "Get" ? undefined : returnedBy(part, isStandalone ? part["ReturnValues"] : undefined),
   }));
 }
 
@@ -67,7 +68,7 @@ function batch(operation: string, itemsIn: (ofTable: unknown) => readonly unknow
     const target = tableTarget(name, context);
     return need(`dynamodb:${operation}`, target, itemKeys({
       request,
-      partitions: () => partitionsOf(target, itemsIn(ofTable)),
+      partitions: () => partitionKeyValues(target, itemsIn(ofTable)),
       attributes: () =>
         [...itemsIn(ofTable).flatMap((item) => Object.keys(objectIn(item))), ...namedAttributes(objectIn(ofTable))],
       select: operation === "BatchGetItem" ? selectOf(objectIn(ofTable)) : undefined,
@@ -78,10 +79,10 @@ function batch(operation: string, itemsIn: (ofTable: unknown) => readonly unknow
 function transaction(name: string, kinds: readonly Part[]): ReadNeeds {
   return (request, context) => listIn(request["TransactItems"]).map(objectIn).flatMap((item) => kinds
     .filter((kind) => isGiven(item[kind]))
-    .map((kind) => oneItem(kind, objectIn(item[kind]), context, { name, request })));
+    .map((kind) => singleItemPermission(kind, objectIn(item[kind]), context, { name, request })));
 }
 
-function partitionsOf({ table }: Target, items: readonly unknown[]) {
+function partitionKeyValues({ table }: Target, items: readonly unknown[]) {
   return table === undefined ? [] : [items.map((item) => {
     const value = objectIn(item)[table.key.partition.name] ?? {};
     const { S } = objectIn(value);

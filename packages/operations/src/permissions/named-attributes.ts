@@ -6,13 +6,14 @@ import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { listIn, objectIn } from "./need.ts";
 
-const byAttribute = ["Key", "Item", "AttributeUpdates", "Expected", "KeyConditions", "QueryFilter", "ScanFilter"];
+const membersKeyedByAttribute =
+  ["Key", "Item", "AttributeUpdates", "Expected", "KeyConditions", "QueryFilter", "ScanFilter"];
 const expressions = ["Projection", "Condition", "Update", "KeyCondition", "Filter"].map((kind) => `${kind}Expression`);
 const expressionLengthMax = 4096;
-const expressionsKept = 512;
+const cachedExpressionsMax = 512;
 
 /** In every kind of expression, a name begins a path unless it follows a dot or is a function name. */
-const pathStarts = new CompileCache(expressionsKept, (expression: string) =>
+const pathStarts = new CompileCache(cachedExpressionsMax, (expression: string) =>
   tokenize(expression).filter(({ kind }, at, tokens) =>
     (kind === "name" || kind === "name-placeholder") && tokens[at - 1]?.text !== "." && tokens[at + 1]?.text !== "(")
     .map(({ text }) => text));
@@ -20,7 +21,7 @@ const pathStarts = new CompileCache(expressionsKept, (expression: string) =>
 export function namedAttributes(request: JsonObject): readonly string[] {
   const placeholders = objectIn(request["ExpressionAttributeNames"]);
   return [
-    ...byAttribute.flatMap((member) => Object.keys(objectIn(request[member]))),
+    ...membersKeyedByAttribute.flatMap((member) => Object.keys(objectIn(request[member]))),
     ...listIn(request["AttributesToGet"]),
     ...expressions.flatMap((member) => {
       const text = request[member];

@@ -7,6 +7,7 @@ import type { ResourcePolicy, TableDefinition } from "@azimuth/model/table.ts";
 import type { ParseContext } from "../operation.ts";
 import { tableArn } from "../request/table-name.ts";
 
+/** The resource that a request accesses: its ARN and its resource-based policy. */
 export interface Target {
   readonly resource: string;
   /** The table that the resource is or belongs to, if it exists. */
@@ -14,14 +15,19 @@ export interface Target {
   readonly policy?: ResourcePolicy | undefined;
 }
 
+/** A required permission: an IAM action on a resource. */
 export interface Need extends Target {
   readonly action: string;
-  /** The context keys. Reading one throws a DynamoDbException if the request is too malformed to determine it. */
+  /**
+   * The IAM condition context keys. Reading one throws a DynamoDbException if the request is too malformed to determine
+   * it.
+   */
   readonly keys?: ContextKeys | undefined;
   /** The index of a statement in a batch. Each statement is denied separately. */
   readonly place?: number;
 }
 
+/** Derives the required permissions from an unvalidated request. */
 export type ReadNeeds = (request: JsonObject, context: ParseContext) => readonly Need[];
 
 /** A length above that of any valid name or ARN. Longer text is truncated in messages and audit records. */
@@ -45,6 +51,7 @@ export function tableTarget(nameOrArn: unknown, context: ParseContext, index?: u
   return typeof index === "string" ? { ...target, resource: `${target.resource}/index/${nameIn(index)}` } : target;
 }
 
+/** Returns the value if it is a string, truncated to `nameLengthMax`, and otherwise "". */
 export function nameIn(value: unknown): string {
   return typeof value === "string" ? value.slice(0, nameLengthMax) : "";
 }

@@ -1,5 +1,5 @@
-// The permissions that each operation requires. An operation that is not listed requires the action of its own name on
-// the table in its TableName, so a new operation is never open to everyone.
+// The IAM permissions that each operation requires (each is a `Need`). An operation that is not listed requires the
+// action of its own name on the table in its TableName, so a new operation is never open to everyone.
 import { requestTagKeys } from "@azimuth/iam/policy/access-request.ts";
 import { globalArn, regionalArn, s3ObjectArn } from "@azimuth/model/arn.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
@@ -11,7 +11,7 @@ import { statementNeeds } from "./statement-needs.ts";
 
 type FindTarget = (request: JsonObject, context: ParseContext) => Target;
 
-const ofItems: ReadonlyMap<string, ReadNeeds> = new Map(Object.entries({ ...itemNeeds, ...statementNeeds }));
+const itemPermissions: ReadonlyMap<string, ReadNeeds> = new Map(Object.entries({ ...itemNeeds, ...statementNeeds }));
 
 const byName: FindTarget = ({ TableName }, context) => tableTarget(TableName, context);
 const byArn = (member: string): FindTarget => (request, context) => arnTarget(nameIn(request[member]), context);
@@ -19,10 +19,10 @@ const byArn = (member: string): FindTarget => (request, context) => arnTarget(na
 const targets: readonly (readonly [operations: RegExp, find: FindTarget])[] = [
   [/^(DescribeEndpoints|DescribeLimits|ListGlobalTables)$/, () => ({ resource: "*" })],
   [/Resource(Policy)?$/, byArn("ResourceArn")],
-  [/^ListStreams$/, ({ TableName }, context) => below(TableName, "/stream/*", context)],
-  [/^ListBackups$/, ({ TableName }, context) => below(TableName, "/backup/*", context)],
-  [/^List(Exports|Imports)$/, ({ TableArn }, context) => below(TableArn, "", context)],
-  [/^ListContributorInsights$/, ({ TableName }, context) => below(TableName, "", context)],
+  [/^ListStreams$/, ({ TableName }, context) => subresourceTarget(TableName, "/stream/*", context)],
+  [/^ListBackups$/, ({ TableName }, context) => subresourceTarget(TableName, "/backup/*", context)],
+  [/^List(Exports|Imports)$/, ({ TableArn }, context) => subresourceTarget(TableArn, "", context)],
+  [/^ListContributorInsights$/, ({ TableName }, context) => subresourceTarget(TableName, "", context)],
   [/^ListTables$/, (_, context) => tableTarget("*", context)],
   [/^SearchVectors$|Insights$/, ({ TableName, IndexName }, context) => tableTarget(TableName, context, IndexName)],
   [/^(DescribeStream|GetShardIterator)$/, byArn("StreamArn")],
@@ -38,20 +38,20 @@ const targets: readonly (readonly [operations: RegExp, find: FindTarget])[] = [
 ];
 
 /** The actions that a restore requires on its target table. */
-const fillingActions = ["Scan", "Query", "UpdateItem", "PutItem", "GetItem", "DeleteItem", "BatchWriteItem"];
+const restoreActions = ["Scan", "Query", "UpdateItem", "PutItem", "GetItem", "DeleteItem", "BatchWriteItem"];
 
 /** Returns the required permissions. May throw a DynamoDbException for a request that validation would reject. */
 export function needsOf(operation: string, input: unknown, context: ParseContext): readonly Need[] {
   const request = objectIn(input);
-  const read = ofItems.get(operation);
+  const read = itemPermissions.get(operation);
   if (read !== undefined) return read(request, context);
   const target = (targets.find(([operations]) => operations.test(operation))?.[1] ?? byName)(request, context);
   const tags = listIn(/^(CreateTable|TagResource)$/.test(operation) && request["Tags"]).map(objectIn);
-  const own = need(`dynamodb:${operation}`, target, requestTagKeys(
+  const primary = need(`dynamodb:${operation}`, target, requestTagKeys(
     Object.fromEntries(tags.map(({ Key, Value }) => [nameIn(Key), nameIn(Value)])),
     listIn(operation === "UntagResource" && request["TagKeys"]).map(nameIn),
   ));
-  return [own, ...furtherNeeds(own, request, context)];
+  return [primary, ...additionalPermissions(primary, request, context)];
 }
 
 /** Returns the canonical ARN of a Kinesis stream. */
@@ -63,26 +63,26 @@ export function kinesisArn(nameOrArn: unknown, where: Pick<ParseContext, "region
 export function arnTarget(arn: string, context: ParseContext): Target {
   const rest = arn.split("/").slice(2).join("/");
   if (rest === "") return tableTarget(arn, context);
-  const { resource } = below(arn, `/${rest}`, context);
+  const { resource } = subresourceTarget(arn, `/${rest}`, context);
   const found = rest.startsWith("stream/") ? streamsOf(context).find((each) => each.arn === resource) : undefined;
   return { resource, policy: found?.stream.policy };
 }
 
-function below(table: unknown, rest: string, context: ParseContext): Target {
+function subresourceTarget(table: unknown, rest: string, context: ParseContext): Target {
   return { resource: tableTarget(table ?? "*", context).resource + rest };
 }
 
-function furtherNeeds(own: Need, request: JsonObject, context: ParseContext): readonly Need[] {
+function additionalPermissions(primary: Need, request: JsonObject, context: ParseContext): readonly Need[] {
   const objects = (bucket: unknown, prefix: string) => ({ resource: s3ObjectArn(nameIn(bucket), `${prefix}*`) });
-  switch (own.action.slice("dynamodb:".length)) {
+  switch (primary.action.slice("dynamodb:".length)) {
     case "CreateTable":
       return [
-        ...(listIn(request["Tags"]).length > 0 ? [{ ...own, action: "dynamodb:TagResource" }] : []),
-        ...(request["ResourcePolicy"] ? [{ ...own, action: "dynamodb:PutResourcePolicy" }] : []),
+        ...(listIn(request["Tags"]).length > 0 ? [{ ...primary, action: "dynamodb:TagResource" }] : []),
+        ...(request["ResourcePolicy"] ? [{ ...primary, action: "dynamodb:PutResourcePolicy" }] : []),
       ];
     case "RestoreTableFromBackup":
     case "RestoreTableToPointInTime":
-      return fillingActions.map((name) => need(`dynamodb:${name}`, tableTarget(request["TargetTableName"], context)));
+      return restoreActions.map((name) => need(`dynamodb:${name}`, tableTarget(request["TargetTableName"], context)));
     case "ExportTableToPointInTime":
       return [need("s3:PutObject", objects(request["S3Bucket"], nameIn(request["S3Prefix"]).replace(/[^/]$/, "$&/")))];
     case "ImportTable": {

@@ -1,5 +1,5 @@
-// The permissions that PartiQL statements require: one action for each kind of statement. The partitions that a
-// statement accesses are found by the same functions that plan it.
+// The IAM permissions that PartiQL statements require (each is a `Need`): one action for each kind of statement. The
+// partition key values that a statement accesses are found by the same functions that plan it.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
@@ -25,20 +25,20 @@ const actionByKind: Readonly<Record<Statement["kind"], string>> = {
 const statementsMax = 100;
 
 export const statementNeeds: Readonly<Record<string, ReadNeeds>> = {
-  ExecuteStatement: (request, context) => needsOf(request, { request }, context),
-  BatchExecuteStatement: (request, context) => partsIn(request["Statements"])
-    .flatMap((part, place) => needsOf(part, { request }, context).map((each) => ({ ...each, place }))),
-  ExecuteTransaction: (request, context) => partsIn(request["TransactStatements"])
-    .flatMap((part) => needsOf(part, { request, enclosing: "ExecuteTransaction" }, context)),
+  ExecuteStatement: (request, context) => permissionsOf(request, { request }, context),
+  BatchExecuteStatement: (request, context) => statementsIn(request["Statements"])
+    .flatMap((part, place) => permissionsOf(part, { request }, context).map((each) => ({ ...each, place }))),
+  ExecuteTransaction: (request, context) => statementsIn(request["TransactStatements"])
+    .flatMap((part) => permissionsOf(part, { request, enclosing: "ExecuteTransaction" }, context)),
 };
 
-function partsIn(list: unknown): readonly JsonObject[] {
+function statementsIn(list: unknown): readonly JsonObject[] {
   if (listIn(list).length > statementsMax) throw validationException("The request has too many statements");
   return listIn(list).map(objectIn);
 }
 
 /** An invalid statement requires no permissions, because it is never executed. */
-function needsOf(
+function permissionsOf(
   part: JsonObject, within: { readonly request: JsonObject; readonly enclosing?: string }, context: ParseContext,
 ): readonly Need[] {
   const text = part["Statement"];

@@ -45,7 +45,7 @@ export function findIndex(
   return index;
 }
 
-/** Returns the members of a command that select the table or index to read. */
+/** Returns the members of a storage node command that select the table or index to read. */
 export function readsFrom(table: TableDefinition, index: IndexDefinition | undefined, fetch: boolean) {
   if (index === undefined) return { tableId: table.tableId };
   const { indexId } = index;
@@ -62,8 +62,8 @@ export function mustFetch(
   table: TableDefinition,
   index: IndexDefinition | undefined,
 ): boolean {
-  const has = index && projectedNames(table, index);
-  if (index === undefined || has === undefined) return false;
+  const projected = index && projectedNames(table, index);
+  if (index === undefined || projected === undefined) return false;
   if (request.Select === "ALL_ATTRIBUTES") {
     if (index.kind === "local") return true;
     throw invalidParameter(
@@ -73,7 +73,7 @@ export function mustFetch(
   }
   if (request.ProjectionExpression === undefined) return false;
   const wanted = projectionAttributeNames(compileProjection(request.ProjectionExpression), bindings);
-  const missing = wanted.filter((name) => !has.includes(name));
+  const missing = wanted.filter((name) => !projected.includes(name));
   if (missing.length === 0 || index.kind === "local") return missing.length > 0;
   throw invalidParameter(`Global secondary index ${index.name} does not project [${missing.join(", ")}]`);
 }
@@ -84,9 +84,9 @@ export function rejectUnprojectedFilter(
   index: IndexDefinition | undefined,
   filterNames: readonly string[],
 ): void {
-  const has = index && projectedNames(table, index);
-  if (index === undefined || has === undefined) return;
-  const missing = [...new Set(filterNames)].filter((name) => !has.includes(name));
+  const projected = index && projectedNames(table, index);
+  if (index === undefined || projected === undefined) return;
+  const missing = [...new Set(filterNames)].filter((name) => !projected.includes(name));
   if (missing.length === 0) return;
   throw invalidParameter(
     `Secondary index ${index.name} does not project one or more filter attributes: [${missing.join(", ")}]`,
@@ -148,8 +148,8 @@ function checkValues({ partitionValues, sorts }: ResolvedCompositeCondition, { k
 }
 
 /**
- * Returns the range of entries that match a condition. Sort keys are delimited in entries, so the interval ends after
- * all keys that begin with its bound.
+ * Returns the range of entries that match a condition. In an entry's key, a sort key has a terminator and more bytes
+ * follow it, so the interval ends after all keys that begin with its bound.
  */
 export function indexRangeOf({ partitionValues, sorts }: ResolvedCompositeCondition): KeyRange {
   const partition = Buffer.concat(partitionValues.map((value) => delimited(value as KeyValue)));
@@ -164,23 +164,23 @@ export function indexRangeOf({ partitionValues, sorts }: ResolvedCompositeCondit
 
 function interval(prefix: Uint8Array, { operator, values }: SortCondition): Partial<KeyRange> {
   const at = (value: KeyValue): Uint8Array => Buffer.concat([prefix, delimited(value)]);
-  const low = at(values[0] as KeyValue);
+  const bound = at(values[0] as KeyValue);
   switch (operator) {
     case "=":
-      return { start: low, end: endOf(low) };
+      return { start: bound, end: endOf(bound) };
     case "<":
-      return { end: low };
+      return { end: bound };
     case "<=":
-      return { end: endOf(low) };
+      return { end: endOf(bound) };
     case ">":
-      return { start: endOf(low) };
+      return { start: endOf(bound) };
     case ">=":
-      return { start: low };
+      return { start: bound };
     case "between":
-      return { start: low, end: endOf(at(values[1] as KeyValue)) };
+      return { start: bound, end: endOf(at(values[1] as KeyValue)) };
     case "begins_with": {
       // Without its two terminator bytes, a delimited value is also a prefix of longer values.
-      const open = low.subarray(0, low.length - 2);
+      const open = bound.subarray(0, bound.length - 2);
       return { start: open, end: endOf(open) };
     }
   }

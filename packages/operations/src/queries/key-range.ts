@@ -18,6 +18,7 @@ import type { Token } from "../operation.ts";
 import { partitionPrefix, sortKeyBytes } from "../request/position.ts";
 
 export interface KeyRange {
+  /** The hash of the partition key, which selects the partition. */
   readonly token: Token;
   readonly start: Uint8Array;
   readonly end: Uint8Array;
@@ -111,12 +112,12 @@ export function resolveLegacyKeyConditions(
   const count = Object.keys(conditions).length;
   checkConditionCount(count, schema.sort === undefined ? 1 : 2);
   const partition = sortConditionOf(conditions[schema.partition.name], schema.partition.name, schema.partition.type);
-  if (partition === undefined) throw missed(schema.partition.name);
+  if (partition === undefined) throw missingKeyElement(schema.partition.name);
   if (partition.operator !== "=") throw notSupported();
   const partitionValue = partition.values[0]!;
   if (schema.sort === undefined || count === 1) return { partitionValue };
   const sort = sortConditionOf(conditions[schema.sort.name], schema.sort.name, schema.sort.type);
-  if (sort === undefined) throw missed(schema.sort.name);
+  if (sort === undefined) throw missingKeyElement(schema.sort.name);
   return { partitionValue, sort };
 }
 
@@ -140,7 +141,7 @@ function sortConditionOf(
   if (term.values.some((value) => value.type !== type)) {
     throw invalidParameter("Condition parameter type does not match schema type");
   }
-  if (term.values.length === 0) throw missed(name);
+  if (term.values.length === 0) throw missingKeyElement(name);
   return term;
 }
 
@@ -152,7 +153,7 @@ function termOf(condition: LegacyCondition): SortCondition {
   return { operator, values: (condition.AttributeValueList ?? []).map((value) => parseValue(value)) };
 }
 
-function missed(name: string) {
+function missingKeyElement(name: string) {
   return validationException(`Query condition missed key schema element: ${name}`);
 }
 

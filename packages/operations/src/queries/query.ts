@@ -1,6 +1,6 @@
 // The Query operation: a page of the items of one partition key, of a table or an index, in the order of their sort
-// keys or the reverse. The router checks the request and computes the range of keys; range-read.ts reads the page on
-// a replica and makes the response.
+// keys or the reverse. The router checks the request and computes the range of keys; range-read.ts reads the page on a
+// replica and builds the response.
 import { validationException } from "@azimuth/model/exceptions.ts";
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import type { Bindings } from "@azimuth/expression/bindings.ts";

@@ -1,9 +1,9 @@
-// The code that Query and Scan share to read a page of a range, on one replica or on several in turn.
+// The code that Query and Scan share to read a page of a range, from one partition or from several in sequence.
 //
 // A page ends when `Limit` items have been read, when the items read reach 1 MB, or when the range is exhausted. All
 // counting happens before the filter. If items are fetched for the entries of a local index, the items' size counts.
 // Unless the range was exhausted, the next page starts after the last key read. A Scan's page continues from partition
-// to partition with the remainder of both budgets.
+// to partition with the remainder of both limits.
 import { encodedItemToJson, encodedItemsToJson } from "@azimuth/model/encoded-item-json.ts";
 import { decodeItem, encodeItem, encodedItemSize } from "@azimuth/model/item-codec.ts";
 import { keyAsItem, keyOfItem } from "@azimuth/model/key.ts";
@@ -74,10 +74,10 @@ function openPage(command: PageCommand, table: TableDefinition): RangeReader {
         fetchedBlocks += Math.max(1, Math.ceil(encodedItemSize(fetched) / 4096));
       }
       last = value;
-      const shown = fetched ?? value;
-      if (accepts(shown)) {
+      const item = fetched ?? value;
+      if (accepts(item)) {
         count++;
-        if (!command.countOnly) items.push(project(shown));
+        if (!command.countOnly) items.push(project(item));
       }
       return scanned === command.limit || Math.max(bytes, fetchedBytes) >= command.bytesMax;
     },
@@ -102,14 +102,14 @@ function itemFilter(command: PageCommand): (value: Uint8Array) => boolean {
   return (value) => evaluateCondition(condition, bindings, decodeItem(value));
 }
 
-/** Returns the command that continues a page in another range with the remaining budget, or undefined if it is full. */
+/** Returns the command that continues a page in another range with the remaining limits, or undefined if it is full. */
 export function continued(
   command: PageCommand,
   outcomes: readonly Outcome[],
   range: Pick<RangeReadCommand, "token" | "start">,
 ): PageCommand | undefined {
   const pages = outcomes as readonly PageOutcome[];
-  if (pages.some((page) => hasMore(page) || isRefused(page))) return undefined;
+  if (pages.some((page) => hasMore(page) || isError(page))) return undefined;
   const limit = command.limit === undefined || command.limit === null
     ? undefined
     : command.limit - sumOf(pages, (page) => page.scanned);
@@ -147,7 +147,7 @@ function hasMore(page: PageOutcome): boolean {
   return page.lastKey !== undefined && page.lastKey !== null;
 }
 
-function isRefused(outcome: Outcome): boolean {
+function isError(outcome: Outcome): boolean {
   return outcome.refused !== undefined && outcome.refused !== null;
 }
 

@@ -1,6 +1,6 @@
-// The Scan operation: a page of the whole table or index, or of one of `TotalSegments` equal ranges of tokens, in
-// token order. The router checks the request, and sends the read from partition to partition until the page is full.
-// range-read.ts reads on a replica and makes the response.
+// The Scan operation: a page of the whole table or index, or of one of `TotalSegments` equal ranges of tokens
+// (partition key hashes), in token order. The router checks the request, and sends the read from partition to partition
+// until the page is full. range-read.ts reads on a replica and builds the response.
 import { fromHex } from "@azimuth/foundation/bytes.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { firstToken, lastToken, nextToken, numberToToken } from "@azimuth/placement/token.ts";

@@ -51,13 +51,13 @@ export function checkStartShape(start: Item, table: TableDefinition, index: Inde
 /** A Scan first checks the types against index keys: those of the scanned index, or else of all indexes in order. */
 export function checkStartOfScan(start: Item, table: TableDefinition, index: IndexDefinition | undefined): void {
   const indexes = index === undefined ? table.indexes ?? [] : [index];
-  for (const looked of indexes.toSorted((left, right) => (left.name < right.name ? -1 : 1))) {
-    for (const { name, type } of entryKeyAttributes(table, looked)) {
+  for (const candidate of indexes.toSorted((left, right) => (left.name < right.name ? -1 : 1))) {
+    for (const { name, type } of entryKeyAttributes(table, candidate)) {
       const actual = start.get(name)?.type;
       if (actual === undefined || actual === type) continue;
       throw invalidParameter(
         `Type mismatch for Index Key ${name} ` +
-          `Expected: ${type} Actual: ${actual} IndexName: ${looked.name}`,
+          `Expected: ${type} Actual: ${actual} IndexName: ${candidate.name}`,
       );
     }
   }
@@ -75,12 +75,12 @@ export function checkStartOfQuery(
   const differs = ({ name }: KeyAttribute, position: number): boolean =>
     !equalValues(start.get(name)!, partitionValues[position]!);
   const last = key.partition.length - 1;
-  if (key.partition.slice(0, last).some(differs)) throw notRestarted();
+  if (key.partition.slice(0, last).some(differs)) throw cannotRestart();
   if (sorts.some((sort, position) => !sortKeyMatches(start.get(key.sort[position]!.name) as KeyValue, sort))) {
     throw validationException("The provided starting key does not match the range key predicate");
   }
   if (!differs(key.partition[last]!, last)) return;
-  if (sorts.length > 0) throw notRestarted();
+  if (sorts.length > 0) throw cannotRestart();
   throw validationException(index === undefined && table.key.sort === undefined
     ? "The provided exclusive start key is invalid"
     : "The provided starting key is outside query boundaries based on provided conditions");
@@ -95,7 +95,7 @@ export function positionOfStart(
   return index === undefined ? positionOf(keyOfItem(table.key, start)) : entryPosition(table, index, start)!;
 }
 
-function notRestarted(): DynamoDbException {
+function cannotRestart(): DynamoDbException {
   return validationException("The query can return at most one row and cannot be restarted");
 }
 

@@ -1,6 +1,7 @@
 // Capacity units as DynamoDB charges them, and the ConsumedCapacity that responses show: a write unit is 1 KB of the
-// larger image, a read unit 4 KB (half for an eventually consistent read), each operation at least one unit; Query
-// and Scan round the sum of what they read. Source: developer guide, "DynamoDB read and write operations".
+// larger of the old and the new item, a read unit 4 KB (half for an eventually consistent read), each operation at
+// least one unit; Query and Scan round the sum of what they read. Source: developer guide, "DynamoDB read and write
+// operations".
 
 export type CapacityMode = "INDEXES" | "TOTAL" | "NONE";
 
@@ -19,7 +20,7 @@ export function vectorWriteBytes(sizeBefore: number, sizeAfter: number): number 
   return Math.max(1024, sizeBefore, sizeAfter);
 }
 
-/** Units by the names of indexes. */
+/** Consumed capacity units by index name. */
 export interface IndexUnits {
   readonly local: Readonly<Record<string, number>>;
   readonly global: Readonly<Record<string, number>>;
@@ -46,7 +47,7 @@ export function addIndexUnits(left: IndexUnits, right: IndexUnits): IndexUnits {
 
 /**
  * A ConsumedCapacity structure as JSON text; undefined when the request did not ask for it. `units` are the table's
- * own; what indexes consumed comes on top.
+ * own; the indexes' units are added to them.
  */
 export function capacityJson(
   tableName: string,

@@ -1,6 +1,7 @@
-// The checks that follow member validation (members/member-order.ts) and need no table. For each route by which values
-// and expressions arrive, this lists the stages in DynamoDB's order. A stage is the same code on every route. PartiQL
-// writes become single writes or transaction actions, and use those routes.
+// The checks that follow member validation (members/member-order.ts) and need no table. A route is a kind of request,
+// batch entry or transaction action that carries values and expressions. This file lists the validation stages of each
+// route in DynamoDB's order. A stage is the same code on every route. PartiQL writes become single writes or
+// transaction actions, and use those routes.
 import { checkItem, comparedNestingMax, nestingMax, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
@@ -24,6 +25,7 @@ export interface Content<Request> {
   readonly expressions: ParsedExpressions;
   /** The encoded item, on the routes that put one. */
   readonly item: Uint8Array | undefined;
+  /** The ExclusiveStartKey of a Query or Scan. */
   readonly start: Item | undefined;
 }
 
@@ -35,6 +37,7 @@ type AnyContent = QueryRequest & ScanRequest & {
   readonly ReturnValues?: string;
 };
 
+/** The validation stages. `runStages` shows the check that each name stands for. */
 type Stage =
   | "mix" | "item" | "key" | "keys" | "placeholders" | "deep placeholders" | "only old" | "start form" | "legacy"
   | "key condition" | "expressions" | "action expressions" | "selection" | "segments" | "start values" | "size";
@@ -54,13 +57,16 @@ const filter = [...projection, "FilterExpression"] as const;
 
 const routes = {
   PutItem: {
-    kinds: condition, reword: ofWrite,
+    kinds: condition, reword: withErrorCount,
     stages: ["mix", "item", "placeholders", "only old", "legacy", "expressions", "size"],
   },
   DeleteItem: {
-    kinds: condition, reword: ofWrite, stages: ["mix", "key", "placeholders", "only old", "legacy", "expressions"],
+    kinds: condition, reword: withErrorCount,
+    stages: ["mix", "key", "placeholders", "only old", "legacy", "expressions"],
   },
-  UpdateItem: { kinds: update, reword: ofWrite, stages: ["mix", "key", "deep placeholders", "legacy", "expressions"] },
+  UpdateItem: {
+    kinds: update, reword: withErrorCount, stages: ["mix", "key", "deep placeholders", "legacy", "expressions"],
+  },
   GetItem: { kinds: projection, stages: ["mix", "key", "placeholders", "legacy", "expressions"] },
   Query: {
     kinds: [...filter, "KeyConditionExpression"],
@@ -93,7 +99,7 @@ const tooLarge = "Item size has exceeded the maximum allowed size";
 export function readContent<Request extends object>(name: keyof typeof routes, asSent: Request): Content<Request> {
   const route: Route = routes[name];
   try {
-    return takeStages(route, asSent as Request & AnyContent);
+    return runStages(route, asSent as Request & AnyContent);
   } catch (error) {
     if (!(error instanceof DynamoDbException)) throw error;
     const reworded = withoutSize(error);
@@ -101,7 +107,7 @@ export function readContent<Request extends object>(name: keyof typeof routes, a
   }
 }
 
-function takeStages<Request extends AnyContent>({ kinds, stages }: Route, asSent: Request): Content<Request> {
+function runStages<Request extends AnyContent>({ kinds, stages }: Route, asSent: Request): Content<Request> {
   let request = asSent;
   let expressions = noExpressions;
   let placeholders: CommandPlaceholders = noExpressions;
@@ -116,7 +122,7 @@ function takeStages<Request extends AnyContent>({ kinds, stages }: Route, asSent
       case "keys": asSent.Keys.forEach(checkItem); break;
       case "placeholders": placeholders = readPlaceholders(asSent, kinds); break;
       case "deep placeholders": placeholders = readPlaceholders(asSent, kinds, nestingMax - comparedNestingMax); break;
-      case "only old": rejectImagesOfUpdate(asSent); break;
+      case "only old": rejectUpdateOnlyReturnValues(asSent); break;
       case "start form": startKey = readStartKey(asSent.ExclusiveStartKey); break;
       case "legacy": request = withoutLegacy(asSent); break;
       case "key condition": checkKeyConditionGiven(asSent); break;
@@ -131,15 +137,15 @@ function takeStages<Request extends AnyContent>({ kinds, stages }: Route, asSent
   return { request, expressions, item, start };
 }
 
-function rejectImagesOfUpdate({ ReturnValues: choice = "NONE" }: AnyContent): void {
+function rejectUpdateOnlyReturnValues({ ReturnValues: choice = "NONE" }: AnyContent): void {
   if (choice !== "NONE" && choice !== "ALL_OLD") throw validationException("ReturnValues can only be ALL_OLD or NONE");
 }
 
-function ofWrite(error: DynamoDbException): DynamoDbException {
+function withErrorCount(error: DynamoDbException): DynamoDbException {
   return error.message === tooLarge ? error : counted(error);
 }
 
-/** Only the older validator reports the size of an expression that is too long. */
+/** Only DynamoDB's older validator (../older-validator.ts) reports the size of an expression that is too long. */
 function withoutSize(error: DynamoDbException): DynamoDbException {
   const message = error.message.replace(/(?<=allowed size;) expression size: [0-9]+$/, "");
   return message === error.message ? error : validationException(message);

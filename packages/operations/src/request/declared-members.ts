@@ -1,5 +1,6 @@
-// Declares members once, with their JSON types and the constraints of the API's model. It serves operations that only
-// check a member and never use it; the others state their constraints one by one, in the order that was recorded.
+// Declares request members once, with their JSON types and the constraints of the API's model. It serves operations
+// that only check a member and never use it; the others state their constraints one by one, in the order that was
+// observed on DynamoDB.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
 import type { Members, Shape } from "./request-shape.ts";
@@ -17,7 +18,10 @@ export function shapesOf(members: DeclaredMembers): Members {
   return Object.fromEntries(Object.entries(members).map(([name, { shape }]) => [name, shape]));
 }
 
-/** `request` was read by `shapesOf(members)`. `prefix`: the path before the members, with its dot. */
+/**
+ * Adds the constraint violations of a request that was read with `shapesOf(members)`. `prefix` is the path before the
+ * members, with its dot.
+ */
 export function constrainDeclared(
   violations: ConstraintList, request: object, members: DeclaredMembers, prefix = "",
 ): void {

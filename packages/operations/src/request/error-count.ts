@@ -11,9 +11,9 @@ export function checkEnumValue(value: string | undefined, path: string, allowed:
   );
 }
 
-/** Adds the error count to an error's message. A malformed attribute value is never counted. */
+/** Adds the error count to an error's message. The error for a malformed attribute value never has one. */
 export function counted(error: DynamoDbException): DynamoDbException {
-  const stays = error.type !== "ValidationException" || error instanceof MalformedValueException
+  const isUnchanged = error.type !== "ValidationException" || error instanceof MalformedValueException
     || /^[0-9]+ validation errors? detected: /.test(error.message);
-  return stays ? error : validationException(`1 validation error detected: ${error.message}`);
+  return isUnchanged ? error : validationException(`1 validation error detected: ${error.message}`);
 }

@@ -1,5 +1,5 @@
-// The expressions of a request: validated in the router, sent in the command as text with their names and values, and
-// compiled again (from a cache) where they are evaluated.
+// The expressions of a request: validated in the router, sent to the storage node in the command, as text with their
+// names and values, and compiled again (from a cache) where they are evaluated.
 //
 // Validation follows DynamoDB's order: mutually exclusive parameters; each name and value; names and values without an
 // expression; each expression in turn; unused placeholders.
@@ -136,7 +136,7 @@ export function parseActionExpressions(
   action: ExpressionParameters,
   kinds: readonly ExpressionKind[],
 ): ParsedExpressions {
-  const { ExpressionAttributeNames: _idle, ...rest } = action;
+  const { ExpressionAttributeNames: _unused, ...rest } = action;
   return parseExpressions(kinds.some((kind) => action[kind] !== undefined) ? action : rest, kinds);
 }
 
@@ -159,13 +159,13 @@ export function parseTranslated<Request extends ExpressionParameters>(
 }
 
 /** The placeholders of a command, ready for evaluation. */
-export function bindPlaceholders(carried: {
+export function bindPlaceholders(command: {
   readonly names?: Readonly<Record<string, string>> | undefined;
   readonly values?: Uint8Array | undefined;
 }): Bindings {
   return {
-    names: carried.names === undefined || carried.names === null ? noNames : new Map(Object.entries(carried.names)),
-    values: carried.values === undefined || carried.values === null ? noValues : decodeValues(carried.values),
+    names: command.names === undefined || command.names === null ? noNames : new Map(Object.entries(command.names)),
+    values: command.values === undefined || command.values === null ? noValues : decodeValues(command.values),
   };
 }
 

@@ -1,11 +1,12 @@
-// The iteration order of Java's hash tables, which is visible wherever DynamoDB's older validator is involved: in which
-// attribute's error is reported first, and in the number sets that statements and change streams return.
+// The iteration order of Java's hash tables, which is visible wherever the older of DynamoDB's two request validators
+// is involved: in which attribute's error is reported first, and in the number sets that statements and change streams
+// return.
 
 const numberSet = /(?<=\{"NS":\[")[^\]]+(?="\])/g;
 
 /** Returns the names in the iteration order of a HashMap that was sized for them. */
 export function hashOrder(names: readonly string[]): readonly string[] {
-  return inSlots(names, Math.floor(names.length / 0.75 + 1), (name) => {
+  return inBucketOrder(names, Math.floor(names.length / 0.75 + 1), (name) => {
     let hash = 0;
     for (let at = 0; at < name.length; at++) hash = (Math.imul(31, hash) + name.charCodeAt(at)) | 0;
     return hash;
@@ -17,7 +18,7 @@ export function withHashedSets(json: string): string {
   if (!json.includes('{"NS":[')) return json;
   return json.replace(numberSet, (members) => {
     const numbers = members.split('","');
-    return inSlots(numbers, Math.max(16, numbers.length / 0.75), hashOfDecimal).join('","');
+    return inBucketOrder(numbers, Math.max(16, numbers.length / 0.75), hashOfDecimal).join('","');
   });
 }
 
@@ -33,9 +34,11 @@ function hashOfDecimal(number: string): number {
   return (Math.imul(number.startsWith("-") ? -31 : 31, hash) + digits.length - whole.length) | 0;
 }
 
-function inSlots(texts: readonly string[], slotsMin: number, hashOf: (text: string) => number): readonly string[] {
-  const mask = 2 ** Math.ceil(Math.log2(slotsMin)) - 1;
-  const slotOf = (hash: number): number => (hash ^ (hash >>> 16)) & mask;
-  return texts.map((text) => ({ text, slot: slotOf(hashOf(text)) }))
+function inBucketOrder(
+  texts: readonly string[], bucketsMin: number, hashOf: (text: string) => number,
+): readonly string[] {
+  const mask = 2 ** Math.ceil(Math.log2(bucketsMin)) - 1;
+  const bucketOf = (hash: number): number => (hash ^ (hash >>> 16)) & mask;
+  return texts.map((text) => ({ text, slot: bucketOf(hashOf(text)) }))
     .toSorted((left, right) => left.slot - right.slot).map(({ text }) => text);
 }

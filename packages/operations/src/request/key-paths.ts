@@ -12,7 +12,7 @@ import type { ExpressionParameters } from "./expressions.ts";
 
 export function checkKeyPaths(request: ExpressionParameters, bindings: Bindings, table: TableDefinition): void {
   const { UpdateExpression, ConditionExpression, FilterExpression, ProjectionExpression } = request;
-  if (![UpdateExpression, ConditionExpression, FilterExpression, ProjectionExpression].some(hasSteps)) return;
+  if (![UpdateExpression, ConditionExpression, FilterExpression, ProjectionExpression].some(mayHaveNestedPath)) return;
   const paths = nestedPaths(request, bindings);
   if (paths.length === 0) return;
   const name = keyNames(table.key).find((keyName) => paths.some((path) => path[0] === keyName));
@@ -23,7 +23,7 @@ export function checkKeyPaths(request: ExpressionParameters, bindings: Bindings,
 }
 
 /** A path leads into an attribute only by a dot or a bracket in the text. */
-function hasSteps(expression: string | undefined): boolean {
+function mayHaveNestedPath(expression: string | undefined): boolean {
   return expression !== undefined && (expression.includes(".") || expression.includes("["));
 }
 

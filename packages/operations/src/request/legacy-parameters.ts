@@ -1,5 +1,5 @@
 // The parameters that expressions replaced (Expected, AttributeUpdates, QueryFilter, ScanFilter, AttributesToGet),
-// translated into expressions in the router: nodes know expressions only. The texts differ only in how many
+// translated into expressions in the router: storage nodes evaluate only expressions. The texts differ only in how many
 // placeholders they have, so the caches of compiled expressions serve them well.
 //
 // KeyConditions is read by key-range.ts; its conditions are validated here like the others.
@@ -235,29 +235,29 @@ function checkedExpectations(expected: ByAttribute<LegacyExpectation>): ByAttrib
 
 function checkedExpectation(name: string, expectation: LegacyExpectation): LegacyCondition {
   const { ComparisonOperator, AttributeValueList, Exists, Value } = expectation;
-  const refuse = (what: string): never => {
+  const reject = (what: string): never => {
     throw invalidParameter(`${what} for Attribute: ${name}`);
   };
   if (AttributeValueList !== undefined && Value !== undefined) {
-    refuse("Value and AttributeValueList cannot be used together");
+    reject("Value and AttributeValueList cannot be used together");
   }
   checkEnumValue(ComparisonOperator, `expected.${name}.member.comparisonOperator`, comparisonOperators);
   if (ComparisonOperator !== undefined) {
-    if (Exists !== undefined) refuse("Exists and ComparisonOperator cannot be used together");
+    if (Exists !== undefined) reject("Exists and ComparisonOperator cannot be used together");
     const list = AttributeValueList ?? (Value === undefined ? undefined : [Value]);
     const needsValue = ComparisonOperator !== "NULL" && ComparisonOperator !== "NOT_NULL";
     if (needsValue && list === undefined) {
-      refuse(`Value or AttributeValueList must be used with ComparisonOperator: ${ComparisonOperator}`);
+      reject(`Value or AttributeValueList must be used with ComparisonOperator: ${ComparisonOperator}`);
     }
     checkValues(ComparisonOperator, list ?? []);
     return { ComparisonOperator, AttributeValueList: list ?? [] };
   }
-  if (AttributeValueList !== undefined) refuse("AttributeValueList can only be used with a ComparisonOperator");
+  if (AttributeValueList !== undefined) reject("AttributeValueList can only be used with a ComparisonOperator");
   if (Exists === false) {
-    if (Value !== undefined) refuse("Value cannot be used when Exists is false");
+    if (Value !== undefined) reject("Value cannot be used when Exists is false");
     return { ComparisonOperator: "NULL" };
   }
-  if (Value === undefined) refuse(`Value must be provided when Exists is ${Exists ?? "null"}`);
+  if (Value === undefined) reject(`Value must be provided when Exists is ${Exists ?? "null"}`);
   parseValue(Value);
   return { ComparisonOperator: "EQ", AttributeValueList: [Value] };
 }

@@ -1,7 +1,7 @@
-// Validates attribute values as DynamoDB's older validator does: numbers are parsed like Java's BigDecimal, duplicate
-// set members are shown as sent, and map members are visited in hash map order. Statement parameters are always
-// validated this way; other values only if their request has one that the newer validator cannot parse
-// (older-validator.ts). Only rejected requests are checked again here, so valid requests pay nothing.
+// Validates attribute values as the older of DynamoDB's two request validators does: numbers are parsed like Java's
+// BigDecimal, duplicate set members are shown as sent, and map members are visited in hash map order. Statement
+// parameters are always validated this way; other values only if their request has one that the newer validator cannot
+// parse (older-validator.ts). Only rejected requests are checked again here, so valid requests pay nothing.
 import {
   comparedNestingMax, nestingMax, parseValue, rejectNullMember, soleType, tooManyLevels, type Json, type JsonObject,
 } from "@azimuth/model/attribute-json.ts";

@@ -1,6 +1,6 @@
-// Computes the position of an item: the token of its partition key, and its key below the table's prefix. The token
-// is a function of the partition key's bytes as they are on disk, so that equal keys have one token however they
-// were written.
+// Computes the position of an item: the token (hash) of its partition key, and its storage key without the table's
+// prefix. The token is a function of the partition key's bytes as they are on disk, so that equal keys have one token
+// however they were written.
 import type { Key, KeyValue } from "@azimuth/model/key.ts";
 import { tokenOf } from "@azimuth/placement/token.ts";
 import { encodeKeyAttribute, itemKey } from "@azimuth/storage/keys/item-key.ts";

@@ -1,5 +1,5 @@
-// Finds a duplicate name in a JSON object of a request. DynamoDB rejects duplicates, except among the members of an M,
-// whereas JSON.parse silently keeps the last value.
+// Finds a duplicate name in a JSON object of a request. DynamoDB rejects duplicates, except among the members of a map
+// value (type M), whereas JSON.parse silently keeps the last value.
 //
 // No SDK sends such a request, so the text is scanned again only if necessary. A body no longer than the minimal
 // encoding of its parsed document cannot contain a dropped member. In a body with white space or escapes, the strings

@@ -5,7 +5,7 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { Outcome } from "../operation.ts";
 
-/** An object of the members that are not undefined; values are JSON text. */
+/** Returns the JSON text of an object with the members that are not undefined. Their values are JSON text. */
 export function objectText(members: { readonly [name: string]: string | undefined }): string {
   let text = "";
   for (const name in members) {
@@ -16,7 +16,7 @@ export function objectText(members: { readonly [name: string]: string | undefine
   return text === "" ? "{}" : `${text}}`;
 }
 
-/** Throws the exception for an outcome that is an error. */
+/** Throws the exception for a command's result if that is an error, which is in `refused`. */
 export function throwIfRejected(outcome: Pick<Outcome, "refused">): void {
   const { refused } = outcome;
   if (refused === undefined || refused === null) return;

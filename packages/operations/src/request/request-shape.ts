@@ -19,6 +19,7 @@ export type Shape =
   | "AttributeValue"
   /** A map from names to attribute values. */
   | "Attributes"
+  /** With `parameterized`, a scalar in place of the list is rejected with an empty message. */
   | { readonly list: Shape; readonly parameterized?: boolean }
   /** With `keepsNull`, null members are kept, so that the code that reads the map can reject them. */
   | { readonly map: Shape; readonly keepsNull?: boolean }
@@ -29,7 +30,7 @@ export type Shape =
 
 export type Members = { readonly [name: string]: Shape };
 
-/** The declared members of a request that are set. */
+/** Checks the JSON types of a request, and returns its declared members that are not null. */
 export function readRequest<Request>(input: Json, members: Members): Request {
   if (isJsonObject(input)) return readMembers(input, members) as Request;
   if (input === null) throw serializationException("Request payload does not contain the input model");

@@ -1,15 +1,15 @@
-// Checks the ResourceArn of the operations on tags and policies, which is always the ARN of a table or a stream.
-// Errors in it are reported in DynamoDB's order (measured: packages/operations/docs/messages.md, Q).
+// Checks the ResourceArn of the operations on tags and policies, which is always the ARN of a table or a stream. Errors
+// in it are reported in DynamoDB's order (measured: packages/operations/docs/messages.md, source Q).
 import { DynamoDbException, invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { ParseContext } from "../operation.ts";
 import { throwIfRejected } from "./reply-text.ts";
 import { accessDenied, namePattern } from "./table-name.ts";
 
-const arnForm = new RegExp(`^arn:[a-z-]+:dynamodb:([a-z0-9-]+):([0-9]{12}):table/(${namePattern})(?:/(index|stream)/.+)?$`);
+const arnPattern = new RegExp(`^arn:[a-z-]+:dynamodb:([a-z0-9-]+):([0-9]{12}):table/(${namePattern})(?:/(index|stream)/.+)?$`);
 
 /** The errors for a resource in another region or account. */
-const elsewhere = {
+const foreignErrors = {
   tags: {
     region: (arn: string) => validationException(`Invalid TableArn: Invalid ResourceArn provided as input ${arn}`),
     account: accessDenied,
@@ -23,19 +23,19 @@ const elsewhere = {
 
 /** Returns the table name. Throws unless the ARN could name a table in this cluster. */
 export function tableOfArn(
-  arn: string, { region, accountId }: ParseContext, purpose: keyof typeof elsewhere,
+  arn: string, { region, accountId }: ParseContext, purpose: keyof typeof foreignErrors,
 ): string {
   if (!arn.startsWith("arn:")) throw invalidParameter(`ARNs must start with 'arn:': ${arn}`);
-  const parts = arnForm.exec(arn);
+  const parts = arnPattern.exec(arn);
   if (parts === null) throw invalidParameter(`Provided Arn is not a DynamoDB resource arn: ${arn}`);
-  const [, ofRegion, ofAccount, table, below] = parts;
-  if (below === "index") {
+  const [, ofRegion, ofAccount, table, subresource] = parts;
+  if (subresource === "index") {
     throw invalidParameter("Invalid resource arn provided, only table or stream is accepted. " +
       `Provided resource arn: ${arn}`);
   }
-  if (ofRegion !== region) throw elsewhere[purpose].region(arn);
-  if (ofAccount !== accountId) throw elsewhere[purpose].account();
-  if (below === "stream") throw resourceNotFound(arn);
+  if (ofRegion !== region) throw foreignErrors[purpose].region(arn);
+  if (ofAccount !== accountId) throw foreignErrors[purpose].account();
+  if (subresource === "stream") throw resourceNotFound(arn);
   return table as string;
 }
 

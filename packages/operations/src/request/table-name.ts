@@ -13,7 +13,7 @@ export const nameRequired = "The parameter 'TableName' is required but was not p
 const plainName = /^[a-zA-Z0-9_.-]{3,255}$/;
 const arnPattern = /^arn:[a-z-]+:dynamodb:([a-z0-9-]+):([0-9]{12}):table\/([a-zA-Z0-9_.-]+)$/;
 /** Matches the ARN of any DynamoDB resource. ARNs of resources other than tables get different error messages. */
-const resourceForm = /^arn:([^:]+):dynamodb:([^:]+):[0-9]{12}:([^:/]+)\/[a-zA-Z0-9_.-]{3,255}$/;
+const resourcePattern = /^arn:([^:]+):dynamodb:([^:]+):[0-9]{12}:([^:/]+)\/[a-zA-Z0-9_.-]{3,255}$/;
 export const arnRule = "Valid ARN format is 'arn:<awsPartition>:<vendor>:<region>:<subscriber>:resourceType/resourceName', " +
   `where Resource name must have length less than or equal to ${tableNameLengthMax}, Resource name must have length ` +
   `greater than or equal to ${tableNameLengthMin}, Resource name must satisfy regular expression pattern: ` +
@@ -42,7 +42,7 @@ export function constrainTableName(constraints: ConstraintList, name: unknown, p
   constraints.length(name, path, name === "" ? 1 : tableNameLengthMin, tableNameLengthMax);
 }
 
-/** The name in a TableName; undefined for the ARN of another region or account. */
+/** Returns the name in a TableName, which may be an ARN, or undefined for the ARN of another region or account. */
 export function nameOfTable(nameOrArn: string, context: ParseContext): string | undefined {
   if (!nameOrArn.startsWith("arn:")) return nameOrArn;
   const arn = arnPattern.exec(nameOrArn);
@@ -62,7 +62,7 @@ export function checkTableName(name: string | undefined, context: ParseContext):
 
 function checkTableArn(arn: string, { region }: ParseContext): void {
   const constraints = new ConstraintList();
-  const [, partition, ofRegion, type] = resourceForm.exec(arn) ?? [];
+  const [, partition, ofRegion, type] = resourcePattern.exec(arn) ?? [];
   if (partition === undefined) constraints.fail(arn, "tableName", arnRule);
   constraints.throwIfAny();
   const wrong = !partition?.startsWith("aws") ? "AWS partition"
@@ -83,7 +83,7 @@ export function accessDenied(): DynamoDbException {
   return new DynamoDbException("AccessDeniedException", "Access is denied");
 }
 
-/** A table that a request on items names, and the path at which it does. */
+/** A table name in an item request, and the path of the member that holds it. */
 export interface NamedTable {
   readonly name: string;
   readonly path: string;

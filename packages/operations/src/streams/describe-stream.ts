@@ -1,6 +1,6 @@
 // DescribeStream: a stream and its shards. Each partition of the table knows its current and past shards. The router
-// queries the partitions in turn, as for a Scan, and lists the shards in order of creation. A client therefore never
-// sees a shard closed by a split before its children exist.
+// queries the partitions one after another, as for a Scan, and lists the shards in order of creation. A client
+// therefore never sees a shard closed by a split before its children exist.
 import { firstToken, nextToken } from "@azimuth/placement/token.ts";
 import { shardsPerPageMax } from "@azimuth/streams/limits.ts";
 import { sequenceNumber } from "@azimuth/streams/sequence-number.ts";
@@ -53,10 +53,10 @@ function reply(
 ): string {
   for (const outcome of outcomes) throwIfRejected(outcome);
   const { Limit = shardsPerPageMax, ExclusiveStartShardId: start = "", ShardFilter } = request;
-  const after = (outcomes as readonly ShardsOutcome[]).flatMap(({ shards }) => shards)
+  const remaining = (outcomes as readonly ShardsOutcome[]).flatMap(({ shards }) => shards)
     .filter(({ id, parent }) => id > start && (ShardFilter?.ShardId === undefined || parent === ShardFilter.ShardId))
     .toSorted((left, right) => (left.id < right.id ? -1 : 1));
-  const page = after.slice(0, Limit);
+  const page = remaining.slice(0, Limit);
   const { table: { key }, stream: { label, status, view }, tableName, arn } = found;
   return JSON.stringify({
     StreamDescription: {
@@ -71,7 +71,7 @@ function reply(
         ...(key.sort === undefined || key.sort === null ? [] : [{ AttributeName: key.sort.name, KeyType: "RANGE" }]),
       ],
       Shards: page.map((shard) => ({ ...describeShard(shard), StreamViewType: showsView ? shard.view : undefined })),
-      LastEvaluatedShardId: after.length > page.length ? page.at(-1)?.id : undefined,
+      LastEvaluatedShardId: remaining.length > page.length ? page.at(-1)?.id : undefined,
     },
   });
 }

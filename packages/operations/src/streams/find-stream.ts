@@ -6,7 +6,7 @@ import { isStreamKept } from "@azimuth/streams/limits.ts";
 import type { ParseContext } from "../operation.ts";
 import { namePattern, tableArn } from "../request/table-name.ts";
 
-const arnForm = new RegExp(`^(arn:[a-z-]+:dynamodb:[a-z0-9-]+:[0-9]{12}:table/${namePattern})/stream/([^/]+)$`);
+const arnPattern = new RegExp(`^(arn:[a-z-]+:dynamodb:[a-z0-9-]+:[0-9]{12}:table/${namePattern})/stream/([^/]+)$`);
 
 export interface FoundStream {
   readonly table: TableDefinition;
@@ -35,26 +35,28 @@ export function compareStreams(
   return left.stream.label === right.stream.label ? 0 : left.stream.label > right.stream.label ? -1 : 1;
 }
 
-/** Throws if no stream has the ARN. `missing` is the operation's message for that case. */
-export function findStream(arn: string, context: ParseContext, missing: string): FoundStream {
-  if (!arnForm.test(arn)) throw invalidArn();
+/** Throws if no stream has the ARN. `notFoundMessage` is the operation's message for that case. */
+export function findStream(arn: string, context: ParseContext, notFoundMessage: string): FoundStream {
+  if (!arnPattern.test(arn)) throw invalidArn();
   const found = streamsOf(context).find((stream) => stream.arn === arn);
   if (found !== undefined) return found;
-  throw new DynamoDbException("ResourceNotFoundException", `Requested resource not found: ${missing}`);
+  throw new DynamoDbException("ResourceNotFoundException", `Requested resource not found: ${notFoundMessage}`);
 }
 
 export function invalidArn(): DynamoDbException {
   return validationException("Invalid StreamArn");
 }
 
-/** The ARN, or the iterator that begins with one, of an unchecked request: for RouterOperation.tableNames. */
+/**
+ * Returns the stream ARN in an unvalidated request (a shard iterator begins with one), for RouterOperation.tableNames.
+ */
 export function mentionedStream(input: unknown): readonly string[] {
   const request = (input ?? {}) as { readonly StreamArn?: unknown; readonly ShardIterator?: unknown };
   const named = request.StreamArn ?? request.ShardIterator;
   return typeof named === "string" ? [named.split("|", 1)[0] as string] : [];
 }
 
-/** `called` is the message's word for the limit, which differs in ListStreams. */
-export function aboveMaximum(maximum: number, called = "maximum"): Error {
-  return invalidParameter(`Limit cannot be greater than the ${called}: ${maximum}`);
+/** `limitName` is the message's word for the limit, which differs in ListStreams. */
+export function aboveMaximum(maximum: number, limitName = "maximum"): Error {
+  return invalidParameter(`Limit cannot be greater than the ${limitName}: ${maximum}`);
 }

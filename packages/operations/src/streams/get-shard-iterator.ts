@@ -24,7 +24,7 @@ const members: Members = {
   StreamArn: "String", ShardId: "String", ShardIteratorType: "String", SequenceNumber: "String",
 };
 /** How far a client's clock may be ahead. */
-const aheadMsMax = 1000;
+const clockSkewMsMax = 1000;
 
 export const getShardIteratorOnRouter: RouterOperation = {
   name: "GetShardIterator", tableNames: mentionedStream, parse,
@@ -49,7 +49,7 @@ function parse(input: unknown, context: ParseContext): StreamReadPlan {
     next: () => undefined,
     reply([outcome]) {
       throwIfRejected(outcome as ShardPositionOutcome);
-      if (SequenceNumber !== undefined && !hasSequence(start)) throw needless("SequenceNumber");
+      if (SequenceNumber !== undefined && !hasSequence(start)) throw unexpectedMember("SequenceNumber");
       const { position } = outcome as ShardPositionOutcome;
       const iterator = { streamArn: StreamArn, shardId: shard, position, madeAt: context.now ?? 0 };
       return JSON.stringify({ ShardIterator: writeIterator(iterator) });
@@ -61,7 +61,7 @@ export function noShard(): DynamoDbException {
   return new DynamoDbException("ResourceNotFoundException", "Requested resource not found: Shard does not exist");
 }
 
-function needless(member: "SequenceNumber" | "Timestamp"): DynamoDbException {
+function unexpectedMember(member: "SequenceNumber" | "Timestamp"): DynamoDbException {
   return invalidParameter(`${member} should not be passed for this iterator type`);
 }
 
@@ -88,21 +88,21 @@ function startOf(
       if (time === undefined || time <= 0) {
         throw invalidParameter("Valid timestamp must be provided when the iterator type is AT_TIMESTAMP");
       }
-      if (sequence !== undefined) throw needless("SequenceNumber");
-      if (time > now + aheadMsMax) {
+      if (sequence !== undefined) throw unexpectedMember("SequenceNumber");
+      if (time > now + clockSkewMsMax) {
         throw invalidParameter("Timestamp parameter cannot be greater than the current timestamp");
       }
       return { type: "AT_TIMESTAMP", time };
     case "AT_SEQUENCE_NUMBER":
     case "AFTER_SEQUENCE_NUMBER": {
       if (sequence === undefined) throw invalidParameter("SequenceNumber cannot be null");
-      if (time !== undefined) throw needless("Timestamp");
+      if (time !== undefined) throw unexpectedMember("Timestamp");
       const position = readSequenceNumber(sequence);
       if (position === undefined) throw validationException("Invalid SequenceNumber");
       return { type: type as "AT_SEQUENCE_NUMBER", ...position };
     }
     default:
-      if (time !== undefined) throw needless("Timestamp");
+      if (time !== undefined) throw unexpectedMember("Timestamp");
       return { type: type as "LATEST" };
   }
 }

@@ -1,4 +1,5 @@
-// ListStreams: the change streams of all tables or of one. The router responds from its copy of the cluster map.
+// ListStreams: the change streams of all tables or of one. The router responds from its copy of the cluster map, which
+// has all table definitions.
 import { streamsPerPageMax } from "@azimuth/streams/limits.ts";
 import type { ParseContext } from "../operation.ts";
 import type { Plan, RouterOperation } from "../plan.ts";
@@ -24,15 +25,15 @@ function parse(input: unknown, context: ParseContext): Plan {
   const { TableName, Limit: limit = streamsPerPageMax, ExclusiveStartStreamArn: start } = request;
   const name = TableName === undefined ? undefined : nameOfTable(TableName, context);
   const [, startTable, label = ""] = /:table\/([^/]+)\/stream\/(.+)$/.exec(start ?? "") ?? [];
-  const after = streamsOf(context)
+  const remaining = streamsOf(context)
     .filter(({ tableName }) => TableName === undefined || tableName === name)
     // The stream at which the last page ended may be gone.
     .filter((stream) => startTable === undefined
       || compareStreams(stream, { tableName: startTable, stream: { label } }) > 0);
-  const page = after.slice(0, limit);
+  const page = remaining.slice(0, limit);
   return respondImmediately({
     Streams: page.map(({ arn, tableName, stream }) =>
       ({ StreamArn: arn, TableName: tableName, StreamLabel: stream.label })),
-    LastEvaluatedStreamArn: after.length > limit ? page.at(-1)?.arn : undefined,
+    LastEvaluatedStreamArn: remaining.length > limit ? page.at(-1)?.arn : undefined,
   });
 }

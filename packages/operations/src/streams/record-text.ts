@@ -1,5 +1,5 @@
-// The JSON of a stream record, made from its binary form. `Keys` are taken from an image, or from the item's key where
-// the record shows none; a record's size is that of its keys and images.
+// Builds the JSON of a stream record from its binary form. `Keys` are taken from an image, or from the item's key if
+// the record has no image; a record's size is that of its keys and images.
 import { createHash } from "node:crypto";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";
@@ -12,6 +12,7 @@ import { objectText } from "../request/reply-text.ts";
 import type { FoundStream } from "./find-stream.ts";
 import { withHashedSets } from "../request/hash-order.ts";
 
+/** The stream, shard and position that a record comes from. */
 export interface RecordPlace {
   readonly found: FoundStream;
   readonly region: string;
@@ -59,7 +60,7 @@ function keysOf({ key, before, after }: StreamRecord, { partition, sort }: KeySc
   }
   const { partitionKey, sortKey } = decodeItemKey(key as Uint8Array, partition.type, sort?.type);
   const values = [partitionKey, sortKey];
-  return new Map(attributes.map((attribute, place) => [attribute.name, valueOf(attribute, values[place])]));
+  return new Map(attributes.map((attribute, at) => [attribute.name, valueOf(attribute, values[at])]));
 }
 
 function valueOf({ type }: KeyAttribute, value: string | Uint8Array | undefined): AttributeValue {

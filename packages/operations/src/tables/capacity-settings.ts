@@ -57,7 +57,7 @@ export function constrainBillingMode(
   constraints.oneOf(mode, path, ["PROVISIONED", "PAY_PER_REQUEST"]);
 }
 
-/** `prefix`: the path before the member, with its dot. */
+/** `prefix` is the path before the member, with its dot. */
 export function constrainProvisioned(
   constraints: ConstraintList,
   provisioned: ProvisionedThroughput | undefined,
@@ -158,11 +158,11 @@ export function furtherCapacityAtCreation(
     ["Read", warm?.readUnits, start.readUnits], ["Write", warm?.writeUnits, start.writeUnits],
   ] as const) {
     if (units === undefined || units >= least) continue;
-    const than = mode === "PROVISIONED"
+    const minimumName = mode === "PROVISIONED"
       ? `${direction}CapacityUnits of ProvisionedThroughput`
       : `initial throughput for OnDemand. See: ${initialThroughputPage}`;
     throw invalidParameter(
-      `Requested ${direction}UnitsPerSecond for WarmThroughput for ${warmOwner(owner)} is lower than ${than}`,
+      `Requested ${direction}UnitsPerSecond for WarmThroughput for ${warmOwner(owner)} is lower than ${minimumName}`,
     );
   }
   const maximum = onDemandMaximumOf(settings);
@@ -189,14 +189,14 @@ export function throughputOf(provisioned: ProvisionedThroughput | undefined): Th
 
 /** Returns the on-demand maximums that the request sets, or undefined if it sets none. */
 export function onDemandMaximumOf({ OnDemandThroughput }: CapacityOfOne): OnDemandMaximum | undefined {
-  return someUnits(OnDemandThroughput?.MaxReadRequestUnits, OnDemandThroughput?.MaxWriteRequestUnits);
+  return definedUnits(OnDemandThroughput?.MaxReadRequestUnits, OnDemandThroughput?.MaxWriteRequestUnits);
 }
 
 export function warmUnitsOf({ WarmThroughput }: CapacityOfOne): Partial<Throughput> | undefined {
-  return someUnits(WarmThroughput?.ReadUnitsPerSecond, WarmThroughput?.WriteUnitsPerSecond);
+  return definedUnits(WarmThroughput?.ReadUnitsPerSecond, WarmThroughput?.WriteUnitsPerSecond);
 }
 
-function someUnits(readUnits: number | undefined, writeUnits: number | undefined): Partial<Throughput> | undefined {
+function definedUnits(readUnits: number | undefined, writeUnits: number | undefined): Partial<Throughput> | undefined {
   if (readUnits === undefined && writeUnits === undefined) return undefined;
   return { ...(readUnits === undefined ? {} : { readUnits }), ...(writeUnits === undefined ? {} : { writeUnits }) };
 }

@@ -50,17 +50,19 @@ function parseInsights(input: unknown, context: ParseContext, isUpdate: boolean)
   const { IndexName, ContributorInsightsAction: action, ContributorInsightsMode: mode } = request;
   const name = namedTable(request.TableName, context);
   if (!isUpdate) return respondAboutTable(name, (table) => describe(table, IndexName));
-  const kept = action === "ENABLE" ? (mode as KeyInsights["mode"] | undefined) ?? modes[0] : undefined;
+  const newMode = action === "ENABLE" ? (mode as KeyInsights["mode"] | undefined) ?? modes[0] : undefined;
   return {
     kind: "control",
-    command: { operation: "SetInsights", name, index: IndexName, mode: kept },
+    command: { operation: "SetInsights", name, index: IndexName, mode: newMode },
     reply(outcome) {
       throwIfRejected(outcome);
       const { table } = outcome as TableOutcome;
       const isUnchanged = "ignored" in outcome && outcome.ignored === true;
-      const status = kept === undefined ? isUnchanged ? "DISABLED" : "DISABLING" : isUnchanged ? "ENABLED" : "ENABLING";
+      const status = newMode === undefined
+        ? isUnchanged ? "DISABLED" : "DISABLING"
+        : isUnchanged ? "ENABLED" : "ENABLING";
       return JSON.stringify({
-        TableName: table.name, IndexName, ContributorInsightsStatus: status, ContributorInsightsMode: kept,
+        TableName: table.name, IndexName, ContributorInsightsStatus: status, ContributorInsightsMode: newMode,
       });
     },
   };

@@ -52,7 +52,7 @@ const members: Members = {
   ...settingsMembers,
 };
 
-const notBuilt = ["GlobalTableSourceArn"] as const;
+const unimplemented = ["GlobalTableSourceArn"] as const;
 
 export const createTableOnRouter: RouterOperation = { name: "CreateTable", tableNames: mentionedTable, parse };
 
@@ -102,10 +102,10 @@ function parse(input: unknown, context: ParseContext): ControlPlan {
 function newIndexesOf(
   request: CreateTableRequest, key: KeySchema, billingMode: NewTable["billingMode"], region: string,
 ): readonly NewIndex[] {
-  const { VectorIndexes: ofVectors, AttributeDefinitions: definitions } = request;
-  const indexes = readIndexes(request, key, billingMode, region, readSearchSchemas(ofVectors ?? [], definitions));
+  const { VectorIndexes: vectorIndexes, AttributeDefinitions: definitions } = request;
+  const indexes = readIndexes(request, key, billingMode, region, readSearchSchemas(vectorIndexes ?? [], definitions));
   const names = new Set(indexes.map(({ name }) => name));
-  return [...indexes, ...readVectorIndexes(ofVectors, definitions, billingMode, names)];
+  return [...indexes, ...readVectorIndexes(vectorIndexes, definitions, billingMode, names)];
 }
 
 function keySchemaOf(request: CreateTableRequest): KeySchema {
@@ -144,9 +144,9 @@ function keySchemaOf(request: CreateTableRequest): KeySchema {
 }
 
 function rejectUnimplemented(input: Readonly<Record<string, unknown>>): void {
-  const refused = notBuilt.filter((member) => input[member] !== undefined && input[member] !== null);
-  if (refused.length === 0) return;
-  throw invalidParameter(`${refused.join(", ")}: not supported by this version of Azimuth`);
+  const present = unimplemented.filter((member) => input[member] !== undefined && input[member] !== null);
+  if (present.length === 0) return;
+  throw invalidParameter(`${present.join(", ")}: not supported by this version of Azimuth`);
 }
 
 /** Without indexes, every attribute must be in the table's key. With indexes, `readIndexes` checks for unused ones. */

@@ -21,14 +21,14 @@ export const encryptionMembers: Members = {
   SSESpecification: { members: { Enabled: "Boolean", SSEType: "String", KMSMasterKeyId: "String" } },
 };
 
-const keyIdForm = /^(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|mrk-[0-9a-f]{32})$/;
-const aliasForm = /^alias\/[a-zA-Z0-9/_-]+$/;
-const arnForm = /^arn:[a-z-]+:kms:([a-z0-9-]+):([0-9]{12}):(.+)$/;
+const keyIdPattern = /^(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|mrk-[0-9a-f]{32})$/;
+const aliasPattern = /^alias\/[a-zA-Z0-9/_-]+$/;
+const arnPattern = /^arn:[a-z-]+:kms:([a-z0-9-]+):([0-9]{12}):(.+)$/;
 
 export function constrainEncryption(constraints: ConstraintList, request: EncryptionSettings): void {
-  const { SSESpecification: asked } = request;
-  constraints.oneOf(asked?.SSEType, "sSESpecification.sSEType", ["AES256", "KMS"]);
-  constraints.length(asked?.KMSMasterKeyId, "sSESpecification.kMSMasterKeyId", 1);
+  const { SSESpecification: specification } = request;
+  constraints.oneOf(specification?.SSEType, "sSESpecification.sSEType", ["AES256", "KMS"]);
+  constraints.length(specification?.KMSMasterKeyId, "sSESpecification.kMSMasterKeyId", 1);
 }
 
 /** Returns the KMSMasterKeyId of an unchecked request that creates, changes, restores or imports a table. */
@@ -42,10 +42,10 @@ export function chosenKeyIn(input: unknown): unknown {
 
 /** Returns the requested encryption, or undefined if the request does not specify it. */
 export function encryptionOf(
-  { SSESpecification: asked }: EncryptionSettings, context: ParseContext,
+  { SSESpecification: specification }: EncryptionSettings, context: ParseContext,
 ): EncryptionChange | undefined {
-  if (asked === undefined) return undefined;
-  const { Enabled, SSEType, KMSMasterKeyId } = asked;
+  if (specification === undefined) return undefined;
+  const { Enabled, SSEType, KMSMasterKeyId } = specification;
   if (Enabled === false) {
     if (SSEType !== undefined) throw invalidSettings("SSEType can not be specified if Enabled is false");
     if (KMSMasterKeyId !== undefined) throw invalidSettings("KMSMasterKeyId can not be specified if Enabled is false");
@@ -56,20 +56,20 @@ export function encryptionOf(
     throw invalidSettings("SSEType KMS is required if KMSMasterKeyId is specified");
   }
   if (Enabled === undefined && SSEType === undefined) return {};
-  const named = KMSMasterKeyId ?? aliasOfDynamoDb;
-  const wellFormed = keyArn(named, context);
-  const key = context.keys?.choose(named) ?? wellFormed;
+  const keyName = KMSMasterKeyId ?? aliasOfDynamoDb;
+  const wellFormed = keyArn(keyName, context);
+  const key = context.keys?.choose(keyName) ?? wellFormed;
   return { key, isExact: key === KMSMasterKeyId };
 }
 
-function keyArn(named: string, { region, accountId }: ParseContext): string {
-  const arn = arnForm.exec(named);
+function keyArn(keyName: string, { region, accountId }: ParseContext): string {
+  const arn = arnPattern.exec(keyName);
   if (arn !== null && arn[1] !== region) throw keyNotFound(`Invalid arn ${arn[1]}`);
-  const [owner, resource] = arn === null ? [accountId, named] : [arn[2] as string, arn[3] as string];
+  const [owner, resource] = arn === null ? [accountId, keyName] : [arn[2] as string, arn[3] as string];
   const prefix = regionalArn("kms", { region, accountId: owner }, "key/");
-  if (aliasForm.test(resource)) return `${prefix}${keyIdFrom(`${owner}:${resource}`)}`;
+  if (aliasPattern.test(resource)) return `${prefix}${keyIdFrom(`${owner}:${resource}`)}`;
   const id = arn === null ? resource : resource.replace(/^key\//, "");
-  if (!keyIdForm.test(id) || (arn !== null && id === resource)) throw keyNotFound(`Invalid keyId '${named}'`);
+  if (!keyIdPattern.test(id) || (arn !== null && id === resource)) throw keyNotFound(`Invalid keyId '${keyName}'`);
   return `${prefix}${id}`;
 }
 

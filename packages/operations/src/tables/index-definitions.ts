@@ -143,7 +143,7 @@ export function constrainProjection(constraints: ConstraintList, index: Projecti
 
 /**
  * Reads the indexes of a new table and checks the rules that involve several members: first all keys, then that every
- * defined attribute is used, then the rest of each index. `others` are the keys of indexes of another kind.
+ * defined attribute is used, then the rest of each index. `others` are the attributes that vector indexes use.
  */
 export function readIndexes(
   request: IndexRequests & { readonly AttributeDefinitions: readonly AttributeDefinition[] },
@@ -158,7 +158,7 @@ export function readIndexes(
   const globalKeys = (global ?? []).map((index) => readKeySchema(index.KeySchema, AttributeDefinitions));
   checkAllUsed(AttributeDefinitions, key, [...localKeys, ...globalKeys, ...others]);
   const names = new Set<string>();
-  const indexes = (local ?? []).map((index, place) => readLocalIndex(index, localKeys[place]!, names));
+  const indexes = (local ?? []).map((index, position) => readLocalIndex(index, localKeys[position]!, names));
   if (indexes.length > localIndexesMax) {
     throw invalidParameter(`Number of LocalSecondaryIndexes exceeds per-table limit of ${localIndexesMax}`);
   }
@@ -225,9 +225,9 @@ export function readGlobalIndex(
   const { IndexName: name, ProvisionedThroughput } = index;
   const owner = { index: name, region };
   checkUnitsInBounds(ProvisionedThroughput, owner);
-  const further = furtherCapacityAtCreation(billingMode, index, owner);
+  const otherCapacity = furtherCapacityAtCreation(billingMode, index, owner);
   const throughput = throughputOf(ProvisionedThroughput);
-  return { name, kind: "global", key, projection, tiesHashed: true, throughput, ...further };
+  return { name, kind: "global", key, projection, tiesHashed: true, throughput, ...otherCapacity };
 }
 
 /** Uses CreateTable's messages. For UpdateTable the control plane checks this, because it knows the billing mode. */
@@ -246,7 +246,10 @@ function checkUnitsOfIndex(
   }
 }
 
-/** HASH elements and then RANGE elements, each defined, none twice. A local index has one of each at most. */
+/**
+ * Reads an index key: HASH elements and then RANGE elements, each defined, none twice. A local index has one of each at
+ * most.
+ */
 function readKeySchema(
   schema: readonly KeySchemaElement[],
   definitions: readonly AttributeDefinition[],

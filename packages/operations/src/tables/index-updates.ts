@@ -1,5 +1,5 @@
 // Reads the GlobalSecondaryIndexUpdates and VectorIndexUpdates of an UpdateTable request into a change for the control
-// plane: one index created or deleted at a time, or other capacity for some.
+// plane: one index created or deleted at a time, or new capacity settings for existing ones.
 import { DynamoDbException, invalidParameter } from "@azimuth/model/exceptions.ts";
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
 import type { IndexCapacityChange, IndexUpdate } from "@azimuth/model/table-commands.ts";
@@ -80,15 +80,15 @@ export function constrainIndexUpdates(constraints: ConstraintList, request: Inde
   });
 }
 
-/** Undefined when the request changes no index. */
+/** Returns undefined if the request changes no index. */
 export function readIndexUpdates(
   { AttributeDefinitions = [], GlobalSecondaryIndexUpdates: updates = [], VectorIndexUpdates = [] }: IndexUpdateRequest,
   billingMode: TableDefinition["billingMode"],
   region: string,
 ): IndexUpdate | undefined {
-  checkOneEach(updates);
-  const online = updates.filter((update) => (update.Create ?? update.Delete) !== undefined);
-  if (online.length + VectorIndexUpdates.length > 1) {
+  checkOneActionPerIndex(updates);
+  const createsOrDeletes = updates.filter((update) => (update.Create ?? update.Delete) !== undefined);
+  if (createsOrDeletes.length + VectorIndexUpdates.length > 1) {
     throw new DynamoDbException(
       "LimitExceededException",
       "Subscriber limit exceeded: Only 1 online index can be created or deleted simultaneously per table",
@@ -96,7 +96,7 @@ export function readIndexUpdates(
   }
   const [vectorUpdate] = VectorIndexUpdates;
   if (vectorUpdate !== undefined) return readVectorUpdate(vectorUpdate ?? {}, AttributeDefinitions);
-  const [{ Create, Delete } = {} as GlobalIndexUpdate] = online;
+  const [{ Create, Delete } = {} as GlobalIndexUpdate] = createsOrDeletes;
   if (Create !== undefined) {
     if (AttributeDefinitions.length === 0) {
       throw invalidParameter(`AttributeDefinitions is not specified for index: ${Create.IndexName}`);
@@ -137,7 +137,7 @@ function capacityChangeOf(update: IndexCapacityRequest, region: string): IndexCa
   };
 }
 
-function checkOneEach(updates: readonly GlobalIndexUpdate[]): void {
+function checkOneActionPerIndex(updates: readonly GlobalIndexUpdate[]): void {
   const names = new Set<string>();
   for (const update of updates) {
     const named = update?.Update ?? update?.Create ?? update?.Delete;

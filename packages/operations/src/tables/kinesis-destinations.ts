@@ -22,7 +22,7 @@ interface DestinationRequest {
   readonly UpdateKinesisStreamingConfiguration?: Configuration;
 }
 
-type Asked = "Enable" | "Disable" | "Update";
+type Verb = "Enable" | "Disable" | "Update";
 
 const [enabling, updating] = ["EnableKinesisStreamingConfiguration", "UpdateKinesisStreamingConfiguration"] as const;
 const members: Members = {
@@ -40,48 +40,48 @@ const describe = onTable("DescribeKinesisStreamingDestination", (table) =>
     })),
   })));
 
-function changing(asked: Asked): RouterOperation {
+function changeOperation(verb: Verb): RouterOperation {
   return {
-    name: `${asked}KinesisStreamingDestination`,
+    name: `${verb}KinesisStreamingDestination`,
     tableNames: mentionedTable,
-    parse: (input, context) => parse(asked, input, context),
+    parse: (input, context) => parse(verb, input, context),
   };
 }
 
-function parse(asked: Asked, input: unknown, context: ParseContext): ControlPlan {
+function parse(verb: Verb, input: unknown, context: ParseContext): ControlPlan {
   const request = readRequest<DestinationRequest>(input, members);
-  checkMembers(`${asked}KinesisStreamingDestination`, request, context);
+  checkMembers(`${verb}KinesisStreamingDestination`, request, context);
   const name = namedTable(request.TableName, context);
   return {
     kind: "control",
-    command: { operation: "SetKinesisDestination", name, change: changeOf(asked, request) },
+    command: { operation: "SetKinesisDestination", name, change: changeOf(verb, request) },
     reply(outcome) {
       throwIfRejected(outcome);
-      return JSON.stringify(answer(asked, request, (outcome as TableOutcome).table));
+      return JSON.stringify(responseOf(verb, request, (outcome as TableOutcome).table));
     },
   };
 }
 
-function changeOf(asked: Asked, request: DestinationRequest): SetKinesisDestinationCommand["change"] {
+function changeOf(verb: Verb, request: DestinationRequest): SetKinesisDestinationCommand["change"] {
   const { StreamArn: streamArn } = request;
-  if (asked === "Disable") return { kind: "disable", streamArn };
-  const configuration = request[asked === "Enable" ? enabling : updating];
+  if (verb === "Disable") return { kind: "disable", streamArn };
+  const configuration = request[verb === "Enable" ? enabling : updating];
   const precision = configuration?.ApproximateCreationDateTimePrecision;
-  if (asked === "Enable") return { kind: "enable", streamArn, ...(precision === undefined ? {} : { precision }) };
+  if (verb === "Enable") return { kind: "enable", streamArn, ...(precision === undefined ? {} : { precision }) };
   if (precision !== undefined) return { kind: "update", streamArn, precision };
   throw validationException("Streaming destination cannot be updated with given parameters: "
     + "UpdateKinesisStreamingConfiguration cannot be null or contain only null values");
 }
 
-function answer(asked: Asked, request: DestinationRequest, { name, kinesis = [] }: TableDefinition): object {
+function responseOf(verb: Verb, request: DestinationRequest, { name, kinesis = [] }: TableDefinition): object {
   const { StreamArn } = request;
   const DestinationStatus = kinesis.find(({ streamArn }) => streamArn === StreamArn)?.status;
   const response = { TableName: name, StreamArn, DestinationStatus };
-  if (asked === "Disable") return response;
-  const configuration = `${asked}KinesisStreamingConfiguration` as const;
+  if (verb === "Disable") return response;
+  const configuration = `${verb}KinesisStreamingConfiguration` as const;
   return { ...response, [configuration]: request[configuration] ?? {} };
 }
 
 export const kinesisDestinationsOnRouter: readonly RouterOperation[] = [
-  describe, changing("Enable"), changing("Disable"), changing("Update"),
+  describe, changeOperation("Enable"), changeOperation("Disable"), changeOperation("Update"),
 ];

@@ -1,5 +1,5 @@
 // PutResourcePolicy, GetResourcePolicy and DeleteResourcePolicy, of tables and streams. The router checks the document;
-// the control plane keeps it in the table's definition, in its normal form, and compares revisions.
+// the control plane keeps it in the table's definition, in normalised form, and compares revisions.
 import { MalformedPolicy } from "@azimuth/iam/policy/malformed-policy.ts";
 import { normalForm } from "@azimuth/iam/policy/normal-form.ts";
 import { readNewPolicy } from "@azimuth/iam/policy/policy.ts";

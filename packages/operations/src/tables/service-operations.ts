@@ -11,7 +11,7 @@ const cachePeriodInMinutes = 1440;
 export const describeLimitsOnRouter: RouterOperation = {
   name: "DescribeLimits",
   tableNames: () => [],
-  parse: (input) => answer(input, {
+  parse: (input) => respond(input, {
     AccountMaxReadCapacityUnits: accountUnitsMax,
     AccountMaxWriteCapacityUnits: accountUnitsMax,
     TableMaxReadCapacityUnits: tableUnitsMax,
@@ -23,7 +23,7 @@ export const describeLimitsOnRouter: RouterOperation = {
 export const describeEndpointsOnRouter: RouterOperation = {
   name: "DescribeEndpoints",
   tableNames: () => [],
-  parse: (input, context) => answer(input, {
+  parse: (input, context) => respond(input, {
     Endpoints: [{ Address: addressOf(context), CachePeriodInMinutes: cachePeriodInMinutes }],
   }),
 };
@@ -32,7 +32,7 @@ function addressOf({ host, region }: ParseContext): string {
   return host ?? `dynamodb.${region}.amazonaws.com`;
 }
 
-function answer(input: unknown, response: object): BatchPlan {
+function respond(input: unknown, response: object): BatchPlan {
   readRequest(input, {});
   return respondImmediately(response);
 }

@@ -25,15 +25,17 @@ const problems = {
   },
 } as const;
 
-export function constrainStream(constraints: ConstraintList, { StreamSpecification: asked }: StreamSettings): void {
-  if (asked === undefined) return;
-  constraints.required(asked.StreamEnabled, "streamSpecification.streamEnabled");
-  constraints.oneOf(asked.StreamViewType, "streamSpecification.streamViewType", viewTypes);
+export function constrainStream(
+  constraints: ConstraintList, { StreamSpecification: specification }: StreamSettings,
+): void {
+  if (specification === undefined) return;
+  constraints.required(specification.StreamEnabled, "streamSpecification.streamEnabled");
+  constraints.oneOf(specification.StreamViewType, "streamSpecification.streamViewType", viewTypes);
 }
 
-export function checkStream({ StreamSpecification: asked }: StreamSettings, kind: keyof typeof problems): void {
-  if (asked === undefined) return;
-  const { StreamEnabled: isEnabled, StreamViewType: view } = asked;
+export function checkStream({ StreamSpecification: specification }: StreamSettings, kind: keyof typeof problems): void {
+  if (specification === undefined) return;
+  const { StreamEnabled: isEnabled, StreamViewType: view } = specification;
   if (isEnabled && view === undefined) throw invalidParameter(problems[kind].noView);
   if (!isEnabled && view !== undefined) throw invalidParameter(problems[kind].needlessView);
 }

@@ -1,6 +1,6 @@
-// Builds the TableDescription in the responses of the table operations, with each member as DynamoDB shows it (source:
-// packages/operations/docs/messages.md, Q). Most settings appear only once they have been set or changed. A table that
-// is being deleted shows neither keys nor indexes.
+// Builds the TableDescription in the responses of the table operations, with each member as DynamoDB shows it
+// (packages/operations/docs/messages.md, source Q). Most settings appear only once they have been set or changed. A
+// table that is being deleted shows neither keys nor indexes.
 import type { TableSizes } from "@azimuth/model/table-commands.ts";
 import type {
   IndexDefinition, IndexKeySchema, OnDemandMaximum, Projection, TableDefinition, Throughput, UnitChanges,
@@ -35,31 +35,31 @@ export function describeTable(
 ): object {
   const { partition, sort } = table.key;
   const arn = tableArn(table.name, context.region, context.accountId);
-  const isThere = table.status !== "DELETING";
+  const isLive = table.status !== "DELETING";
   const inaccessibleSince = context.keys?.inaccessibleSince(table.encryptionKey);
   const isInaccessible = inaccessibleSince !== undefined && table.status === "ACTIVE";
   return {
-    ...(isThere ? { AttributeDefinitions: describeAttributes(table) } : {}),
+    ...(isLive ? { AttributeDefinitions: describeAttributes(table) } : {}),
     TableName: table.name,
-    ...(isThere ? { KeySchema: describeKey({ partition: [partition], sort: sort ? [sort] : [] }) } : {}),
+    ...(isLive ? { KeySchema: describeKey({ partition: [partition], sort: sort ? [sort] : [] }) } : {}),
     TableStatus: isInaccessible ? "INACCESSIBLE_ENCRYPTION_CREDENTIALS" : table.status,
-    ...(isThere ? { CreationDateTime: secondsOf(table.createdAt) } : {}),
+    ...(isLive ? { CreationDateTime: secondsOf(table.createdAt) } : {}),
     ProvisionedThroughput: describeUnits(table),
     TableSizeBytes: sizes?.bytes ?? 0,
     ItemCount: sizes?.itemCount ?? 0,
     TableArn: arn,
     TableId: table.uuid,
     ...describeBillingMode(table, context),
-    ...(isThere ? describeIndexes(table, sizes, arn, context) : {}),
+    ...(isLive ? describeIndexes(table, sizes, arn, context) : {}),
     ...(table.settingsReplication === undefined ? {} : {
       GlobalTableSettingsReplicationMode: table.settingsReplication,
     }),
-    ...(isThere ? describeStream(table, arn) : {}),
+    ...(isLive ? describeStream(table, arn) : {}),
     ...describeEncryption(table, inaccessibleSince),
     ...describeClass(table),
     ...describeRestore(table, context),
     DeletionProtectionEnabled: table.deletionProtection,
-    ...(isThere ? describeLimits(table, table, context) : {}),
+    ...(isLive ? describeLimits(table, table, context) : {}),
   };
 }
 
@@ -129,7 +129,7 @@ function describeClass(table: TableDefinition): object {
   return { TableClassSummary: { ...changed, TableClass: tableClass } };
 }
 
-/** The maximum and the warm throughput of a table or of one of its global indexes. */
+/** Describes the on-demand maximum and the warm throughput of a table or of one of its global indexes. */
 function describeLimits(
   { billingMode }: TableDefinition, owner: Capacity, { isCreation = false }: DescriptionContext,
 ): object {
@@ -172,11 +172,11 @@ function describeIndexes(
     ItemCount: sizes?.indexes?.[index.name]?.itemCount ?? 0,
     IndexArn: `${arn}/index/${index.name}`,
   });
-  const [vectors, keyed] = [true, false].map((isOfVectors) =>
+  const [vectors, secondary] = [true, false].map((isOfVectors) =>
     (table.indexes ?? []).filter(({ vector }) => (vector !== undefined) === isOfVectors)) as
     [IndexDefinition[], IndexDefinition[]];
   const of = (kind: IndexDefinition["kind"]): readonly object[] =>
-    keyed.filter((index) => index.kind === kind).map(described);
+    secondary.filter((index) => index.kind === kind).map(described);
   const [local, global] = [of("local"), of("global")];
   return {
     ...(local.length === 0 ? {} : { LocalSecondaryIndexes: local }),

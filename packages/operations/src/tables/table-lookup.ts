@@ -27,7 +27,7 @@ export function respondAboutTable(name: string, respond: (table: TableDefinition
   };
 }
 
-/** Returns the table of an outcome, for an operation that does not find a table while it is being restored. */
+/** Returns the table in the control plane's response. Throws ResourceNotFoundException if it is being restored. */
 export function settledTable(outcome: TableCommandOutcome): TableDefinition {
   const { table } = outcome as TableOutcome;
   if (!isBeingRestored(table)) return table;

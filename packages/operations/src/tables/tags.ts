@@ -47,7 +47,7 @@ export const listTagsOnRouter: RouterOperation = {
   parse: parseListTags,
 };
 
-/** Tags as a table's definition holds them. */
+/** Validates tags, and returns them as a table's definition holds them. */
 export function tagsOf(tags: readonly Tag[]): Readonly<Record<string, string>> {
   const keys = new Set<string>();
   for (const tag of tags) {

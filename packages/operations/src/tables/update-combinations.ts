@@ -1,7 +1,7 @@
 // Checks which settings one UpdateTable may change together: mostly one at a time. A billing mode may be combined with
 // units, maximums, indexes and streams, and a table's units with those of its indexes. Other combinations are rejected
-// based on the request alone, with messages that sound as if the table were busy (source:
-// packages/operations/docs/messages.md, Q).
+// based on the request alone, with messages that sound as if the table were busy (packages/operations/docs/messages.md,
+// source Q).
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import { onDemandMaximumOf, warmUnitsOf, type CapacitySettings } from "./capacity-settings.ts";
 import type { EncryptionSettings } from "./encryption-settings.ts";
@@ -13,7 +13,7 @@ export type TableChanges = CapacitySettings & EncryptionSettings & IndexUpdateRe
 
 type Setting = keyof TableChanges;
 
-const warmUnits = "WarmThroughput must have at least one of ReadUnitsPerSecond or WriteUnitsPerSecond specified";
+const noWarmUnits = "WarmThroughput must have at least one of ReadUnitsPerSecond or WriteUnitsPerSecond specified";
 
 /** The error for a request that changes nothing. */
 const nothingToChange =
@@ -21,7 +21,7 @@ const nothingToChange =
   "SSESpecification, ReplicaUpdates, MultiAccountReplicaReady, ReplicaTransitRoleArn, MultiRegionConsistency, " +
   "DeletionProtectionEnabled, OnDemandThroughput, WarmThroughput or TableClass is required";
 
-const alone = [
+const exclusiveSettings = [
   ["SSESpecification", "Server-Side Encryption"],
   ["TableClass", "TableClass"],
   ["DeletionProtectionEnabled", "DeletionProtection"],
@@ -31,11 +31,11 @@ const alone = [
 export function checkCombination(request: TableChanges): void {
   for (const { Update } of (request.GlobalSecondaryIndexUpdates ?? []).map((update) => update ?? {})) {
     if (Update?.WarmThroughput === undefined || warmUnitsOf(Update) !== undefined) continue;
-    throw invalidParameter(`${warmUnits} for index: ${Update.IndexName}`);
+    throw invalidParameter(`${noWarmUnits} for index: ${Update.IndexName}`);
   }
   const given = changedSettings(request);
   if (given.size === 0) {
-    throw request.WarmThroughput === undefined ? validationException(nothingToChange) : invalidParameter(warmUnits);
+    throw request.WarmThroughput === undefined ? validationException(nothingToChange) : invalidParameter(noWarmUnits);
   }
   for (const name of ["GlobalSecondaryIndexUpdates", "VectorIndexUpdates"] as const) {
     if (request[name]?.length === 0) throw invalidParameter(`List of ${name} is empty`);
@@ -61,25 +61,25 @@ function combinationError(request: TableChanges, given: ReadonlySet<Setting>): s
   if (hasStream && (hasUnits || request.BillingMode === "PROVISIONED")) {
     return "You cannot modify stream status while updating table IOPS";
   }
-  for (const [setting, name] of alone) {
+  for (const [setting, name] of exclusiveSettings) {
     if (given.has(setting)) return `${name} modification must be the only operation in the request`;
   }
   const hasWarm = given.has("WarmThroughput");
   if (given.has("OnDemandThroughput") && (hasStream || hasWarm)) {
     return "OnDemandThroughput can only be combined with BillingMode in an UpdateTable request";
   }
-  const online = onlineAction(request.GlobalSecondaryIndexUpdates) ?? onlineAction(request.VectorIndexUpdates);
-  if (online !== undefined) {
+  const indexAction = createOrDelete(request.GlobalSecondaryIndexUpdates) ?? createOrDelete(request.VectorIndexUpdates);
+  if (indexAction !== undefined) {
     if (hasStream) return "You cannot create or delete index while changing stream status";
     if (hasUnits) return "You cannot create or delete index while updating table IOPS";
-    if (hasWarm) return `${online} global secondary index cannot be specified when updating WarmThroughput`;
+    if (hasWarm) return `${indexAction} global secondary index cannot be specified when updating WarmThroughput`;
   }
   const isWithIndexes = given.size === 2 && given.has("GlobalSecondaryIndexUpdates");
   return hasWarm && !isWithIndexes ? "WarmThroughput must be the only operation in the request" : undefined;
 }
 
-/** Returns whether the request creates or deletes an index. */
-function onlineAction(
+/** Returns which action the updates have, if they create or delete an index. */
+function createOrDelete(
   updates: readonly { readonly Create?: unknown; readonly Delete?: unknown }[] = [],
 ): "Create" | "Delete" | undefined {
   return (["Create", "Delete"] as const).find((action) => updates.some((update) => update?.[action] !== undefined));

@@ -34,7 +34,7 @@ const members: Members = {
   ...indexUpdateMembers,
 };
 
-const notBuilt = [
+const unimplemented = [
   "ReplicaUpdates", "MultiRegionConsistency", "GlobalTableWitnessUpdates", "DisassociationProtectionEnabled",
 ];
 
@@ -57,9 +57,9 @@ function parse(input: unknown, context: ParseContext): ControlPlan {
 }
 
 function rejectUnimplemented(input: Readonly<Record<string, unknown>>): void {
-  const refused = notBuilt.filter((member) => input[member] !== undefined && input[member] !== null);
-  if (refused.length === 0) return;
-  throw invalidParameter(`${refused.join(", ")}: not supported by this version of Azimuth`);
+  const present = unimplemented.filter((member) => input[member] !== undefined && input[member] !== null);
+  if (present.length === 0) return;
+  throw invalidParameter(`${present.join(", ")}: not supported by this version of Azimuth`);
 }
 
 function changeOf(request: UpdateTableRequest, context: ParseContext): Change {

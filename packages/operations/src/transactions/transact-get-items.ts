@@ -120,7 +120,7 @@ export function replyOfGets(
     if (!item) return "{}";
     bytes += encodedItemSize(item);
     const text = (gets[position] as GetReplyContext).toJson(item);
-    // Unlike GetItem, a transaction does not show an item of which the projection leaves nothing.
+    // Unlike GetItem, a transaction omits an item whose projection is empty.
     return text === "{}" ? text : `{"Item":${text}}`;
   });
   if (bytes > transactBytesMax) {

@@ -49,13 +49,15 @@ function reasonOf(partError: PartError): { readonly Code: string; readonly [memb
   return { Code, ...Item, Message: partError.message };
 }
 
-/** Returns every part's command. A part that is invalid for its table cancels the transaction, as if it had run. */
-export function commandsOrCancel<Command>(makers: readonly (() => Command)[]): readonly Command[] {
+/**
+ * Returns every action's command. An action that is invalid for its table cancels the transaction, as if it had run.
+ */
+export function commandsOrCancel<Command>(builders: readonly (() => Command)[]): readonly Command[] {
   const refusals: PartError[] = [];
   const commands: Command[] = [];
-  for (const make of makers) {
+  for (const build of builders) {
     try {
-      commands.push(make());
+      commands.push(build());
       refusals.push(undefined);
     } catch (error) {
       if (!(error instanceof DynamoDbException)) throw error;
@@ -76,7 +78,7 @@ export function rejectSharedItems(parts: readonly { tableId: number; position: I
   throw validationException("Transaction request cannot include multiple operations on one item");
 }
 
-/** JSON text that does not depend on the order in which a client wrote the members of maps. */
+/** Returns JSON text that does not depend on the order in which a client wrote the members of maps. */
 export function canonical(json: Json): string {
   return JSON.stringify(json, (_name, value: unknown) => {
     if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
@@ -85,13 +87,14 @@ export function canonical(json: Json): string {
   });
 }
 
+/** The capacity units that one action consumed. */
 export interface PartUnits {
   readonly table: string;
   readonly units: number;
   readonly indexUnits?: IndexUnits;
 }
 
-type Arm = "ReadCapacityUnits" | "WriteCapacityUnits";
+type UnitsMember = "ReadCapacityUnits" | "WriteCapacityUnits";
 
 interface TableSum {
   readonly base: number;
@@ -101,7 +104,7 @@ interface TableSum {
 /** The ConsumedCapacity list, one structure per table; undefined when the request did not ask for it. */
 export function transactCapacityJson(
   parts: readonly PartUnits[],
-  arm: Arm,
+  unitsMember: UnitsMember,
   mode: CapacityMode | undefined,
 ): string | undefined {
   if (mode !== "TOTAL" && mode !== "INDEXES") return undefined;
@@ -110,31 +113,31 @@ export function transactCapacityJson(
     const { base, indexes } = sums.get(table) ?? { base: 0, indexes: noIndexUnits };
     sums.set(table, { base: base + units, indexes: addIndexUnits(indexes, indexUnits ?? noIndexUnits) });
   }
-  return JSON.stringify([...sums].map(([table, sum]) => tableCapacity(table, sum, arm, mode)));
+  return JSON.stringify([...sums].map(([table, sum]) => tableCapacity(table, sum, unitsMember, mode)));
 }
 
-function tableCapacity(table: string, sum: TableSum, arm: Arm, mode: CapacityMode): object {
+function tableCapacity(table: string, sum: TableSum, unitsMember: UnitsMember, mode: CapacityMode): object {
   const { indexes } = sum;
   const base = sum.base * transactionFactor;
-  const whole = { TableName: table, ...charged(base + totalOf(indexes), arm) };
+  const whole = { TableName: table, ...charged(base + totalOf(indexes), unitsMember) };
   if (mode === "TOTAL") return whole;
   return {
     ...whole,
-    Table: charged(base, arm),
-    LocalSecondaryIndexes: byIndex(indexes.local, arm),
-    GlobalSecondaryIndexes: byIndex(indexes.global, arm),
+    Table: charged(base, unitsMember),
+    LocalSecondaryIndexes: byIndex(indexes.local, unitsMember),
+    GlobalSecondaryIndexes: byIndex(indexes.global, unitsMember),
     VectorIndexes: byVectorIndex(indexes.vector ?? {}),
   };
 }
 
-function charged(units: number, arm: Arm): object {
-  return { CapacityUnits: units, [arm]: units };
+function charged(units: number, unitsMember: UnitsMember): object {
+  return { CapacityUnits: units, [unitsMember]: units };
 }
 
-function byIndex(units: Readonly<Record<string, number>>, arm: Arm): object | undefined {
+function byIndex(units: Readonly<Record<string, number>>, unitsMember: UnitsMember): object | undefined {
   const entries = Object.entries(units);
   if (entries.length === 0) return undefined;
-  return Object.fromEntries(entries.map(([name, each]) => [name, charged(each, arm)]));
+  return Object.fromEntries(entries.map(([name, each]) => [name, charged(each, unitsMember)]));
 }
 
 function byVectorIndex(bytes: Readonly<Record<string, number>>): object | undefined {

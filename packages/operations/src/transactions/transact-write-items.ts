@@ -47,12 +47,12 @@ interface Action extends ExpressionParameters {
 export type ActionEntry = Readonly<Partial<Record<ActionName, Action>>>;
 
 /** The request members that select what the response includes. */
-interface ReplyChoices {
+interface ReturnOptions {
   readonly ReturnConsumedCapacity?: CapacityMode;
   readonly ReturnItemCollectionMetrics?: string;
 }
 
-interface TransactWriteItemsRequest extends ReplyChoices {
+interface TransactWriteItemsRequest extends ReturnOptions {
   readonly TransactItems: readonly ActionEntry[];
   readonly ClientRequestToken?: string;
 }
@@ -117,14 +117,14 @@ function parse(input: unknown, context: ParseContext): TransactWritePlan {
 
 /**
  * Returns what must match when a token is reused: the actions and the return options. Without return options it is only
- * the actions, as in ledger records written by earlier versions.
+ * the actions, as in the transaction records that earlier versions stored.
  */
 function identityOf(request: TransactWriteItemsRequest): Json {
   const choices = [request.ReturnConsumedCapacity ?? "NONE", request.ReturnItemCollectionMetrics ?? "NONE"];
   return choices.every((choice) => choice === "NONE") ? request.TransactItems : [request.TransactItems, ...choices];
 }
 
-/** The entry holds exactly one action. */
+/** Validates the values and expressions of an entry, which holds exactly one action. */
 export function readAction(entry: ActionEntry): ReadAction {
   const name = actionNames.find((each) => entry[each] !== undefined) as ActionName;
   const action = entry[name] as Action;
@@ -170,7 +170,7 @@ export function checkAggregateSize(actions: readonly ReadAction[]): void {
 }
 
 export function replyOfActions(
-  request: ReplyChoices,
+  request: ReturnOptions,
   actions: readonly ReadAction[],
   tables: readonly TableDefinition[],
   result: TransactWriteResult,
@@ -198,34 +198,34 @@ export function replyOfActions(
 
 /** A replayed request writes nothing, so it is charged for reads. */
 function capacity(
-  request: ReplyChoices,
+  request: ReturnOptions,
   actions: readonly ReadAction[],
-  answers: readonly PartOutcome[],
+  outcomes: readonly PartOutcome[],
   replayed: boolean,
 ): string | undefined {
-  const parts = answers.map((answer, position) => {
+  const parts = outcomes.map((outcome, position) => {
     const table = (actions[position] as ReadAction).action.TableName;
-    if (replayed) return { table, units: readUnits(answer.itemBytes, true) };
-    const { units, indexUnits } = answer as PartOutcome & WriteOutcome;
+    if (replayed) return { table, units: readUnits(outcome.itemBytes, true) };
+    const { units, indexUnits } = outcome as PartOutcome & WriteOutcome;
     return { table, units, ...(indexUnits ? { indexUnits } : {}) };
   });
-  const arm = replayed ? "ReadCapacityUnits" : "WriteCapacityUnits";
-  return transactCapacityJson(parts, arm, request.ReturnConsumedCapacity);
+  const unitsMember = replayed ? "ReadCapacityUnits" : "WriteCapacityUnits";
+  return transactCapacityJson(parts, unitsMember, request.ReturnConsumedCapacity);
 }
 
 /**
  * The collections that were written to, by table; undefined when there are none or the request did not ask for them.
  */
 function collectionMetrics(
-  request: ReplyChoices,
+  request: ReturnOptions,
   actions: readonly ReadAction[],
   tables: readonly TableDefinition[],
-  answers: readonly PartOutcome[],
+  outcomes: readonly PartOutcome[],
 ): string | undefined {
   if (request.ReturnItemCollectionMetrics !== "SIZE") return undefined;
   const byTable = new Map<string, Map<string, string>>();
-  answers.forEach((answer, position) => {
-    const { collectionBytes } = answer as PartOutcome & WriteOutcome;
+  outcomes.forEach((outcome, position) => {
+    const { collectionBytes } = outcome as PartOutcome & WriteOutcome;
     if (typeof collectionBytes !== "number") return;
     const { action } = actions[position] as ReadAction;
     const key = collectionKey(tables[position] as TableDefinition, (action.Item ?? action.Key) as JsonObject);

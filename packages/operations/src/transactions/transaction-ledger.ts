@@ -1,6 +1,6 @@
 // The transaction ledger: a system table with one record per transaction, which decides whether it commits or aborts.
-// It is partitioned and replicated like any table. Its operations are single-item writes, decided in the order of that
-// partition's log, so each transaction has one outcome, however many processes try to resolve it.
+// It is partitioned and replicated like any table. Its operations are single-item writes, evaluated in the order of
+// that partition's log, so each transaction has one outcome, however many processes try to resolve it.
 //
 //   (none) --begin--> pending --commit--> committed --finish--> done --(10 minutes)--> (none)
 //                        '-----settle---> aborted  --(10 minutes)--> (none); a new begin makes it pending again
@@ -28,6 +28,7 @@ export const takeOverAfterMs = 5000;
 /** How long a ClientRequestToken is remembered after its transaction is done. */
 export const rememberedForMs = 10 * 60_000;
 
+/** An item that the transaction accesses. Its partition is a participant. */
 export interface ParticipantItem {
   readonly tableId: number;
   readonly position: ItemPosition;
@@ -55,7 +56,10 @@ export interface LedgerRecord {
   readonly participants: readonly ParticipantItem[];
   /** The outcomes of the parts, once the transaction is committed. */
   readonly answers: readonly PartOutcome[];
-  /** The timestamp of the changes in archives, in milliseconds since 1970. Absent if no table involved is archived. */
+  /**
+   * The commit timestamp in the tables' archives (their change history for backups), in milliseconds since 1970. Absent
+   * if no table involved is archived.
+   */
   readonly committedAt?: number;
 }
 
@@ -117,15 +121,15 @@ export function decideLedger(record: LedgerRecord | undefined, event: LedgerEven
   if (record === undefined || record.run !== event.run) return { answer: { state: "over" } };
   switch (record.state) {
     case "pending":
-      return atPending(record, event, now);
+      return decidePending(record, event, now);
     case "committed":
       if (event.event !== "finish") return { answer: { state: "committed", record } };
       return finished({ ...record, state: "done", since: now, participants: [] });
     case "done":
-      if (!isToForget(record, event, now)) return { answer: { state: "done", record } };
+      if (!shouldForget(record, event, now)) return { answer: { state: "done", record } };
       return { next: null, answer: { state: "over" } };
     case "aborted":
-      if (!isToForget(record, event, now)) return { answer: { state: "over" } };
+      if (!shouldForget(record, event, now)) return { answer: { state: "over" } };
       return { next: null, answer: { state: "over" } };
   }
 }
@@ -135,14 +139,14 @@ function begin(
   { run, owner, payloadHash, participants, attempt }: LedgerEvent & { event: "begin" },
   now: number,
 ): LedgerDecision {
-  const made = { run, state: "pending", payloadHash, owner, since: now, participants, answers: [] } as const;
-  const fresh: LedgerRecord = attempt === undefined ? made : { ...made, attempt };
+  const pending = { run, state: "pending", payloadHash, owner, since: now, participants, answers: [] } as const;
+  const fresh: LedgerRecord = attempt === undefined ? pending : { ...pending, attempt };
   if (record === undefined) return { next: fresh, answer: { state: "begun", run } };
   if (record.state === "aborted") {
     // A duplicate of the request that began the aborted run must not restart it.
     if (record.run === run) return { answer: { state: "over" } };
     // Nor may a delayed attempt: a later attempt has already reported to the client that nothing was written.
-    if (isOvertaken(attempt, record.attempt)) return { answer: { state: "over" } };
+    if (isSuperseded(attempt, record.attempt)) return { answer: { state: "over" } };
     return { next: fresh, answer: { state: "begun", run } };
   }
   if (record.payloadHash !== payloadHash) return { answer: { state: "mismatch" } };
@@ -155,7 +159,7 @@ function begin(
   return { next: { ...fresh, run: record.run }, answer: { state: "begun", run: record.run } };
 }
 
-function isOvertaken(attempt: ClientAttempt | undefined, latest: ClientAttempt | undefined): boolean {
+function isSuperseded(attempt: ClientAttempt | undefined, latest: ClientAttempt | undefined): boolean {
   return attempt !== undefined && attempt.call === latest?.call && attempt.number < latest.number;
 }
 
@@ -163,12 +167,12 @@ function areSameTables(left: readonly ParticipantItem[], right: readonly Partici
   return left.every(({ tableId }, position) => tableId === right[position]?.tableId);
 }
 
-function atPending(record: LedgerRecord, event: LedgerEvent, now: number): LedgerDecision {
+function decidePending(record: LedgerRecord, event: LedgerEvent, now: number): LedgerDecision {
   switch (event.event) {
     case "commit": {
       const { answers, notBefore } = event;
-      const dated = typeof notBefore === "number" ? { committedAt: Math.max(now, notBefore) } : {};
-      return finished({ ...record, state: "committed", since: now, answers, ...dated });
+      const timestamp = typeof notBefore === "number" ? { committedAt: Math.max(now, notBefore) } : {};
+      return finished({ ...record, state: "committed", since: now, answers, ...timestamp });
     }
     case "settle":
       if (!event.force) return { answer: { state: "pending" } };
@@ -182,7 +186,7 @@ function finished(next: LedgerRecord & { readonly state: "committed" | "done" })
   return { next, answer: { state: next.state, record: next } };
 }
 
-function isToForget(record: LedgerRecord, { event }: LedgerEvent, now: number): boolean {
+function shouldForget(record: LedgerRecord, { event }: LedgerEvent, now: number): boolean {
   return event === "forget" && isOld(record, rememberedForMs, now);
 }
 
@@ -191,7 +195,7 @@ function isOld({ since }: LedgerRecord, ageMs: number, now: number): boolean {
   return Math.abs(now - since) >= ageMs;
 }
 
-/** A record is an item with two attributes. */
+/** A record is stored as an item with two attributes. */
 export function encodeLedgerRecord(id: Uint8Array, record: LedgerRecord): Uint8Array {
   const value = encodeBody(record as unknown as Plain);
   return encodeItem(new Map([["id", { type: "B", value: id }], ["record", { type: "B", value }]]));

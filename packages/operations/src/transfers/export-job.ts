@@ -47,7 +47,7 @@ export interface ExportedFile {
 
 export interface ExportState extends TransferState {
   readonly files: readonly ExportedFile[];
-  /** Key of the summary, once it is written. */
+  /** The object key of manifest-summary.json, once it is written. */
   readonly manifest?: string;
 }
 
@@ -55,7 +55,7 @@ export interface ExportJob {
   /** The last part of the export's ARN. */
   readonly id: string;
   readonly startedAt: number;
-  /** The job's specification, under its stored name. */
+  /** The job's specification. The name `wish` is part of the stored format. */
   readonly wish: ExportSpec;
   /** UUID of the table. */
   readonly tableId: string;
@@ -72,7 +72,7 @@ export function describeExport(job: ExportJob, context: ArnContext): object {
   const { wish: spec, state, tableId, time, startedAt } = job;
   const { changes } = spec;
   const { failure, files } = state;
-  const isOver = state.status === "COMPLETED";
+  const isCompleted = state.status === "COMPLETED";
   return {
     ExportArn: exportArn(job, context),
     ExportStatus: state.status,
@@ -87,7 +87,7 @@ export function describeExport(job: ExportJob, context: ArnContext): object {
     S3SseAlgorithm: spec.encryption, S3SseKmsKeyId: spec.encryptionKey,
     ...(failure === undefined ? {} : { FailureCode: failure.code, FailureMessage: failure.message }),
     ExportFormat: spec.format,
-    ...(isOver ? { BilledSizeBytes: sum(files, "bytes"), ItemCount: sum(files, "items") } : {}),
+    ...(isCompleted ? { BilledSizeBytes: sum(files, "bytes"), ItemCount: sum(files, "items") } : {}),
     ExportType: exportType(spec),
     ...(changes === undefined ? {} : { IncrementalExportSpecification: {
       ExportFromTime: changes.from / 1000, ExportToTime: time / 1000, ExportViewType: changes.view,
@@ -104,6 +104,6 @@ export function summariseExport(job: ExportJob, context: ArnContext): object {
   return { ExportArn: exportArn(job, context), ExportStatus: job.state.status, ExportType: exportType(job.wish) };
 }
 
-export function sum(files: readonly ExportedFile[], figure: "items" | "bytes"): number {
-  return files.reduce((total, file) => total + file[figure], 0);
+export function sum(files: readonly ExportedFile[], field: "items" | "bytes"): number {
+  return files.reduce((total, file) => total + file[field], 0);
 }

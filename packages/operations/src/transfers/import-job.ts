@@ -51,7 +51,7 @@ export interface ImportJob {
   /** The last part of the import's ARN. */
   readonly id: string;
   readonly startedAt: number;
-  /** The job's specification, under its stored name. */
+  /** The job's specification. The name `wish` is part of the stored format. */
   readonly wish: ImportSpec;
   readonly state: ImportState;
 }

@@ -1,5 +1,5 @@
-// The plans of the export and import operations: start a job, or list the existing jobs. The router stores jobs in a
-// system table and runs them in the background (packages/aws-services/src/transfers).
+// The plans of the export and import operations: start a job, or list the existing jobs. The router stores jobs in an
+// internal table and runs them in the background (packages/aws-services/src/transfers).
 import type { ExportJob, ExportSpec } from "./export-job.ts";
 import type { ImportJob, ImportSpec } from "./import-job.ts";
 

@@ -1,5 +1,6 @@
 // Computes the distance of vectors from the query vector. Vectors are stored consecutively in a Float32Array, and
-// `offset` is where one begins. Results are ordered by rank, lowest for the nearest; clients see a score.
+// `offset` is where one begins. Results are ordered by rank, an internal distance measure that is lowest for the
+// nearest. Clients see a score instead.
 //
 // Sums use four accumulators, because a processor runs independent additions faster.
 import type { DistanceFunction } from "@azimuth/model/table.ts";

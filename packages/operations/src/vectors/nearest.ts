@@ -26,10 +26,10 @@ export class Nearest<Entry extends Ranked = Ranked> {
     const heap = this.#heap;
     if (heap.length < this.#countMax) {
       heap.push(entry);
-      this.#rise(heap.length - 1);
+      this.#siftUp(heap.length - 1);
     } else if (compareRanked(entry, heap[0]!) < 0) {
       heap[0] = entry;
-      this.#sink();
+      this.#siftDown();
     }
   }
 
@@ -38,26 +38,26 @@ export class Nearest<Entry extends Ranked = Ranked> {
     return this.#heap.toSorted(compareRanked);
   }
 
-  #rise(from: number): void {
+  #siftUp(from: number): void {
     const heap = this.#heap;
-    for (let place = from; place > 0;) {
-      const above = (place - 1) >> 1;
-      if (compareRanked(heap[place]!, heap[above]!) <= 0) return;
-      [heap[place], heap[above]] = [heap[above]!, heap[place]!];
-      place = above;
+    for (let at = from; at > 0;) {
+      const parent = (at - 1) >> 1;
+      if (compareRanked(heap[at]!, heap[parent]!) <= 0) return;
+      [heap[at], heap[parent]] = [heap[parent]!, heap[at]!];
+      at = parent;
     }
   }
 
-  #sink(): void {
+  #siftDown(): void {
     const heap = this.#heap;
-    for (let place = 0; ;) {
-      const [left, right] = [2 * place + 1, 2 * place + 2];
-      let farthest = place;
+    for (let at = 0; ;) {
+      const [left, right] = [2 * at + 1, 2 * at + 2];
+      let farthest = at;
       if (left < heap.length && compareRanked(heap[left]!, heap[farthest]!) > 0) farthest = left;
       if (right < heap.length && compareRanked(heap[right]!, heap[farthest]!) > 0) farthest = right;
-      if (farthest === place) return;
-      [heap[place], heap[farthest]] = [heap[farthest]!, heap[place]!];
-      place = farthest;
+      if (farthest === at) return;
+      [heap[at], heap[farthest]] = [heap[farthest]!, heap[at]!];
+      at = farthest;
     }
   }
 }

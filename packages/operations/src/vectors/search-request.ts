@@ -54,10 +54,10 @@ function checkRequired(input: JsonObject): void {
     const actual = typeOf(input[name]);
     if (expected === undefined || actual === type) continue;
     const problem = `invalid type: ${shown(input[name])}, expected ${expected}`;
-    throw serializationException(`${problem} at ${placeAfter(input, name)}`);
+    throw serializationException(`${problem} at ${positionAfter(input, name)}`);
   }
   const missing = required.find(([name]) => !Object.hasOwn(input, name));
-  if (missing !== undefined) throw validationException(`missing field \`${missing[0]}\` at ${placeAfter(input)}`);
+  if (missing !== undefined) throw validationException(`missing field \`${missing[0]}\` at ${positionAfter(input)}`);
 }
 
 function typeOf(json: Json): string {
@@ -79,7 +79,7 @@ function shown(json: Json): string {
 }
 
 /** Returns the position at which the member ends, or else the whole object. */
-function placeAfter(input: JsonObject, name?: string): string {
+function positionAfter(input: JsonObject, name?: string): string {
   let column = 1;
   for (const each in input) {
     column += JSON.stringify({ [each]: input[each] }).length - 2;

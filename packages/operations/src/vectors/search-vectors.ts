@@ -18,9 +18,9 @@ import { readSearchRequest, type SearchVectorsRequest } from "./search-request.t
 import { searchOperation, type SearchCommand, type SearchHit, type SearchOutcome } from "./vector-search.ts";
 import { readContent } from "../request/content-order.ts";
 
-/** JavaScript would also read `0x10`, and blanks. */
+/** The characters of a decimal number. `Number` alone would also accept `0x10` and blanks. */
 const decimalCharacters = /^[0-9eE.+-]+$/;
-const nothing = new Uint8Array(0);
+const empty = new Uint8Array(0);
 
 export const searchVectorsOnRouter: RouterOperation = { name: searchOperation, tableNames: mentionedTable, parse };
 
@@ -40,7 +40,7 @@ function parse(input: unknown, context: ParseContext): SearchPlan {
     checkPartitionKeySize(scope.partition);
   }
   const range = scope.partition === undefined
-    ? { token: firstToken, start: nothing, end: nothing }
+    ? { token: firstToken, start: empty, end: empty }
     : indexRangeOf({ partitionValues: [scope.partition], sorts: [] });
   const command: SearchCommand = {
     kind: "range-read",
@@ -73,9 +73,9 @@ function findVectorIndex(
   name: string, table: TableDefinition,
 ): IndexDefinition & { readonly vector: VectorDefinition } {
   const index = table.indexes?.find((each) => each.name === name);
-  const isThere = index?.vector !== undefined && index.status !== "DELETING"
+  const exists = index?.vector !== undefined && index.status !== "DELETING"
     && (index.status !== "CREATING" || index.backfilling);
-  if (!isThere) throw validationException(`The table does not have the specified index: ${name}`);
+  if (!exists) throw validationException(`The table does not have the specified index: ${name}`);
   if (index.status === "CREATING") throw validationException(`Cannot search backfilling vector index: ${name}`);
   return index as IndexDefinition & { readonly vector: VectorDefinition };
 }

@@ -28,7 +28,7 @@ export function checkVectorsOfPut(table: TableDefinition, item: JsonObject): voi
       const searched = item[attribute.name];
       if (!isJsonObject(searched)) continue;
       checkType(name, attribute, soleType(searched));
-      checkSearched(name, attribute, parseValue(searched) as KeyValue);
+      checkSearchAttribute(name, attribute, parseValue(searched) as KeyValue);
     }
   }
 }
@@ -46,7 +46,7 @@ export function checkVectorsOfUpdate(table: TableDefinition, before: Item | unde
       const searched = changed(attribute.name);
       if (searched === undefined) continue;
       checkType(name, attribute, searched.type);
-      checkSearched(name, attribute, searched as KeyValue);
+      checkSearchAttribute(name, attribute, searched as KeyValue);
     }
   }
 }
@@ -70,14 +70,14 @@ function checkVector(
   }
   elements.forEach((element, position) => {
     const { type: actual, value: number } = typed(element);
-    const place = `${attribute}[${position}]`;
+    const path = `${attribute}[${position}]`;
     if (actual !== "N") {
-      throw invalid(`Invalid type for parameter ${place}, Expected: 32-bit floating point number, Actual: ${actual}.`,
+      throw invalid(`Invalid type for parameter ${path}, Expected: 32-bit floating point number, Actual: ${actual}.`,
         index);
     }
     if (Number.isFinite(Math.fround(Number(number)))) return;
     const shown = Number(number).toExponential().toUpperCase().replace("+", "");
-    throw invalid(`Invalid value for parameter ${place}, Value: ${shown} is outside valid range ` +
+    throw invalid(`Invalid value for parameter ${path}, Value: ${shown} is outside valid range ` +
       "[-3.4028235E38, 3.4028235E38].", index);
   });
 }
@@ -87,7 +87,7 @@ function checkType(index: string, { name, type }: SearchAttribute, actual: strin
   throw invalid(`Attribute '${name}' type mismatch. Expected: ${type}, Actual: ${actual}.`, index);
 }
 
-function checkSearched(index: string, { name, role }: SearchAttribute, value: KeyValue): void {
+function checkSearchAttribute(index: string, { name, role }: SearchAttribute, value: KeyValue): void {
   if (role === "HASH") {
     rejectEmptyIndexKey(value, index, name);
     return checkPartitionKeySize(value);

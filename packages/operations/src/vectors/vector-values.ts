@@ -64,7 +64,10 @@ export function vectorIndexes({ indexes }: TableDefinition): readonly VectorInde
   return indexes.filter((index): index is VectorIndex => index.vector !== undefined && index.status !== "DELETING");
 }
 
-/** The value of an index's entry: the attributes of these names (undefined: all), and the vector in binary. */
+/**
+ * Returns the value of an index entry: the attributes in `names` (all if undefined), and the vector in binary. Returns
+ * undefined if the item cannot be indexed.
+ */
 export function vectorEntry(
   vector: VectorDefinition, item: Item, names: readonly string[] | undefined,
 ): Item | undefined {

@@ -6,6 +6,7 @@ export type DecimalMark = "." | ",";
 export interface CellNumber {
   /** The number with a decimal point and no separators: -1234.5 */
   readonly plain: string;
+  /** Whether the cell has thousands separators. */
   readonly isGrouped: boolean;
   /** Whether the digits are grouped by ordinary spaces, as telephone numbers also are. */
   readonly isSpaced: boolean;

@@ -9,14 +9,14 @@ const amount = /^-?\p{Sc}\s?-?\d[\d.,]*$|^-?\d[\d.,]*\s?[\p{Sc}%]$/u;
 const localDate = /^(\d\d?[./-]\d\d?[./-]\d{4}|\d+\/\d\d?\/\d\d?|(\d\d?\.?[ -]\p{L}+[ -]|\p{L}+ \d\d?, )\d{4})( \d|$)/u;
 const sumLabel = /^((grand )?totals?|sum|summe|gesamt):?$/i;
 
-/** `cell` is the first that made the column text. */
+/** Returns warnings about a text column. The cell is the first one that made the column text. */
 export function notesOnText(column: string, { row, text }: Cell): readonly string[] {
   const example = `such as ${shown(text)} in row ${row}`;
   if (amount.test(text)) return [`${shown(column)} is text, because its numbers have a unit, ${example}`];
   return localDate.test(text) ? [`${shown(column)} has dates, ${example}, which stay text as they are written`] : [];
 }
 
-/** `cell` is the partition key of the last row. */
+/** Returns a warning if the last row looks like a total. The cell is that row's partition key. */
 export function notesOnLastRow({ row, text }: Cell): readonly string[] {
   return sumLabel.test(text) ? [`Row ${row}, ${shown(text)}, looks like a sum, and becomes an item, too`] : [];
 }

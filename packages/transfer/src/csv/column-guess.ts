@@ -5,6 +5,7 @@ import { isGuarded, isMarkedCell } from "./text-escaping.ts";
 import { isShortened, readCellNumber, type CellNumber, type DecimalMark } from "./cell-numbers.ts";
 
 export type GuessedType =
+  /** `because` is the cell that made a mostly numeric column text. */
   | { readonly kind: "text"; readonly because?: Cell }
   | { readonly kind: "boolean" }
   /** Lists and maps as the AWS console writes them. */
@@ -26,14 +27,17 @@ export class ColumnGuess {
   #cells = 0;
   #booleans = 0;
   #numbers = 0;
+  /** The number of sampled cells that can only be text, including the first. */
   #words = 1;
+  /** The number of leading cells that are lists or maps in the AWS console's format. */
   #documents = 0;
   #hasTypedDocument = false;
   /** The first cell that is neither a number nor a boolean. */
   #text: Cell | undefined;
-  readonly #readings = { ".": new Reading(), ",": new Reading() };
+  readonly #interpretations = { ".": new Interpretation(), ",": new Interpretation() };
   /** The first cell whose value differs between a decimal point and a decimal comma. */
   #ambiguous: Cell | undefined;
+  /** The first cell that may be a number or text, such as 4.9E+10 or 555 123. */
   #doubtful: { readonly cell: Cell; readonly choices: readonly string[] } | undefined;
 
   /** Records a trimmed cell. Empty cells and cells with an explicit type are ignored. */
@@ -42,13 +46,13 @@ export class ColumnGuess {
     const kind = this.#documents === this.#cells++ ? documentKind(text) : undefined;
     if (kind !== undefined) this.#documents++;
     this.#hasTypedDocument ||= kind === "typed";
-    if (this.#text !== undefined) return void this.#seeMore(text);
+    if (this.#text !== undefined) return void this.#sample(text);
     if (/^(true|false)$/i.test(text)) this.#booleans++;
     else this.#seeNumber(text, row);
   }
 
   /** Samples the first cells to find out whether a text column is mostly numbers. */
-  #seeMore(text: string): void {
+  #sample(text: string): void {
     if (this.#cells > sampledCells) return;
     if (isWord(text)) this.#words++;
     else this.#numbers++;
@@ -64,29 +68,29 @@ export class ColumnGuess {
       return void this.#numbers++;
     }
     this.#numbers++;
-    this.#readings["."].see(point, { row, text });
-    this.#readings[","].see(comma, { row, text });
+    this.#interpretations["."].see(point, { row, text });
+    this.#interpretations[","].see(comma, { row, text });
     if (point && comma && point.plain !== comma.plain) this.#ambiguous ??= { row, text };
     const { isSpaced, decimals, plain } = (point ?? comma) as CellNumber;
     if (!isSpaced || decimals > 0) return;
     this.#doubtful ??= { cell: { row, text }, choices: [`the number ${plain}`, "text"] };
   }
 
-  /** Returns the type. `usual` is the file's decimal mark; if it is unknown, each column may have its own. */
-  type(usual: DecimalMark | undefined): GuessedType {
+  /** Returns the type. `fileMark` is the file's decimal mark; if it is unknown, each column may have its own. */
+  type(fileMark: DecimalMark | undefined): GuessedType {
     if (this.#hasTypedDocument && this.#documents === this.#cells) return { kind: "document" };
     if (this.#text !== undefined) return { kind: "text", ...(this.#numbers >= this.#words && { because: this.#text }) };
     if (this.#cells === 0 || (this.#booleans > 0 && this.#numbers > 0)) return { kind: "text" };
     if (this.#booleans > 0) return { kind: "boolean" };
     if (this.#doubtful !== undefined) return { kind: "unclear", ...this.#doubtful };
-    const firstNonNumber = usual && this.#readings[usual].firstNonNumber;
+    const firstNonNumber = fileMark && this.#interpretations[fileMark].firstNonNumber;
     if (firstNonNumber !== undefined) return { kind: "text", because: firstNonNumber };
-    const marks = ([".", ","] as const).filter((mark) => this.#readings[mark].firstNonNumber === undefined);
+    const marks = ([".", ","] as const).filter((mark) => this.#interpretations[mark].firstNonNumber === undefined);
     const [only] = marks;
     if (only === undefined) return { kind: "text" };
-    const mark = marks.length === 1 || this.#ambiguous === undefined ? only : usual;
+    const mark = marks.length === 1 || this.#ambiguous === undefined ? only : fileMark;
     if (mark === undefined) return this.#unclearMark(this.#ambiguous as Cell);
-    const version = mark === "." ? this.#readings[mark].version : undefined;
+    const version = mark === "." ? this.#interpretations[mark].version : undefined;
     return version === undefined ? { kind: "number", mark } : { kind: "text", because: version };
   }
 
@@ -97,7 +101,7 @@ export class ColumnGuess {
   /** The decimal mark that this column's cells prove, if any. */
   get provenMark(): DecimalMark | undefined {
     if (this.#text !== undefined || this.#numbers === 0) return undefined;
-    const { ".": point, ",": comma } = this.#readings;
+    const { ".": point, ",": comma } = this.#interpretations;
     if ((point.firstNonNumber === undefined) === (comma.firstNonNumber === undefined)) return undefined;
     if (point.firstNonNumber === undefined) return ".";
     // 612.345.678 may be a telephone number.
@@ -106,14 +110,14 @@ export class ColumnGuess {
 
   /** Whether the column has a number such as 1,234.5, which is neither a date nor a version. */
   get provesGroupedPoint(): boolean {
-    return this.provenMark === "." && this.#readings["."].isGrouped;
+    return this.provenMark === "." && this.#interpretations["."].isGrouped;
   }
 
   /** Like `type`, for a column that is known to hold numbers: a lone point is then a decimal point. */
-  numberType(usual: DecimalMark | undefined): GuessedType {
-    const hasMillions = this.#readings["."].firstNonNumber !== undefined
-      && this.#readings[","].firstNonNumber === undefined;
-    const mark = this.provenMark ?? (hasMillions ? "," : this.#ambiguous?.text.includes(",") ? usual : ".");
+  numberType(fileMark: DecimalMark | undefined): GuessedType {
+    const hasMillions = this.#interpretations["."].firstNonNumber !== undefined
+      && this.#interpretations[","].firstNonNumber === undefined;
+    const mark = this.provenMark ?? (hasMillions ? "," : this.#ambiguous?.text.includes(",") ? fileMark : ".");
     return mark === undefined ? this.#unclearMark(this.#ambiguous as Cell) : { kind: "number", mark };
   }
 
@@ -131,7 +135,7 @@ export function isWord(cell: string): boolean {
 }
 
 /** The interpretation of a column's cells under one decimal mark. */
-class Reading {
+class Interpretation {
   /** The first cell that is not a number with this mark. */
   firstNonNumber: Cell | undefined;
   isGrouped = false;
@@ -152,8 +156,8 @@ class Reading {
   }
 
   /**
-   * With a decimal point, 1.50 beside 2.75 is a price; 1.10 beside 1.9 may be a version, which a number would not keep.
-   * Versions have no separators between thousands.
+   * A cell that suggests version numbers, if any. With a decimal point, 1.50 beside 2.75 is a price; 1.10 beside 1.9
+   * may be a version, which a number would not keep. Versions have no separators between thousands.
    */
   get version(): Cell | undefined {
     return this.isGrouped || this.#decimalsMin === this.#decimalsMax ? undefined : this.#endingInZero;

@@ -46,14 +46,14 @@ export async function* csvRows(chunks: AsyncIterable<string>, separator: string)
     }
   } catch (error) {
     const { code, records } = error as CsvError & { readonly records?: number };
-    const place = `Row ${(records ?? row) + 1}`;
-    if (code === "CSV_QUOTE_NOT_CLOSED") throw new FileProblem(`${place} has a quote (") that does not end`);
+    const rowLabel = `Row ${(records ?? row) + 1}`;
+    if (code === "CSV_QUOTE_NOT_CLOSED") throw new FileProblem(`${rowLabel} has a quote (") that does not end`);
     if (code === "CSV_MAX_RECORD_SIZE") {
       const { quoting } = stateOf(parser);
-      throw new FileProblem(`${place} is longer than the limit of ${figure(rowLengthMax)} bytes` +
+      throw new FileProblem(`${rowLabel} is longer than the limit of ${figure(rowLengthMax)} bytes` +
         (quoting ? ', perhaps because it has a quote (") that does not end' : ""));
     }
-    throw error instanceof CsvError ? new FileProblem(`${place} is not valid CSV: ${error.message}`) : error;
+    throw error instanceof CsvError ? new FileProblem(`${rowLabel} is not valid CSV: ${error.message}`) : error;
   } finally {
     text.destroy();
   }

@@ -27,7 +27,7 @@ export interface Header {
 
 const separators = [",", ";", "\t", "|"];
 /** The number of rows that are searched for the header. */
-const openingRowsMax = 30;
+const searchedRowsMax = 30;
 
 interface HeaderOptions {
   readonly keys: readonly string[];
@@ -39,38 +39,38 @@ interface HeaderOptions {
   readonly headers?: readonly string[] | undefined;
 }
 
-/** `opening` is the beginning of the file: all of it, or `headerEndMax` characters. */
-export function findHeader(opening: string, options: HeaderOptions): Header {
-  const header = headerWithKeys(opening, options);
+/** `prefix` is the beginning of the file: all of it, or `headerEndMax` characters. */
+export function findHeader(prefix: string, options: HeaderOptions): Header {
+  const header = headerWithKeys(prefix, options);
   const columns = withIndexKeys(header.columns, options);
   rejectDuplicateColumns(columns, header);
   return { ...header, columns };
 }
 
-function headerWithKeys(opening: string, { keys, separator, headers }: HeaderOptions): Header {
+function headerWithKeys(prefix: string, { keys, separator, headers }: HeaderOptions): Header {
   const candidates = separator === undefined ? separators : [separator];
-  if (headers !== undefined) return givenHeader(opening, headers, keys, candidates);
+  if (headers !== undefined) return givenHeader(prefix, headers, keys, candidates);
   // All separators that do not occur give the same rows.
-  const absent = candidates.find((each) => !opening.includes(each));
-  const possible = candidates.filter((each) => each === absent || opening.includes(each));
-  const found = possible.flatMap((each) => headerIn(firstRows(opening, each), each, keys) ?? []);
+  const absent = candidates.find((each) => !prefix.includes(each));
+  const possible = candidates.filter((each) => each === absent || prefix.includes(each));
+  const found = possible.flatMap((each) => headerIn(firstRows(prefix, each), each, keys) ?? []);
   // With a wrong separator, a row has only one column.
   const [best] = found.toSorted((left, right) => right.columns.length - left.columns.length);
-  if (best === undefined) throw noHeader(opening, keys);
+  if (best === undefined) throw noHeader(prefix, keys);
   return best;
 }
 
-/** The first row has as many cells as there are names, with the right separator. */
+/** Builds the header from given names. The separator is the one that splits the first row into as many cells. */
 function givenHeader(
-  opening: string, names: readonly string[], keys: readonly string[], candidates: readonly string[],
+  prefix: string, names: readonly string[], keys: readonly string[], candidates: readonly string[],
 ): Header {
   const columns = withKeys(names.map((name, index) => ({ index, name, type: undefined })), keys);
   if (columns === undefined) {
     throw new FileProblem(`The given header lacks ${keys.map((key) => shown(key)).join(" or ")}, a part of the key`);
   }
-  const cellsWith = (separator: string): number => firstRows(opening, separator)[0]?.length ?? 0;
+  const cellsWith = (separator: string): number => firstRows(prefix, separator)[0]?.length ?? 0;
   const fitting = candidates.find((separator) => cellsWith(separator) === names.length);
-  if (fitting !== undefined || opening.trim() === "") return { separator: fitting ?? ",", row: 0, columns };
+  if (fitting !== undefined || prefix.trim() === "") return { separator: fitting ?? ",", row: 0, columns };
   throw new FileProblem(`The given header has ${names.length} names, and the first row ` +
     `${Math.max(...candidates.map(cellsWith))} cells`);
 }
@@ -82,7 +82,7 @@ function headerIn(
     const columns = cells.flatMap((cell, at) => columnOf(cell, at) ?? []);
     const renamed = withKeys(columns, keys);
     if (renamed !== undefined) return { separator, row: index + 1, columns: renamed };
-    // "Force (N)" beside names without a type has a unit.
+    // The console's format needs a type after every name. Otherwise "(N)" in "Force (N)" is a unit.
     const typed = columns.flatMap(({ index: at, name }) => {
       const column = consoleColumn(name);
       return column === undefined ? [] : [{ ...column, index: at }];
@@ -138,10 +138,10 @@ function withKeys(columns: readonly Column[], keys: readonly string[]): readonly
 function withIndexKeys(columns: readonly Column[], { keys, indexKeys }: HeaderOptions): readonly Column[] {
   const exact = new Set([...keys, ...indexKeys]);
   const taken = new Set(columns.map(({ name }) => name));
-  const open = [...exact].filter((key) => !taken.has(key));
+  const unmatched = [...exact].filter((key) => !taken.has(key));
   return columns.map((column) => {
     if (exact.has(column.name)) return column;
-    const key = open.find((one) => one.toLowerCase() === column.name.toLowerCase());
+    const key = unmatched.find((one) => one.toLowerCase() === column.name.toLowerCase());
     return key === undefined ? column : { ...column, name: key };
   });
 }
@@ -159,26 +159,26 @@ function rejectDuplicateColumns(columns: readonly Column[], { isOfConsole }: Hea
   }
 }
 
-function noHeader(opening: string, keys: readonly string[]): FileProblem {
-  if (opening.trim() === "") return new FileProblem("The file is empty");
+function noHeader(prefix: string, keys: readonly string[]): FileProblem {
+  if (prefix.trim() === "") return new FileProblem("The file is empty");
   const names = keys.map((key) => `"${key}"`).join(" and ");
-  const first = opening.trimStart().split(/[\r\n]/, 1)[0] as string;
-  const within = opening.length < headerEndMax ? "" : ` that ends within ${figure(headerEndMax)} characters`;
-  return new FileProblem(`No row among the first ${openingRowsMax} is a header with the key ${names}${within}; ` +
+  const first = prefix.trimStart().split(/[\r\n]/, 1)[0] as string;
+  const within = prefix.length < headerEndMax ? "" : ` that ends within ${figure(headerEndMax)} characters`;
+  return new FileProblem(`No row among the first ${searchedRowsMax} is a header with the key ${names}${within}; ` +
     `the file begins with ${shown(first)}`);
 }
 
-function firstRows(opening: string, separator: string): readonly (readonly string[])[] {
+function firstRows(prefix: string, separator: string): readonly (readonly string[])[] {
   const rows: string[][] = [];
   try {
     const keep = (cells: string[]): undefined => void rows.push(cells);
-    // The last line of `opening` may be an incomplete row.
-    const lastBreak = Math.max(opening.lastIndexOf("\n"), opening.lastIndexOf("\r"));
-    const end = opening.length < headerEndMax ? Infinity : lastBreak;
-    parse(opening.slice(0, end + 1), { ...csvOptions(separator), to: openingRowsMax, on_record: keep });
+    // The last line of `prefix` may be an incomplete row.
+    const lastBreak = Math.max(prefix.lastIndexOf("\n"), prefix.lastIndexOf("\r"));
+    const end = prefix.length < headerEndMax ? Infinity : lastBreak;
+    parse(prefix.slice(0, end + 1), { ...csvOptions(separator), to: searchedRowsMax, on_record: keep });
   } catch (error) {
     if (error instanceof FileProblem && rows.length === 0) throw error;
-    // `opening` may end inside a quoted cell, and a wrong separator can cause any parse error.
+    // `prefix` may end inside a quoted cell, and a wrong separator can cause any parse error.
   }
   return rows;
 }

@@ -48,6 +48,7 @@ export interface CsvPlan {
 
 interface PlannedColumn extends Column {
   readonly type: AttributeType;
+  /** The decimal mark of the column's numbers. */
   readonly mark: DecimalMark;
   /** Whether the column's lists, maps and sets are in the AWS console's format. */
   readonly isOfConsole?: boolean;
@@ -61,7 +62,7 @@ export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvO
   });
   const guesses = header.columns.map(() => new ColumnGuess());
   // The work for a row depends on its own cells, not on the width of the header.
-  const placeByIndex = new Map(header.columns.map(({ index }, at) => [index, at]));
+  const positionByIndex = new Map(header.columns.map(({ index }, at) => [index, at]));
   const keyColumns = header.columns.filter(({ name }) => keys.includes(name));
   const keyIndex = header.columns.find(({ name }) => name === key.partition.name)?.index ?? 0;
   let rows = 0;
@@ -74,7 +75,7 @@ export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvO
     // Units below the header and totals below the rows are not items, and must not make a column text.
     if (keyColumns.some(({ index }) => (cells[index] ?? "") === "")) continue;
     lastKey = { row, text: cells[keyIndex] ?? "" };
-    for (const [index, cell] of cells.entries()) guesses[placeByIndex.get(index) ?? -1]?.see(cell.trim(), row);
+    for (const [index, cell] of cells.entries()) guesses[positionByIndex.get(index) ?? -1]?.see(cell.trim(), row);
   }
   const { columns, notes } = planColumns(header, guesses, options);
   const byIndex: PlannedColumn[] = [];
@@ -83,11 +84,12 @@ export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvO
   return { header, rows, isLiteral, columns: byIndex, notes: [...notes, ...notesOnLastRow(lastKey)] };
 }
 
-/** A sheet that was copied out of Markdown has a fence above its header and another below its rows. */
+/** A sheet that was copied out of Markdown has a code fence above its header and another below its rows. */
 function isBlank(cells: readonly string[], header: Header): boolean {
   return cells.every((cell) => cell.trim() === "") || (header.row > 1 && cells.length === 1 && cells[0] === "```");
 }
 
+/** Returns the beginning of a file, in which the header is searched. */
 export async function openingOf(chunks: AsyncIterable<string>): Promise<string> {
   let opening = "";
   for await (const chunk of chunks) {
@@ -117,15 +119,15 @@ function planColumns(
     keyAttributes.find((attribute) => attribute?.name === name)?.type ?? types.get(name) ?? type);
   // A column declared as text, such as a list 1,2, is no evidence for the decimal mark.
   const numericGuesses = guesses.filter((_, at) => (givenTypes[at] ?? "N") === "N");
-  const usual = decimalMark ?? usualMark(header.separator, numericGuesses);
+  const fileMark = decimalMark ?? fileDecimalMark(header.separator, numericGuesses);
   const columns = header.columns.map((column, at): PlannedColumn => {
     const { name } = column;
     const guess = guesses[at] as ColumnGuess;
-    const said = givenTypes[at] ?? (allText ? "S" : undefined);
-    if (header.isOfConsole === true) return { ...column, type: said ?? "S", mark: ".", isOfConsole: true };
-    if (said !== undefined && said !== "N") return { ...column, type: said, mark: "." };
-    if (said === "N" && decimalMark !== undefined) return { ...column, type: said, mark: decimalMark };
-    const found = said === "N" ? guess.numberType(usual) : guess.type(usual);
+    const declaredType = givenTypes[at] ?? (allText ? "S" : undefined);
+    if (header.isOfConsole === true) return { ...column, type: declaredType ?? "S", mark: ".", isOfConsole: true };
+    if (declaredType !== undefined && declaredType !== "N") return { ...column, type: declaredType, mark: "." };
+    if (declaredType === "N" && decimalMark !== undefined) return { ...column, type: declaredType, mark: decimalMark };
+    const found = declaredType === "N" ? guess.numberType(fileMark) : guess.type(fileMark);
     if (found.kind === "unclear") throw unclear(name, found);
     if (found.kind === "document") {
       notes.push(`${shown(name)} has lists or maps, as the AWS console writes them`);
@@ -147,7 +149,7 @@ function planColumns(
  * Returns the file's decimal mark, or undefined if there is no evidence or it conflicts. One column with decimal commas
  * decides for the file: 10.12 is then a date or a version. If commas separate the cells, numbers have points.
  */
-function usualMark(separator: string, guesses: readonly ColumnGuess[]): DecimalMark | undefined {
+function fileDecimalMark(separator: string, guesses: readonly ColumnGuess[]): DecimalMark | undefined {
   const marks = new Set(guesses.map((guess) => guess.provenMark));
   const hasPoints = separator === "," || guesses.some((guess) => guess.provesGroupedPoint);
   if (marks.has(",")) return hasPoints ? undefined : ",";

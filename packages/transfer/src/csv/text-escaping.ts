@@ -4,19 +4,21 @@
 // JSON.
 import { typedMember, typedText } from "../json/plain-json.ts";
 
-const needsGuard = new RegExp(`^'*(?:[=+\\-@＝＋－＠]|$|\\{"\\${typedMember}")`);
+const needsApostrophe = new RegExp(`^'*(?:[=+\\-@＝＋－＠]|$|\\{"\\${typedMember}")`);
 
+/** Returns whether a cell is DynamoDB JSON with the marker {"$dynamodb": …}, and so states its own type. */
 export function isMarkedCell(cell: string): boolean {
   return cell.startsWith(`{"${typedMember}"`);
 }
 
+/** Returns whether a cell begins with an escaping apostrophe. */
 export function isGuarded(cell: string): boolean {
-  return cell.startsWith("'") && needsGuard.test(cell.slice(1));
+  return cell.startsWith("'") && needsApostrophe.test(cell.slice(1));
 }
 
 export function cellOfText(text: string): string {
   if (text !== text.trim()) return typedText({ type: "S", value: text });
-  return needsGuard.test(text) ? `'${text}` : text;
+  return needsApostrophe.test(text) ? `'${text}` : text;
 }
 
 export function textOfCell(cell: string): string {

@@ -1,7 +1,7 @@
 // Writes items as CSV that a spreadsheet opens correctly and that `read-csv.ts` reads back as the same items. The
 // columns are known only after all items have been seen, so `CsvColumns` collects them in a first pass. A column gets
-// the most preferred of its values' types; values of other types are written as marked DynamoDB JSON. The header names
-// a column's type only if a reader would infer another.
+// the most preferred of its values' types; values of other types are written as DynamoDB JSON inside {"$dynamodb": …}.
+// The header names a column's type only if a reader would infer another.
 import type { AttributeType, AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { base64 } from "@azimuth/model/attribute-json.ts";
 import type { KeySchema } from "@azimuth/model/table.ts";
@@ -21,7 +21,7 @@ export interface CsvStyle {
   readonly decimalMark: DecimalMark;
 }
 
-interface Seen {
+interface ColumnStats {
   readonly types: Set<AttributeType>;
   /** Every number and text so far would be read back as what it is, without the type in the header. */
   isPlain: boolean;
@@ -30,7 +30,7 @@ interface Seen {
 }
 
 export class CsvColumns {
-  readonly #columns = new Map<string, Seen>();
+  readonly #columns = new Map<string, ColumnStats>();
   readonly #keys: readonly string[];
   readonly #style: CsvStyle;
 
@@ -42,32 +42,32 @@ export class CsvColumns {
 
   see(item: Item): void {
     for (const [name, value] of item) {
-      let seen = this.#columns.get(name);
-      if (seen === undefined) {
+      let stats = this.#columns.get(name);
+      if (stats === undefined) {
         if (this.#columns.size >= columnsMax) {
           throw new FileProblem(`The items have more than ${columnsMax} attribute names; export them to .jsonl`);
         }
-        this.#columns.set(name, seen = { types: new Set(), isPlain: true, hasWords: false });
+        this.#columns.set(name, stats = { types: new Set(), isPlain: true, hasWords: false });
       }
-      seen.types.add(value.type);
-      if (value.type === "N") seen.isPlain &&= isPlainNumber(value.value);
-      else if (value.type === "S") seen.hasWords ||= isWord(cellOfText(value.value)) && !documentKind(value.value);
+      stats.types.add(value.type);
+      if (value.type === "N") stats.isPlain &&= isPlainNumber(value.value);
+      else if (value.type === "S") stats.hasWords ||= isWord(cellOfText(value.value)) && !documentKind(value.value);
     }
   }
 
   header(): string {
-    return this.#line([...this.#columns].map(([name, seen]) => {
-      const type = columnType(seen);
-      const isClear = this.#keys.includes(name) || (type === "BOOL") || (type === "S" && seen.hasWords)
-        || (type === "N" && seen.isPlain);
-      return headerCell(name, isClear && !endsInType(name) ? undefined : type);
+    return this.#line([...this.#columns].map(([name, stats]) => {
+      const type = columnType(stats);
+      const isInferable = this.#keys.includes(name) || (type === "BOOL") || (type === "S" && stats.hasWords)
+        || (type === "N" && stats.isPlain);
+      return headerCell(name, isInferable && !endsInType(name) ? undefined : type);
     }));
   }
 
   row(item: Item): string {
-    return this.#line([...this.#columns].map(([name, seen]) => {
+    return this.#line([...this.#columns].map(([name, stats]) => {
       const value = item.get(name);
-      return value === undefined ? "" : this.#cell(value, columnType(seen));
+      return value === undefined ? "" : this.#cell(value, columnType(stats));
     }));
   }
 
@@ -93,7 +93,7 @@ export class CsvColumns {
 /** A column's type is the first of these that occurs in it. */
 const byPreference: readonly AttributeType[] = ["S", "N", "BOOL", "M", "L", "SS", "NS", "BS", "B", "NULL"];
 
-function columnType({ types }: Seen): AttributeType {
+function columnType({ types }: ColumnStats): AttributeType {
   return byPreference.find((type) => types.has(type)) ?? "S";
 }
 

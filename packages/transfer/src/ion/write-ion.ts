@@ -11,14 +11,14 @@ const reserved: ReadonlySet<string> = new Set(["null", "true", "false", "nan"]);
 
 export function ionText(value: AttributeValue): string {
   switch (value.type) {
-    case "S": return textIn(value.value, '"');
+    case "S": return quoted(value.value, '"');
     case "N": return decimal(value.value);
     case "B": return blob(value.value);
     case "BOOL": return String(value.value);
     case "NULL": return "null";
     case "L": return `[${value.value.map(ionText).join(",")}]`;
     case "M": return ionStruct(value.value);
-    case "SS": return `${setAnnotation}SS::[${value.value.map((text) => textIn(text, '"')).join(",")}]`;
+    case "SS": return `${setAnnotation}SS::[${value.value.map((text) => quoted(text, '"')).join(",")}]`;
     case "NS": return `${setAnnotation}NS::[${value.value.map(decimal).join(",")}]`;
     case "BS": return `${setAnnotation}BS::[${value.value.map(blob).join(",")}]`;
   }
@@ -29,7 +29,7 @@ export function ionStruct(item: Item): string {
 }
 
 function symbol(name: string): string {
-  return /^[A-Za-z_][A-Za-z0-9_]*$/.test(name) && !reserved.has(name) ? name : textIn(name, "'");
+  return /^[A-Za-z_][A-Za-z0-9_]*$/.test(name) && !reserved.has(name) ? name : quoted(name, "'");
 }
 
 /** 600 is 6d2, and 103 is 103. with a point: without either it would be an integer. */
@@ -44,7 +44,7 @@ function blob(bytes: Uint8Array): string {
   return `{{${base64(bytes)}}}`;
 }
 
-function textIn(text: string, quote: string): string {
+function quoted(text: string, quote: string): string {
   const escaped = JSON.stringify(text).slice(1, -1);
   return quote === '"' ? `"${escaped}"` : `'${escaped.replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
 }

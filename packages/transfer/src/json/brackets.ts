@@ -13,13 +13,13 @@ export interface Brackets {
 
 export function scanBrackets(text: string): Brackets {
   const ends: number[] = [];
-  let [depth, depthMax, isText] = [0, 0, false];
+  let [depth, depthMax, isInString] = [0, 0, false];
   for (let at = 0; at < text.length; at++) {
-    const sign = text[at];
-    if (sign === '"') isText = !isText;
-    else if (isText) at += sign === "\\" ? 1 : 0;
-    else if (sign === "{" || sign === "[") depthMax = Math.max(depthMax, ++depth);
-    else if ((sign === "}" || sign === "]") && --depth === 0) ends.push(at + 1);
+    const character = text[at];
+    if (character === '"') isInString = !isInString;
+    else if (isInString) at += character === "\\" ? 1 : 0;
+    else if (character === "{" || character === "[") depthMax = Math.max(depthMax, ++depth);
+    else if ((character === "}" || character === "]") && --depth === 0) ends.push(at + 1);
   }
   return { depthMax, depthAtEnd: depth, ends };
 }

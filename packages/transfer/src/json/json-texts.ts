@@ -11,25 +11,25 @@ export interface JsonText {
   readonly line: number;
 }
 
-const openingLength = 64 * 1024;
+const prefixLength = 64 * 1024;
 const scanResponse = /^\s*\{\s*"Items"\s*:\s*(?=\[)/;
 
 export async function* jsonTexts(chunks: AsyncIterable<string>): AsyncGenerator<JsonText> {
-  let opening = "";
+  let prefix = "";
   let splitter: Splitter | undefined;
   for await (const chunk of chunks) {
     if (splitter !== undefined) {
       yield* splitter.take(chunk);
       continue;
     }
-    opening += chunk;
-    if (opening.length < openingLength) continue;
-    splitter = splitterFor(opening);
-    yield* splitter.take(opening);
+    prefix += chunk;
+    if (prefix.length < prefixLength) continue;
+    splitter = splitterFor(prefix);
+    yield* splitter.take(prefix);
   }
   if (splitter === undefined) {
-    splitter = splitterFor(opening);
-    yield* splitter.take(opening);
+    splitter = splitterFor(prefix);
+    yield* splitter.take(prefix);
   }
   yield* splitter.end();
 }
@@ -39,9 +39,9 @@ interface Splitter {
   end(): Iterable<JsonText>;
 }
 
-function splitterFor(opening: string): Splitter {
-  const isList = /^\s*\[/.test(opening) || scanResponse.test(opening);
-  const [first = "", second = ""] = opening.trimStart().split(/[\r\n]+\s*/, 2);
+function splitterFor(prefix: string): Splitter {
+  const isList = /^\s*\[/.test(prefix) || scanResponse.test(prefix);
+  const [first = "", second = ""] = prefix.trimStart().split(/[\r\n]+\s*/, 2);
   const isOpen = scanBrackets(first).depthAtEnd > 0;
   return isList || (isOpen && !second.startsWith("{")) ? new ValueSplitter() : new LineSplitter();
 }
@@ -80,7 +80,7 @@ class ValueSplitter implements Splitter {
   /** The position up to which the remaining text has been scanned. */
   #at = 0;
   #depth = 0;
-  #isText = false;
+  #isInString = false;
   #begin = 0;
   #line = 1;
   #beginLine = 1;
@@ -96,18 +96,18 @@ class ValueSplitter implements Splitter {
       this.#line += before.split("\n").length - 1;
       this.#at = before.length;
     }
-    const marks = /["\\[\]{}\n]/g;
-    marks.lastIndex = this.#at;
+    const delimiters = /["\\[\]{}\n]/g;
+    delimiters.lastIndex = this.#at;
     let next = this.#rest.length;
     while (this.#list !== "closed") {
-      const found = marks.exec(this.#rest);
+      const found = delimiters.exec(this.#rest);
       if (found === null) break;
-      const { 0: mark, index } = found;
-      if (mark === "\\") {
+      const { 0: delimiter, index } = found;
+      if (delimiter === "\\") {
         // The escaped character may be in the next chunk.
-        marks.lastIndex = index + 2;
+        delimiters.lastIndex = index + 2;
         next = Math.max(next, index + 2);
-      } else if (this.#handleMark(mark, index)) {
+      } else if (this.#handleDelimiter(delimiter, index)) {
         yield { text: this.#rest.slice(this.#begin, index + 1), line: this.#beginLine };
       }
     }
@@ -119,13 +119,13 @@ class ValueSplitter implements Splitter {
   }
 
   /** Processes a bracket or quote, and returns whether it ends a value. */
-  #handleMark(mark: string, index: number): boolean {
-    if (mark === "\n") this.#line++;
-    else if (mark === '"') this.#isText = !this.#isText;
-    else if (!this.#isText) {
-      if (this.#depth === 0 && mark === "[") this.#list = "open";
-      else if (this.#depth === 0 && mark === "]") this.#list = "closed";
-      else if (mark === "{" || mark === "[") {
+  #handleDelimiter(delimiter: string, index: number): boolean {
+    if (delimiter === "\n") this.#line++;
+    else if (delimiter === '"') this.#isInString = !this.#isInString;
+    else if (!this.#isInString) {
+      if (this.#depth === 0 && delimiter === "[") this.#list = "open";
+      else if (this.#depth === 0 && delimiter === "]") this.#list = "closed";
+      else if (delimiter === "{" || delimiter === "[") {
         if (this.#depth++ === 0) [this.#begin, this.#beginLine] = [index, this.#line];
       } else return --this.#depth === 0;
     }

@@ -9,6 +9,7 @@ import { parseNumber } from "@azimuth/model/number.ts";
 import { parse } from "lossless-json";
 import { rejectDeepNesting } from "./brackets.ts";
 
+/** The marker: the name of the only member of an object that wraps DynamoDB JSON. */
 export const typedMember = "$dynamodb";
 
 /** A JSON number as it was written. */
@@ -63,7 +64,7 @@ export function plainText(value: AttributeValue): string {
     case "BOOL": return String(value.value);
     case "NULL": return "null";
     case "L": return `[${value.value.map(plainText).join(",")}]`;
-    case "M": return isMarked(value.value) ? typedText(value) : plainItemText(value.value);
+    case "M": return looksMarked(value.value) ? typedText(value) : plainItemText(value.value);
     default: return typedText(value);
   }
 }
@@ -77,6 +78,6 @@ export function typedText(value: AttributeValue): string {
 }
 
 /** Returns whether a user's map looks like a marked value. */
-function isMarked(map: Item): boolean {
+function looksMarked(map: Item): boolean {
   return map.size === 1 && map.has(typedMember);
 }

@@ -19,10 +19,10 @@ export interface DocumentTable {
   readonly rows: readonly ReadRow[];
 }
 
-const openingLength = 64 * 1024;
+const prefixLength = 64 * 1024;
 /** Tables without requests may come before the first request. */
-const requestOpening = /^\{("RequestItems":\{)?("[^"]+":\[\],)*"[^"]+":\[\{"(Put|Delete)Request":\{/;
-const modelOpening = /^\{.*?"DataModel":\[\{/;
+const requestPrefix = /^\{("RequestItems":\{)?("[^"]+":\[\],)*"[^"]+":\[\{"(Put|Delete)Request":\{/;
+const modelPrefix = /^\{.*?"DataModel":\[\{/;
 
 /** Returns undefined if the text is neither kind of document, after reading only its beginning. */
 export async function readTableDocument(chunks: AsyncIterable<string>): Promise<readonly DocumentTable[] | undefined> {
@@ -30,7 +30,7 @@ export async function readTableDocument(chunks: AsyncIterable<string>): Promise<
   let kind: ReturnType<typeof kindOf>;
   for await (const chunk of chunks) {
     text += chunk;
-    if (text.length < openingLength) continue;
+    if (text.length < prefixLength) continue;
     kind ??= kindOf(text);
     if (kind === undefined) return undefined;
     if (text.length <= documentLengthMax) continue;
@@ -46,9 +46,9 @@ export async function readTableDocument(chunks: AsyncIterable<string>): Promise<
 }
 
 function kindOf(text: string): "request file" | "model" | undefined {
-  const opening = text.slice(0, openingLength).replaceAll(/\s+/g, "");
-  if (requestOpening.test(opening)) return "request file";
-  return modelOpening.test(opening) && opening.includes('"KeyAttributes":{') ? "model" : undefined;
+  const prefix = text.slice(0, prefixLength).replaceAll(/\s+/g, "");
+  if (requestPrefix.test(prefix)) return "request file";
+  return modelPrefix.test(prefix) && prefix.includes('"KeyAttributes":{') ? "model" : undefined;
 }
 
 function tablesOfRequests(documents: readonly JsonObject[]): readonly DocumentTable[] {

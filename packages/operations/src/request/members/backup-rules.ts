@@ -1,4 +1,5 @@
-// The rules for the members of the operations on backups and restores. member-order.ts has their order.
+// The validation rules for the request members of the operations on backups and restores. member-order.ts has their
+// order.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { recoveryDaysMax } from "@azimuth/model/backup.ts";
 import { invalidParameterText } from "@azimuth/model/exceptions.ts";
@@ -30,9 +31,10 @@ export const recovery = [
   at(`${specification}.PointInTimeRecoveryEnabled`, given),
   at(`${specification}.RecoveryPeriodInDays`, range(1, recoveryDaysMax)),
 ];
+/** Rejects a recovery period in a request that disables recovery. */
 export const idlePeriod = rejectIf(
-  ({ [specification]: asked }: Record<typeof specification, JsonObject>) =>
-    asked["PointInTimeRecoveryEnabled"] === false && asked["RecoveryPeriodInDays"] !== undefined,
+  ({ [specification]: settings }: Record<typeof specification, JsonObject>) =>
+    settings["PointInTimeRecoveryEnabled"] === false && settings["RecoveryPeriodInDays"] !== undefined,
   "Invalid Request: Cannot specify RecoveryPeriodInDays when disabling point-in-time recovery.");
 
 const indexes = (keysMax: number) => each<IndexRequest>((violations, index, path) =>
@@ -47,6 +49,7 @@ export const target = [
   at("VectorIndexOverride", each(constrainVectorIndex)),
 ];
 
+/** Requires both a source and a target table. */
 export const bothTables = rejectIf(
   ({ SourceTableArn, SourceTableName, TargetTableName }: JsonObject) =>
     (SourceTableArn ?? SourceTableName) === undefined || TargetTableName === undefined,
@@ -58,6 +61,7 @@ export const oneSource = rejectIf(
 export const tableArn = (member: string) => rejectIf(
   ({ [member]: text }: JsonObject) => typeof text === "string" && text.startsWith("arn:") && !isTableArn(text),
   "Invalid Request: Table ARN is invalid.");
+/** Rejects a request that gives both a restore time and UseLatestRestorableTime. */
 export const oneTime = rejectIf(
   ({ UseLatestRestorableTime: latest, RestoreDateTime: time }: JsonObject) => latest === true && time !== undefined,
   "Invalid Request: Both RestoreDateTime and UseLatestRestorableTime cannot be set for point-in-time restore " +

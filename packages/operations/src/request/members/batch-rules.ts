@@ -1,4 +1,4 @@
-// The rules for the members of BatchGetItem and BatchWriteItem. member-order.ts has their order.
+// The validation rules for the request members of BatchGetItem and BatchWriteItem. member-order.ts has their order.
 import { validationException } from "@azimuth/model/exceptions.ts";
 import {
   attributesToGetMax, batchGetKeysMax, batchWriteRequestsMax, tableNameLengthMax, tableNameLengthMin,
@@ -12,6 +12,7 @@ const tablesOf = <Part>({ RequestItems = {} }: AnyRequest) => Object.entries(Req
 const readsOf = (request: AnyRequest) => tablesOf<AnyRequest>(request).filter(([, read]) => read !== null);
 const writesOf = (request: AnyRequest) => tablesOf<readonly Write[]>(request).filter(([, writes]) => writes !== null);
 
+/** Returns whether a BatchGetItem lacks a required member. `lacksWrites` does the same for BatchWriteItem. */
 export function lacksKeys(request: AnyRequest): boolean {
   return request.RequestItems === undefined || readsOf(request).some(([, { Keys }]) => Keys === undefined);
 }
@@ -30,10 +31,10 @@ export const tableCount: Rule = (violations, { RequestItems }) =>
   violations.memberLength(RequestItems, "RequestItems", 1);
 
 export const tableNames: Rule = (violations, { RequestItems }, context) => {
-  const isRight = (name: string): boolean => isTableName(name) || (isTableArn(name) && isOfRegion(name, context));
-  const wrong = Object.keys(RequestItems as object).filter((name) => !isRight(name));
-  if (wrong.length === 0) return;
-  const rules = wrong.every((name) => name.startsWith("arn:"))
+  const isValid = (name: string): boolean => isTableName(name) || (isTableArn(name) && isOfRegion(name, context));
+  const invalid = Object.keys(RequestItems as object).filter((name) => !isValid(name));
+  if (invalid.length === 0) return;
+  const rules = invalid.every((name) => name.startsWith("arn:"))
     ? arnRule.replace("Valid ARN", "Valid resource name or resource arn must be given. Valid resource arn")
     : `Member must have length less than or equal to ${tableNameLengthMax}, ` +
       `Member must have length greater than or equal to ${tableNameLengthMin}, ` +
@@ -58,7 +59,7 @@ export const writeCounts: Rule = (violations, request) => {
   }
 };
 
-/** The older validator's check of the write counts, whose message repeats the request. */
+/** Checks the write counts as the older of DynamoDB's two validators does, whose message repeats the request. */
 export const listedWriteCounts: Rule = (violations, request) => {
   const lists = writesOf(request);
   if (lists.every(([, writes]) => writes.length > 0 && writes.length <= batchWriteRequestsMax)) return;

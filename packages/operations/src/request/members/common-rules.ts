@@ -1,5 +1,6 @@
-// The rules for members that many item operations share, each with the message of the validator that applies it.
-// member-order.ts lists each operation's rules and their order.
+// The validation rules for request members that many item operations share. DynamoDB has an older and a newer
+// validator, and each rule has the message of the validator that applies it. member-order.ts lists each operation's
+// rules and their order.
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
 import type { ParseContext } from "../../operation.ts";
 import { capacityModes } from "../capacity.ts";
@@ -19,9 +20,11 @@ export type AnyRequest = { readonly TableName?: string } & {
 export type Rule<Request = AnyRequest> = (violations: ConstraintList, request: Request, context: ParseContext) => void;
 
 export const returnValues = ["ALL_NEW", "UPDATED_OLD", "ALL_OLD", "NONE", "UPDATED_NEW"] as const;
+/** The values of ReturnValuesOnConditionCheckFailure. */
 export const failureImages = ["ALL_OLD", "NONE"] as const;
 const metricsModes = ["SIZE", "NONE"];
 
+/** Tests for missing required members, which make the older validator handle the request. */
 export const lacks = {
   nameOrItem: ({ TableName, Item }: AnyRequest): boolean => TableName === undefined || Item === undefined,
   nameOrKey: ({ TableName, Key }: AnyRequest): boolean => TableName === undefined || Key === undefined,
@@ -43,6 +46,7 @@ export const newer = {
   emptyName: (violations, { TableName }) => violations.memberLength(TableName, "TableName", 1),
   /** Reports the first rule that the table name breaks. */
   name: (violations, { TableName = "" }) => constrainName(violations, TableName, "first"),
+  /** Reports every rule that the table name breaks. */
   wholeName: (violations, { TableName = "" }) => constrainName(violations, TableName, "all"),
   attributesToGet: (violations, { AttributesToGet }) =>
     violations.memberLength(AttributesToGet, "AttributesToGet", 1, attributesToGetMax),
@@ -67,7 +71,7 @@ export const older = {
   returnValues: (violations, { ReturnValues }) => violations.oneOf(ReturnValues, "returnValues", returnValues),
 } satisfies Record<string, Rule>;
 
-/** Wraps a rule so that its violation is reported without the error count. */
+/** Wraps a rule so that its violation is reported without the prefix "1 validation error detected". */
 export function alone(rule: Rule): Rule {
   return (violations, request, context) => {
     rule(violations, request, context);

@@ -1,6 +1,6 @@
-// The first checks of every operation: which members are validated, in which order, and which violations are reported
-// together. The rules and their messages are in the other files of this folder. For item requests, ../content-order.ts
-// continues with values and expressions.
+// The first checks of every operation: which request members are validated, in which order, and which violations are
+// reported together. The rules and their messages are in the other files of this folder. For item requests,
+// ../content-order.ts continues with values and expressions.
 //
 // The checks run in steps and stop after the first step that finds a violation. For item operations DynamoDB has two
 // validators. The newer one cannot parse a request that lacks a required member. The older one then lists all member
@@ -176,16 +176,16 @@ export type OperationName = keyof typeof orderByOperation;
 /** Throws a ValidationException if a member violates its constraints. `request` comes from readRequest. */
 export function checkMembers(operation: OperationName, request: object, context: ParseContext, input?: unknown): void {
   const order: MemberOrder = orderByOperation[operation];
-  if (order.isOlder(request, input)) takeSteps(order.older, request, context);
-  takeSteps(order.newer, request, context);
+  if (order.isOlder(request, input)) runSteps(order.older, request, context);
+  runSteps(order.newer, request, context);
 }
 
 /** Like `checkMembers`, but with the older validator, for a request with a malformed value (older-validator.ts). */
 export function checkMembersAsOlder(operation: OperationName, request: object, context: ParseContext): void {
-  takeSteps(orderByOperation[operation].older, request, context);
+  runSteps(orderByOperation[operation].older, request, context);
 }
 
-function takeSteps(steps: readonly Step[], request: AnyRequest, context: ParseContext): void {
+function runSteps(steps: readonly Step[], request: AnyRequest, context: ParseContext): void {
   const violations = new ConstraintList();
   for (const step of steps) {
     for (const rule of step) rule(violations, request as never, context);

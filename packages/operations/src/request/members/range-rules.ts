@@ -1,4 +1,4 @@
-// The rules for the members of Query, Scan and SearchVectors. member-order.ts has their order.
+// The validation rules for the request members of Query, Scan and SearchVectors. member-order.ts has their order.
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
 import { dimensionsMax } from "@azimuth/model/table-commands.ts";
 import { comparisonOperators, type LegacyCondition } from "../legacy-parameters.ts";
@@ -9,7 +9,10 @@ import type { AnyRequest, Rule } from "./common-rules.ts";
 export const selections = ["SPECIFIC_ATTRIBUTES", "COUNT", "ALL_ATTRIBUTES", "ALL_PROJECTED_ATTRIBUTES"] as const;
 const integers = ["Limit", "Segment", "TotalSegments"] as const;
 
-/** The older validator handles requests that lack a required member or whose numbers are not 32-bit integers. */
+/**
+ * The older of DynamoDB's two validators handles requests that lack a required member or whose numbers are not 32-bit
+ * integers.
+ */
 export function isOlder(request: AnyRequest, input: unknown): boolean {
   const { TableName, QueryFilter, ScanFilter, KeyConditions } = request;
   return TableName === undefined
@@ -43,17 +46,18 @@ export const older = {
 } satisfies Record<string, Rule>;
 
 function lacksOperator(conditions: unknown): boolean {
-  return conditions !== undefined && given(conditions).some(([, each]) => each.ComparisonOperator === undefined);
+  return conditions !== undefined
+    && nonNullConditions(conditions).some(([, each]) => each.ComparisonOperator === undefined);
 }
 
 function constrainOperators(violations: ConstraintList, conditions: unknown, member: string): void {
-  for (const [name, { ComparisonOperator: operator }] of given(conditions)) {
+  for (const [name, { ComparisonOperator: operator }] of nonNullConditions(conditions)) {
     const path = `${member}.${name}.member.comparisonOperator`;
     if (violations.required(operator, path)) violations.oneOf(operator, path, comparisonOperators);
   }
 }
 
 /** A null condition is rejected later, with its own message. */
-function given(conditions: unknown): readonly (readonly [name: string, condition: LegacyCondition])[] {
+function nonNullConditions(conditions: unknown): readonly (readonly [name: string, condition: LegacyCondition])[] {
   return Object.entries((conditions ?? {}) as Record<string, LegacyCondition>).filter(([, each]) => each !== null);
 }

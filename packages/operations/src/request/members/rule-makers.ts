@@ -1,4 +1,5 @@
-// Builds rules from the constraints that the API model declares for a member. member-order.ts has their order.
+// Builds validation rules from the constraints that the API model declares for a member. member-order.ts has their
+// order.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
@@ -6,10 +7,13 @@ import { tableNameLengthMax, tableNameLengthMin } from "../limits.ts";
 import { namePattern } from "../table-name.ts";
 import type { Rule } from "./common-rules.ts";
 
-/** The value has its declared type, or is undefined. `path`: as messages name the member. */
+/** Checks one value, which has its declared type or is undefined. `path` is the member's name in error messages. */
 export type Constraint<Value = unknown> = (violations: ConstraintList, value: Value, path: string) => void;
 
-/** `member`: as the request spells it, such as `S3BucketSource.S3Bucket`. An absent structure has no members. */
+/**
+ * Returns a rule that applies the constraints to one member. `member` is its path in the request, such as
+ * `S3BucketSource.S3Bucket`. An absent structure has no members.
+ */
 export function at(member: string, ...constraints: readonly Constraint<never>[]): Rule {
   const names = member.split(".");
   const path = names.map((name) => name.charAt(0).toLowerCase() + name.slice(1)).join(".");
@@ -30,6 +34,7 @@ export function rejectIf<Request>(isWrong: (request: Request) => boolean, messag
   };
 }
 
+/** Requires the member to be present. */
 export const given: Constraint = (violations, value, path) => void violations.required(value, path);
 export const among = (...choices: readonly string[]): Constraint => (violations, value, path) =>
   violations.oneOf(value, path, choices);

@@ -1,4 +1,4 @@
-// The rules for the members of the PartiQL operations. member-order.ts has their order.
+// The validation rules for the request members of the PartiQL operations. member-order.ts has their order.
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
 import { batchStatementsMax, nextTokenLengthMax, statementLengthMax, transactItemsMax } from "../limits.ts";
 import { failureImages, type AnyRequest, type Rule } from "./common-rules.ts";
@@ -21,8 +21,8 @@ function constrainList(violations: ConstraintList, statements: unknown, member: 
     if (!violations.required(statement, path)) return;
     constrainText(violations, statement.Statement, `${path}.statement`);
     violations.length(statement.Parameters, `${path}.parameters`, 1);
-    const { ReturnValuesOnConditionCheckFailure: image } = statement;
-    violations.oneOf(image, `${path}.returnValuesOnConditionCheckFailure`, failureImages);
+    const { ReturnValuesOnConditionCheckFailure: onFailure } = statement;
+    violations.oneOf(onFailure, `${path}.returnValuesOnConditionCheckFailure`, failureImages);
   });
 }
 

@@ -1,5 +1,5 @@
-// The rules for the members of the operations on change streams, whose messages never show a value. member-order.ts has
-// their order.
+// The validation rules for the request members of the operations on change streams, whose messages never show a value.
+// member-order.ts has their order.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { aboveMaximum, invalidArn } from "../../streams/find-stream.ts";
 import { streamArnLengthMin, tableArnLengthMax } from "../limits.ts";
@@ -21,8 +21,8 @@ export const arn: Rule<JsonObject> = (_violations, { StreamArn = "" }) => {
   if (StreamArn === "") throw invalidArn();
 };
 export const limit: Rule = (violations, { Limit }) => violations.memberRange(Limit, "limit", 1);
-export const limitUpTo = (max: number, called?: string): Rule => (_violations, { Limit }) => {
-  if (Number(Limit) > max) throw aboveMaximum(max, called);
+export const limitUpTo = (max: number, limitName?: string): Rule => (_violations, { Limit }) => {
+  if (Number(Limit) > max) throw aboveMaximum(max, limitName);
 };
 export const startStream = at("ExclusiveStartStreamArn", length(streamArnLengthMin, tableArnLengthMax));
 export const startShard = at("ExclusiveStartShardId", shardId);

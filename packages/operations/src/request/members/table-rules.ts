@@ -1,4 +1,5 @@
-// The rules for the members of the operations on tables and their settings. member-order.ts has their order.
+// The validation rules for the request members of the operations on tables and their settings. member-order.ts has
+// their order.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { constrainBillingMode, constrainProvisioned, type CapacityOfOne } from "../../tables/capacity-settings.ts";
 import { constrainEncryption } from "../../tables/encryption-settings.ts";
@@ -41,6 +42,7 @@ export const indexes = [constrainIndexes, at("VectorIndexes", each(constrainVect
 export const indexUpdates = constrainIndexUpdates;
 export const settings = [constrainStream, constrainEncryption, constrainSettings];
 export const classAndReplication: Rule<PlainSettings> = (_violations, request) => checkSettings(request);
+/** Rejects an UpdateTable that changes nothing, or changes settings that may not change together. */
 export const oneConcern: Rule<TableChanges> = (_violations, request) => checkCombination(request);
 
 export const page = [at("ExclusiveStartTableName", nameLength, nameForm), at("Limit", range(1, listTablesMax))];

@@ -1,4 +1,5 @@
-// The rules for the members of TransactGetItems and TransactWriteItems. member-order.ts has their order.
+// The validation rules for the request members of TransactGetItems and TransactWriteItems. member-order.ts has their
+// order, and explains DynamoDB's older and newer validator.
 import { validationException } from "@azimuth/model/exceptions.ts";
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
 import { clientTokenLengthMax, transactItemsMax } from "../limits.ts";
@@ -18,11 +19,11 @@ const requiredByAction = {
 
 const entriesOf = ({ TransactItems = [] }: AnyRequest) => TransactItems as readonly Entry[];
 const namesIn = (entry: Entry): readonly ActionName[] => actionNames.filter((name) => entry?.[name] !== undefined);
-const inPath = (member: string): string => member.charAt(0).toLowerCase() + member.slice(1);
+const lowerFirst = (member: string): string => member.charAt(0).toLowerCase() + member.slice(1);
 
 /** Returns the path by which messages name an action. */
 export function pathOf(name: ActionName | "Get", position: number): string {
-  return `transactItems.${position + 1}.member.${inPath(name)}`;
+  return `transactItems.${position + 1}.member.${lowerFirst(name)}`;
 }
 
 export function lacksGet(request: AnyRequest): boolean {
@@ -58,6 +59,7 @@ export const givenActions: Rule = (violations, request, context) => {
   violations.fail("", "transactItems", "TransactWriteRequest should contain Delete or Put or Update or ConditionCheck");
 };
 
+/** Requires exactly one action in each entry. */
 export const oneEach: Rule = (_violations, request) => {
   if (entriesOf(request).every((entry) => namesIn(entry).length === 1)) return;
   throw validationException("TransactItems can only contain one of Check, Put, Update or Delete");
@@ -67,15 +69,16 @@ export const oneEach: Rule = (_violations, request) => {
 export const firstImage: Rule = (violations, request) => {
   entriesOf(request).forEach((entry, position) => {
     const name = namesIn(entry)[0]!;
-    if (violations.isEmpty) constrainImage(violations, entry![name]!, pathOf(name, position));
+    if (violations.isEmpty) constrainFailureReturn(violations, entry![name]!, pathOf(name, position));
   });
 };
 
-function constrainImage(violations: ConstraintList, action: AnyRequest, path: string): void {
-  const { ReturnValuesOnConditionCheckFailure: image } = action;
-  violations.oneOf(image, `${path}.returnValuesOnConditionCheckFailure`, failureImages);
+function constrainFailureReturn(violations: ConstraintList, action: AnyRequest, path: string): void {
+  const { ReturnValuesOnConditionCheckFailure: onFailure } = action;
+  violations.oneOf(onFailure, `${path}.returnValuesOnConditionCheckFailure`, failureImages);
 }
 
+/** Returns a rule for the members of every action. "with images" also checks ReturnValuesOnConditionCheckFailure. */
 function eachAction(
   expectedIn: (entry: Entry) => readonly (ActionName | "Get")[], reported: "with images" | "without images",
 ): Rule {
@@ -87,8 +90,10 @@ function eachAction(
         violations.required(action, path);
         if (action === undefined) continue;
         constrainTableName(violations, action.TableName, `${path}.tableName`);
-        for (const member of requiredByAction[name]) violations.required(action[member], `${path}.${inPath(member)}`);
-        if (reported === "with images") constrainImage(violations, action, path);
+        for (const member of requiredByAction[name]) {
+          violations.required(action[member], `${path}.${lowerFirst(member)}`);
+        }
+        if (reported === "with images") constrainFailureReturn(violations, action, path);
       }
     });
   };

@@ -1,4 +1,5 @@
-// The rules for the members of the operations on exports and imports. member-order.ts has their order.
+// The validation rules for the request members of the operations on exports and imports. member-order.ts has their
+// order.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { invalidParameterText, validationException } from "@azimuth/model/exceptions.ts";
 import {
@@ -29,8 +30,10 @@ export const ofExport = [
   at("IncrementalExportSpecification.ExportViewType", among("NEW_IMAGE", "NEW_AND_OLD_IMAGES")),
 ];
 
+/** Rejects a table name in place of an ARN. */
 export const bareName = rejectIf(({ TableArn }: JsonObject) => !String(TableArn).startsWith("arn:"),
   `${invalidParameterText}tableArn is not a valid ARN`);
+/** Rejects a KMS key id unless the encryption type is KMS. */
 export const idleKey = rejectIf(
   ({ S3SseKmsKeyId, S3SseAlgorithm }: JsonObject) => S3SseKmsKeyId !== undefined && S3SseAlgorithm !== "KMS",
   "Invalid Request: KMS Key Id is not supported for this encryption type");
@@ -65,6 +68,7 @@ export const ofImport = [
   at("TableCreationParameters", given),
 ];
 
+/** Rejects CSV options unless the input format is CSV. */
 export const idleOptions: Rule<JsonObject> = (
   _violations, { InputFormat: format, InputFormatOptions: options = {} },
 ) => {

@@ -6,6 +6,7 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { parseQuery, type QueryParameter, type RequestHeaders } from "./canonical-request.ts";
 import { basicTimeOfDateHeader } from "./signature-time.ts";
 
+/** The signature parameters as the client sent them, not yet verified. */
 export interface Claim {
   readonly form: "header" | "presigned";
   readonly algorithm: string;

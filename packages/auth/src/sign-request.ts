@@ -1,4 +1,4 @@
-// Signs a request as an SDK does, so that the command line and the workloads of drills can send the same requests as
+// Signs a request as an SDK does, so that the command line and the load generators can send the same requests as
 // clients. It also signs requests to object stores. Source: AWS Signature Version 4.
 import { createHash } from "node:crypto";
 import { allAwsApis, awsApis } from "@azimuth/model/aws-apis.ts";

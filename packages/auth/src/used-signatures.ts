@@ -45,7 +45,8 @@ export class UsedSignatures {
   use(signature: string, signedAt: number, { now, startedAt }: Moment): UseVerdict {
     if (!this.#bySignedAt.has(signedAt)) this.#forgetExpired(now);
     if (signedAt > now + toleranceMs) {
-      // The client gets an error, so the signature must not be accepted later. These must not crowd out the others.
+      // The client gets an error, so the signature must not be accepted later. Such signatures may fill only half of
+      // the store.
       if (this.#count < this.#signaturesMax / 2) this.#add(signature, signedAt);
       return { kind: "not-yet-current", limit: now + toleranceMs };
     }
@@ -60,10 +61,10 @@ export class UsedSignatures {
 
   /** Adds a signature, and returns false if it was already present. */
   #add(signature: string, signedAt: number): boolean {
-    const name = Number.parseInt(signature.slice(0, keptDigits), 16);
-    const names = this.#bySignedAt.get(signedAt) ?? new Set();
-    if (names.has(name)) return false;
-    this.#bySignedAt.set(signedAt, names.add(name));
+    const prefix = Number.parseInt(signature.slice(0, keptDigits), 16);
+    const prefixes = this.#bySignedAt.get(signedAt) ?? new Set();
+    if (prefixes.has(prefix)) return false;
+    this.#bySignedAt.set(signedAt, prefixes.add(prefix));
     this.#count++;
     return true;
   }

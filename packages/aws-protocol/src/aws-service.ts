@@ -68,7 +68,7 @@ export interface AuditRules {
   resources?(input: Readonly<Record<string, unknown>>, result: object): readonly string[];
 }
 
-/** Returns the needs for an action on each of the resources, or on `*` if there is none. */
+/** Returns the required permissions for an action on each of the resources, or on `*` if there is none. */
 export function onResources(action: string, resources: readonly string[]): readonly Need[] {
   return (resources.length === 0 ? ["*"] : resources).map((resource) => ({ action, resource }));
 }

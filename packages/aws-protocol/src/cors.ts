@@ -19,10 +19,10 @@ export function corsHeaders(request: HeadersGiven): readonly string[] {
 /** Returns the response headers for a preflight request; undefined for any other request. */
 export function preflightHeaders(method: string, request: HeadersGiven): readonly string[] | undefined {
   if (method !== "OPTIONS" || request["origin"] === undefined) return undefined;
-  const asked = [
+  const requested = [
     ["Access-Control-Allow-Headers", request["access-control-request-headers"]],
     ["Access-Control-Allow-Methods", request["access-control-request-method"]],
   ] as const;
-  const granted = asked.flatMap(([name, value]) => (value === undefined ? [] : [name, value]));
+  const granted = requested.flatMap(([name, value]) => (value === undefined ? [] : [name, value]));
   return [...forEveryOrigin, ...granted, "Access-Control-Max-Age", String(preflightSeconds)];
 }

@@ -29,6 +29,7 @@ export function excessOfJson(body: Buffer, limits: DocumentLimits): keyof Docume
   return undefined;
 }
 
+/** CBOR's major types. */
 const major = { bytes: 2, text: 3, list: 4, map: 5, tag: 6 } as const;
 const [indefinite, breakByte, timeTag] = [31, 0xff, 1];
 

@@ -11,7 +11,7 @@ export interface HttpResponse {
   readonly body: string | Buffer;
   /** Defaults to the protocol's JSON type. */
   readonly contentType?: string;
-  /** Sent as x-azimuth-replica. */
+  /** The replicas that served the request, sent as x-azimuth-replica. */
   readonly replicas?: string | undefined;
   /** Additional headers, as alternating names and values. */
   readonly headers?: readonly string[];
@@ -31,8 +31,8 @@ export function errorResponse(exception: DynamoDbException): HttpResponse {
 
 /** Returns the error for a request that names no known API. Invalid JSON takes precedence. */
 export function unknownTargetResponse(body: Buffer): HttpResponse {
-  const isRead = body.length > 0 && body.length <= unauthenticatedBodyBytesMax;
-  const isDocument = !isRead || parseDocument(body) !== undefined;
+  const shouldParseBody = body.length > 0 && body.length <= unauthenticatedBodyBytesMax;
+  const isDocument = !shouldParseBody || parseDocument(body) !== undefined;
   return errorResponse(new DynamoDbException(isDocument ? "UnknownOperationException" : "SerializationException", ""));
 }
 

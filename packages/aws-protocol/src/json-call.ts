@@ -3,7 +3,7 @@
 import type { ServiceCall, ServiceRequest } from "./aws-service.ts";
 import { converted, decodeJson, jsonForm } from "./wire-values.ts";
 
-const usualType = "application/x-amz-json-1.1";
+const defaultContentType = "application/x-amz-json-1.1";
 
 /** Decodes a request. Returns undefined unless its X-Amz-Target is `prefix`, a dot and an operation. */
 export function jsonCall({ headers, body }: ServiceRequest, prefix: string): ServiceCall | undefined {
@@ -11,7 +11,7 @@ export function jsonCall({ headers, body }: ServiceRequest, prefix: string): Ser
   if (target?.startsWith(`${prefix}.`) !== true) return undefined;
   const operation = target.slice(prefix.length + 1);
   if (operation.includes(".")) return undefined;
-  const contentType = headers["content-type"] ?? usualType;
+  const contentType = headers["content-type"] ?? defaultContentType;
   return {
     operation,
     input: decodeJson(body),

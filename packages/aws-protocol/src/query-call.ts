@@ -20,15 +20,15 @@ export interface QueryApi {
 export function queryCall({ id, headers, body }: ServiceRequest, api: QueryApi): ServiceCall | undefined {
   if (headers["content-type"]?.startsWith(formType) !== true) return undefined;
   if (!body.includes(`Version=${api.version}`)) return undefined;
-  const isRead = body.length <= unauthenticatedBodyBytesMax;
-  const form = new URLSearchParams(isRead ? body.toString("utf8") : "");
-  if (isRead && form.get("Version") !== api.version) return undefined;
+  const shouldParseBody = body.length <= unauthenticatedBodyBytesMax;
+  const form = new URLSearchParams(shouldParseBody ? body.toString("utf8") : "");
+  if (shouldParseBody && form.get("Version") !== api.version) return undefined;
   const operation = form.get("Action") ?? "";
   const response = (status: number, text: string): HttpResponse => ({ status, contentType: xmlType, body: text });
   const request = element("RequestId", id);
   return {
     operation,
-    input: isRead ? membersOf(form) : undefined,
+    input: shouldParseBody ? membersOf(form) : undefined,
     reply(output) {
       const result = Object.keys(output).length === 0 ? "" : element(`${operation}Result`, output);
       const metadata = `<ResponseMetadata>${request}</ResponseMetadata>`;
@@ -36,7 +36,7 @@ export function queryCall({ id, headers, body }: ServiceRequest, api: QueryApi):
       return response(200, `<${name} xmlns="${api.namespace}">${result}${metadata}</${name}>\n`);
     },
     reject({ type: code, message: given, status }) {
-      const message = isRead ? given : `The request is longer than ${unauthenticatedBodyBytesMax} bytes.`;
+      const message = shouldParseBody ? given : `The request is longer than ${unauthenticatedBodyBytesMax} bytes.`;
       const error = element("Error", { Type: status < 500 ? "Sender" : "Receiver", Code: code, Message: message });
       return response(status, `<ErrorResponse xmlns="${api.namespace}">${error}${request}</ErrorResponse>\n`);
     },

@@ -6,7 +6,7 @@ import type { RouterRequest } from "./router-request.ts";
 
 export interface Caller {
   readonly accessKeyId: string;
-  /** Absent if the request is signed with the root key. */
+  /** Absent if the request is signed with the root user's access key. */
   readonly identity?: Identity;
 }
 
@@ -18,6 +18,7 @@ export interface Sender {
   readonly now: number;
 }
 
+/** Returns the value of a condition key about the request's origin or time. `name` is in lower case. */
 export function originKey(name: string, { request, now }: Sender, region: string): KeyValue {
   switch (name) {
     case "aws:sourceip":

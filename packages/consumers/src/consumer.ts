@@ -26,6 +26,7 @@ export interface ShardHandler {
   close?(): void;
 }
 
+/** The context of one delivery. */
 export interface Given {
   /** Whether these are the shard's last records. */
   readonly isEnd: boolean;

@@ -15,6 +15,7 @@ export interface Lease {
   readonly owner: string;
   /** The checkpoint; undefined once the shard has been read to its end. */
   readonly position: string | undefined;
+  /** A version number, which each checkpoint and release increments. */
   readonly moves: number;
 }
 

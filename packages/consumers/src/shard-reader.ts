@@ -71,16 +71,17 @@ export class ShardReader {
 
   /** Runs one step, and returns how long to wait before the next. */
   async #step(): Promise<number> {
-    const isNew = this.#next !== undefined && this.#waiting.length < this.#handler.wanted && await this.#readNextPage();
+    const madeProgress =
+      this.#next !== undefined && this.#waiting.length < this.#handler.wanted && await this.#readNextPage();
     if (this.#waiting.length === 0) {
       if (this.#next === undefined) await this.#checkpoint(undefined);
-      return isNew ? 0 : pollMs;
+      return madeProgress ? 0 : pollMs;
     }
     if (!this.#isHeld()) return 0;
     const isEnd = this.#next === undefined;
     const done = await this.#handler.take(this.#waiting, { isEnd, isHeld: () => this.#isHeld() });
     const last = this.#waiting[done - 1];
-    if (last === undefined) return isNew ? 0 : pollMs;
+    if (last === undefined) return madeProgress ? 0 : pollMs;
     this.#waiting.splice(0, done);
     await this.#checkpoint(isEnd && this.#waiting.length === 0 ? undefined : last.next);
     return 0;

@@ -24,6 +24,7 @@ export interface WorkerDeps {
   readonly name: string;
 }
 
+/** A consumer that this worker serves. */
 interface Served {
   readonly consumer: Consumer;
   readonly leases: Leases;

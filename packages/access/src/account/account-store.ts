@@ -1,7 +1,7 @@
-// This router's copy of the account (users, roles, policies, keys), which arrives with the cluster map, and the means
-// to change it. Requests are authorized against the copy, even while the control plane is unavailable. A change returns
-// once the copy shows it, so it applies to the next request to this router; other routers see it when the map reaches
-// them.
+// This router's copy of the account (users, roles, policies, keys), which arrives with the cluster map (the control
+// plane's metadata), and the means to change it. Requests are authorized against the copy, even while the control plane
+// is unavailable. A change returns once the copy shows it, so it applies to the next request to this router; other
+// routers see it when the map reaches them.
 import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import type { ControlClient, ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { accountVersionId, accountVersionOf, type AccountEntry } from "@azimuth/cluster/map/cluster-map.ts";
@@ -68,38 +68,39 @@ export class AccountStore {
       const { changes, result } = this.#attempt(work);
       if (changes.length === 0 && !(result instanceof DynamoDbException)) return result;
     }
-    const done = this.#last.then(() => this.#runInTurn(work, deadline));
+    const done = this.#last.then(() => this.#runExclusively(work, deadline));
     this.#last = done.catch(() => undefined);
     return done;
   }
 
-  /** Refreshes the map until `isShown` is true or the deadline passes. */
-  async follow(isShown: () => boolean, deadline: number): Promise<void> {
+  /** Refreshes the map until `isVisible` is true or the deadline passes. */
+  async follow(isVisible: () => boolean, deadline: number): Promise<void> {
     const { clock, refreshMap } = this.#deps;
-    while (!isShown() && clock.now() < deadline) {
+    while (!isVisible() && clock.now() < deadline) {
       await promised<void>(refreshMap);
-      if (!isShown()) await pause(clock, pauseMs);
+      if (!isVisible()) await pause(clock, pauseMs);
     }
   }
 
-  async #runInTurn<Output>(work: Work<Output>, deadline: number): Promise<Output> {
+  async #runExclusively<Output>(work: Work<Output>, deadline: number): Promise<Output> {
     const { clock, random, controlClient } = this.#deps;
     while (clock.now() < deadline) {
       const { version, changes, result } = this.#attempt(work);
-      const isRead = changes.length === 0;
+      const isReadOnly = changes.length === 0;
       const response = await promised<ControlResult>((done) => controlClient.send(
         { operation: "ChangeAccount", version, changes },
         {
-          trace: "account", deadlineMs: Math.max(1, deadline - clock.now()), isIdempotent: isRead,
-          identity: isRead ? undefined : { requestToken: newIdentity(random).token, firstAttempt: 0 },
+          trace: "account", deadlineMs: Math.max(1, deadline - clock.now()), isIdempotent: isReadOnly,
+          identity: isReadOnly ? undefined : { requestToken: newIdentity(random).token, firstAttempt: 0 },
         }, done));
       if (response.status !== "ok") {
         throw failureOf({ kind: response.mayHaveHappened &&
-          !isRead ? "unknown" : "unavailable", reason: response.reason });
+          !isReadOnly ? "unknown" : "unavailable", reason: response.reason });
       }
       const { refused, ignored, accountVersion = 0 } = response.outcome;
       if (refused !== undefined) throw awsError(refused.type, refused.message);
       await this.follow(() => this.copy.version >= accountVersion, deadline);
+      // The account has changed since `version`, so the work runs again.
       if (ignored === true) continue;
       if (result instanceof DynamoDbException) throw result;
       return result;

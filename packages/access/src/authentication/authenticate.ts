@@ -1,11 +1,12 @@
 // Authenticates requests against the credentials stored in the cluster (packages/auth verifies the signature).
 //
 // A valid key may be unknown to this router, because the router has just started or the key has just been created. No
-// SDK retries after "the security token is invalid", so the router returns that error only if it has fetched the map
-// since the request arrived. A router without any map responds that it is unavailable.
+// SDK retries after "the security token is invalid", so the router returns that error only if it has fetched the
+// cluster map, which holds the keys, since the request arrived. A router without any map responds that it is
+// unavailable.
 //
 // The keys of users and sessions are verified strictly (verify-request.ts), and a user's key accepts no session token.
-// The root key is verified leniently, for compatibility, unless signatures are strict (strict-signatures.ts).
+// The root user's key is verified leniently, for compatibility, unless signatures are strict (strict-signatures.ts).
 import type { Caller } from "@azimuth/aws-protocol/sender.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { sessionTokenOf } from "@azimuth/auth/credentials.ts";
@@ -97,7 +98,7 @@ export function createAuthenticator(deps: AuthenticatorDeps): Authenticate {
 function createKeyLearner(deps: AuthenticatorDeps): () => Promise<void> {
   const { clock, follower, refreshMap, syncMap, mapWaitMs } = deps;
   let next: Promise<void> | undefined;
-  let quietUntil = 0;
+  let nextRefreshAt = 0;
 
   const firstMap = (): Promise<void> =>
     new Promise((resolve, reject) => {
@@ -112,10 +113,10 @@ function createKeyLearner(deps: AuthenticatorDeps): () => Promise<void> {
 
   /** Schedules one refresh, shared by all requests that arrive before it starts. */
   const nextRefresh = (): Promise<void> => {
-    const waitMs = Math.max(0, quietUntil - clock.now());
+    const waitMs = Math.max(0, nextRefreshAt - clock.now());
     next ??= promised<void>((begin) => clock.after(waitMs, () => begin())).then(async () => {
       next = undefined;
-      quietUntil = clock.now() + refreshPauseMs;
+      nextRefreshAt = clock.now() + refreshPauseMs;
       if (syncMap === undefined || !await syncMap(optionalSyncMs)) await promised<void>(refreshMap);
     });
     return next;

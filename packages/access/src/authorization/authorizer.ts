@@ -26,32 +26,35 @@ export class Authorizer {
     this.#region = region;
   }
 
-  /** Throws an AccessDeniedException unless the need is allowed. `guard` replaces the resource's own policy. */
+  /**
+   * Throws an AccessDeniedException unless the permission is granted. `guard` is the resource policy to apply, by
+   * default the resource's own.
+   */
   require(sender: Sender, need: Need, guard = this.#effectivePolicyOf(sender, need)): void {
     const { identity, now, request } = sender;
     if (identity.isRoot && guard === undefined) return;
     const denial = this.denialOf(sender, need, guard);
     if (denial === undefined) return;
-    const question = this.#question(sender, need);
+    const accessRequest = this.#accessRequest(sender, need);
     const time = new Date(now).toISOString();
-    this.denials.unshift({ time, requestId: request.id, ...explain(identity, question, guard) });
+    this.denials.unshift({ time, requestId: request.id, ...explain(identity, accessRequest, guard) });
     this.denials.splice(denialsKept);
     throw denial;
   }
 
   /** Returns the denial, if any, without recording it. */
   denialOf(sender: Sender, need: Need, guard: Guard | undefined): DynamoDbException | undefined {
-    const question = this.#question(sender, need);
-    const verdict = evaluate(sender.identity, question, guard);
+    const accessRequest = this.#accessRequest(sender, need);
+    const verdict = evaluate(sender.identity, accessRequest, guard);
     if (verdict.decision === "allowed") return undefined;
-    return new DynamoDbException("AccessDeniedException", denialMessage(sender.identity, question, verdict));
+    return new DynamoDbException("AccessDeniedException", denialMessage(sender.identity, accessRequest, verdict));
   }
 
   explain(sender: Sender, need: Need, guard = this.#effectivePolicyOf(sender, need)): Explanation {
-    return explain(sender.identity, this.#question(sender, need), guard);
+    return explain(sender.identity, this.#accessRequest(sender, need), guard);
   }
 
-  #question(sender: Sender, { action, resource, keys, table }: Need): AccessRequest {
+  #accessRequest(sender: Sender, { action, resource, keys, table }: Need): AccessRequest {
     return {
       action, resource,
       keys: (name) => sender.identity.keys(name) ?? keys?.(name) ?? originKey(name, sender, this.#region)

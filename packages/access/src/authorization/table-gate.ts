@@ -25,7 +25,7 @@ export interface TableGateDeps {
   senderOf(request: Sender["request"], caller: Caller, now?: number): Sender;
 }
 
-/** How long the response to a policy change waits for this router's map to show it. */
+/** How long the response to a policy change waits for this router's copy of the cluster map to show it. */
 const followMs = 2000;
 
 export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
@@ -39,6 +39,7 @@ export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
       try {
         authorizer.require(sender, need);
       } catch (error) {
+        // `place` is the index of a statement in a batch, where each statement is denied separately.
         if (need.place === undefined || !(error instanceof DynamoDbException)) throw error;
         (denials ??= [])[need.place] = error;
       }
@@ -60,8 +61,8 @@ export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
     authorize(request, admitted, context) {
       const { caller, operation, input } = admitted;
       hasPolicies ??= [...follower.tables()].some((table) => revisionsOf(table) !== "");
-      const isFree = caller.identity === undefined && !hasPolicies && operation.name !== "PutResourcePolicy";
-      if (isFree || !isEnforced) return context;
+      const needsNoCheck = caller.identity === undefined && !hasPolicies && operation.name !== "PutResourcePolicy";
+      if (needsNoCheck || !isEnforced) return context;
       try {
         return check(deps.senderOf(request, caller, context.now), admitted, context);
       } catch (error) {

@@ -43,28 +43,28 @@ export function createExplainer(deps: ExplainerDeps): AwsService {
 }
 
 /** Explains a hypothetical request. It has the caller's network origin, unless Context overrides that. */
-function explainAccess(deps: ExplainerDeps, input: Input, asker: Sender): object {
+function explainAccess(deps: ExplainerDeps, input: Input, requester: Sender): object {
   const { accountStore, authorizer, tables } = deps;
-  const identity = namedIdentity(accountStore.copy.account, input.text("Principal"), asker.now);
+  const identity = namedIdentity(accountStore.copy.account, input.text("Principal"), requester.now);
   const { name, operation } = namedOperation(input.text("Operation"));
   const { Request: written = {}, Context } = input.members;
   const given = keysOf(Object.entries(objectIn(Context)).map(([key, value]) => [key, nameIn(value)]));
   const sender: Sender = {
-    ...asker,
-    request: { ...asker.request, vpcEndpoint: nameIn(given("aws:sourcevpce")) || asker.request.vpcEndpoint },
+    ...requester,
+    request: { ...requester.request, vpcEndpoint: nameIn(given("aws:sourcevpce")) || requester.request.vpcEndpoint },
     identity: { ...identity, keys: (key) => given(key) ?? identity.keys(key) },
   };
   const { TableName, ...more } = objectIn(written);
-  const isShort = typeof TableName === "string" && Object.keys(more).length === 0;
-  const typical = isShort ? typicalRequest(name, nameIn(TableName), tables) : undefined;
+  const hasOnlyTableName = typeof TableName === "string" && Object.keys(more).length === 0;
+  const typical = hasOnlyTableName ? typicalRequest(name, nameIn(TableName), tables) : undefined;
   const request = typical ?? written;
-  const ofKeys: Explanation[] = [];
+  const kmsExplanations: Explanation[] = [];
   const keys = accountStore.copy.hasKmsKeys && keysOfRequest(deps, sender, { operation, input: request },
-    (need, guard) => ofKeys.push(authorizer.explain(sender, need, guard)));
-  if (typical === undefined) validate(operation, request, { ...tables, now: asker.now, ...(keys && { keys }) });
+    (need, guard) => kmsExplanations.push(authorizer.explain(sender, need, guard)));
+  if (typical === undefined) validate(operation, request, { ...tables, now: requester.now, ...(keys && { keys }) });
   const own = needsOf(operation.name, request, tables).map((need) => authorizer.explain(sender, need));
   if (own.length === 0) throw validationException(`${name} would execute nothing: no statement is well formed`);
-  return { Explanations: [...own, ...ofKeys] };
+  return { Explanations: [...own, ...kmsExplanations] };
 }
 
 function validate(operation: AdmittedRequest["operation"], request: unknown, context: ParseContext): void {

@@ -30,6 +30,7 @@ export async function replaceRootKey(deps: RootKeyDeps, sender: Sender): Promise
   const { refused, credential } = response.outcome;
   if (refused !== undefined) throw awsError(refused.type, refused.message);
   await accountStore.follow(() => follower.credential(old.accessKeyId) === undefined, clock.now() + deadlineMs);
+  // The "seal" record is the key that signs session tokens.
   await accountStore.run(({ account, remove }) => account.all("seal").forEach(remove), { mayBeOld: false });
   return { AccessKeyId: credential!.accessKeyId, SecretAccessKey: credential!.secretAccessKey };
 }

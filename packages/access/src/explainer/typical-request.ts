@@ -17,12 +17,12 @@ const untypical = /Execute|^(Describe|Delete)Backup$|^Restore|^(Describe)?(Expor
 const valueByType = { S: "some key", N: "-1234567890", B: Buffer.from("some key").toString("base64") };
 
 /**
- * Returns a typical request; undefined if the operation has none. `name` is an operation or an action. `place` is
- * `TABLE`, `TABLE/index/INDEX`, or the ARN of either.
+ * Returns a typical request; undefined if the operation has none. `name` is an operation or an action. `resourceName`
+ * is `TABLE`, `TABLE/index/INDEX`, or the ARN of either.
  */
-export function typicalRequest(name: string, place: string, tables: ParseContext): object | undefined {
+export function typicalRequest(name: string, resourceName: string, tables: ParseContext): object | undefined {
   if (untypical.test(name)) return undefined;
-  const [TableName = "", IndexName] = place.replace(/^arn:.*?:table\//, "").split("/index/");
+  const [TableName = "", IndexName] = resourceName.replace(/^arn:.*?:table\//, "").split("/index/");
   if (name === "CreateTable") return { TableName };
   const { table, resource } = tableTarget(TableName, tables);
   if (table === undefined) throw new DynamoDbException("ResourceNotFoundException", `There is no table ${TableName}`);

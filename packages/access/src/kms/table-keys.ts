@@ -31,18 +31,18 @@ export function withTableKeys<Inner extends Pick<Gate, "authorize">>(gate: Inner
   return { ...gate, authorize };
 }
 
-/** Whether it is the ARN of a key or an alias in another account. */
+/** Returns whether `named` is the ARN of a key or an alias in another account. */
 function isForeign(named: unknown, { accountId }: TableGateDeps["tables"]): boolean {
   return typeof named === "string" && named.startsWith("arn:") && named.split(":")[4] !== accountId;
 }
 
 /** Receives each key permission that a request needs, and may throw a denial. */
-type Ask = (need: Need, guard: Guard) => void;
+type CheckPermission = (need: Need, guard: Guard) => void;
 type Call = Pick<AdmittedRequest, "operation" | "input">;
 
 /** Checks the keys of the request's tables now. The result checks, during parsing, a key that the request chooses. */
-export function keysOfRequest(deps: TableGateDeps, sender: Sender, call: Call, ask: Ask): TableKeys {
-  const keys = new RequestKeys(deps, sender, ask);
+export function keysOfRequest(deps: TableGateDeps, sender: Sender, call: Call, check: CheckPermission): TableKeys {
+  const keys = new RequestKeys(deps, sender, check);
   for (const name of tablesToDecrypt(call)) keys.requireOf(name);
   return keys;
 }
@@ -61,15 +61,16 @@ class RequestKeys implements TableKeys {
   readonly #deps: TableGateDeps;
   readonly #sender: Sender;
   readonly #scope: KeyScope;
-  readonly #ask: Ask;
+  readonly #check: CheckPermission;
 
-  constructor(deps: TableGateDeps, sender: Sender, ask: Ask) {
-    this.#ask = ask;
+  constructor(deps: TableGateDeps, sender: Sender, check: CheckPermission) {
+    this.#check = check;
     this.#deps = deps;
     this.#sender = sender;
     this.#scope = { account: deps.accountStore.copy.account, region: deps.tables.region, now: sender.now };
   }
 
+  /** Throws unless the caller can decrypt with the key of this table or stream. */
   requireOf(nameOrArn: unknown): void {
     const { tables } = this.#deps;
     // A stream outlives its table, and a new table may have the same name.
@@ -82,12 +83,12 @@ class RequestKeys implements TableKeys {
 
   choose(named: string): string {
     if (isForeign(named, this.#deps.tables)) {
-      throw asOfDynamoDb(new DynamoDbException("AccessDeniedException", `User: ${this.#sender.identity.arn} is not `
+      throw toDynamoDbError(new DynamoDbException("AccessDeniedException", `User: ${this.#sender.identity.arn} is not `
         + "authorized to perform: kms:DescribeKey on this resource because the resource does not exist in this Region, "
         + "no resource-based policies allow access, or a resource-based policy explicitly denies access"));
     }
     const key = findKey(this.#scope, named);
-    if (key === undefined) throw asOfDynamoDb(notFound(this.#scope, named));
+    if (key === undefined) throw toDynamoDbError(notFound(this.#scope, named));
     if (key.isOfAws !== true) for (const action of ["kms:DescribeKey", "kms:CreateGrant"]) this.#require(key, action);
     return keyArn(this.#scope, key);
   }
@@ -103,7 +104,7 @@ class RequestKeys implements TableKeys {
         ?? (isEnforced ? authorizer.denialOf(this.#sender, this.#need(key, "kms:Decrypt"), effectivePolicyOf(key))
           : undefined);
       if (problem === undefined) return [];
-      const { type, message } = asOfDynamoDb(problem);
+      const { type, message } = toDynamoDbError(problem);
       return [[keyArn(this.#scope, key), { type, message }]];
     }));
   }
@@ -114,11 +115,11 @@ class RequestKeys implements TableKeys {
 
   #require(key: KmsKey, action: string, table?: string): void {
     const problem = problemOf(this.#scope, key);
-    if (problem !== undefined) throw asOfDynamoDb(problem);
+    if (problem !== undefined) throw toDynamoDbError(problem);
     try {
-      this.#ask(this.#need(key, action, table), effectivePolicyOf(key));
+      this.#check(this.#need(key, action, table), effectivePolicyOf(key));
     } catch (error) {
-      throw error instanceof DynamoDbException ? asOfDynamoDb(error) : error;
+      throw error instanceof DynamoDbException ? toDynamoDbError(error) : error;
     }
   }
 
@@ -133,7 +134,7 @@ class RequestKeys implements TableKeys {
 }
 
 /** Wraps a KMS error as DynamoDB reports it. */
-function asOfDynamoDb({ type, message }: DynamoDbException): DynamoDbException {
+function toDynamoDbError({ type, message }: DynamoDbException): DynamoDbException {
   const isDenied = type === "AccessDeniedException";
   const kind = isDenied ? "key access denied" : type === "DisabledException" ? "key disabled" : "validation";
   return new DynamoDbException(isDenied ? type : "ValidationException",

@@ -46,21 +46,21 @@ export function createCloudTrail(deps: CloudTrailDeps): AwsService {
 }
 
 function trailOperations({ region, accountId, buckets, trail: writer }: CloudTrailDeps): Operations {
-  const arnStart = regionalArn("cloudtrail", { region, accountId }, "trail/");
+  const arnPrefix = regionalArn("cloudtrail", { region, accountId }, "trail/");
   const named = (call: Call, member = "Name"): Trail => trailAt(call, call.input.text(member));
   const trailAt = (call: Call, nameOrArn: string): Trail => {
-    const name = nameOrArn.replace(arnStart, "");
+    const name = nameOrArn.replace(arnPrefix, "");
     const trail = call.account.find("trail", name);
-    call.authorize(arnStart + name, { keys: (key) => tagKey(key, "aws:resourcetag/", trail?.tags ?? {}) });
+    call.authorize(arnPrefix + name, { keys: (key) => tagKey(key, "aws:resourcetag/", trail?.tags ?? {}) });
     if (trail?.name === name) return trail;
-    throw awsError("TrailNotFoundException", `Unknown trail: ${arnStart}${name} for the user: ${accountId}`);
+    throw awsError("TrailNotFoundException", `Unknown trail: ${arnPrefix}${name} for the user: ${accountId}`);
   };
   const describe = (trail: Trail) => {
     const { name, bucket, prefix, selectors, isMultiRegion = false, omitsGlobalServices } = trail;
     const { EnableLogFileValidation = false, ...others } = trail.inactiveSettings ?? {};
     const topic = others["SnsTopicName"]?.toString();
     return {
-      Name: name, TrailARN: arnStart + name, S3BucketName: bucket, S3KeyPrefix: prefix, HomeRegion: region,
+      Name: name, TrailARN: arnPrefix + name, S3BucketName: bucket, S3KeyPrefix: prefix, HomeRegion: region,
       IncludeGlobalServiceEvents: !omitsGlobalServices, IsMultiRegionTrail: isMultiRegion,
       LogFileValidationEnabled: EnableLogFileValidation, IsOrganizationTrail: false, HasInsightSelectors: false,
       HasCustomEventSelectors: JSON.stringify(selectors) !== JSON.stringify(managementOnly),
@@ -70,20 +70,20 @@ function trailOperations({ region, accountId, buckets, trail: writer }: CloudTra
   };
   const all = (call: Call) => {
     call.authorize("*");
-    const names = call.input.texts("trailNameList", 100).map((name) => name.replace(arnStart, ""));
+    const names = call.input.texts("trailNameList", 100).map((name) => name.replace(arnPrefix, ""));
     return call.account.all("trail").filter(({ name }) => names.length === 0 || names.includes(name)).map(describe);
   };
   const stored = (call: Call, trail: Trail): Trail => {
     call.put(trail);
     return trail;
   };
-  const selectorsOf = ({ name, selectors }: Trail) => ({ TrailARN: arnStart + name, ...selectors });
+  const selectorsOf = ({ name, selectors }: Trail) => ({ TrailARN: arnPrefix + name, ...selectors });
   return {
     CreateTrail(call) {
-      call.authorize(arnStart + call.input.text("Name"));
-      return describe(stored(call, placed(newTrail(call), call.input, buckets)));
+      call.authorize(arnPrefix + call.input.text("Name"));
+      return describe(stored(call, withSettings(newTrail(call), call.input, buckets)));
     },
-    UpdateTrail: (call) => describe(stored(call, placed(named(call), call.input, buckets))),
+    UpdateTrail: (call) => describe(stored(call, withSettings(named(call), call.input, buckets))),
     DeleteTrail: (call) => call.remove(named(call)),
     GetTrail: (call) => ({ Trail: describe(named(call)) }),
     DescribeTrails: (call) => ({ trailList: all(call) }),
@@ -132,7 +132,7 @@ function newTrail({ input, account }: Call): Trail {
 }
 
 /** Returns the trail with the bucket, prefix and other settings that the call specifies. */
-function placed(trail: Trail, input: Input, buckets: Buckets | undefined): Trail {
+function withSettings(trail: Trail, input: Input, buckets: Buckets | undefined): Trail {
   const bucket = input.maybeText("S3BucketName") ?? trail.bucket;
   const prefix = (input.maybeText("S3KeyPrefix") ?? trail.prefix)?.replace(/\/$/, "") || undefined;
   if (!/^[a-z0-9][a-z0-9.-]{2,62}$/.test(bucket) || buckets?.open(bucket) === undefined) {

@@ -11,6 +11,7 @@ import { timeOf, type TrailRecord } from "./trail-record.ts";
 import type { TrailWriter } from "./trail-writer.ts";
 
 const pageMax = 50;
+/** The maximum of StartTime and EndTime, in seconds since 1970. */
 const secondsMax = 1e11;
 
 const attributes: Readonly<Record<string, (record: TrailRecord) => readonly string[]>> = {

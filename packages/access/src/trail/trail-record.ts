@@ -48,8 +48,8 @@ export function trailRecord(
     errorCode: isDenied ? "AccessDenied" : error?.type,
     errorMessage: isDenied || !mayQuoteValues ? error?.message.slice(0, textLengthMax) : undefined,
     requestParameters: error?.type === "UnknownOperationException" ? null
-      : part(isData ? Object.fromEntries((audit.dataParameters ?? []).map((name) => [name, input[name]])) : input),
-    responseElements: isData || (readOnly && audit.recordsReadResponses !== true) ? null : part(call.output),
+      : redacted(isData ? Object.fromEntries((audit.dataParameters ?? []).map((name) => [name, input[name]])) : input),
+    responseElements: isData || (readOnly && audit.recordsReadResponses !== true) ? null : redacted(call.output),
     requestID: request.id,
     eventID: eventID.slice(0, -3) + Math.floor(now % 1000).toString(16).padStart(3, "0"),
     readOnly,
@@ -96,7 +96,7 @@ function resourceType(arn: string): string {
   return `AWS::${typeName}::${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
 }
 
-function part(members: unknown): unknown {
+function redacted(members: unknown): unknown {
   const kept = withoutSecrets(objectIn(members), 0);
   const { length } = JSON.stringify(kept);
   return length > partLengthMax ? { omitted: true, originalSize: length } : length > 2 ? kept : null;

@@ -40,7 +40,7 @@ export class TrailWriter {
   /** The event history, separate by category so that data events cannot evict management events. */
   readonly history: Readonly<Record<Category, LogFiles>>;
   readonly #deps: TrailDeps;
-  readonly #filesByPlace = new Map<string, LogFiles>();
+  readonly #filesByLocation = new Map<string, LogFiles>();
   readonly #problemByFiles = new WeakMap<LogFiles, string>();
   readonly #backoff = new Backoff();
   /** The files whose last flush threw an unexpected exception. */
@@ -64,14 +64,14 @@ export class TrailWriter {
   }
 
   auditTableCall(sender: Sender, call: NamedCall, response: HttpResponse): void {
-    this.#note(sender, tableCall(call, response, this.#deps.tables));
+    this.#addRecord(sender, tableCall(call, response, this.#deps.tables));
   }
 
   auditServiceCall(sender: Sender, call: NamedCall, result: object): void {
     const isDeniedOnly = call.service.audit?.deniedOnly?.has(call.operation) === true;
     const isDenied = result instanceof DynamoDbException && result.type === "AccessDeniedException";
     if (!this.mayRecord(call) || (isDeniedOnly && !isDenied)) return;
-    this.#note(sender, serviceCall(call, result, this.#deps.tables));
+    this.#addRecord(sender, serviceCall(call, result, this.#deps.tables));
   }
 
   /** Returns the error code of this router's last delivery to the trail's bucket, if it failed. */
@@ -85,8 +85,10 @@ export class TrailWriter {
       this.#timer?.cancel();
       this.#timer = undefined;
       const wanted = new Set(this.#deps.accountStore.copy.trails.map((trail) => this.#filesOf(trail)));
-      const all = [...Object.values(this.history), ...this.#filesByPlace.values()];
-      for (const [place, files] of this.#filesByPlace) if (!wanted.has(files)) this.#filesByPlace.delete(place);
+      const all = [...Object.values(this.history), ...this.#filesByLocation.values()];
+      for (const [location, files] of this.#filesByLocation) {
+        if (!wanted.has(files)) this.#filesByLocation.delete(location);
+      }
       await Promise.all(all.map((files) => this.#flushOne(files)));
     }));
   }
@@ -94,14 +96,14 @@ export class TrailWriter {
   stop(): Promise<void> | undefined {
     this.#isStopped = true;
     this.#timer?.cancel();
-    if (this.#deps.history === undefined && this.#filesByPlace.size === 0) return undefined;
+    if (this.#deps.history === undefined && this.#filesByLocation.size === 0) return undefined;
     return new Promise<void>((resolve) => {
       const limit = this.#deps.clock.after(lastFlushMs, () => resolve());
       void this.flush().then(() => resolve(limit.cancel()));
     });
   }
 
-  #note(sender: Sender, call: AuditedCall): void {
+  #addRecord(sender: Sender, call: AuditedCall): void {
     const { clock, accountStore, random, tables: { region } } = this.#deps;
     const record = trailRecord({ ...sender, now: clock.wallNow() }, call, { region, eventID: newUuid(random) });
     const trails = accountStore.copy.trails.filter((trail) => selects(trail, record));
@@ -141,9 +143,9 @@ export class TrailWriter {
   #filesOf({ bucket, prefix }: Trail): LogFiles | undefined {
     const { buckets, tables: { region, accountId } } = this.#deps;
     const folder = `${prefix === undefined ? "" : `${prefix}/`}AWSLogs/${accountId}/CloudTrail/${region}/`;
-    const place = `${bucket}/${folder}`;
-    const store = this.#filesByPlace.has(place) ? undefined : buckets?.open(bucket);
-    if (store !== undefined) this.#filesByPlace.set(place, new LogFiles(store, folder));
-    return this.#filesByPlace.get(place);
+    const location = `${bucket}/${folder}`;
+    const store = this.#filesByLocation.has(location) ? undefined : buckets?.open(bucket);
+    if (store !== undefined) this.#filesByLocation.set(location, new LogFiles(store, folder));
+    return this.#filesByLocation.get(location);
   }
 }

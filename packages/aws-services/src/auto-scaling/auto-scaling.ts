@@ -71,8 +71,8 @@ class AutoScaling {
     const key = readTargetKey(input);
     const tags = readTags(input["Tags"], tagError);
     const suspended = objectIn(input["SuspendedState"]);
-    const flag = (name: string, was: boolean | undefined): boolean =>
-      typeof suspended[name] === "boolean" ? suspended[name] : was ?? false;
+    const flag = (name: string, previous: boolean | undefined): boolean =>
+      typeof suspended[name] === "boolean" ? suspended[name] : previous ?? false;
     const { clock, accountId } = this.#deps;
     const { arn } = await this.#store.change(key, (before, table): ScalableTarget => {
       checkScalable(table, key);
@@ -205,8 +205,8 @@ class AutoScaling {
 }
 
 function checkScalable(table: TableDefinition | undefined, { index, resource }: TargetKey): void {
-  const isThere = index === undefined || table?.indexes?.some((each) => each.kind === "global" && each.name === index);
-  if (table === undefined || isThere !== true) {
+  const exists = index === undefined || table?.indexes?.some((each) => each.kind === "global" && each.name === index);
+  if (table === undefined || exists !== true) {
     throw validationException(`DynamoDB ${index === undefined ? "table" : "index"} does not exist: ${resource}`);
   }
   if (table.billingMode === "PAY_PER_REQUEST") {

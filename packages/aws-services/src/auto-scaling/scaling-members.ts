@@ -58,20 +58,22 @@ export function parseConfiguration(
     throw validationException("TargetTrackingScalingPolicyConfiguration with a TargetValue must be specified.");
   }
   const metric = objectIn(PredefinedMetricSpecification)["PredefinedMetricType"];
-  const own = `DynamoDB${direction === "read" ? "Read" : "Write"}CapacityUtilization`;
+  const expected = `DynamoDB${direction === "read" ? "Read" : "Write"}CapacityUtilization`;
   if (typeof metric !== "string" || (CustomizedMetricSpecification ?? undefined) !== undefined) {
     throw validationException("CustomizedMetricSpecification: not supported by this version of Azimuth");
   }
-  if (metric !== own) throw validationException(`Invalid metric ${metric} for this scalable dimension; it is ${own}`);
+  if (metric !== expected) {
+    throw validationException(`Invalid metric ${metric} for this scalable dimension; it is ${expected}`);
+  }
   // The developer guide says 20 to 90; the API accepts this range.
   if (percent < 10 || percent > 90) {
-    throw validationException(`For predefined metric type ${own}, target value must be between '10.0' and '90.0', `
+    throw validationException(`For predefined metric type ${expected}, target value must be between '10.0' and '90.0', `
       + `but was '${Number.isInteger(percent) ? percent.toFixed(1) : percent}'.`);
   }
   const [ScaleOutCooldown, ScaleInCooldown] = ["ScaleOutCooldown", "ScaleInCooldown"].map((name) =>
     integerIn(given, name, 0));
   const known = {
-    TargetValue: percent, PredefinedMetricSpecification: { PredefinedMetricType: own }, ScaleOutCooldown,
+    TargetValue: percent, PredefinedMetricSpecification: { PredefinedMetricType: expected }, ScaleOutCooldown,
     ScaleInCooldown, DisableScaleIn: typeof DisableScaleIn === "boolean" ? DisableScaleIn : undefined,
   };
   return {

@@ -23,6 +23,7 @@ export interface ScalingStoreDeps {
   readonly syncMap: SyncMap;
 }
 
+/** A scalable target with its table. */
 export interface Scaled {
   readonly table: TableDefinition;
   readonly target: ScalableTarget;
@@ -59,7 +60,8 @@ export class ScalingStore {
       const target = change(before, table);
       const { ignored, refused } =
         await this.#send({ operation: "SetScaling", name, whose: key, target, expected: versionOfTarget(before) });
-      // The control plane rejects the command only if the table is gone, which the next round finds.
+      // `ignored` means that the compare-and-set failed. The control plane rejects the command only if the table is
+      // gone, which the next attempt finds.
       if (ignored !== true && refused === undefined) return target;
     }
     throw new DynamoDbException("ConcurrentUpdateException", "Other requests keep changing this scalable target.", 500);
@@ -67,16 +69,17 @@ export class ScalingStore {
 
   async #send(command: DescribeTableCommand | SetScalingCommand): Promise<ControlOutcome> {
     const { controlClient, random } = this.#deps;
-    const isRead = command.operation === "DescribeTable";
-    const identity = isRead ? undefined : { requestToken: newIdentity(random).token, firstAttempt: 0 };
+    const isReadOnly = command.operation === "DescribeTable";
+    const identity = isReadOnly ? undefined : { requestToken: newIdentity(random).token, firstAttempt: 0 };
     const result = await promised<ControlResult>((done) =>
-      controlClient.send(command, { trace: "auto-scaling", deadlineMs, isIdempotent: isRead, identity }, done));
+      controlClient.send(command, { trace: "auto-scaling", deadlineMs, isIdempotent: isReadOnly, identity }, done));
     if (result.status === "ok") return result.outcome;
-    const effect = !isRead && result.mayHaveHappened ? "The change may have been applied" : "Nothing has changed";
+    const effect = !isReadOnly && result.mayHaveHappened ? "The change may have been applied" : "Nothing has changed";
     throw internalError(`${effect}: ${result.reason}.`);
   }
 }
 
+/** A table with a `formerName` is deleted, and remains only for its streams. */
 function isLive({ status, formerName }: TableDefinition): boolean {
   return status !== "DELETING" && formerName === undefined;
 }

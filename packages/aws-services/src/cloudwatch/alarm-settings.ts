@@ -40,8 +40,10 @@ export interface AlarmSettings {
 }
 
 const evaluatedSecondsMax = 7 * 86_400;
-const ownId = "m";
+/** The query ID for an alarm that names a single metric. */
+const singleMetricId = "m";
 
+/** Returns whether the value breaches the alarm's threshold. */
 export function isBeyond({ comparison, threshold }: AlarmSettings, value: number): boolean {
   return comparisons[comparison](value, threshold);
 }
@@ -65,16 +67,16 @@ export function parseAlarm(input: Members): AlarmSettings {
   }
   const given = structuresIn(input, "Metrics").map(typedQuery);
   checkQueries(given);
-  const own = given.length > 0 ? undefined : ownMetric(input);
-  const queries = own === undefined ? given : [own.query];
-  const watched = own === undefined ? watchedOf(given) : ownId;
+  const single = given.length > 0 ? undefined : singleMetric(input);
+  const queries = single === undefined ? given : [single.query];
+  const watched = single === undefined ? watchedOf(given) : singleMetricId;
   const periodMs = queries.reduce((longest, query) => Math.max(longest, periodOfQuery(query)), minuteMs);
   if (periods * periodMs > evaluatedSecondsMax * 1000) {
     throw cloudWatchError("ValidationError", "EvaluationPeriods times Period must be seven days or less.");
   }
   const threshold = needed(numberIn(input, "Threshold"), "Threshold");
   const told = {
-    ...described(input), ...(own === undefined ? { Metrics: given } : own.told),
+    ...described(input), ...(single === undefined ? { Metrics: given } : single.told),
     EvaluationPeriods: periods, DatapointsToAlarm: numberIn(input, "DatapointsToAlarm"), Threshold: threshold,
     ComparisonOperator: comparison, TreatMissingData: textIn(input, "TreatMissingData"),
     EvaluateLowSampleCountPercentile: lowSampleCountIn(input),
@@ -108,7 +110,7 @@ function described(input: Members): Members {
 }
 
 /** Builds the query of an alarm that names a single metric. */
-function ownMetric(input: Members): { readonly query: Members; readonly told: Members } {
+function singleMetric(input: Members): { readonly query: Members; readonly told: Members } {
   const [Statistic, ExtendedStatistic] = [textIn(input, "Statistic"), textIn(input, "ExtendedStatistic")];
   const Stat = checkedStatistic(needed(Statistic ?? ExtendedStatistic, "Statistic"));
   const Period = needed(numberIn(input, "Period"), "Period");
@@ -118,12 +120,15 @@ function ownMetric(input: Members): { readonly query: Members; readonly told: Me
     Dimensions: structuresIn(input, "Dimensions"),
   };
   return {
-    query: { Id: ownId, MetricStat: { Metric, Stat, Period } },
+    query: { Id: singleMetricId, MetricStat: { Metric, Stat, Period } },
     told: { ...Metric, Period, Statistic, ExtendedStatistic, Unit: textIn(input, "Unit") },
   };
 }
 
-/** Converts a query's members to their types. The query protocol sends strings, but another may read the alarm. */
+/**
+ * Converts a query's members to their types. The query protocol sends strings, but a client of another protocol may
+ * read the alarm.
+ */
 function typedQuery(query: Members): Members {
   const stat = structureIn(query, "MetricStat");
   return {

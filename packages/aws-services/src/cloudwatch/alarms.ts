@@ -1,5 +1,5 @@
-// The cluster's alarms. They are stored in the table $metrics, evaluated once a minute by whichever router is first,
-// and reported by DescribeAlarms and DescribeAlarmHistory.
+// The cluster's alarms. They are stored in the system table $metrics, evaluated once a minute by whichever router is
+// first, and reported by DescribeAlarms and DescribeAlarmHistory.
 import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -43,6 +43,7 @@ interface Alarm {
 }
 
 const alarmsKey = "alarms";
+/** The task name under which one router claims each minute's evaluation. */
 const evaluationKey = "judging";
 const alarmsMax = 5000;
 const historyMax = 50;
@@ -215,8 +216,8 @@ export class Alarms {
   /** Returns false if the stored alarm is no longer `before`. */
   #replace(before: Alarm | undefined, after: Alarm): Promise<boolean> {
     const condition = before === undefined ? { ConditionExpression: "attribute_not_exists(alarm)" }
-      : { ConditionExpression: "alarm = :before", ExpressionAttributeValues: { ":before": written(before).alarm } };
-    return conditionPassed(this.#deps.table.put(alarmsKey, after.settings.name, written(after), condition));
+      : { ConditionExpression: "alarm = :before", ExpressionAttributeValues: { ":before": itemOf(before).alarm } };
+    return conditionPassed(this.#deps.table.put(alarmsKey, after.settings.name, itemOf(after), condition));
   }
 
   #arnOf(name: string): string {
@@ -232,7 +233,7 @@ export class Alarms {
   }
 }
 
-function written(alarm: Alarm): { readonly alarm: { readonly S: string } } {
+function itemOf(alarm: Alarm): { readonly alarm: { readonly S: string } } {
   return { alarm: { S: JSON.stringify({ ...alarm, history: alarm.history.slice(0, historyMax) }) } };
 }
 

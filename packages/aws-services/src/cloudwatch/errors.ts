@@ -11,6 +11,7 @@ const exceptionByCode: Readonly<Record<string, string>> = {
   InvalidNextToken: "InvalidNextToken",
 };
 
+/** An error with both of its names: the query protocol's code and the newer protocols' exception. */
 export interface Worded {
   readonly code: string;
   readonly exception: string;

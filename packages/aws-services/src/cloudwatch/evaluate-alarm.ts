@@ -23,6 +23,7 @@ export async function evaluateAlarm(
   return await hasTooFewSamples(source, alarm, span) ? undefined : evaluate(alarm, values);
 }
 
+/** Returns the data points of the query that is compared with the threshold. */
 async function watchedPoints(
   source: MetricsSource, { queries, watched }: Pick<AlarmSettings, "queries" | "watched">, span: Span,
 ): Promise<Points> {
@@ -31,7 +32,10 @@ async function watchedPoints(
   return result.points;
 }
 
-/** A percentile p needs 10 / (1 - p) samples in a period, or 10 / p below the median, if the alarm asks for that. */
+/**
+ * A percentile p needs 10 / (1 - p) samples in a period, or 10 / p below the median, if the alarm ignores low sample
+ * counts. `told` has the alarm's members in the API's format.
+ */
 async function hasTooFewSamples(source: MetricsSource, alarm: AlarmSettings, span: Span): Promise<boolean> {
   const { told, periodMs } = alarm;
   const share = Number(/^p([\d.]+)$/.exec(textIn(told, "ExtendedStatistic") ?? "")?.[1]) / 100;
@@ -51,12 +55,13 @@ function evaluate(alarm: AlarmSettings, values: readonly (number | undefined)[])
   const { missing, periodsToAlarm, comparison, threshold } = alarm;
   const present = values.filter((value) => value !== undefined);
   const absent = values.length - present.length;
-  const beyond = present.filter((value) => isBeyond(alarm, value)).length + (missing === "breaching" ? absent : 0);
+  const breaching = present.filter((value) => isBeyond(alarm, value)).length + (missing === "breaching" ? absent : 0);
   const counted = missing === "breaching" || missing === "notBreaching" ? values.length : present.length;
-  const told = `${present.length} datapoints [${present.join(", ")}] in ${values.length} periods, ${beyond} of them `
+  const summary =
+    `${present.length} datapoints [${present.join(", ")}] in ${values.length} periods, ${breaching} of them `
     + `${comparison} ${threshold}`;
-  if (missing === "ignore" && absent > 0 && beyond < periodsToAlarm) return undefined;
-  if (counted === 0) return { value: "INSUFFICIENT_DATA", reason: `Insufficient Data: ${told}.` };
-  const isAlarm = beyond >= Math.min(periodsToAlarm, counted);
-  return { value: isAlarm ? "ALARM" : "OK", reason: `Threshold ${isAlarm ? "Crossed" : "not crossed"}: ${told}.` };
+  if (missing === "ignore" && absent > 0 && breaching < periodsToAlarm) return undefined;
+  if (counted === 0) return { value: "INSUFFICIENT_DATA", reason: `Insufficient Data: ${summary}.` };
+  const isAlarm = breaching >= Math.min(periodsToAlarm, counted);
+  return { value: isAlarm ? "ALARM" : "OK", reason: `Threshold ${isAlarm ? "Crossed" : "not crossed"}: ${summary}.` };
 }

@@ -22,7 +22,7 @@ export interface InsightDeps {
   readonly recorder: { keyUses(table: TableDefinition, of: InsightRule["of"]): Iterable<KeyUse> };
 }
 
-const contributorsUsual = 10;
+const contributorsDefault = 10;
 const contributorsMax = 100;
 
 interface Rule {
@@ -45,7 +45,7 @@ export async function getInsightRuleReport(deps: InsightDeps, input: Members): P
   const { table, rule } = found;
   const [from = 0, to = Infinity] = [timeIn(input, "StartTime"), timeIn(input, "EndTime")];
   const periodMs = Math.max(60, numberIn(input, "Period") ?? 60) * 1000;
-  const most = Math.min(contributorsMax, numberIn(input, "MaxContributorCount") ?? contributorsUsual);
+  const most = Math.min(contributorsMax, numberIn(input, "MaxContributorCount") ?? contributorsDefault);
   const byKey = new Map<string, KeyUse[]>();
   for (const use of deps.recorder.keyUses(table, rule.of)) {
     if (use.at < from || use.at >= to || (rule.counts === "throttled" && !use.isThrottled)) continue;

@@ -26,8 +26,8 @@ export function seriesOf(input: Members): string | undefined {
   const dimensions = Object.fromEntries(structuresIn(input, "Dimensions").map((dimension) =>
     [needed(textIn(dimension, "Name"), "Name"), needed(textIn(dimension, "Value"), "Value")]));
   const name = nameOfSeries({ metric, dimensions: dimensions as Dimensions });
-  const isWhole = Object.keys(seriesNamed(name).dimensions).length === Object.keys(dimensions).length;
-  return textIn(input, "Namespace") === namespaceOf(dimensions) && isWhole ? name : undefined;
+  const areDimensionsKnown = Object.keys(seriesNamed(name).dimensions).length === Object.keys(dimensions).length;
+  return textIn(input, "Namespace") === namespaceOf(dimensions) && areDimensionsKnown ? name : undefined;
 }
 
 export async function listMetrics(source: MetricsSource, now: number, input: Members): Promise<object> {

@@ -10,6 +10,7 @@ import { wordedFor } from "./errors.ts";
 
 const { target } = awsApis.cloudWatch;
 
+/** Decodes a JSON request. "Granite" is CloudWatch's service name in X-Amz-Target. */
 export function graniteJsonCall(request: ServiceRequest): ServiceCall | undefined {
   const call = jsonCall(request, target);
   return call && {

@@ -25,6 +25,7 @@ const retentionSeconds = 15 * 86_400;
 const charactersMax = 300_000;
 const hoursAtOnce = 8;
 
+/** A sample as it is stored. `spread` is its histogram. */
 type Packed = readonly [sum: number, count: number, minimum: number, maximum: number, spread?: readonly number[]];
 
 export class StoredSeries {

@@ -1,4 +1,4 @@
-// Formats streams and shards for Kinesis responses.
+// Formats streams and shards for Kinesis responses. A `place` is a position in a shard.
 import { decimalOf } from "@azimuth/streams/kinesis/hash-keys.ts";
 import {
   openShards, shardIdOf, type KinesisShard, type KinesisStream,

@@ -2,9 +2,10 @@
 // (packages/consumers), so delivery is at least once, whichever router or node fails. As on DynamoDB, changes of
 // different items can arrive out of order, and some arrive twice.
 //
-// The map holds a destination's pending status, and this file reports to the control plane when the transition is done:
+// The cluster map holds a destination's pending status, and this file reports to the control plane when the transition
+// is done:
 //
-//   ENABLING    every partition records full changes, and each shard's start position is stored
+//   ENABLING    every partition records old and new images, and each shard's start position is stored
 //   DISABLING   all earlier changes have been delivered, or the stream is deleted
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -36,6 +37,7 @@ export interface KinesisDeliveryDeps {
   readonly series: MinuteSeries;
 }
 
+/** The status in which a destination's transition ends. */
 type Settled = Pick<
   Extract<SetKinesisDestinationCommand["change"], { readonly kind: "settle" }>, "status" | "problem"
 >;
@@ -65,24 +67,24 @@ export class KinesisDelivery {
     this.#timer?.cancel();
   }
 
-  /** Starts and stops consumers to match the destinations in the map. */
+  /** Starts and stops consumers to match the destinations in the cluster map. */
   #reconcile(): void {
     const { follower, readers: { worker } } = this.#deps;
-    const isWanted = new Set<string>();
+    const wantedIds = new Set<string>();
     const unsettled: (readonly [TableDefinition, KinesisDestination])[] = [];
     for (const table of follower.tables()) {
       for (const destination of table.kinesis ?? []) {
         const { status } = destination;
         const id = consumerId(table, destination);
         if (status === "DISABLED") this.#forget(id);
-        if (status === "ACTIVE" || status === "UPDATING" || status === "DISABLING") isWanted.add(id);
-        if (isWanted.has(id) && !this.#served.has(id)) this.#serve(table, destination);
-        const isAwaited = status === "ENABLING" || status === "UPDATING" || status === "DISABLING";
-        if (isAwaited && table.formerName === undefined) unsettled.push([table, destination]);
+        if (status === "ACTIVE" || status === "UPDATING" || status === "DISABLING") wantedIds.add(id);
+        if (wantedIds.has(id) && !this.#served.has(id)) this.#serve(table, destination);
+        const isPending = status === "ENABLING" || status === "UPDATING" || status === "DISABLING";
+        if (isPending && table.formerName === undefined) unsettled.push([table, destination]);
       }
     }
     for (const id of this.#served) {
-      if (isWanted.has(id)) continue;
+      if (wantedIds.has(id)) continue;
       this.#served.delete(id);
       worker.remove(id);
       this.#forget(id);
@@ -153,24 +155,25 @@ export class KinesisDelivery {
     const { kinesis, readers, follower } = this.#deps;
     const source = readers.changesOf(table.tableId);
     const name = nameInArn(destination.streamArn);
-    const isThere = destination.streamArn === streamArn(kinesis, name)
+    const streamExists = destination.streamArn === streamArn(kinesis, name)
       && (await kinesis.streams.all()).some((stream) => stream.name === name);
     switch (destination.status) {
       case "ENABLING": {
         // DynamoDB gives this reason for a missing stream too.
         const problem = "User does not have a permission to use kinesis stream";
-        if (!isThere) return { status: "ENABLE_FAILED", problem };
+        if (!streamExists) return { status: "ENABLE_FAILED", problem };
         const open = (await source.shards() ?? []).filter(({ isClosed }) => !isClosed);
-        const isWhole = (token: string): boolean =>
+        const recordsBothImages = (token: string): boolean =>
           open.some(({ id, view }) => tokenOfShard(id) === token && view === "NEW_AND_OLD_IMAGES");
-        if (!follower.partitionsOf(table.tableId).every(({ firstToken }) => isWhole(firstToken))) return undefined;
+        const partitions = follower.partitionsOf(table.tableId);
+        if (!partitions.every(({ firstToken }) => recordsBothImages(firstToken))) return undefined;
         await this.#leasesOf(table, destination).beginNewest(source);
         return { status: "ACTIVE" };
       }
       case "UPDATING":
         return { status: "ACTIVE" };
       default: {
-        if (!isThere) return { status: "DISABLED" };
+        if (!streamExists) return { status: "DISABLED" };
         for (const { shard, position } of await this.#leasesOf(table, destination).all()) {
           const page = position === undefined ? undefined : await source.read(shard, position, 1);
           const [next] = page?.kind === "records" ? page.entries : [];

@@ -88,6 +88,7 @@ export class KinesisTable extends SystemTable {
   }
 }
 
+/** `of` is the system table's partition key, and `at` its sort key. */
 function keyOf(shard: string, number: number) {
   return { of: { type: "S", value: shard }, at: { type: "S", value: sortKeyOf(number) } } as const;
 }

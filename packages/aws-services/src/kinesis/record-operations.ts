@@ -1,4 +1,5 @@
-// The operations on records: putting them, and reading them with iterators.
+// The operations on records: putting them, and reading them with iterators. A `place` is a record's position in its
+// shard, which its sequence number encodes.
 import type { Members } from "@azimuth/operations/request/request-shape.ts";
 import { validationException, DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { readTime } from "@azimuth/operations/streams/get-shard-iterator.ts";
@@ -51,8 +52,8 @@ const putRecords: KinesisOperation = async (service, input) => {
   const { stream: name, Records } = readStreamInput<{ readonly Records: readonly RecordRequest[] }>(input, {
     Records: { list: { members: recordMembers, element: true } },
   }, { Records: ["needed", { length: [1, recordsPerPutMax] }] });
-  const ruled: Members = { PartitionKey: "String", ExplicitHashKey: "String" };
-  for (const record of Records) readInput(record as never, ruled, recordRules);
+  const constrained: Members = { PartitionKey: "String", ExplicitHashKey: "String" };
+  for (const record of Records) readInput(record as never, constrained, recordRules);
   const { recordKibMax } = await service.streams.find(name);
   const records = Records.map((record, place) => newRecord(record, recordKibMax, `records.${place + 1}.member.data`));
   if (records.reduce((sum, { data, partitionKey }) => sum + data.length + partitionKey.length, 0) > putBytesMax) {
@@ -108,10 +109,11 @@ const getShardIterator: KinesisOperation = async (service, input) => {
   const time = readTime(input["Timestamp"]);
   const stream = await service.streams.find(request.stream);
   const shard = findShard(service, stream, request.ShardId);
-  const position = await beginning(service, stream, shard, request, time);
+  const position = await startPosition(service, stream, shard, request, time);
   return { ShardIterator: iteratorAt(service, stream, shard.number, position) };
 };
 
+/** Finds a shard, except one that an unfinished resharding has not opened yet (`isComing`). */
 function findShard({ accountId }: KinesisService, { name, shards }: KinesisStream, id: string): KinesisShard {
   const number = readShardId(id);
   const shard = shards.find((each) => each.number === number && each.isComing === undefined);
@@ -122,7 +124,7 @@ function findShard({ accountId }: KinesisService, { name, shards }: KinesisStrea
 }
 
 /** Returns the position at which an iterator starts. */
-async function beginning(
+async function startPosition(
   { batches, accountId }: KinesisService, stream: KinesisStream, shard: KinesisShard,
   { ShardIteratorType: type, StartingSequenceNumber: sequence }: IteratorRequest, time: number | undefined,
 ): Promise<number> {

@@ -1,4 +1,5 @@
-// The operations on shards: listing, splitting and merging them.
+// The operations on shards: listing, splitting and merging them. The new shards of an unfinished resharding
+// (`isComing`) are not listed.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { readTime } from "@azimuth/operations/streams/get-shard-iterator.ts";
 import { readHashKey, widthOf } from "@azimuth/streams/kinesis/hash-keys.ts";

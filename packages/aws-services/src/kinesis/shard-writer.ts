@@ -20,6 +20,7 @@ interface Waiting {
   fail(error: unknown): void;
 }
 
+/** The shard's last batch, as far as this router knows. */
 type Last = Pick<NumberedBatch, "number" | "arrivedAt" | "isEnd"> & {
   /** When this was learned, by the wall clock, which keeps advancing while the machine sleeps. */
   readonly knownAt: number;

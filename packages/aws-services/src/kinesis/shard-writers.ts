@@ -14,6 +14,7 @@ export interface NewRecord extends KinesisRecord {
 }
 
 export type PutResult =
+  /** `place` is the record's position in the shard. */
   | { readonly shard: KinesisShard; readonly place: number }
   /** It is unknown whether the record was stored. */
   | { readonly error: unknown };

@@ -97,17 +97,17 @@ export class StreamCatalog {
 
   /** Stores a stream. Returns false if the condition fails. */
   async #put(stream: KinesisStream, condition: object): Promise<boolean> {
-    return conditionPassed(this.#table.put(streamsKey, stream.name, written(stream), condition));
+    return conditionPassed(this.#table.put(streamsKey, stream.name, itemOf(stream), condition));
   }
 }
 
-function written(stream: KinesisStream): { readonly stream: { readonly S: string } } {
+function itemOf(stream: KinesisStream): { readonly stream: { readonly S: string } } {
   return { stream: { S: JSON.stringify(stream) } };
 }
 
 function ifStill(stream: KinesisStream): object {
   return {
     ConditionExpression: "#stream = :stream", ExpressionAttributeNames: { "#stream": "stream" },
-    ExpressionAttributeValues: { ":stream": written(stream).stream },
+    ExpressionAttributeValues: { ":stream": itemOf(stream).stream },
   };
 }

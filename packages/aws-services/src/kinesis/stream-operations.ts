@@ -86,6 +86,7 @@ const describeStream: KinesisOperation = async (service, input) => {
   });
   const stream = await service.streams.find(name);
   const start = ExclusiveStartShardId === undefined ? -1 : readShardId(ExclusiveStartShardId) ?? Infinity;
+  // `isComing` marks the new shards of an unfinished resharding.
   const shards = stream.shards.filter(({ number, isComing }) => number > start && isComing === undefined);
   const page = shards.slice(0, Math.min(Limit ?? shardsPerPage, shardsPerPage));
   return {

@@ -60,13 +60,13 @@ export class Sweeper {
     const since = now - retentionMsOf(stream);
     const { shards } = withoutOldShards(stream, now);
     for (const shard of stream.shards) {
-      const isWhole = !shards.includes(shard);
+      const isShardExpired = !shards.includes(shard);
       await this.#remove(batchesKey(stream, shard.number), ({ arrivedAt }, isLast) =>
-        isWhole || (arrivedAt <= since && !isLast));
+        isShardExpired || (arrivedAt <= since && !isLast));
     }
     if (shards.length === stream.shards.length) return;
-    await this.#deps.streams.change(stream.name, (present) =>
-      (present.id === stream.id ? withoutOldShards(present, now) : present));
+    await this.#deps.streams.change(stream.name, (current) =>
+      (current.id === stream.id ? withoutOldShards(current, now) : current));
   }
 
   async #sweepDeleted(deleted: DeletedStream, now: number): Promise<void> {
@@ -79,9 +79,9 @@ export class Sweeper {
     const { table } = this.#deps;
     for (let from = 0; ;) {
       const batches = await table.batches(shard, { from, ...chunk });
-      for (const [place, batch] of batches.entries()) {
+      for (const [index, batch] of batches.entries()) {
         // The next batch may have been added since, or be in the next chunk.
-        const next = batches[place + 1]
+        const next = batches[index + 1]
           ?? (await table.batches(shard, { from: batch.number + 1, batchesMax: 1, bytesMax: 1 }))[0];
         if (!isOld(batch, next === undefined)) return;
         await table.removeBatch(shard, batch.number);

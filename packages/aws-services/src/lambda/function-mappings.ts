@@ -43,6 +43,7 @@ export interface Progress {
   readonly agedAt?: number;
 }
 
+/** A mapping for which this router reads, and its progress here. */
 interface Served {
   mapping: Mapping;
   /** The creation time of the oldest unprocessed record, by shard. */
@@ -92,11 +93,11 @@ export class FunctionMappings {
   }
 
   start(): void {
-    this.#deps.follower.onChange(() => this.#mayBegin());
+    this.#deps.follower.onChange(() => this.#maybeStartPolling());
   }
 
   /** Starts polling once the table $consumers exists. Until then there can be no mapping. */
-  #mayBegin(): void {
+  #maybeStartPolling(): void {
     if (this.#timer !== undefined || !this.#deps.readers.table.isThere) return;
     this.#timer = this.#clock.every(pollMs, () => void this.reconcile());
   }
@@ -121,7 +122,7 @@ export class FunctionMappings {
       };
     const kept = { mapping: { S: JSON.stringify(mapping) } };
     if (!await conditionPassed(this.#deps.readers.table.put(mappingsKey, mapping.uuid, kept, condition))) return false;
-    this.#mayBegin();
+    this.#maybeStartPolling();
     void this.reconcile();
     return true;
   }

@@ -153,7 +153,7 @@ class Lambda {
     return mappings.all();
   }
 
-  /** Runs `change` again if another request changed the mapping meanwhile. */
+  /** Changes a mapping by compare-and-set. Runs `change` again if another request changed the mapping meanwhile. */
   async #change(input: Members, change: (stored: Mapping) => Mapping) {
     const { clock, mappings } = this.#deps;
     for (const deadline = clock.now() + changeMsMax; clock.now() < deadline;) {

@@ -1,6 +1,6 @@
 // Locks that serialise, across routers, the requests that give a mapping the same stream and function. Each lock is an
-// item of the table $consumers. A router may crash or pause while it holds one, so a waiter takes over a lock whose
-// holder has not changed for three seconds. The former holder finds that out when it releases the lock.
+// item of the system table $consumers. A router may crash or pause while it holds one, so a waiter takes over a lock
+// whose holder has not changed for three seconds. The former holder finds that out when it releases the lock.
 import { hash } from "node:crypto";
 import { pause } from "@azimuth/cluster/client/outcomes.ts";
 import type { Mapping } from "@azimuth/consumers/functions/mapping.ts";

@@ -1,5 +1,5 @@
-// This router's CloudWatch metrics, per minute for the last three hours, in memory. A tally is created with its first
-// value and closed with its minute, so unused series cost nothing.
+// This router's CloudWatch metrics, per minute for the last three hours, in memory. A series' tally (its accumulator)
+// is created with its first value and closed with its minute, so unused series cost nothing.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { Tally, type Sample } from "./samples.ts";
 import { nameOfSeries, type Dimensions } from "./series.ts";
@@ -46,7 +46,7 @@ export class MinuteSeries {
     this.#listeners.push(listener);
   }
 
-  /** Returns a series' tally, which is valid until the current minute ends. */
+  /** Returns a series' tally, which is valid until the current minute ends. `isSpread` adds a histogram. */
   tally(series: string, isSpread = false): Tally {
     let tally = this.#open.get(series);
     if (tally === undefined) this.#open.set(series, (tally = new Tally(isSpread)));

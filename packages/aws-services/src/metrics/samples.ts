@@ -100,10 +100,10 @@ export function statisticOf(sample: Sample, name: string): number | undefined {
   }
 }
 
-function percentileOf({ spread, count, minimum, maximum }: Sample, part: number): number | undefined {
-  if (minimum === maximum || part === 1) return maximum;
+function percentileOf({ spread, count, minimum, maximum }: Sample, quantile: number): number | undefined {
+  if (minimum === maximum || quantile === 1) return maximum;
   if (spread === undefined) return undefined;
-  let left = part * count;
+  let left = quantile * count;
   for (let at = 0; at < spread.length; at += 2) {
     left -= spread[at + 1]!;
     // The geometric midpoint of the bucket.

@@ -6,7 +6,7 @@ const dimensionNames = [
   "TableName", "GlobalSecondaryIndexName", "Operation", "StreamLabel", "DelegatedOperation", "FunctionName",
 ] as const;
 /** Series names are stored. Each has at least this many dimension fields; empty ones after those are omitted. */
-const placesMin = 3;
+const fieldsMin = 3;
 
 export type DimensionName = (typeof dimensionNames)[number];
 export type Dimensions = Readonly<Partial<Record<DimensionName, string>>>;
@@ -19,7 +19,7 @@ export interface Series {
 /** Returns the unique name of a series. Table and index names cannot contain "/". */
 export function nameOfSeries({ metric, dimensions }: Series): string {
   const values = dimensionNames.map((name) => dimensions[name] ?? "");
-  while (values.length > placesMin && values.at(-1) === "") values.pop();
+  while (values.length > fieldsMin && values.at(-1) === "") values.pop();
   return [metric, ...values].join("/");
 }
 
@@ -37,10 +37,11 @@ export function seriesNamed(name: string): Series {
 }
 
 /** Matches gauges, which every router reports alike. Other metrics are summed over the routers. */
-const states = /^(Provisioned(Read|Write)CapacityUnits|Account(Max|Provisioned).*|MaxProvisionedTable.*)$/;
+const gaugeNames = /^(Provisioned(Read|Write)CapacityUnits|Account(Max|Provisioned).*|MaxProvisionedTable.*)$/;
 
+/** Returns whether the metric is a gauge. */
 export function isState(metric: string): boolean {
-  return states.test(metric);
+  return gaugeNames.test(metric);
 }
 
 const durations = ["SuccessfulRequestLatency", "IteratorAge", "AgeOfOldestUnreplicatedRecord"];

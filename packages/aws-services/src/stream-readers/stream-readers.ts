@@ -55,10 +55,12 @@ export class ConsumersTable implements StateTable {
     this.#items = items;
   }
 
+  /** Whether the table exists. */
   get isThere(): boolean {
     return this.#items.table !== undefined;
   }
 
+  /** `of` is the partition key, and `at` the sort key. */
   async put(of: string, at: string, attributes: Attributes, condition?: object): Promise<void> {
     if (!this.isThere) await this.#items.make();
     await this.#items.put(of, at, attributes, condition);

@@ -1,7 +1,7 @@
 // All changes of a table as one stream, for consumers that follow the table and not one of its streams. As clients
-// enable and disable streams, the changes move from one stream to the next, hidden ones included (packages/streams,
-// table-streams.ts). A partition closes a shard and opens the next in one log entry, so no change is lost between them.
-// Here the older shard is the parent of the newer.
+// enable and disable streams, the changes move from one stream to the next, including internal streams that clients do
+// not see (packages/streams, table-streams.ts). A partition closes a shard and opens the next in one log entry, so no
+// change is lost between them. Here the older shard is the parent of the newer.
 //
 // Records have both images and exact timestamps, whatever the streams show to clients.
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -42,7 +42,7 @@ export class TableChanges implements StreamSource {
       const shards = await stream.shards() ?? [];
       for (const shard of shards) {
         streams.set(shard.id, stream);
-        // Ids begin with the time at which the shard was opened.
+        // Ids begin with the time at which the shard was opened. Their token identifies the partition's hash range.
         const before = shard.parent ?? found.findLast(({ id }) => tokenOfShard(id) === tokenOfShard(shard.id))?.id;
         found.push({ ...shard, parent: before });
       }

@@ -74,7 +74,7 @@ export class TableStream implements StreamSource {
         await this.#run<Records>("GetRecords", { ShardIterator, Limit: limit });
       return {
         kind: "records", next: next === undefined ? undefined : positionIn(next),
-        entries: records.map((record) => ({ record, next: behind(record) })),
+        entries: records.map((record) => ({ record, next: positionAfter(record) })),
       };
     } catch (error) {
       const type = error instanceof DynamoDbException ? error.type : "";
@@ -86,11 +86,11 @@ export class TableStream implements StreamSource {
 
   async #run<Output>(operation: StreamRequest["operation"], input: object): Promise<Output> {
     const { clock, catalog, parseContext } = this.#deps;
-    const asked = { trace: this.#arn, deadline: clock.now() + deadlineMs };
+    const options = { trace: this.#arn, deadline: clock.now() + deadlineMs };
     // Otherwise a router that has just started would conclude that the stream was deleted.
-    await catalog.prepare([this.#arn], asked);
+    await catalog.prepare([this.#arn], options);
     const context = { ...parseContext, now: clock.wallNow(), findTable: (name: string) => catalog.find(name) };
-    return askStream(this.#deps, { operation, input, context, ...asked });
+    return askStream(this.#deps, { operation, input, context, ...options });
   }
 }
 
@@ -107,6 +107,6 @@ function positionIn(iterator: string): string {
   return String(readIterator(iterator)?.position satisfies ShardPosition | undefined);
 }
 
-function behind({ dynamodb: { SequenceNumber } }: StreamRecord): string {
+function positionAfter({ dynamodb: { SequenceNumber } }: StreamRecord): string {
   return String((readSequenceNumber(SequenceNumber)?.index ?? 0) + 1);
 }

@@ -66,9 +66,9 @@ export function createImportLog(deps: ImportLogDeps): AwsService {
 async function describeGroups(
   { region, accountId, importErrors }: ImportLogDeps, { logGroupNamePrefix = "" }: Input,
 ): Promise<object> {
-  const isThere = importLogGroup.startsWith(logGroupNamePrefix) && (await importErrors.withErrors()).length > 0;
+  const exists = importLogGroup.startsWith(logGroupNamePrefix) && (await importErrors.withErrors()).length > 0;
   const arn = regionalArn("logs", { region, accountId }, `log-group:${importLogGroup}:*`);
-  return { logGroups: isThere ? [{ logGroupName: importLogGroup, arn }] : [] };
+  return { logGroups: exists ? [{ logGroupName: importLogGroup, arn }] : [] };
 }
 
 async function describeStreams(deps: ImportLogDeps, input: Input): Promise<object> {
@@ -82,12 +82,12 @@ async function getEvents(deps: ImportLogDeps, input: Input): Promise<object> {
   const { logStreamName = "", limit = eventsMax, startFromHead = false, nextToken } = input;
   if (!(await streamsOf(deps, input)).includes(logStreamName)) throw notFound("stream");
   const events = await eventsOf(deps, logStreamName);
-  const [, direction, place] = /^([fb])\/(\d+)$/.exec(nextToken ?? "") ?? [];
-  if (nextToken !== undefined && place === undefined) {
+  const [, direction, offset] = /^([fb])\/(\d+)$/.exec(nextToken ?? "") ?? [];
+  if (nextToken !== undefined && offset === undefined) {
     throw new DynamoDbException("InvalidParameterException", "The specified nextToken is invalid.");
   }
   const isForward = direction === undefined ? startFromHead : direction === "f";
-  const edge = place === undefined ? (startFromHead ? 0 : events.length) : Math.min(Number(place), events.length);
+  const edge = offset === undefined ? (startFromHead ? 0 : events.length) : Math.min(Number(offset), events.length);
   const from = isForward ? edge : Math.max(0, edge - limit);
   const to = isForward ? Math.min(events.length, edge + limit) : edge;
   return { events: events.slice(from, to), nextForwardToken: `f/${to}`, nextBackwardToken: `b/${from}` };

@@ -12,39 +12,39 @@ import { exportedJsonItems } from "@azimuth/transfer/json/read-json.ts";
 import { dataFileKeysIn, isExportBookkeeping } from "@azimuth/transfer/service-export.ts";
 import type { ReadRow } from "@azimuth/transfer/read-row.ts";
 
-interface Reading extends Pick<ImportSpec, "format" | "compression" | "delimiter" | "headers"> {
+interface ReadOptions extends Pick<ImportSpec, "format" | "compression" | "delimiter" | "headers"> {
   readonly table: TableDefinition;
   /** Resolves after the router has had a turn of the event loop to serve requests. */
   yieldTurn(): Promise<void>;
 }
 
 /** The number of characters parsed in one turn of the event loop. */
-const turnLength = 16 * 1024;
+const charactersPerTurn = 16 * 1024;
 const compressions = { GZIP: "gzip", ZSTD: "zstd", NONE: undefined } as const;
 
 export class ImportSource {
   readonly #store: ObjectStore;
-  readonly #reading: Reading;
+  readonly #options: ReadOptions;
   readonly objects: readonly StoredObject[];
   /** The bytes read so far from the current object. */
   bytesRead = 0;
 
-  private constructor(store: ObjectStore, reading: Reading, objects: readonly StoredObject[]) {
+  private constructor(store: ObjectStore, options: ReadOptions, objects: readonly StoredObject[]) {
     this.#store = store;
-    this.#reading = reading;
+    this.#options = options;
     this.objects = objects;
   }
 
-  static async open(store: ObjectStore, prefix: string, reading: Reading): Promise<ImportSource> {
+  static async open(store: ObjectStore, prefix: string, options: ReadOptions): Promise<ImportSource> {
     const found: StoredObject[] = [];
     for await (const object of store.list(prefix)) found.push(object);
     await checkExports(store, found.map(({ key }) => key));
-    return new ImportSource(store, reading, found);
+    return new ImportSource(store, options, found);
   }
 
-  /** Determines a CSV object's layout; undefined for other objects. Throws a FileProblem if it is ambiguous. */
+  /** Determines a CSV object's layout. Returns undefined for other objects. Throws a FileProblem if it is ambiguous. */
   async survey(key: string): Promise<CsvPlan | undefined> {
-    const { format, delimiter, headers, table } = this.#reading;
+    const { format, delimiter, headers, table } = this.#options;
     if (format !== "CSV" || isExportBookkeeping(key)) return undefined;
     return surveyCsv(() => this.#text(key), {
       key: table.key, indexKeys: table.attributes, separator: delimiter, headers, decimalMark: undefined,
@@ -60,15 +60,15 @@ export class ImportSource {
     }
     const text = this.#text(key);
     if (plan !== undefined) return csvItems(text, plan);
-    return this.#reading.format === "ION" ? ionItems(text) : exportedJsonItems(text);
+    return this.#options.format === "ION" ? ionItems(text) : exportedJsonItems(text);
   }
 
   async *#text(key: string): AsyncGenerator<string> {
-    const { compression, yieldTurn } = this.#reading;
+    const { compression, yieldTurn } = this.#options;
     for await (const text of decodeText(decompressed(this.#content(key), compressions[compression]), undefined)) {
       for (let from = 0, to = 0; from < text.length; from = to) {
         // Do not split a surrogate pair.
-        to = from + turnLength + (text.codePointAt(from + turnLength - 1)! > 0xffff ? 1 : 0);
+        to = from + charactersPerTurn + (text.codePointAt(from + charactersPerTurn - 1)! > 0xffff ? 1 : 0);
         yield text.slice(from, to);
         await yieldTurn();
       }

@@ -24,6 +24,7 @@ export interface StoredJob {
   readonly beat: number;
 }
 
+/** The job that a client token refers to, and the digest of the request that started it. */
 export interface KnownToken {
   readonly id: string;
   readonly digest: string;
@@ -72,6 +73,7 @@ export class JobStore {
     return found.filter((stored) => stored !== undefined);
   }
 
+  /** Returns the IDs of the unfinished jobs. */
   async open(): Promise<readonly string[]> {
     return this.#ids("open");
   }
@@ -87,6 +89,7 @@ export class JobStore {
     }));
   }
 
+  /** Marks a job as finished. */
   async close(id: string): Promise<void> {
     await this.#table.delete("open", id);
   }

@@ -4,10 +4,12 @@ import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Job, JobStore, StoredJob } from "./job-store.ts";
 
+/** The heartbeat interval. */
 export const beatMs = 2000;
 /** A job without a heartbeat for this long is taken over. Its holder has stopped working by then. */
 export const abandonedMs = 12_000;
-const heldMs = 8000;
+/** How long the holder may work after its last successful save. */
+const leaseMs = 8000;
 
 /** Thrown when the lease is lost, and another router continues the job. */
 export class JobLost extends Error {}
@@ -39,8 +41,9 @@ export class LeasedJob<Kind extends Job = Job> {
     this.#stored = { ...this.#stored, job };
   }
 
+  /** Throws JobLost if the lease is lost or has expired. */
   check(): void {
-    if (this.#isLost || this.#clock.now() - this.#savedAt > heldMs) throw new JobLost();
+    if (this.#isLost || this.#clock.now() - this.#savedAt > leaseMs) throw new JobLost();
   }
 
   /** Saves the job now. Throws JobLost, or the error that prevented the save. */

@@ -16,7 +16,7 @@ export interface NewTablesDeps {
   refreshMap(done: () => void): void;
 }
 
-interface Filler {
+interface ImportId {
   readonly id: string;
 }
 
@@ -31,9 +31,9 @@ export class NewTables {
   }
 
   /** Creates the table, and returns it once this router can write to it. Throws if another table has its name. */
-  async make(definition: NewTable, { id }: Filler): Promise<TableDefinition> {
-    const { refused } = await this.#ask({ operation: "CreateTable", definition: { ...definition, filling: id } });
-    const { table } = await this.#ask({ operation: "DescribeTable", name: definition.name });
+  async make(definition: NewTable, { id }: ImportId): Promise<TableDefinition> {
+    const { refused } = await this.#send({ operation: "CreateTable", definition: { ...definition, filling: id } });
+    const { table } = await this.#send({ operation: "DescribeTable", name: definition.name });
     if (table?.filling !== id) {
       throw refused === undefined ? new DynamoDbException("ResourceNotFoundException", `${definition.name} was deleted`)
         : new DynamoDbException(refused.type, refused.message);
@@ -50,17 +50,17 @@ export class NewTables {
   }
 
   /** Makes the table available to clients. */
-  async finish(name: string, { id }: Filler): Promise<void> {
-    const { table } = await this.#ask({ operation: "DescribeTable", name });
-    if (table?.filling === id) await this.#ask({ operation: "TableEvent", tableId: table.tableId, event: "filled" });
+  async finish(name: string, { id }: ImportId): Promise<void> {
+    const { table } = await this.#send({ operation: "DescribeTable", name });
+    if (table?.filling === id) await this.#send({ operation: "TableEvent", tableId: table.tableId, event: "filled" });
   }
 
   /** Deletes the table if it belongs to this job. */
-  async giveUp(name: string, { id }: Filler): Promise<void> {
-    await this.#ask({ operation: "DeleteTable", name, filling: id });
+  async giveUp(name: string, { id }: ImportId): Promise<void> {
+    await this.#send({ operation: "DeleteTable", name, filling: id });
   }
 
-  async #ask(command: ControlCommand): Promise<Extract<ControlResult, { status: "ok" }>["outcome"]> {
+  async #send(command: ControlCommand): Promise<Extract<ControlResult, { status: "ok" }>["outcome"]> {
     const options = { trace: "new-table", deadlineMs, isIdempotent: true };
     const result = await promised<ControlResult>((done) => this.#deps.controlClient.send(command, options, done));
     if (result.status === "ok") return result.outcome;

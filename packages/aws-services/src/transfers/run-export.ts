@@ -1,7 +1,7 @@
-// Runs one export. It waits until the table's archive is complete up to the export time, writes the archived items
-// partition by partition, and writes the manifests last. The files are therefore a point-in-time snapshot, whatever is
-// written meanwhile, and the export puts no load on the partitions. Each completed file is saved with the job, so
-// another router can resume with the next one.
+// Runs one export. It waits until the table's archive (its snapshots and changes in an object store) is complete up to
+// the export time, writes the archived items partition by partition, and writes the manifests last. The files are
+// therefore a point-in-time snapshot, whatever is written meanwhile, and the export puts no load on the partitions.
+// Each completed file is saved with the job, so another router can resume with the next one.
 import { changesBetween } from "@azimuth/archive/changes-between.ts";
 import { StoreProblem, type Buckets, type ObjectStore } from "@azimuth/archive/object-store.ts";
 import { openTableAt } from "@azimuth/archive/table-at.ts";
@@ -36,7 +36,7 @@ export interface ExportDeps {
   readonly parseContext: Omit<ParseContext, "findTable">;
 }
 
-const askMs = 5000;
+const commandDeadlineMs = 5000;
 const pollMs = 200;
 /** How long to wait for the archive to reach the export time. */
 const archiveWaitMs = 600_000;
@@ -48,11 +48,12 @@ export async function archiveMoment(
   // `patienceMs` is the wire name of the control plane's wait timeout.
   const command = { operation: "ArchiveMoment", name, time, patienceMs: 1000 } as const;
   const result = await promised<ControlResult>((done) =>
-    controlClient.send(command, { trace: "export", deadlineMs: askMs, isIdempotent: true }, done));
+    controlClient.send(command, { trace: "export", deadlineMs: commandDeadlineMs, isIdempotent: true }, done));
   if (result.status === "ok") return result.outcome;
   throw failureOf({ kind: "unavailable", reason: result.reason });
 }
 
+/** `held.job.wish` is the export's specification, under its stored name. */
 export async function runExport(deps: ExportDeps, held: LeasedJob<ExportJob>): Promise<void> {
   let ending: Partial<ExportState>;
   try {
@@ -65,7 +66,7 @@ export async function runExport(deps: ExportDeps, held: LeasedJob<ExportJob>): P
   deps.log.info("an export has ended", { id, status: ending.status, items: sum(state.files, "items") });
 }
 
-/** Returns the key of the summary. */
+/** Returns the object key of the summary manifest. */
 async function writeExport(deps: ExportDeps, held: LeasedJob<ExportJob>): Promise<string> {
   const { id, wish: spec } = held.job;
   const bucket = encrypting(openBucket(deps.buckets, spec.bucket), spec);

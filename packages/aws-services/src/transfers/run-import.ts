@@ -33,6 +33,7 @@ export interface ImportDeps extends Omit<ItemWriterDeps, "check"> {
 const loggedErrorsMax = 10_000;
 /** The number of items between checkpoints. */
 const itemsPerCheckpoint = 5000;
+/** The number of items after which the import yields to the event loop. */
 const itemsPerTurn = 250;
 const someFailed = {
   code: "ItemValidationError",
@@ -40,6 +41,7 @@ const someFailed = {
     "Please check CloudWatch error logs for more details.",
 };
 
+/** The job's `wish` is its specification, and `state.ending` its saved outcome; both are stored names. */
 export async function runImport(deps: ImportDeps, held: LeasedJob<ImportJob>): Promise<void> {
   if (held.job.state.ending === undefined) {
     const run = new ImportRun(deps, held);
@@ -92,8 +94,8 @@ class ImportRun {
     const table = await tables.make(spec.definition, this.#held.job);
     if (this.state.table === undefined) this.state = { ...this.state, table: table.uuid };
     await change(this.#held, { table: table.uuid });
-    const reading = { ...spec, table, yieldTurn: () => this.#yieldTurn() };
-    const source = await failOnFileProblem("", () => ImportSource.open(bucket, spec.prefix, reading));
+    const options = { ...spec, table, yieldTurn: () => this.#yieldTurn() };
+    const source = await failOnFileProblem("", () => ImportSource.open(bucket, spec.prefix, options));
     const from = this.state.at?.key;
     const left = source.objects.slice(Math.max(0, source.objects.findIndex(({ key }) => key === from)));
     const plans = new Map<string, CsvPlan | undefined>();
@@ -143,7 +145,7 @@ class ImportRun {
     await checkpoint(items);
   }
 
-  async #importRow(writer: ItemWriter, row: ReadRow, place: Place): Promise<void> {
+  async #importRow(writer: ItemWriter, row: ReadRow, place: ItemLocation): Promise<void> {
     this.#count({ processedItems: 1 });
     if ("problem" in row) return this.#logError({ ...place, place: row.place }, row.forFile ?? row.problem);
     try {
@@ -165,7 +167,7 @@ class ImportRun {
   }
 
   /** Logs an item error in DynamoDB's format. */
-  #logError({ key, ...where }: Place, problem: string): void {
+  #logError({ key, ...where }: ItemLocation, problem: string): void {
     this.#count({ errors: 1 });
     const { job } = this.#held;
     const { clock, store, parseContext } = this.#deps;
@@ -189,7 +191,7 @@ class ImportRun {
   }
 }
 
-interface Place {
+interface ItemLocation {
   readonly key: string;
   readonly itemIndex: number;
   /** The location in the file for a human reader, such as "row 7". */

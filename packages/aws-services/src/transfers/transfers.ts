@@ -38,10 +38,12 @@ export interface TransfersDeps extends Omit<SystemTableDeps, "parseContext">, Ne
   readonly runImport?: typeof runImport | undefined;
 }
 
+/** The result of starting a job. `isOld` means that the client token refers to an earlier job. */
 type Begun =
   | { readonly isOld: true; readonly job: Job }
   | { readonly isOld: false; readonly stored: StoredJob; readonly token: string | undefined };
 
+/** How long an export waits for its table to be archived for the first time. */
 const firstArchiveMs = 3000;
 const openJobsMax = 50;
 /** How long after its job has ended a client token can be reused. */
@@ -159,8 +161,8 @@ export class Transfers {
     const { clock } = this.#deps;
     for (const limit = clock.now() + firstArchiveMs; ;) {
       const outcome = await archiveMoment(this.#deps, table, time);
-      const mayComeUp = time === undefined && outcome.refused?.type === "InvalidExportTimeException";
-      if (!mayComeUp || clock.now() > limit) return outcome;
+      const isArchivePending = time === undefined && outcome.refused?.type === "InvalidExportTimeException";
+      if (!isArchivePending || clock.now() > limit) return outcome;
     }
   }
 
@@ -172,7 +174,7 @@ export class Transfers {
     const token = clientToken === undefined ? undefined : `${kind}/${hash("sha256", clientToken)}`;
     const known = token === undefined ? undefined : await this.#store.token(token);
     const before = known && (await this.#store.find(known.id))?.job;
-    if (known !== undefined && before !== undefined && !this.#isForgotten(before as ImportJob | ExportJob)) {
+    if (known !== undefined && before !== undefined && !this.#hasTokenExpired(before as ImportJob | ExportJob)) {
       if (known.digest === digest) return { isOld: true, job: before };
       throw new DynamoDbException(`${kind === "import" ? "Import" : "Export"}ConflictException`,
         `There was a conflict with a previous ${kind} request that had the same client token`);
@@ -203,7 +205,7 @@ export class Transfers {
     };
   }
 
-  #isForgotten({ state }: ImportJob | ExportJob): boolean {
+  #hasTokenExpired({ state }: ImportJob | ExportJob): boolean {
     return state.endedAt !== undefined && this.#deps.clock.wallNow() - state.endedAt > tokenMs;
   }
 }

@@ -151,11 +151,11 @@ function wildcardMatcher(pattern: string): (text: string) => boolean {
 
 /** Compiles `anything-but`, which never matches a missing member. */
 function compileAnythingBut(operand: unknown): Matches {
-  const refused = isObject(operand) ? Object.entries(operand).flatMap(([operator, texts]) =>
+  const excluded = isObject(operand) ? Object.entries(operand).flatMap(([operator, texts]) =>
     (Array.isArray(texts) ? texts : [texts]).map((text: unknown) => compileText(operator, text)))
     : (Array.isArray(operand) ? operand : [operand]).map(compileRule);
-  if (refused.length === 0) throw new PatternError("anything-but has no values");
-  return (value) => value !== absent && !refused.some((matches) => matches(value));
+  if (excluded.length === 0) throw new PatternError("anything-but has no values");
+  return (value) => value !== absent && !excluded.some((matches) => matches(value));
 }
 
 const comparisons: Readonly<Record<string, (left: number, right: number) => boolean>> = {

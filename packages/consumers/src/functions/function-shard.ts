@@ -27,7 +27,9 @@ export interface FunctionShardDeps extends LaneDeps {
 
 export class FunctionShard implements ShardHandler {
   readonly #deps: FunctionShardDeps;
-  /** The lanes of the batch in progress, and the number of records that they cover. */
+  /**
+   * The lanes (concurrent invocation sequences) of the batch in progress, and the number of records that they cover.
+   */
   #lanes: readonly Lane[] = [];
   #covered = 0;
   /** When the first record of an incomplete batch arrived. */

@@ -32,11 +32,13 @@ export interface Mapping {
   readonly changedAt: number;
 }
 
+/** The cluster's region and account, for ARNs. */
 export interface Place {
   readonly region: string;
   readonly accountId: string;
 }
 
+/** The values of StartingPosition. */
 export const starts = ["LATEST", "AT_TIMESTAMP", "TRIM_HORIZON"] as const;
 const responseType = "ReportBatchItemFailures";
 const patternsMax = 10;

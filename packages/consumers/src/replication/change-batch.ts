@@ -21,10 +21,11 @@ export function newBatch(): Batch {
 /** Adds a change, and returns false if the batch is full. */
 export function addChange(batch: Batch, { eventName, dynamodb }: StreamRecord): boolean {
   const { Keys: key, NewImage: item, SizeBytes, SequenceNumber } = dynamodb;
-  const name = JSON.stringify(Object.entries(key).sort(([left], [right]) => (left < right ? -1 : 1)));
-  const isFull = batch.bytes + SizeBytes > bytesMax || (batch.changes.size === changesMax && !batch.changes.has(name));
+  const keyText = JSON.stringify(Object.entries(key).sort(([left], [right]) => (left < right ? -1 : 1)));
+  const isFull = batch.bytes + SizeBytes > bytesMax
+    || (batch.changes.size === changesMax && !batch.changes.has(keyText));
   if (batch.records > 0 && isFull) return false;
-  batch.changes.set(name, { key, item: eventName === "REMOVE" ? undefined : item });
+  batch.changes.set(keyText, { key, item: eventName === "REMOVE" ? undefined : item });
   batch.records++;
   batch.bytes += SizeBytes;
   batch.last = SequenceNumber;

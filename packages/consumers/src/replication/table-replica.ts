@@ -89,6 +89,7 @@ export class TableReplica {
   /** Copies the items, unless that is already done, and returns their number. Concurrent changes are in the stream. */
   async copy(onProgress: (items: number) => void): Promise<number> {
     const { table: TableName, source, target } = this.#options;
+    // This item exists once the initial copy is complete.
     const mark = { TableName: progressTable, Key: { id: { S: this.#copyId } } };
     const { Item } = await target<{ readonly Item?: object }>("GetItem", { ...mark, ConsistentRead: true });
     if (Item !== undefined) return 0;
@@ -218,6 +219,7 @@ export class TableReplica {
     }
   }
 
+  /** Creates a table at the target unless it exists, and waits until it is ACTIVE. */
   async #make(TableName: string, definition: object): Promise<TableDescription> {
     const { target, pause } = this.#options;
     if (await describe(target, TableName) === undefined) {

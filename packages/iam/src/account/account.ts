@@ -40,6 +40,7 @@ export class Account {
     return this.#policyByArn.get(arn);
   }
 
+  /** Returns the user, role or group with this ARN. */
   holderAt(arn: string): IamIdentity | undefined {
     const name = arn.slice(arn.lastIndexOf("/") + 1);
     return [this.find("user", name), this.find("role", name), this.find("group", name)]

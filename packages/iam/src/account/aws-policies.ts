@@ -83,12 +83,12 @@ const actionsByName: Readonly<Record<string, readonly string[]>> = {
 };
 
 export const awsPolicies = Object.entries(actionsByName).map(([fullName, Action], at): ManagedPolicy => {
-  const cut = fullName.indexOf("/") + 1;
+  const nameStart = fullName.indexOf("/") + 1;
   const Statement = [{ Action }, ...narrowStatementsByName[fullName] ?? []]
     .map((statement) => ({ Effect: "Allow", Resource: "*", ...statement }));
   const document = JSON.stringify({ Version: "2012-10-17", Statement });
   return {
-    kind: "policy", isOfAws: true, name: fullName.slice(cut), path: `/${fullName.slice(0, cut)}`,
+    kind: "policy", isOfAws: true, name: fullName.slice(nameStart), path: `/${fullName.slice(0, nameStart)}`,
     id: `ANPA${String(at).padStart(17, "A")}`, createdAt: 0, tags: {},
     versions: [{ id: "v1", document, createdAt: 0 }], defaultVersion: "v1", versionsMade: 1,
   };

@@ -42,6 +42,7 @@ export class KeyRing {
     throw new DynamoDbException("ExpiredTokenException", "The security token included in the request is expired");
   }
 
+  /** Verifies a session token with the account's signing key (the seal), and caches the session. */
   #open(token: string): KnownKey | undefined {
     const seal = this.#account.find("seal", "sessions");
     const opened = seal && openSession(seal, token);

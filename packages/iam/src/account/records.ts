@@ -18,6 +18,7 @@ interface WithPolicies extends Named {
   readonly inline: readonly { readonly name: string; readonly document: string }[];
   /** ARNs of managed policies. */
   readonly attached: readonly string[];
+  /** The ARN of the permissions boundary. */
   readonly boundary?: string | undefined;
 }
 
@@ -43,6 +44,7 @@ export interface Group extends WithPolicies {
 
 export interface Role extends WithPolicies {
   readonly kind: "role";
+  /** The trust policy document. */
   readonly trust: string;
   readonly sessionSecondsMax: number;
 }
@@ -54,11 +56,13 @@ export interface ManagedPolicy extends Named {
   readonly kind: "policy";
   readonly versions: readonly { readonly id: string; readonly document: string; readonly createdAt: number }[];
   readonly defaultVersion: string;
+  /** The number of versions ever created, including deleted ones. */
   readonly versionsMade: number;
   /** Marks an AWS managed policy, which is not stored. */
   readonly isOfAws?: true;
 }
 
+/** The key that signs session tokens and derives their secrets. */
 export interface Seal {
   readonly kind: "seal";
   readonly name: "sessions";

@@ -1,6 +1,6 @@
-// Temporary credentials. Nothing is stored for a session: its token describes it and is sealed with the account's key,
-// and its secret is derived from the token with the same key. So every router recognises a session immediately, and
-// sessions take no storage.
+// Temporary credentials. Nothing is stored for a session: its token describes it and is signed (HMAC) with the
+// account's key, the `Seal`, and its secret is derived from the token with the same key. So every router recognises a
+// session immediately, and sessions take no storage.
 import { createHmac, timingSafeEqual } from "node:crypto";
 import type { Seal, Tags } from "./records.ts";
 

@@ -18,7 +18,10 @@ export interface Call {
   readonly now: number;
   /** A cryptographically secure source, suitable for secrets. */
   readonly random: Random;
-  /** Throws unless the caller may perform the action on this resource. The action defaults to the operation's own. */
+  /**
+   * Throws unless the caller may perform the action on this resource. The action defaults to the operation's own.
+   * `guard` is the resource's policy.
+   */
   authorize(
     resource: string, more?: Partial<Pick<AccessRequest, "action" | "keys">> & { readonly guard?: Guard },
   ): void;

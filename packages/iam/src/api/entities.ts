@@ -13,7 +13,10 @@ export type Entity = IamIdentity | ManagedPolicy;
 export const titles = { user: "User", group: "Group", role: "Role", policy: "Policy" } as const;
 const idPrefixes = { user: "AIDA", group: "AGPA", role: "AROA", policy: "ANPA" } as const;
 
-/** `keys` are the operation's context keys. `name` overrides the member UserName, GroupName or RoleName. */
+/**
+ * Finds and authorizes the identity that the call names. `keys` are the operation's context keys. `name` overrides the
+ * member UserName, GroupName or RoleName.
+ */
 export function namedIdentity<Kind extends IamIdentity["kind"]>(
   call: Call, kind: Kind, { keys, name }: { readonly keys?: ContextKeys; readonly name?: string | undefined } = {},
 ): RecordOf<Kind> {
@@ -25,7 +28,7 @@ export function namedIdentity<Kind extends IamIdentity["kind"]>(
   return (holder ?? noSuch(kind, wanted)) as RecordOf<Kind>;
 }
 
-/** The calling user, unless the call names another. */
+/** Returns the calling user, unless the call names another. */
 export function namedOrCallingUser(call: Call): RecordOf<"user"> {
   const { holder } = call.caller;
   const name = call.input.maybeText("UserName") ?? (holder?.kind === "user" ? holder.name : undefined);
@@ -55,7 +58,7 @@ export function checkAttachable({ account }: Call, arn: string): void {
   throw awsError("NoSuchEntity", `Policy ${arn} does not exist or is not attachable.`);
 }
 
-/** The members that every kind of entity has. */
+/** Authorizes the creation of an entity, and returns the members that every kind has. */
 export function newEntity<Kind extends Entity["kind"]>(call: Call, kind: Kind, boundary?: string) {
   const { account, input, now: createdAt, random } = call;
   const [name, path, tags] = [input.text(`${titles[kind]}Name`), input.maybeText("Path") ?? "/", input.tags()];
@@ -99,7 +102,7 @@ export function underPath<Found extends Entity>({ input }: Call, entities: reado
   return entities.filter(({ path }) => path.startsWith(prefix));
 }
 
-/** Throws IAM's error for a document that is no policy. */
+/** Throws IAM's error for a document that is not a valid policy. */
 export function checkedPolicy(text: string, kind: PolicyKind, name = "", code = "MalformedPolicyDocument"): Policy {
   try {
     return readNewPolicy(text, { name, kind });
@@ -108,7 +111,7 @@ export function checkedPolicy(text: string, kind: PolicyKind, name = "", code = 
   }
 }
 
-/** IAM does not count white space. */
+/** Returns a policy's size for quotas. IAM does not count white space. */
 export function sizeOf(document: string): number {
   return document.replace(/\s/g, "").length;
 }

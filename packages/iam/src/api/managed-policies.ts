@@ -5,6 +5,7 @@ import { checkQuota, awsError, type Call, type Operations } from "./call.ts";
 import { checkedPolicy, describe, namedPolicy, newEntity, sizeOf, titles, underPath } from "./entities.ts";
 
 type Version = ManagedPolicy["versions"][number];
+/** Returns the identities that have a policy attached, and those that have it as their permissions boundary. */
 type Uses = (policy: ManagedPolicy) =>
   { readonly attached: readonly IamIdentity[]; readonly bounded: readonly IamIdentity[] };
 

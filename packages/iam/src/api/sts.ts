@@ -1,6 +1,7 @@
 // The STS operations, which identify the caller and issue temporary credentials (account/sessions.ts).
 //
-// Unlike on AWS, the root user may assume a role that trusts the account, because a new cluster has only the root key.
+// Unlike on AWS, the root user may assume a role that trusts the account, because a new cluster has only the root
+// user's key.
 import { identityOf } from "../account/identity.ts";
 import type { IamIdentity, Role, Seal, Tags } from "../account/records.ts";
 import { sealSession, type Session } from "../account/sessions.ts";
@@ -102,6 +103,7 @@ function issue(call: Call, holder: IamIdentity | undefined, seconds: number, cla
   return { session, Credentials };
 }
 
+/** Creates the key that signs the account's session tokens. */
 function newSeal(call: Call): Seal {
   const seal = { kind: "seal", name: "sessions", secret: newSecret(call.random) } as const;
   call.put(seal);

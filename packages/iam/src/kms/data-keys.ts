@@ -1,5 +1,5 @@
 // The KMS operations that encrypt with a key, for applications that manage their own data keys. A ciphertext consists
-// of the key's id and an envelope whose label is the encryption context.
+// of the key's id and an envelope (AES-GCM) whose label, the additional authenticated data, is the encryption context.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { awsError } from "../api/call.ts";
@@ -9,7 +9,10 @@ import { allowedKey, contextIn, existingKey, type KmsCall, type KmsOperations } 
 
 type Sealing = ReturnType<typeof sealingOf>;
 
-/** The envelope functions of packages/storage. They are injected, because the lab's browser has no such cipher. */
+/**
+ * The envelope functions of packages/storage. They are injected, because this code also runs in a browser, without that
+ * cipher.
+ */
 export interface Envelopes {
   seal(content: Uint8Array, sealing: Sealing, random: Random): Uint8Array;
   unseal(envelope: Uint8Array, sealing: Sealing): Uint8Array | undefined;
@@ -50,7 +53,7 @@ export function dataKeyOperations({ seal, unseal }: Envelopes): KmsOperations {
   };
 }
 
-/** Throws unless the caller may use the key now. */
+/** Returns the key material and the label for an envelope. Throws unless the caller may use the key now. */
 function sealingOf(call: KmsCall, key: KmsKey) {
   call.input.choice("EncryptionAlgorithm", [EncryptionAlgorithm], EncryptionAlgorithm);
   const context = contextIn(call.input) ?? {};

@@ -8,7 +8,7 @@ import type { EncryptionContext, Grant, KmsKey } from "./key-record.ts";
 
 const guardByKey = new WeakMap<KmsKey, Guard>();
 
-/** Throws a MalformedPolicy. */
+/** Returns the key policy combined with the grants. Throws a MalformedPolicy if one is invalid. */
 export function effectivePolicyOf(key: KmsKey): Guard {
   const known = guardByKey.get(key);
   if (known !== undefined) return known;
@@ -36,7 +36,10 @@ export function contextKeysOf({ account }: KeyScope, key: KmsKey, context: Encry
   };
 }
 
-/** A grantee can pass on only what it was granted, and nothing of a grant with constraints. */
+/**
+ * Converts a grant to a policy. A grantee can pass on only what it was granted, and nothing of a grant with
+ * constraints.
+ */
 function policyOf({ name, terms: { GranteePrincipal, Operations, Constraints = {} } }: Grant): string {
   const { EncryptionContextEquals: exact, EncryptionContextSubset: subset } = Constraints;
   const pairs = Object.entries({ ...subset, ...exact }).map(([key, value]) => [`kms:EncryptionContext:${key}`, value]);

@@ -14,6 +14,7 @@ import { allowedKey, checkLimit, existingKey, namedKey, pageOf, type KmsCall, ty
 const dayMs = 86_400_000;
 const tagsMax = 50;
 const policyLengthMax = 32_768;
+/** The settings of the only supported kind of key. */
 const onlyKind = {
   KeyUsage: "ENCRYPT_DECRYPT", KeySpec: "SYMMETRIC_DEFAULT", CustomerMasterKeySpec: "SYMMETRIC_DEFAULT",
   Origin: "AWS_KMS", MultiRegion: false,

@@ -58,7 +58,7 @@ export function contextIn({ members }: Input, member = "EncryptionContext"): Enc
   return Object.keys(given).length === 0 ? undefined : given as EncryptionContext;
 }
 
-/** A marker is a name, as in IAM. */
+/** Returns one page of a list. The marker is the name of the next entry, as in IAM. */
 export function pageOf<Entry extends { readonly name: string }>(
   { input }: KmsCall, member: string, entries: readonly Entry[], show: (entry: Entry) => unknown,
 ): object {

@@ -22,6 +22,7 @@ export interface Principal extends PrincipalNames {
 export type Layer =
   | "identity-based policy" | "resource-based policy" | "role trust policy" | "permissions boundary" | "session policy";
 
+/** The policy of the resource that a request accesses. */
 export interface Guard {
   readonly layer: "resource-based policy" | "role trust policy";
   readonly policy: Policy;
@@ -37,7 +38,7 @@ export interface Verdict {
   readonly statement?: Statement;
 }
 
-const closeness: Readonly<Record<Naming, number>> = { none: 0, account: 1, role: 2, itself: 3 };
+const specificity: Readonly<Record<Naming, number>> = { none: 0, account: 1, role: 2, itself: 3 };
 
 /** Returns the verdict on a request. `guard` is the resource's policy, if it has one. */
 export function evaluate(principal: Principal, accessRequest: AccessRequest, guard?: Guard): Verdict {
@@ -89,7 +90,9 @@ function evaluateGuard({ layer, policy }: Guard, principal: Principal, accessReq
     const naming = statement.names(principal);
     if (naming === "none" || !applies(statement, accessRequest)) continue;
     if (statement.effect === "Deny") return { decision: "explicitDeny", layer, policy, statement, naming };
-    if (closeness[naming] > closeness[best.naming]) best = { decision: "allowed", layer, policy, statement, naming };
+    if (specificity[naming] > specificity[best.naming]) {
+      best = { decision: "allowed", layer, policy, statement, naming };
+    }
   }
   return best;
 }

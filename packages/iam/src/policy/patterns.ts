@@ -54,7 +54,7 @@ export function wildcardMatcher(template: Template): Matcher {
 export function arnMatcher(template: Template): Matcher {
   return matcher(template, arnParts, (patterns, text) => {
     if (template.length === 1 && template[0] === "*") return true;
-    const parts = cutAtColons(text, arnParts);
+    const parts = splitAtColons(text, arnParts);
     return patterns.length === arnParts && parts.length === arnParts
       && patterns.every((pattern, at) => matches(pattern, parts[at]!));
   });
@@ -75,22 +75,22 @@ function matcher(
 function patternsOf(template: Template, keys: ContextKeys, partsMax: number): readonly Pattern[] | undefined {
   const patterns: Pattern[] = [[[""]]];
   for (const piece of template) {
-    const isWritten = typeof piece === "string";
-    const text = isWritten ? piece : piece(keys);
+    const isPolicyText = typeof piece === "string";
+    const text = isPolicyText ? piece : piece(keys);
     if (text === undefined) return undefined;
     for (const token of text.split(/([*?:])/)) {
       const pattern = patterns.at(-1)!;
       const run = pattern.at(-1)!;
       if (token === ":" && patterns.length < partsMax) patterns.push([[""]]);
-      else if (token === "*" && isWritten) pattern.push([""]);
-      else if (token === "?" && isWritten) run.push("");
+      else if (token === "*" && isPolicyText) pattern.push([""]);
+      else if (token === "?" && isPolicyText) run.push("");
       else run[run.length - 1] += token;
     }
   }
   return patterns;
 }
 
-function cutAtColons(text: string, partsMax: number): readonly string[] {
+function splitAtColons(text: string, partsMax: number): readonly string[] {
   const parts = text.split(":");
   return parts.length <= partsMax ? parts : [...parts.slice(0, partsMax - 1), parts.slice(partsMax - 1).join(":")];
 }
@@ -99,26 +99,26 @@ function cutAtColons(text: string, partsMax: number): readonly string[] {
 function matches(pattern: Pattern, text: string): boolean {
   const first = pattern[0]!;
   let at = lengthOf(first);
-  if (!standsAt(first, text, 0)) return false;
+  if (!matchesAt(first, text, 0)) return false;
   if (pattern.length === 1) return at === text.length;
   const last = pattern.at(-1)!;
   const end = text.length - lengthOf(last);
   for (let index = 1; index < pattern.length - 1; index++) {
     const run = pattern[index]!;
-    while (!standsAt(run, text, at)) {
+    while (!matchesAt(run, text, at)) {
       at = at < end ? text.indexOf(run[0]!, at + 1) : -1;
       if (at < 0) return false;
     }
     at += lengthOf(run);
   }
-  return at <= end && standsAt(last, text, end);
+  return at <= end && matchesAt(last, text, end);
 }
 
 function lengthOf(run: readonly string[]): number {
   return run.reduce((sum, piece) => sum + piece.length + 1, -1);
 }
 
-function standsAt(run: readonly string[], text: string, start: number): boolean {
+function matchesAt(run: readonly string[], text: string, start: number): boolean {
   let at = start;
   for (const piece of run) {
     if (!text.startsWith(piece, at)) return false;

@@ -15,7 +15,9 @@ export interface Statement {
   readonly number: number;
   readonly sid: string | undefined;
   readonly effect: "Allow" | "Deny";
+  /** The statement as written in the document. */
   readonly written: JsonObject;
+  /** Returns how specifically the statement's principal matches a caller. */
   readonly names: NameCaller;
   /** Takes the action in lower case. */
   readonly coversAction: Matcher;
@@ -45,7 +47,7 @@ const lengthMax = 131_072;
 const depthMax = 16;
 
 /**
- * Reads a document that a request brings. It also rejects what `readPolicy` must accept in stored documents: a key that
+ * Reads a document from a request. It also rejects what `readPolicy` must accept in stored documents: a key that
  * occurs twice in one object, of which only the last would take effect.
  */
 export function readNewPolicy(text: string, options: Parameters<typeof readPolicy>[1]): Policy {
@@ -119,9 +121,9 @@ function readStatement(written: JsonObject, number: number, kind: PolicyKind, ha
   return {
     number, sid: sid === "" ? undefined : sid, effect, written,
     names: readNames(written, kind),
-    coversAction: readCover(written, "Action", actionMatcher),
+    coversAction: readMatcher(written, "Action", actionMatcher),
     coversResource:
-      kind === "trust" ? () => true : readCover(written, "Resource", (arn) => resourceMatcher(arn, hasVariables)),
+      kind === "trust" ? () => true : readMatcher(written, "Resource", (arn) => resourceMatcher(arn, hasVariables)),
     conditions: readConditions(written["Condition"], hasVariables),
   };
 }
@@ -136,7 +138,7 @@ function readNames({ Principal, NotPrincipal, Effect }: JsonObject, kind: Policy
   throw new MalformedPolicy("Missing required field Principal");
 }
 
-function readCover(written: JsonObject, element: "Action" | "Resource", compile: (text: string) => Matcher): Matcher {
+function readMatcher(written: JsonObject, element: "Action" | "Resource", compile: (text: string) => Matcher): Matcher {
   const isNegated = !(element in written);
   const texts = textsOf(written[element] ?? written[`Not${element}`] ?? [], element);
   const matchers = texts.map(compile);

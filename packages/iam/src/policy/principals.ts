@@ -12,6 +12,7 @@ export interface PrincipalNames {
   readonly roleArn?: string | undefined;
 }
 
+/** How a statement names the caller: not at all, by its account, by its role, or directly. */
 export type Naming = "none" | "account" | "role" | "itself";
 
 export type NameCaller = (caller: PrincipalNames & { readonly boundary?: unknown }) => Naming;
@@ -33,8 +34,8 @@ export function readNotPrincipal(element: unknown, isDenial: boolean): NameCalle
   const names = namesIn(element);
   return ({ accountId, arn, roleArn = arn, boundary }) => {
     const listed = [rootArn(accountId), roleArn, arn].map((name) => names.has("*") || names.has(name));
-    const isSpared = isDenial ? !listed.includes(false) && boundary === undefined : listed.includes(true);
-    return isSpared ? "none" : "itself";
+    const isExempt = isDenial ? !listed.includes(false) && boundary === undefined : listed.includes(true);
+    return isExempt ? "none" : "itself";
   };
 }
 

@@ -12,7 +12,7 @@ interface FunctionModule {
   readonly default?: Handler | { readonly handler?: Handler };
 }
 
-const callbackPlace = 3;
+const arityWithCallback = 3;
 
 /** Forwards output by message. Unlike a worker's own stdout, this works while the function blocks the thread. */
 for (const stream of [process.stdout, process.stderr]) {
@@ -49,7 +49,7 @@ async function invoke({ event, requestId, functionArn, name, timeoutMs }: Thread
     const output = await new Promise((resolve, reject) => {
       const callback: Callback = (error, value) => (error ? reject(error as Error) : resolve(value));
       const returned = handler(JSON.parse(event), context, callback);
-      if (handler.length < callbackPlace || returned instanceof Promise) resolve(returned);
+      if (handler.length < arityWithCallback || returned instanceof Promise) resolve(returned);
     });
     return { output: JSON.stringify(output) };
   } catch (error) {

@@ -31,7 +31,7 @@ export function createRealFunctions(
   const lastCallByUrl = new Map<string, Promise<InvocationResult>>();
   const postWithin = (url: string, invocation: Invocation) => settleWithin(scope, post(url, invocation, timeoutMs));
   /** The emulator rejects a second call, or crashes, while it handles one. */
-  const postInTurn = (url: string, invocation: Invocation): Promise<InvocationResult> => {
+  const postSerially = (url: string, invocation: Invocation): Promise<InvocationResult> => {
     if (!emulatorPath.test(url)) return postWithin(url, invocation);
     const call = Promise.resolve(lastCallByUrl.get(url)).then(() => postWithin(url, invocation));
     lastCallByUrl.set(url, call);
@@ -42,7 +42,7 @@ export function createRealFunctions(
     destinations: [...destinations.keys()],
     async call(name, invocation) {
       const module = modules.get(name);
-      if (module === undefined) return postInTurn(functions.get(name) ?? "", invocation);
+      if (module === undefined) return postSerially(functions.get(name) ?? "", invocation);
       return settleWithin(scope, module.call(invocation));
     },
     async send(destination, message) {

@@ -61,7 +61,7 @@ export class ModuleFunction {
       return { kind: "unreachable", error: (error as Error).message };
     }
     this.#busy++;
-    const response = await this.#ask(thread.worker, invocation);
+    const response = await this.#invoke(thread.worker, invocation);
     this.#busy--;
     if (response === undefined) {
       void thread.worker.terminate();
@@ -96,7 +96,7 @@ export class ModuleFunction {
   }
 
   /** Invokes the function. Resolves to undefined if the thread exits or times out. */
-  #ask(worker: Worker, invocation: Invocation): Promise<ThreadResult | undefined> {
+  #invoke(worker: Worker, invocation: Invocation): Promise<ThreadResult | undefined> {
     const { name, timeoutMs } = this.#options;
     return new Promise((resolve) => {
       const end = (response: ThreadResult | undefined): void => {

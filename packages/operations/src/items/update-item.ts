@@ -100,8 +100,8 @@ export function checkUpdateForTable(
   }
   checkIndexKeysGiven(table, () => givenAttributes(update, bindings));
   // For AttributeUpdates, only the size of the resulting item is limited. An action uses each value at most twice.
-  const writtenBytesMax = 2 * update.actions.length * (values?.length ?? 0);
-  if (writtenBytesMax <= itemSizeMax || request.AttributeUpdates !== undefined) return;
+  const mayWrite = 2 * update.actions.length * (values?.length ?? 0);
+  if (mayWrite <= itemSizeMax || request.AttributeUpdates !== undefined) return;
   if (givenSize(update, bindings) > itemSizeMax) throw tooLarge();
 }
 

@@ -1,7 +1,8 @@
 // The keeper process, which runs one cluster for a test. `startCluster` (start-cluster.ts) starts it and sends it
 // requests as JSON lines: `{ id, verb, value }` gets the response `{ id, value }` or `{ id, error }`. When standard
 // input closes, because the test stopped the cluster or died, the keeper stops the cluster and exits. For the library's
-// `explore()` it runs a fault search instead, and sends the search's events as `{ value }`.
+// `explore()` it runs a fault search (many runs of a program, each with one fault) instead, and sends the search's
+// events as `{ value }`.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -28,6 +29,7 @@ import type { WatchedTraffic } from "./drills/watch-traffic.ts";
 const actMs = 60_000;
 const statusMs = 2_000;
 
+/** The cluster that this process owns. */
 interface Kept {
   readonly started: Promise<StartedCluster & { readonly directory: string }>;
   /** Stops the cluster, also one that failed to start, and deletes a temporary directory. */
@@ -82,7 +84,10 @@ async function explore(request: SearchRequest): Promise<unknown> {
   return (await search).result;
 }
 
-/** Starts recording traffic for a verdict. The drill code is loaded only for tests that ask for one. */
+/**
+ * Starts recording traffic for `cluster.verdict()`, which checks it for bugs. That code is loaded only for tests that
+ * ask for one.
+ */
 async function watch(started: StartedCluster, options: VerdictOptions): Promise<void> {
   if (watched !== undefined) throw new Error("Another verdict is already in progress.");
   const { watchTraffic } = await import("./drills/watch-traffic.ts");

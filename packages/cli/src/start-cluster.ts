@@ -148,7 +148,7 @@ export interface Verdict {
   readonly retried: number;
   /** The longest time during which a table received requests and served none. */
   readonly longestOutageMs: number;
-  /** The faults that were active, each with the number of requests that it affected. */
+  /** The faults that were active, each with the number of requests that it affected (`touched`). */
   readonly faults: readonly { readonly fault: string; readonly touched: number | null }[];
   /** The bugs that certainly occurred and changed data. */
   readonly findings: readonly Finding[];
@@ -160,7 +160,7 @@ export interface Verdict {
     readonly result: "held" | "violated" | "unknown";
     readonly message: string;
   }[];
-  /** The report as a drill prints it. */
+  /** The report as `azimuth drill run` prints it. */
   readonly text: string;
   /** The whole report as a self-contained HTML page. */
   readonly page: string;
@@ -217,7 +217,7 @@ export interface Cluster extends DataMethods, RequestFaultMethods {
   /** Ends the target's faults. Without a target, ends all faults and starts every process that is down. */
   heal(target?: string): Promise<void>;
   /**
-   * Records the application's traffic while `work` runs, then heals all faults and checks the traffic for application
+   * Records the application's traffic while `work` runs, then ends all faults and checks the traffic for application
    * bugs and violated guarantees. An exception from `work` is rethrown. Only one verdict can be in progress at a time.
    */
   verdict(work: () => unknown, options?: VerdictOptions): Promise<Verdict>;

@@ -1,6 +1,7 @@
-// The active faults of this process. Its host agent sends the whole list at every change, each fault with its remaining
-// time, so a fault ends even if the agent is gone. The components that inject faults (transport, files, clock, router)
-// look up those of their kind. While there are none, `anyActive` is false, and a hot path needs no other check.
+// The active faults of this process. Its host agent (the supervisor of the machine's processes) sends the whole list at
+// every change, each fault with its remaining time, so a fault ends even if the agent is gone. The components that
+// inject faults (transport, files, clock, router) look up those of their kind. While there are none, `anyActive` is
+// false, and a hot path needs no other check.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Fault, FaultKind } from "./fault.ts";
 

@@ -1,8 +1,9 @@
 // The fault catalog: every kind of fault, declared once. The `Fault` type, validation, the command line, the reference
-// page, the console's form and the lab's form are all derived from it.
+// page, and the forms of the web console and the lab (the simulated cluster in a browser) are all derived from it.
 //
-// To add a kind, add an entry here and read it with `faults.of(kind)` where it takes effect. The host agent and the
-// simulator deliver every fault with `injectedBy: "target"` to the eligible processes without knowing its kind.
+// To add a kind, add an entry here and read it with `faults.of(kind)` where it takes effect. The host agent (the
+// supervisor of a machine's processes) and the simulator deliver every fault with `injectedBy: "target"` to the
+// eligible processes without knowing its kind.
 import { describeResponseFault } from "./describe-response-fault.ts";
 import { defineFault, type FaultDefinition } from "./fault-definition.ts";
 

@@ -12,6 +12,7 @@ interface Selection extends KeyFilter {
   readonly attempts?: number;
 }
 
+/** `effect` is the effect's legacy name, so "partly" stands for "partial". */
 export function describeResponseFault(effect: string, fault: Selection): string {
   const { ms = 0, table, key, sortKey, keyPrefix } = fault;
   const requests = [

@@ -44,9 +44,12 @@ export interface FaultDefinition<Values = never, Declared extends ParameterTable
   readonly impact: string;
   /** The kinds of process that the fault applies to. "any" includes other processes of a host agent. */
   readonly eligible: readonly ProcessKind[] | "any";
-  /** The host agent signals the target process, or the target process injects the fault into its own I/O. */
+  /**
+   * Either the host agent (the supervisor) signals the target process, or the target process injects the fault into its
+   * own I/O.
+   */
   readonly injectedBy: "host-agent" | "target";
-  /** The duration when `forMs` is omitted. Null means until the fault is healed. */
+  /** The duration when `forMs` is omitted. Null means until a user ends (heals) the fault. */
   readonly defaultForMs: number | null;
   /** The parameters by name, `target` included. */
   readonly parameters: Declared;
@@ -69,6 +72,7 @@ export function defineFault<const Declared extends ParameterTable, Legacy extend
 
 export type Naming = "standard" | "legacy";
 
+/** The name of a kind, parameter or choice under a naming. Without a legacy name, both namings use the standard one. */
 export type NameOf<Name, Declaration, Names extends Naming> =
   Names extends "standard" ? Name : [LegacyNameOf<Declaration>] extends [never] ? Name : LegacyNameOf<Declaration>;
 

@@ -39,7 +39,7 @@ export function describeFault(fault: Fault): string {
   return definitionOf(fault.kind).describe(fault);
 }
 
-/** Merges the lists of several host agents. One fault can affect processes of each. */
+/** Merges the lists of several host agents (one supervisor per machine). One fault can affect processes of each. */
 export function mergeFaults(lists: readonly (readonly CurrentFault[])[]): readonly CurrentFault[] {
   const merged = new Map<string, CurrentFault>();
   for (const fault of lists.flat()) {

@@ -1,6 +1,6 @@
 // Decides which of the requests that match a `responses` fault are affected. Calls are counted by their SDK invocation
-// id, so a retry is another attempt of the same call and not another call. With a seed, the same sequence of requests
-// gets the same decisions. Each router counts on its own.
+// id (the header amz-sdk-invocation-id), so a retry is another attempt of the same call and not another call. With a
+// seed, the same sequence of requests gets the same decisions. Each router counts on its own.
 import type { DeliveredFault } from "./active-faults.ts";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 
@@ -8,6 +8,7 @@ import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 const callsMax = 10_000;
 
 export class FaultSelector {
+  /** "answers" is the legacy name of the kind `responses`. */
   readonly #fault: DeliveredFault<"answers">["fault"];
   readonly #random: Random;
   readonly #callByInvocation = new Map<string, { readonly isChosen: boolean; attempts: number }>();

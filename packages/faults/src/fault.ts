@@ -1,5 +1,6 @@
 // The types of faults, derived from the catalog. The command line, the console, drill files and `startCluster()` parse
-// a `FaultInput` into a `FaultSpec` and send it as JSON to the host agents.
+// a `FaultInput` into a `FaultSpec` and send it as JSON to the host agents, which supervise the processes of each
+// machine.
 import type { faultCatalog } from "./catalog.ts";
 import type { NameOf, Naming, ValuesOf } from "./fault-definition.ts";
 
@@ -12,7 +13,7 @@ type FaultNamed<Names extends Naming> = {
 
 type Flat<Intersection> = { [Key in keyof Intersection]: Intersection[Key] };
 
-/** A parsed fault. It is serialized, so it uses the catalog's legacy names. */
+/** A parsed fault. It is serialized, so it uses the catalog's legacy names (see fault-definition.ts). */
 export type Fault = FaultNamed<"legacy">;
 export type FaultKind = Fault["kind"];
 

@@ -1,5 +1,5 @@
-// The HTTP route by which the host agent delivers faults to a process: POST /faults with { faults: DeliveredFault[] },
-// always the whole list. A new process finds the same JSON in the variable AZIMUTH_FAULTS.
+// The HTTP route by which the host agent (the machine's supervisor) delivers faults to a process: POST /faults with {
+// faults: DeliveredFault[] }, always the whole list. A new process finds the same JSON in the variable AZIMUTH_FAULTS.
 import type { AdminResponse, AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import type { ActiveFaults, DeliveredFault } from "./active-faults.ts";
 import { parseFault } from "./parse-fault.ts";

@@ -1,5 +1,5 @@
 // Decides whether an item's key matches the key filters of a `responses` fault. The router selects requests with it,
-// and a verdict counts with it the requests that the fault affected.
+// and the analysis of a chaos test uses it to count the requests that the fault affected.
 
 export interface KeyFilter {
   readonly key?: string;
@@ -13,6 +13,7 @@ export interface KeyTexts {
   readonly sort: string | undefined;
 }
 
+/** Returns whether any of the key filters is set. */
 export function namesKeys({ key, keyPrefix, sortKey }: KeyFilter): boolean {
   return (key ?? keyPrefix ?? sortKey) !== undefined;
 }

@@ -36,7 +36,7 @@ export interface NodeTrace {
   readonly keysBySpan: Readonly<Record<string, HexKeys>>;
 }
 
-/** A `KeySpan` in hexadecimal. */
+/** One storage key, or with `end` a range of them, in hexadecimal. */
 export interface HexKeys {
   readonly start: string;
   readonly end?: string;

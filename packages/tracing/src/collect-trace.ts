@@ -1,5 +1,6 @@
 // Collects everything that is known about one request: its record and spans from its router, spans and events from the
-// nodes, and the faults of that time from the host agents. The console and `azimuth explain` both use it.
+// nodes, and the faults of that time from the host agents (each machine's supervisor). The console and `azimuth
+// explain` both use it.
 import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";

@@ -1,4 +1,5 @@
-// Reads the active and the ended faults from the host agents, as one period for each affected process.
+// Reads the active and the ended faults from the host agents (each machine's supervisor), as one period for each
+// affected process.
 import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
 import { isNetworkFault } from "@azimuth/faults/fault-names.ts";
 import type { EndedFault } from "@azimuth/operator/agent-commands.ts";

@@ -1,12 +1,14 @@
 // The limits of tracing, which docs/guides/tracing.md states for users.
 
-/** A router samples this many requests per second, after a burst of `sampledBurstMax`. */
+/** A router samples (traces on the nodes too) this many requests per second, after a burst of `sampledBurstMax`. */
 export const sampledPerSecond = 200;
 export const sampledBurstMax = 1000;
 /** A request that takes this long keeps its spans even if it was not sampled. */
 export const slowRequestMs = 100;
 
-/** A process keeps slow, failed and retried requests apart, so that healthy traffic does not displace them. */
+/**
+ * A process keeps slow, failed and retried ("notable") requests apart, so that healthy traffic does not displace them.
+ */
 export const routerBytesMax = { recent: 24 << 20, notable: 16 << 20 };
 export const nodeBytesMax = { recent: 12 << 20, notable: 4 << 20 };
 /** The approximate size of a span in memory. */

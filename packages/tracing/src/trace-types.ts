@@ -18,7 +18,10 @@ export interface RequestLogQuery {
   readonly operation?: string | undefined;
   /** "retried" selects the requests that an SDK or the router repeated, whatever their outcome. */
   readonly outcome?: Outcome | "retried" | undefined;
-  /** A part of the client's name. Without it, the console's own requests and a drill's checks are left out. */
+  /**
+   * A part of the client's name. Without it, the console's own requests and the consistency checks of a drill (a chaos
+   * experiment) are left out.
+   */
   readonly client?: string | undefined;
   /** Defaults to "newest". A query without `order`, `from`, `to`, `outcome` or `client` is not a search. */
   readonly order?: "newest" | "slowest" | undefined;

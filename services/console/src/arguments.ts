@@ -1,4 +1,4 @@
-// The console's command line, with AZIMUTH_* variables of the same names behind it:
+// The console's command line. An omitted flag is read from the AZIMUTH_* variable of the same name.
 //   --listen 127.0.0.1:8080 --cluster local --members node-1=az-1=127.0.0.1:7201,… --routers router-1=az-1=…
 //   --agents 127.0.0.1:7300,…        members and routers are given by their --http addresses
 //   --plan data/cluster.json         a local cluster's plan: its nodes, which can change, replace the members

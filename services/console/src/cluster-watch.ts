@@ -27,7 +27,7 @@ export interface ClusterNow {
   readonly events: readonly LoggedEvent[];
   /** The traffic statistics for each second. */
   readonly traffic: readonly TrafficSecond[];
-  /** The running drill, or the last one. */
+  /** The running drill (a chaos experiment), or the last one. */
   readonly drill: DrillView | null;
 }
 
@@ -83,6 +83,7 @@ export class ClusterWatch {
   #hasActiveFaults = false;
   /** The number of requests since the last background poll. */
   #requestCount = 0;
+  /** Whether an extra poll is scheduled because a failover is in progress. */
   #isAgainPlanned = false;
   #isStopped = false;
 

@@ -1,4 +1,5 @@
-// The console: the web page for operators, and its JSON API.
+// The console: the web page for operators, and its JSON API. A drill is a chaos experiment: a load, a schedule of
+// faults, and assertions that give a verdict.
 //   GET  /, /health, /metrics
 //   GET  /lab/         the lab, a simulated cluster in the browser that has nothing to do with this one
 //   GET  /api/now      a ClusterNow: status, faults, traffic and events from one poll, as the page shows them

@@ -1,5 +1,6 @@
-// Keeps the latest drills and their HTML reports in memory: those that the console has finished, and those that
-// `azimuth drill run` reports while it runs. A report arrives in parts, because the console's requests are small.
+// Keeps the latest drills (chaos experiments) and their HTML reports in memory: those that the console has finished,
+// and those that `azimuth drill run` reports while it runs. A report arrives in parts, because the console's requests
+// are small.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { failure, type HttpReply } from "@azimuth/operator/http.ts";
 import { numberAt, stringAt } from "@azimuth/operator/json-fields.ts";

@@ -1,6 +1,7 @@
-// Starts, watches and stops drills for the page, one at a time: a built-in drill by its name, or a manual one. In a
-// manual drill, a built-in load or the user's application runs while the user injects faults and then asks for the
-// verdict. The drill code is loaded when the first drill starts. Finished drills go to drill-archive.ts.
+// Starts, watches and stops drills (chaos experiments) for the page, one at a time: a built-in drill by its name, or a
+// manual one. In a manual drill, a built-in load or the user's application runs while the user injects faults and then
+// asks for the verdict (passed or failed). The drill code is loaded when the first drill starts. Finished drills go to
+// drill-archive.ts.
 import { depsOfCluster, type ReachableCluster } from "@azimuth/drills/cluster-deps.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { stepTitles } from "@azimuth/drills/drill-stages.ts";

@@ -1,5 +1,5 @@
-// A drill as the page shows it. The console builds this view for its own drills, and `azimuth drill run` builds and
-// sends it for the drills of the command line.
+// A drill (a chaos experiment that ends with a verdict) as the page shows it. The console builds this view for its own
+// drills, and `azimuth drill run` builds and sends it for the drills of the command line.
 import { lastEndMs, type Drill } from "@azimuth/drills/drill.ts";
 import type { DrillPhase } from "@azimuth/drills/drill-events.ts";
 import { stageStates, stagesOf, type DrillProgress, type DrillStage } from "@azimuth/drills/drill-stages.ts";

@@ -1,6 +1,7 @@
 // Describes events in the cluster, such as "node-2 is killed; 22 leaders moved in 0.9 s". It compares each status and
 // list of faults with the previous ones. Polls can be far apart, so an event uses the cluster's own timestamp if there
-// is one, and faults that began and ended between two polls come from the host agents' history.
+// is one, and faults that began and ended between two polls come from the history of the host agents (each machine's
+// supervisor).
 import type { CurrentFault, FaultKind } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
@@ -24,6 +25,7 @@ export interface SeenFault extends Pick<CurrentFault, "id" | "fault" | "processe
   readonly ended: number | null;
 }
 
+/** The result of one poll of the cluster. */
 export interface Observation {
   readonly status: ClusterStatus;
   readonly faults: readonly CurrentFault[];
@@ -38,6 +40,7 @@ export interface Observation {
 /** A fault whose consequences are not yet known. */
 interface Incident {
   readonly event: { sentence: string };
+  /** The fault's description, with which the event's sentence begins. */
   readonly begun: string;
   readonly since: number;
   readonly processes: readonly string[];
@@ -57,6 +60,7 @@ interface Seen {
   ended: number | null;
 }
 
+/** The leader of each partition at one poll. */
 interface Snapshot {
   readonly at: number;
   readonly leaders: ReadonlyMap<number, string>;

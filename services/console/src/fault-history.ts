@@ -1,5 +1,6 @@
-// Reads the faults that have ended from the host agents. An agent remembers them with their start and end, so a reader
-// misses none, however short it was and however rarely the reader polls.
+// Reads the faults that have ended from the host agents, which supervise each machine's processes and inject faults. An
+// agent remembers them with their start and end, so a reader misses none, however short it was and however rarely the
+// reader polls.
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { mergeFaults } from "@azimuth/faults/fault-names.ts";
 import type { EndedFault } from "@azimuth/operator/agent-commands.ts";

@@ -1,5 +1,5 @@
-// Reads which nodes a local cluster has from its plan, cluster.json, which `azimuth add-node` and `remove-node` change
-// while the console runs.
+// Reads which nodes a local cluster has from its plan: cluster.json, the list of its processes, which `azimuth
+// add-node` and `remove-node` change while the console runs.
 import { listAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
 

@@ -1,5 +1,6 @@
-// Starts the console on a host (operator's process-host.ts): creates the real dependencies for createConsole and serves
-// until it is asked to stop. Its flags are in arguments.ts. The metrics library is loaded at the first scrape.
+// Starts the console in its own or a shared process (a host, see process-host.ts in packages/operator): creates the
+// real dependencies for createConsole and serves until it is asked to stop. Its flags are in arguments.ts. The metrics
+// library is loaded at the first scrape.
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -82,7 +83,8 @@ async function start(host: ConsoleHost): Promise<void> {
 }
 
 /**
- * Creates the HTTP client. Without a certificate authority, agents accept the console's login instead of a certificate.
+ * Creates the HTTP client. Without a certificate authority, the host agents (supervisors) accept the console's login
+ * instead of a certificate.
  */
 function openFetchJson(host: ConsoleHost, flags: ConsoleArguments): FetchJson {
   const { tls, login: { given }, sources: { agents } } = flags;

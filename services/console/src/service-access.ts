@@ -88,7 +88,7 @@ export class ServiceAccess {
   }
 }
 
-/** Lambda's API names an operation by its path, and has the members in the query. */
+/** Lambda's API names an operation by its path, and takes its parameters in the query string. */
 async function listMappings(fetchJson: FetchJson, { endpoint, region, credentials }: Service, request: SignedRequest) {
   const { input, invocationId, now, timeoutMs } = request;
   const url = new URL("/2015-03-31/event-source-mappings", endpoint);

@@ -1,6 +1,6 @@
 // Computes per-second statistics of the application's requests for the page's timeline, from the routers' request
-// records. Requests from the console and from a drill's checker are excluded. The statistics are kept for an hour; the
-// latencies of single requests only until their second is complete.
+// records. Requests from the console and from the consistency checker of a drill (a chaos experiment) are excluded. The
+// statistics are kept for an hour; the latencies of single requests only until their second is complete.
 //
 // An SDK retries a failed attempt. So a failed attempt counts as a failed call only if no retry has followed within a
 // few seconds. If a retry arrives, even later, the attempt counts as retried.
@@ -139,6 +139,7 @@ export class TrafficLine {
     else this.#open.set(callId, { began: first, ended, second, isFailed: false });
   }
 
+  /** Counts as failed the calls whose retry has not arrived in time. */
   #giveUp(now: number): void {
     for (const call of this.#open.values()) {
       if (call.isFailed || call.ended > now - nextAttemptMs) continue;

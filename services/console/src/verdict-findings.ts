@@ -1,9 +1,10 @@
-// Summarizes a drill's verdict in a few sentences for the page. The report has the details.
+// Summarizes the verdict of a drill (a chaos experiment) in a few sentences for the page. The report has the details.
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import { groupFindings } from "@azimuth/drills/findings/group-findings.ts";
 import { recoveryText, timesText } from "@azimuth/drills/report/report-wording.ts";
 
+/** One sentence of the summary. */
 export interface Finding {
   readonly sentence: string;
   readonly tone: "good" | "bad" | "plain";

@@ -1,4 +1,5 @@
-// Formats a heat map of a table's load: one row for each partition, one character for each time step.
+// Formats a heat map of a table's load: one row for each partition, one character for each time step. A partition's
+// tokens are its range of key hashes.
 import type { HeatBlock, HeatLevel } from "@azimuth/operator/heat/heat-fields.ts";
 import type { HeatMap } from "@azimuth/operator/heat/heat-map.ts";
 import { textTable } from "../text-table.ts";

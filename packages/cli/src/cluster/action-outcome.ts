@@ -1,11 +1,12 @@
 // Describes the result of an action on processes (kill, pause, cut, heal, …): the state of each process and whether it
 // changed. After a heal that changed nothing it also suggests what to do, because the partition may have been injected
-// on the other side, or into the real network, which no command of the cluster can repair.
+// on the other side, or into the real network, which no command of the cluster can repair. `cut` injects a network
+// partition, and `heal` ends it.
 import type { ClusterStatus, ProcessView } from "@azimuth/operator/cluster-status.ts";
 import { stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import type { ProcessAction } from "./cluster-client.ts";
 
-/** Returns the line for one process. `process` is the host agent's report on it. */
+/** Returns the line for one process. `process` is its state as JSON from the host agent (its supervisor). */
 export function outcomeOf(action: ProcessAction, process: unknown): string {
   const name = stringAt(process, "name") ?? "?";
   const state = stringAt(process, "state") ?? "?";

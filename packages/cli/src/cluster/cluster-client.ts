@@ -1,5 +1,6 @@
-// One interface to a running cluster for all commands. For a local cluster it calls the host agent and the nodes
-// directly, which works even when the console has been killed. For a remote cluster it calls the console's routes.
+// One interface to a running cluster for all commands. For a local cluster it calls the host agent (the supervisor of
+// the processes) and the nodes directly, which works even when the console has been killed. For a remote cluster it
+// calls the console's routes.
 import type { NodeAction } from "@azimuth/cluster/control/commands.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
@@ -24,6 +25,7 @@ import type { CommandContext } from "../context.ts";
 import { dataDirectory } from "../invocation.ts";
 import { consoleOf, type Where } from "../where.ts";
 
+/** "cut" injects a network partition, and "heal" ends it. */
 export type ProcessAction = "kill" | "restart" | "pause" | "resume" | "start" | "stop" | "cut" | "heal";
 
 export interface ProcessCommand {
@@ -52,11 +54,13 @@ export interface ClusterClient {
   readonly isLocal: boolean;
   status(): Promise<ClusterStatus>;
   capacity(): Promise<CapacityReport>;
+  /** Returns the traffic of each partition of a table over time. */
   heat(table: string, minutes: number | undefined): Promise<HeatMap>;
   act(command: ProcessCommand, target: string): Promise<Response>;
   split(partition: number, at: string | undefined): Promise<Response>;
   injectFault(spec: FaultSpec): Promise<Response>;
   listFaults(): Promise<Response>;
+  /** Ends all faults. */
   healAll(): Promise<Response>;
   searchRequests(query: RequestLogQuery): Promise<Response>;
   trace(requestId: string): Promise<Response>;

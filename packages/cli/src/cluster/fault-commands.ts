@@ -15,7 +15,7 @@ export type FaultCommand =
 
 interface Outcome {
   readonly text: string;
-  /** Whether the request was rejected, or a host agent failed to apply it. */
+  /** Whether the request was rejected, or a host agent (a machine's supervisor) failed to apply it. */
   readonly isFailure: boolean;
 }
 

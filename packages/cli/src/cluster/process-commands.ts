@@ -1,4 +1,5 @@
 // Runs an action on processes (kill, restart, pause, resume, start, stop, cut, heal) and reports the result for each.
+// `cut` injects a network partition, and `heal` ends it. A "silent" process is running but does not respond.
 import { setTimeout as wait } from "node:timers/promises";
 import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import { CommandError } from "../command-error.ts";

@@ -1,4 +1,4 @@
-// Runs `azimuth split`.
+// Runs `azimuth split`, which divides a partition's range of key hashes in two.
 import { numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -7,7 +7,7 @@ import { connect, errorOf } from "./cluster-client.ts";
 
 export interface SplitCommand {
   readonly partition: number;
-  /** The first token of the second half; undefined for the middle of the range. */
+  /** The first token (key hash) of the second half; undefined for the middle of the range. */
   readonly at: string | undefined;
   readonly where: Where;
 }

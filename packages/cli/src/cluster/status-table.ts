@@ -1,5 +1,6 @@
 // Formats a ClusterStatus for a terminal: zones with their nodes, routers, tables, then partitions. Colour marks only
-// unhealthy states, and every state is also spelled out.
+// unhealthy states, and every state is also spelled out. A group is the Raft group of a partition, or the control plane
+// if it is 0. Tokens are key hashes.
 import type {
   ClusterStatus, NodeState, NodeView, PartitionView, ProcessView,
 } from "@azimuth/operator/cluster-status.ts";

@@ -13,8 +13,8 @@ import { run, serve } from "./launch.ts";
 import { addNode, drain, encrypt, removeNode, split } from "./operate.ts";
 import { exportTable, importTable, replicate } from "./transfer.ts";
 
-// Before the command's name, a flag is read as its first declaration says. `explore` comes last for that reason: its
-// --json takes a file.
+// Before the command's name, whether a flag takes a value depends on the first command in the list that declares it.
+// `explore` comes last for that reason: its --json takes a file.
 const commands = [
   start, stop, reset, env, status, logs, explain, capacity, cost, resume, heal, faults,
   ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,

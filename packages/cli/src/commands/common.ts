@@ -1,4 +1,5 @@
-// The flags, arguments and value parsers that several commands share.
+// The flags, arguments and value parsers that several commands share. `Where` selects the cluster: a local one by its
+// data directory, or a remote one by its web console.
 import { parseDuration } from "@azimuth/drills/file/duration.ts";
 import { UsageError } from "../command-error.ts";
 import { dataDirectory } from "../invocation.ts";

@@ -15,7 +15,7 @@ import {
 } from "../parser/definition.ts";
 import { jsonFlag, parseDurationFlag, parseWhere, targetArgument, whereFlags } from "./common.ts";
 
-/** These faults also have a console route of their own, which reports the state of each process. */
+/** These faults also have their own route in the console's API, which reports the state of each process. */
 const processActions: readonly ProcessAction[] = ["kill", "pause", "stop", "restart", "cut"];
 
 export const fault: ParentCommand = {

@@ -1,5 +1,5 @@
-// Finds and reads the drill that `azimuth drill run` names: a file of the user's, or a built-in drill. It also lists
-// the built-in drills and writes the template for `azimuth drill new`.
+// Finds and reads the drill (a chaos experiment in a YAML file) that `azimuth drill run` names: a file of the user's,
+// or a built-in drill. It also lists the built-in drills and writes the template for `azimuth drill new`.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { Drill } from "@azimuth/drills/drill.ts";

@@ -1,5 +1,6 @@
-// Sends the progress and the report of a drill to the cluster's console, whose Drills page shows them. The drill does
-// not depend on this: if the console is down or refuses, the terminal and the report files still have everything.
+// Sends the progress and the report of a drill (a chaos experiment) to the cluster's web console, whose Drills page
+// shows them. The drill does not depend on this: if the console is down or refuses, the terminal and the report files
+// still have everything.
 import { viewOf } from "@azimuth/console/drill-view.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";

@@ -1,5 +1,5 @@
-// Runs `azimuth drill run`: prints the progress and the verdict of a drill, and writes its reports. Ctrl-C ends the
-// drill and heals its faults.
+// Runs `azimuth drill run`: prints the progress and the verdict of a drill (a chaos experiment that passes or fails),
+// and writes its reports. Ctrl-C ends the drill and heals (ends) its faults.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";

@@ -1,6 +1,6 @@
 // Records the traffic of a test's application and checks it when the test is done. This is the part of
-// `cluster.verdict()` that runs in the keeper process (keep-cluster.ts): a drill without steps, in which the test
-// itself injects the faults.
+// `cluster.verdict()` that runs in the child process that owns the cluster (keep-cluster.ts). It uses a drill (a chaos
+// experiment) without steps, because the test itself injects the faults.
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { depsOfCluster } from "@azimuth/drills/cluster-deps.ts";
@@ -23,7 +23,7 @@ import type { Finding, Verdict, VerdictOptions } from "../start-cluster.ts";
 export interface WatchedTraffic {
   /** Adds the verdict's seed to a fault that selects requests randomly. */
   seeded(fault: FaultSpec): FaultSpec;
-  /** Heals all faults and returns the verdict. */
+  /** Ends all faults and returns the verdict: whether the traffic shows a bug. */
   verdict(): Promise<Verdict>;
 }
 

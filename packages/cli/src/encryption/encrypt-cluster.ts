@@ -1,6 +1,7 @@
 // Runs `azimuth encrypt` on a running local cluster: records the key, restarts the nodes one by one, each of which
-// converts its directory as it starts, and then has the archive converted. A node is stopped only while all replicas
-// are up to date, so every partition keeps its quorum. Running it again resumes after an interruption.
+// encrypts its directory as it starts, and then has a node encrypt the archive (the data for backups and restores). A
+// node is stopped only while all replicas are up to date, so every partition keeps its quorum. Running it again resumes
+// after an interruption.
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { unfinishedFolder } from "@azimuth/archive/real-folder-store.ts";

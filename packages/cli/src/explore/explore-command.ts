@@ -1,5 +1,6 @@
-// Runs `azimuth explore`: shows progress and findings as they occur, prints the summary and writes the reports. Ctrl-C
-// ends the search, and the findings so far are still reported.
+// Runs `azimuth explore`, the fault search, which reruns a program with one fault at each of its calls. It shows
+// progress and findings (bugs in the program) as they occur, prints the summary and writes the reports. Ctrl-C ends the
+// search, and the findings so far are still reported.
 import { join, resolve } from "node:path";
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";

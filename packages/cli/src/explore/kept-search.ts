@@ -1,4 +1,5 @@
-// The part of the library's `explore()` that runs in the keeper process (keep-cluster.ts).
+// The part of the library's `explore()` that runs in the keeper, a child process of the caller (keep-cluster.ts). The
+// search reruns a program with one fault at each of its calls; a finding is a bug that this reveals.
 import type { ExploreFinding, ExploreProgress, ExploreReport } from "@azimuth/explore/explore-types.ts";
 import { explore, type ExploreRequest } from "@azimuth/explore/explore.ts";
 import { findingText, summaryText } from "@azimuth/explore/report/explore-text.ts";

@@ -1,4 +1,4 @@
-// The real dependencies of fault search, for the command line and the library.
+// The real dependencies of fault search (`azimuth explore`), for the command line and the library.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { ExploreDeps } from "@azimuth/explore/explore-deps.ts";

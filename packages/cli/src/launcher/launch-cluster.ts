@@ -1,5 +1,6 @@
 // Starts the cluster of `azimuth serve` and `azimuth run`. A single-process cluster runs in this process. Separate
-// processes belong to a keeper (keep-cluster.ts), so that they end even if this process is killed.
+// processes belong to a keeper, a child process that stops them when its pipe closes (keep-cluster.ts), so that they
+// end even if this process is killed.
 import { resolve } from "node:path";
 import { isSingleProcess } from "@azimuth/local-cluster/local-plan.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
@@ -32,7 +33,7 @@ export async function launchCluster(context: CommandContext, request: LaunchRequ
     const started = await startSingleProcess({ ...options, notify: context.warn });
     return { ...clusterFacts(started, context.environment), ended: started.stopped, stop: started.stop };
   }
-  // The keeper has the library's default for reads.
+  // The keeper would default to the library's `reads: "latest"`, not to that of the command line.
   const { keeper, facts } = await startKeptCluster({ reads: "real", ...options }).catch((error: Error) => {
     throw new CommandError(error.message);
   });

@@ -1,5 +1,6 @@
-// Runs `azimuth run`: starts a cluster, runs the user's program or a drill with it, and stops the cluster. Without a
-// drill the program has this process's terminal, and its signals and exit code are passed on as a shell would.
+// Runs `azimuth run`: starts a cluster, runs the user's program or a drill (a chaos experiment) with it, and stops the
+// cluster. Without a drill the program has this process's terminal, and its signals and exit code are passed on as a
+// shell would.
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { isatty } from "node:tty";

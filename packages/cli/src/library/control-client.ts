@@ -1,5 +1,6 @@
-// The library's client of the control API (docs/reference/control-api.yaml). It uses node:http, because tests often
-// replace the global `fetch`, and it keeps no connection open that would delay the end of a test process.
+// The library's client of the console's control API for tests (docs/reference/control-api.yaml). It uses node:http,
+// because tests often replace the global `fetch`, and it keeps no connection open that would delay the end of a test
+// process.
 import { request } from "node:http";
 import { text } from "node:stream/consumers";
 

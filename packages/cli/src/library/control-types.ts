@@ -9,11 +9,11 @@ export interface Snapshot {
 }
 
 export interface DataMethods {
-  /** Heals all faults, and empties (the default), drops or keeps all tables. Resolves when the cluster serves again. */
+  /** Ends all faults, and empties (the default), drops or keeps all tables. Resolves when the cluster serves again. */
   reset(tables?: "empty" | "drop" | "keep"): Promise<void>;
   /** Saves all tables and items. */
   snapshot(): Promise<Snapshot>;
-  /** Heals all faults and returns to the snapshot, which can be restored again later. */
+  /** Ends all faults and returns to the snapshot, which can be restored again later. */
   restore(snapshot: Snapshot): Promise<void>;
   deleteSnapshot(snapshot: Snapshot): Promise<void>;
 }

@@ -1,11 +1,13 @@
-// The library's client of a keeper process (keep-cluster.ts). The keeper receives requests as JSON lines, and stops its
-// cluster or search when the pipe to it closes, however the caller exited.
+// The library's client of a keeper: the child process that owns a test's cluster or fault search (keep-cluster.ts). The
+// keeper receives requests as JSON lines, and stops its cluster or search when the pipe to it closes, however the
+// caller exited.
 import { spawn, type ChildProcess } from "node:child_process";
 import type { Socket } from "node:net";
 import { compileCache, programArguments } from "@azimuth/local-cluster/installation.ts";
 import type { ControlAddress } from "./control-client.ts";
 
 export interface Keeper {
+  /** Sends a request, such as "start" or "fault", and resolves with its result. */
   ask(verb: string, value: unknown): Promise<unknown>;
   /** Resolves when the cluster has stopped. The keeper then exits. */
   end(): Promise<void>;

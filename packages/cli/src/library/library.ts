@@ -1,5 +1,5 @@
 // What `import … from "azimuth-db"` provides. This code runs in other people's test processes, so it imports nothing
-// but Node's own modules. The work happens in a keeper process, which ends when the caller does.
+// but Node's own modules. The work happens in a child process (keep-cluster.ts), which ends when the caller does.
 import type { ExploreOptions, ExploreReport } from "@azimuth/explore/explore-types.ts";
 import { runSearch } from "./search.ts";
 

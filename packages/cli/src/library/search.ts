@@ -1,4 +1,5 @@
-// Runs a fault search in a keeper process, which ends the search when the caller exits.
+// Runs a fault search (many runs of a program, each with one fault) in a keeper, a child process that ends the search
+// when the caller exits.
 import { resolve } from "node:path";
 import type { ExploreOptions } from "@azimuth/explore/explore-types.ts";
 import type { SearchEvent, SearchResult } from "../explore/kept-search.ts";

@@ -1,5 +1,6 @@
-// Runs `azimuth add-node` on the local cluster: adds the node to the plan, has the host agent start it, and reports how
-// replicas move to it. A node that fails to start is removed from the plan again.
+// Runs `azimuth add-node` on the local cluster: adds the node to the plan (cluster.json, the list of processes), has
+// the host agent (their supervisor) start it, and reports how replicas move to it. A node that fails to start is
+// removed from the plan again.
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { ProcessesReply } from "@azimuth/operator/agent-commands.ts";

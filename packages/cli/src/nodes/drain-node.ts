@@ -1,5 +1,5 @@
-// Runs `azimuth drain`: asks the cluster to empty a node, and reports how many replicas are left until there are none.
-// The control plane does the work, so interrupting the command ends only the report.
+// Runs `azimuth drain`: asks the cluster to move all replicas off a node, and reports how many replicas are left until
+// there are none. The control plane does the work, so interrupting the command ends only the report.
 import { errorOf, type NodeManager } from "../cluster/cluster-client.ts";
 import { CommandError } from "../command-error.ts";
 import { replicaCounts, unknownNode, type NodeReplicas } from "./replica-counts.ts";

@@ -1,5 +1,6 @@
-// Runs add-node, drain, remove-node and encrypt. A drain works on any cluster. Processes are started and stopped only
-// on a local cluster, because those of a remote one are managed by others (docs/guides/containers.md).
+// Runs add-node, drain, remove-node and encrypt. A drain, which moves all replicas off a node, works on any cluster.
+// Processes are started and stopped only on a local cluster, because those of a remote one are managed by others
+// (docs/guides/containers.md).
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";

@@ -1,6 +1,7 @@
-// Runs `azimuth remove-node`. The node is first removed from the cluster map, which is rejected while it holds
-// replicas. Only then is its process stopped and removed from the plan. So the command can be repeated after an
-// interruption at any point: a node that is in the plan but not in the map is just stopped.
+// Runs `azimuth remove-node`. The node is first removed from the cluster map (the control plane's record of nodes and
+// partitions), which is rejected while it holds replicas. Only then is its process stopped and removed from the plan
+// (cluster.json, the list of local processes). So the command can be repeated after an interruption at any point: a
+// node that is in the plan but not in the map is just stopped.
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";

@@ -3,7 +3,7 @@ import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { errorOf, type NodeManager } from "../cluster/cluster-client.ts";
 import { CommandError } from "../command-error.ts";
 
-/** A node as the cluster map describes it. */
+/** A node as the control plane has recorded it. */
 export interface NodeReplicas {
   readonly name: string;
   readonly zone: string;

@@ -1,5 +1,6 @@
 // Lets a command shut down gracefully when it is interrupted. One Ctrl-C arrives from the terminal, from npm and from
-// the launcher, so all signals within a second count as one. A later signal ends the process immediately.
+// the script that launched this process, so all signals within a second count as one. A later signal ends the process
+// immediately.
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const onceWithinMs = 1_000;
 

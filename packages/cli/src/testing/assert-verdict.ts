@@ -1,4 +1,5 @@
-// The verdict on the traffic of a function, as an assertion whose message is the report.
+// Records the DynamoDB traffic of a function (an observation of the control API) and asserts that its verdict shows no
+// bug. The message of a failed assertion is the report.
 import type { CallControl } from "../library/control-client.ts";
 import type { Finding } from "../start-cluster.ts";
 import type { TestVerdict, TestVerdictOptions } from "./testing-types.ts";
@@ -25,7 +26,7 @@ export async function assertVerdict(
   try {
     await work();
   } catch (error) {
-    // A finding often explains why an assertion in `work` failed.
+    // A bug found in the traffic often explains why an assertion in `work` failed.
     const verdict = await finish().catch(() => undefined);
     if (verdict?.result !== "failed" || !check) throw error;
     throw new VerdictError(`The function threw an error, and the verdict failed.\n\n${verdict.text}`, { cause: error });

@@ -1,5 +1,5 @@
 // The thread that prepares a cluster while a test file waits (worker-cluster.ts). It holds the pipe to the keeper
-// process, which stops the cluster when the test process ends.
+// (keep-cluster.ts), the child process that stops the cluster when the test process ends.
 import { workerData, type MessagePort } from "node:worker_threads";
 import { exchangeJson } from "../library/control-client.ts";
 import { startKeptCluster } from "../library/keeper.ts";
@@ -32,7 +32,7 @@ async function start(options: object): Promise<unknown> {
   return facts;
 }
 
-/** The cluster of a fault search has no control API for its command, and checks no signatures. */
+/** The cluster of a fault search (`azimuth explore`) has no control API for its command, and checks no signatures. */
 async function dropTables(endpoint: string): Promise<void> {
   const send = (operation: string, input: object) => exchangeJson(endpoint,
     { "content-type": "application/x-amz-json-1.0", "x-amz-target": `DynamoDB_20120810.${operation}` }, input);

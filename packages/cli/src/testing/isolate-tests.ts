@@ -1,5 +1,6 @@
 // Keeps tests independent. Each test ends with a restore of the snapshot from its start, so the data that `beforeAll`
-// hooks have written is there for every test. An observation for each test provides its request log.
+// hooks have written is there for every test. An observation (a recording of traffic in the control API) for each test
+// provides its request log.
 import type { CallControl } from "../library/control-client.ts";
 import { dataMethods } from "../library/control-methods.ts";
 import type { Snapshot } from "../library/control-types.ts";

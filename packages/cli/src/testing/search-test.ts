@@ -1,5 +1,6 @@
-// Fault search on one test. The test first runs like any other. Then a search runs the test runner again and again with
-// only that test selected; in those runs the helpers use the search's endpoint instead of starting a cluster.
+// Fault search on one test: it is rerun with one fault at each of its DynamoDB calls. The test first runs like any
+// other. Then a search runs the test runner again and again with only that test selected; in those runs the helpers use
+// the search's endpoint instead of starting a cluster.
 import { Agent, type ClientRequest } from "node:http";
 import { runSearch } from "../library/search.ts";
 import type { TestRunner } from "./test-runner.ts";

@@ -28,7 +28,7 @@ export function executableOf(name: string, testFile: string): string {
   return fromHere(join(dirname(manifest), typeof bin === "string" ? bin : bin[name] ?? ""));
 }
 
-/** Shortens a path for the replay command of a finding. */
+/** Shortens a path for the command that reproduces a bug found by fault search. */
 export function fromHere(path: string): string {
   return relative(process.cwd(), path);
 }

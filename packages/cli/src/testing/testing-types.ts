@@ -5,10 +5,10 @@ import type { CurrentFault, FaultInput } from "@azimuth/faults/fault.ts";
 import type { ActiveFault, DataMethods, RequestFaultMethods } from "../library/control-types.ts";
 import type { Cluster, Finding, VerdictOptions } from "../start-cluster.ts";
 
-/** The cluster of a test file. After each test its faults are healed and its writes are undone. */
+/** The cluster of a test file. After each test its faults are ended and its writes are undone. */
 export interface TestCluster
   extends Pick<Cluster, "endpoint" | "region" | "credentials" | "clientOptions">, DataMethods, RequestFaultMethods {
-  /** The URL of the control API and the web console; undefined during fault search. */
+  /** The URL of the control API and the web console; undefined during fault search (see `explore`). */
   readonly controlUrl: string | undefined;
   /** Kills a zone ("az-2"), a process ("node-1") or "leader of Orders", as a power loss would. */
   kill(target: string, options?: { readonly forMs?: number }): Promise<ActiveFault>;
@@ -36,7 +36,10 @@ export interface TestCluster
 }
 
 export interface TestVerdictOptions extends VerdictOptions {
-  /** The assertions of a drill, such as `{ errors: "1%", warnings: 0 }`. `findings` is 0 unless it is given. */
+  /**
+   * Assertions as in a drill file (docs/guides/drills.md), such as `{ errors: "1%", warnings: 0 }`. `findings` is 0
+   * unless it is given.
+   */
   readonly expect?: Readonly<Record<string, unknown>> | readonly Readonly<Record<string, unknown>>[];
   /** Set to false to resolve with a verdict that has not passed, so that the test can examine it. */
   readonly check?: boolean;
@@ -49,7 +52,7 @@ export interface TestVerdict {
   readonly findings: readonly Finding[];
   /** Behaviour that only looks suspicious. */
   readonly warnings: readonly Finding[];
-  /** The report as a drill prints it. */
+  /** The report as `azimuth drill run` prints it. */
   readonly text: string;
   /** The JSON report of a drill. */
   readonly report: Readonly<Record<string, unknown>>;

@@ -1,4 +1,5 @@
-// Detects the format of the file that `azimuth import` was given, and reads its rows with the matching reader.
+// Detects the format of the file that `azimuth import` was given, and reads its rows with the matching reader. A
+// "sheet" is a CSV or TSV file, and the parts of a DynamoDB export are its data files.
 import type { AttributeType, Item, KeyType } from "@azimuth/model/attribute-value.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
 import { findHeader } from "@azimuth/transfer/csv/header.ts";

@@ -7,8 +7,10 @@ export class SeenKeys {
   readonly #hashes = new Float64Array(slots);
   #count = 0;
   repeated = 0;
+  /** The position of the first row that repeated a key. */
   firstRepeated: string | undefined;
 
+  /** Adds a key. `place` is the position of its row in the file, for messages. */
   see(key: string, place: string): void {
     if (this.#count >= keysMax) return;
     const hash = hashOf(key);

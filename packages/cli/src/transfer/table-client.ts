@@ -13,14 +13,14 @@ const pauseMsMax = 5_000;
 const nothingListens = "nothing listens there, does the cluster run?";
 
 export interface Routers extends Service {
-  /** Of the same cluster, for when nothing listens at `endpoint`. */
+  /** The cluster's other routers, which are tried when nothing listens at `endpoint`. */
   readonly otherEndpoints?: readonly string[];
 }
 
-/** The reply, or why it is worth another attempt. */
+/** The reply, or the message of a retryable failure. */
 type Attempted<Reply> = { readonly reply: Reply } | string;
 
-/** The service refuses the request, and would again. */
+/** A non-retryable error from the service. */
 export class RequestError extends Error {
   readonly type: string;
 
@@ -34,13 +34,13 @@ export class TableClient {
   readonly #service: Routers;
   readonly #isStopped: () => boolean;
 
-  /** Once `isStopped`, what is not answered is not asked for again. */
+  /** Once `isStopped` returns true, failed requests are no longer retried. */
   constructor(service: Routers, isStopped = (): boolean => false) {
     this.#service = service;
     this.#isStopped = isStopped;
   }
 
-  /** Throws a RequestError, or a CommandError when there is no answer for too long. */
+  /** Throws a RequestError, or a CommandError when there is no response for too long. */
   async call<Reply>(operation: string, input: object): Promise<Reply> {
     const began = performance.now();
     for (let attempt = 0; ; attempt++) {
@@ -56,7 +56,7 @@ export class TableClient {
     }
   }
 
-  /** Only a request that no router has taken goes to the next one. */
+  /** Sends the request once. It goes to the next router only if the connection is refused. */
   async #attempt<Reply>(operation: string, input: object): Promise<Attempted<Reply>> {
     const { endpoint: first, otherEndpoints = [] } = this.#service;
     for (const endpoint of [first, ...otherEndpoints]) {
@@ -85,7 +85,7 @@ const fetchWithKeepAlive: FetchJson = async (url, { body, headers = {}, timeoutM
   }
 };
 
-/** Before the attempt after number `attempt`, from 0; a random part of a time that doubles. */
+/** Waits after attempt number `attempt`, counted from 0, with exponential back-off and jitter. */
 export async function pause(attempt: number): Promise<void> {
   await wait(Math.min(pauseMsMax, pauseMsMin * 2 ** attempt) * (0.5 + Math.random() / 2));
 }

@@ -5,6 +5,7 @@ import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { pause, RequestError, type TableClient } from "./table-client.ts";
 
 export interface Row {
+  /** The row's position in the file, for messages. */
   readonly place: string;
   readonly item: JsonObject;
   /** The primary key as a string, for comparison. */

@@ -1,6 +1,7 @@
-// The bugs that the lab can put into its cluster: mutations (scripts/mutation/catalog/mutations.ts) that a person can
-// provoke by hand. Each quotes an expression of the sources and a wrong one for its place. The sources have no switch:
-// plant.ts writes it in while the lab is built or loaded. convictions/NAME.yaml is a run that shows the bug NAME.
+// The bugs that the lab (the simulated cluster in a browser) can put into its cluster: mutations
+// (scripts/mutation/catalog/mutations.ts) that a person can provoke by hand. Each quotes an expression of the sources
+// and a wrong replacement. The sources have no switch for a bug: plant.ts inserts one while the lab is built or loaded.
+// convictions/NAME.yaml is a run that shows the bug NAME.
 
 export interface Bug {
   readonly name: string;

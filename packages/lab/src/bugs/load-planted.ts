@@ -1,5 +1,6 @@
-// Makes Node plant the lab's bugs, switched off, in the sources that it loads from now on. Import this file first and
-// the cluster afterwards with `import()`, because Node reads all static imports before it runs any.
+// Makes Node insert the lab's deliberate bugs (bugs.ts), switched off, into the sources that it loads from now on.
+// Import this file first and the cluster afterwards with `import()`, because Node reads all static imports before it
+// runs any.
 import { registerHooks } from "node:module";
 import { bugsIn, plantBugs } from "./plant.ts";
 

@@ -1,5 +1,6 @@
-// Writes the switches of bugs.ts into the text of a source file, and sets them. Only the lab's bundler and the lab's
-// loader for Node call `plantBugs`, so the code of a real cluster holds neither a switch nor a wrong expression.
+// Inserts ("plants") the deliberate bugs of bugs.ts into the text of a source file, each behind a run-time switch, and
+// sets the switches. Only the lab's bundler and the lab's loader for Node call `plantBugs`, so the code of a real
+// cluster holds neither a switch nor a wrong expression.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { bugs, type Bug } from "./bugs.ts";
 

@@ -1,5 +1,6 @@
-// Builds the lab's static files, in memory: the page, and the worker with the cluster in it. The npm package's build
-// runs this on Node 18, too.
+// Builds the static files of the lab (the simulated cluster in a browser), in memory: the page, and the worker with the
+// cluster in it. The npm package's build runs this on Node 18, too. The page includes the lessons, and the
+// "convictions": lessons that each demonstrate one deliberate bug (bugs.ts).
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type Plugin } from "esbuild";

@@ -1,5 +1,5 @@
 // npm run lab [-- --out FOLDER]: writes the lab as static files, by default to dist/lab. With --json it prints them
-// instead, for the console, which builds them at a browser's first visit.
+// instead, for the web console, which builds them at a browser's first visit.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseWords } from "@azimuth/foundation/flags.ts";

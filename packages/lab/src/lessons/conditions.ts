@@ -1,10 +1,12 @@
-// The conditions that a lesson can wait for or expect, written as short sentences. They concern a client's last call or
-// the replicas of the lesson's partition. A lesson that uses them instead of fixed times works with any seed.
+// The conditions that a lesson (a scripted tutorial of the lab) can wait for or expect, written as short sentences.
+// They concern a client's last call or the replicas of the lesson's partition, which is the first of the lab's table. A
+// lesson that uses them instead of fixed times works with any random seed.
 import type { GroupStatus } from "@azimuth/replication/host-api.ts";
 import { ExperimentError } from "../run/experiment.ts";
 import type { CallResult } from "../run/send-call.ts";
 import { resultOf } from "../view/words.ts";
 
+/** The state of the simulated cluster against which conditions are evaluated. */
 export interface Scene {
   /** The replicas on the running nodes, by node name. */
   readonly replicas: ReadonlyMap<string, Replica>;
@@ -18,6 +20,10 @@ export interface Scene {
 
 export type Condition = (scene: Scene) => boolean;
 type Test = (scene: Scene, first: string, second: string) => boolean;
+/**
+ * A replica's Raft status. `stored` is the last log index on disk, and `queued` counts the changes that wait for a
+ * global index.
+ */
 export type Replica = GroupStatus & { readonly stored: number; readonly queued: number; readonly hasSplit: boolean };
 
 const ofCall = (test: (response: CallResult, word: string) => boolean): Test => ({ responses }, client, word) => {

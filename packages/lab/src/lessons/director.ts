@@ -1,6 +1,7 @@
-// Executes the steps of a lesson inside a run, so that they are replayed like everything else when the user goes back.
-// The lesson's texts become stops in the recording. If an expectation fails, because the user has interfered or the
-// cluster has changed, the lesson reports that and ends, so it never describes something that did not happen.
+// Executes the steps of a lesson (a scripted tutorial) inside a simulation run, so that they are replayed like
+// everything else when the user goes back. The lesson's texts become stops in the recording: points at which playback
+// pauses. If an expectation fails, because the user has interfered or the cluster has changed, the lesson reports that
+// and ends, so it never describes something that did not happen.
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import { lockSpace } from "@azimuth/storage/keys/spaces.ts";
@@ -14,6 +15,10 @@ import { resultOf } from "../view/words.ts";
 import { clientOf, type Replica, type Scene } from "./conditions.ts";
 import { parseStep, type Cast, type Lesson, type Step } from "./lesson.ts";
 
+/**
+ * The parts of a run that a lesson uses. `world` is the simulated cluster, and `operator` a client of its control
+ * plane.
+ */
 interface Stage {
   readonly world: World;
   readonly operator: Operator;

@@ -1,7 +1,7 @@
-// Parses a lesson file: YAML with a title, a question, and steps that act on the cluster, wait for conditions and show
-// text. docs/guides/lab.md has the format. A step may name processes by role ($A is the initial leader), and roles are
-// known only in the run. So steps are kept as written, and `parseStep` parses each twice: here with placeholders, to
-// find errors early, and again in the run.
+// Parses a lesson, a scripted tutorial of the lab: YAML with a title, a question, and steps that act on the cluster,
+// wait for conditions and show text. docs/guides/lab.md has the format. A step may name processes by role ($A is the
+// initial leader), and roles are known only in the run. So steps are kept as written, and `parseStep` parses each
+// twice: here with placeholders, to find errors early, and again in the run.
 import { excessOfYaml } from "@azimuth/drills/file/yaml-limits.ts";
 import { parse } from "yaml";
 import {
@@ -19,7 +19,7 @@ export interface Lesson {
   /** The choices for the step `ask`. `answer` is the correct one. */
   readonly choices: readonly string[];
   readonly answer: string | undefined;
-  /** The number of texts, and the number of the one at which the answer is known, counted from 1. */
+  /** The number of steps that pause to show a text, and the position of the one that reveals the answer, from 1. */
   readonly stopCount: number;
   readonly answerStop: number;
   /** The parts of the page at the start, or undefined for the whole page. */

@@ -1,5 +1,6 @@
-// What a lesson can reveal and highlight. A lesson that has "show" starts with the nodes alone and reveals the other
-// parts of the page one by one; a lesson without it has the whole page.
+// The parts of the lab's page that a lesson (a scripted tutorial) can reveal and highlight. A lesson that has "show"
+// starts with the nodes alone and reveals the other parts of the page one by one; a lesson without it has the whole
+// page.
 import { choiceOf, ExperimentError, listOf, textOf } from "../run/experiment.ts";
 
 export const parts = [

@@ -1,4 +1,4 @@
-// Runs a lesson to its end without a user, for the tests and the command line.
+// Runs a lesson (a scripted tutorial of the lab) to its end without a user, for the tests and the command line.
 import type { Settings } from "../run/experiment.ts";
 import { Session } from "./session.ts";
 

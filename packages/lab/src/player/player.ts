@@ -1,6 +1,6 @@
-// The logic of the lab's worker: it executes the page's commands, advances virtual time at the chosen speed, and builds
-// the views that the page draws. It works in short turns, so that a command never waits long, however busy the cluster
-// is.
+// The logic of the web worker that runs the lab's simulated cluster: it executes the page's commands, advances virtual
+// time at the chosen speed, and builds the views that the page draws. It works in short time slices ("turns"), so that
+// a command never waits long, however busy the cluster is.
 import { latest, type Note } from "../recording/recording.ts";
 import { parseLesson, type Lesson } from "../lessons/lesson.ts";
 import type { Part } from "../lessons/presentation.ts";
@@ -24,6 +24,7 @@ export type Command =
   | { readonly kind: "act"; readonly action: Action }
   | { readonly kind: "select"; readonly thing: Thing | undefined };
 
+/** A message from the worker to the page. */
 export type Report =
   | { readonly kind: "view"; readonly view: View | undefined; readonly commandsDone: number }
   | { readonly kind: "link" | "problem" | "progress"; readonly text: string };
@@ -35,6 +36,7 @@ export interface View extends Picture {
   readonly lesson: Lesson | undefined;
   /** The parts of the page that the lesson has revealed. They stay when the user goes back. */
   readonly revealed: readonly Part[];
+  /** The latest virtual time that has been simulated. */
   readonly newest: number;
   readonly isPlaying: boolean;
   readonly speed: number;
@@ -42,6 +44,7 @@ export interface View extends Picture {
   readonly trailMs: number;
   /** The target time of a link, while the run is still replaying towards it. */
   readonly headingFor: number | undefined;
+  /** The reason why the run cannot continue, if any. */
   readonly ending: string | undefined;
   /** The marks on the timeline. */
   readonly marks: readonly Note[];
@@ -63,6 +66,7 @@ export class Player {
   #session: Session | undefined;
   #runs = 0;
   #lesson: View["lesson"];
+  /** The link (a saved run and a time in it) that is being replayed. */
   #heading: Link | undefined;
   #isPlaying = false;
   #speed = 1;
@@ -105,6 +109,7 @@ export class Player {
     this.#selected = this.#runVerdict = undefined;
   }
 
+  /** Executes a command that acts on the open session. */
   async #steer(session: Session, command: Command): Promise<void> {
     if (["pause", "step", "seek", "skip", "previous-stop"].includes(command.kind)) this.#halt();
     switch (command.kind) {

@@ -1,6 +1,6 @@
-// An experiment in which time can move both ways. `at` is the time shown. Up to the newest recorded time it only moves
-// through the recording; beyond that, the cluster runs. An action at an earlier time discards everything after it, and
-// a spare run continues from there.
+// A simulation whose time the user can move both ways. `at` is the time shown. Up to the newest recorded time it only
+// moves through the recording; beyond that, the cluster runs. An action at an earlier time discards everything after
+// it, and a spare run (a replay of the same simulation, see spares.ts) continues from there.
 import { countUntil, Recording, latest } from "../recording/recording.ts";
 import {
   ExperimentError, runMsMax, type Action, type Experiment, type Settings, type TimedAction,
@@ -38,6 +38,7 @@ export class Session {
     this.#spares = new Spares(experiment);
   }
 
+  /** The latest virtual time that has been simulated. */
   get newest(): number {
     return this.#run.now;
   }
@@ -53,7 +54,7 @@ export class Session {
     return "A run ends after 30 minutes or a million messages. Go back, or start a new run.";
   }
 
-  /** Moves to a time, or as far as it gets before `shouldRest` returns true. */
+  /** Moves to a time, or as far as it gets before `shouldRest` returns true to pause the simulation. */
   async goTo(at: number, shouldRest: () => boolean = () => false): Promise<void> {
     if (at > this.newest) await this.#run.advance(Math.min(at, runMsMax), () => this.#isFull() || shouldRest());
     this.at = Math.max(0, Math.min(at, this.newest));

@@ -1,7 +1,8 @@
-// Spare runs that wait at earlier points in time. A cluster consists of closures and promises, which cannot be copied,
-// so an earlier state can be reached only by replaying from the start. The spares do most of that in advance, in idle
-// time. One first approaches the time that the user has gone back to, if any. After that the widest gap is narrowed
-// first, which minimizes the longest wait. Distances are measured in events, because events determine the replay time.
+// Spare runs: replays of the current simulation that wait at earlier points in time. A cluster consists of closures and
+// promises, which cannot be copied, so an earlier state can be reached only by replaying from the start. The spares do
+// most of that in advance, in idle time. One first approaches the time that the user has gone back to, if any. After
+// that the widest gap is narrowed first, which minimizes the longest wait. Distances are measured in simulator events,
+// because events determine the replay time.
 import type { Experiment } from "../run/experiment.ts";
 import { LabRun } from "../run/lab-run.ts";
 
@@ -9,7 +10,10 @@ import { LabRun } from "../run/lab-run.ts";
 export const gapEventsMin = 60_000;
 /** The limit on gaps. A long run gets wider gaps instead of more spares, each of which takes about 50 MB. */
 const gapsMax = 11;
-/** A gap that is too wide is narrowed to this share of its limit, so that a spare runs for a while once it is warm. */
+/**
+ * A gap that is too wide is narrowed to this share of its limit, so that a spare runs for a while once its code is
+ * warmed up.
+ */
 const narrowedShare = 0.95;
 
 const eventsOf = (run: LabRun | undefined): number => run?.world.time.events ?? 0;
@@ -23,7 +27,10 @@ export class Spares {
     this.#experiment = experiment;
   }
 
-  /** Advances one spare, or starts one. Returns false when no gap is too wide. */
+  /**
+   * Advances one spare, or starts one. Returns false when no gap is too wide. `visitedEvents` is the event count at the
+   * time that the user has gone back to, and `shouldRest` returns true to pause the work.
+   */
   async trail(newest: LabRun, visitedEvents: number, shouldRest: () => boolean): Promise<boolean> {
     const limit = Math.max(gapEventsMin, eventsOf(newest) / gapsMax);
     const gapBefore = (end: number) => {

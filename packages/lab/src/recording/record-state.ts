@@ -1,4 +1,6 @@
-// Adds the state of a node's replicas, and the cluster's map, to the recording when they have changed.
+// Adds the state of a node's replicas, and the cluster map (its tables and partitions), to the recording when they have
+// changed. A track is the list of one replica's states in time order, and `NodeLife` is a node's process between a
+// start and a crash.
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type { Entry } from "@azimuth/raft/types.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";

@@ -1,5 +1,6 @@
-// Observes a run and writes its recording. It only reads the cluster. Without a recording it still counts messages and
-// calls and updates the fingerprint, so that a spare run can take over another run's recording at any time.
+// Observes a simulation run and writes its recording. It only reads the cluster. Without a recording it still counts
+// messages and calls and updates the fingerprint (a hash of all messages and responses), so that a replay (spares.ts)
+// can take over another run's recording at any time.
 import { crc32 } from "node:zlib";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
@@ -23,6 +24,7 @@ export class Recorder {
   readonly #operator: Operator;
   readonly #now: () => number;
   readonly #processes: readonly string[];
+  /** The number of callbacks that each process had run at the last capture. An idle process is not inspected again. */
   readonly #runsSeen = new WeakMap<ProcessClock, number>();
   readonly #rounds = new ReadRounds();
   #recording: Recording | undefined;
@@ -76,6 +78,7 @@ export class Recorder {
     this.#happened();
   }
 
+  /** Records a point at which a lesson pauses and shows a text. */
   stop(stop: Omit<Stop, "at">): void {
     this.#recording?.stops.push({ at: this.#now(), ...stop });
     this.#happened();
@@ -128,6 +131,7 @@ export class Recorder {
     };
   }
 
+  /** Marks the current time as one at which single-stepping stops. */
   #happened(): void {
     const at = this.#now();
     if (this.#recording?.happenings.at(-1)?.at !== at) this.#recording?.happenings.push({ at });

@@ -1,5 +1,6 @@
-// The recording of a run: everything that the page can show, as lists in time order. A running cluster cannot go back,
-// but here any earlier time takes a few binary searches. A state is stored only when it differs from the previous one.
+// The recording of a simulation run: everything that the page can show, as lists in time order. A running cluster
+// cannot go back, but here any earlier time takes a few binary searches. A state is stored only when it differs from
+// the previous one.
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { PartitionDescriptor } from "@azimuth/partition/descriptor.ts";
@@ -31,7 +32,7 @@ export interface Message extends Timed {
   readonly index: number;
   readonly entries: number;
   readonly isRejection: boolean;
-  /** The client's call that it serves, and the identity of its write, which the log entry has too. */
+  /** The client's call that it serves, and the idempotency token of its write, which the log entry has too. */
   readonly call: number | undefined;
   readonly token: string | undefined;
 }
@@ -63,6 +64,7 @@ export interface ReplicaState extends Timed {
   readonly applied: number;
   /** The terms of the last entries on disk, newest first. */
   readonly terms: readonly number[];
+  /** Whether the Raft group is idle and has stopped its heartbeats. */
   readonly isQuiet: boolean;
   readonly items: number;
   /** The number of changes queued for global indexes. */
@@ -71,7 +73,7 @@ export interface ReplicaState extends Timed {
   readonly descriptor: PartitionDescriptor | undefined;
 }
 
-/** The value of a key in a node's engine from this time on, as a `bytesName` string. */
+/** The value of a key in a node's storage engine from this time on, with one character per byte (`bytesName`). */
 export interface Version extends Timed {
   readonly value: string | undefined;
 }
@@ -80,12 +82,13 @@ export interface PartitionState {
   readonly group: number;
   /** The table's name, such as "Things", or "Things/ByColour" for an index. */
   readonly table: string;
-  /** The partition's range, as fractions of the ring. */
+  /** The partition's range, as fractions of the ring of all key hashes. */
   readonly from: number;
   readonly to: number;
   readonly isSplitting: boolean;
 }
 
+/** A version of the cluster map: the tables and partitions as the control plane has recorded them. */
 interface MapState extends Timed {
   readonly revision: number;
   readonly tables: readonly TableDefinition[];
@@ -94,9 +97,11 @@ interface MapState extends Timed {
 
 export interface FaultState {
   readonly fault: FaultSpec;
+  /** The names of the affected processes. */
   readonly names: readonly string[];
 }
 
+/** An event that the timeline marks. "broken" is a violated invariant. */
 export interface Note extends Timed {
   readonly kind: "action" | "fault" | "healed" | "leader" | "map" | "broken";
   readonly text: string;
@@ -122,7 +127,7 @@ export const tailEntries = 12;
 export class Recording {
   readonly messages: Message[] = [];
   readonly calls: Call[] = [];
-  /** The calls sent by the user or a lesson, not by the load. */
+  /** The calls sent by the user or a lesson, not by the load generator. */
   readonly ownCalls: Call[] = [];
   readonly notes: Note[] = [];
   readonly stops: Stop[] = [];

@@ -1,11 +1,12 @@
-// A copy of the items and locks in one node's storage engine, kept up to date from the engine's writes. Keys and values
-// are `bytesName` strings, which compare as the bytes do.
+// A copy of the items and transaction locks in one node's storage engine, kept up to date from the engine's writes.
+// Keys and values are strings with one character per byte (`bytesName`), which compare as the bytes do.
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { EngineWatcher } from "@azimuth/simulation/world/watched-engine.ts";
 import type { WriteOperation } from "@azimuth/storage/engine.ts";
 import { itemSpace, lockSpace } from "@azimuth/storage/keys/spaces.ts";
 import type { MemoryEngineDisk } from "@azimuth/storage/memory-engine.ts";
 
+/** The first bytes of the engine keys of items and of locks. */
 const spaces = [itemSpace, lockSpace];
 
 export class StoredItems implements EngineWatcher {

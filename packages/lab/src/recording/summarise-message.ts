@@ -1,4 +1,5 @@
-// Reduces a message between processes to the few fields that are recorded, and classifies it for the legend.
+// Reduces a message between processes to the few fields that are recorded, and classifies it for the legend of the
+// lab's page.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Heartbeat, HeartbeatsMessage, RaftEnvelope, WireMessage } from "@azimuth/rpc/messages.ts";
 import type { Message } from "./recording.ts";
@@ -39,10 +40,14 @@ function summariseRaft({ group, message: { type, term, index, entries, reject } 
   return { kind, type, group, term, index: index + entries.length, entries: entries.length, isRejection: reject };
 }
 
-/** Identifies the heartbeats that confirm leadership for a strong read: they name a new read position. */
+/**
+ * Identifies the heartbeats that confirm leadership for a strong read: they carry a new `readPosition`. Group 0, the
+ * control plane, is ignored.
+ */
 export class ReadRounds {
   readonly #positionByLink = new Map<string, number>();
 
+  /** Returns a heartbeat of this message that confirms leadership for a new read, if any. */
   newIn({ beats }: HeartbeatsMessage): Heartbeat | undefined {
     let found: Heartbeat | undefined;
     for (const beat of beats) {

@@ -1,6 +1,6 @@
-// An experiment is everything that determines a run of the lab: the settings, and every action with its time.
-// Experiments come from forms, links and lesson files, so this file also validates them. Times are milliseconds since
-// the cluster was ready.
+// An experiment is everything that determines a run of the lab (the simulated cluster in a browser): the settings, and
+// every action with its time. Experiments come from forms, links and lesson files, so this file also validates them.
+// Times are milliseconds since the cluster was ready.
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import { defaultZones } from "@azimuth/model/topology.ts";
@@ -18,6 +18,7 @@ export interface Settings {
   readonly partitions: number;
   /** The write units per second that a partition serves. It serves three times as many read units. */
   readonly writeUnits: number;
+  /** The name of the deliberate bug to enable (bugs.ts). */
   readonly bug?: string | undefined;
   /** Whether the page hides the bug's name. */
   readonly isSecret?: boolean | undefined;

@@ -1,8 +1,9 @@
-// One run of an experiment: a simulated cluster that only moves forward, and executes each action at its time.
+// One run of an experiment (settings and timed actions): a simulated cluster that only moves forward, and executes each
+// action at its time.
 //
-// Links and going back rely on this invariant: what happens depends only on the experiment, not on the steps in which
-// `advance` is called, nor on whether the run is recorded. So advancing adds no event of its own, an action comes after
-// all events with its timestamp, and the run pauses only between two timestamps.
+// Shared links and rewinding rely on this invariant: what happens depends only on the experiment, not on the steps in
+// which `advance` is called, nor on whether the run is recorded. So advancing adds no event of its own, an action comes
+// after all events with its timestamp, and the run pauses only between two timestamps.
 import { describeFault, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { DrillFaults, type InjectedFault } from "@azimuth/simulation/faults/drill-faults.ts";
@@ -25,13 +26,16 @@ const inspectEveryMs = 250;
 const failedSyncMs = 1000;
 
 export class LabRun {
+  /** The simulated cluster with its clock, network and disks. */
   readonly world: World;
+  /** A simulated client of the control plane. */
   readonly operator: Operator;
   readonly recorder: Recorder;
   readonly load: Load;
   /** The current time. Every event up to and including it has happened. */
   now = 0;
   readonly #experiment: Experiment;
+  /** The simulator's time at which the cluster was ready, which is time 0 of the run. */
   readonly #origin: number;
   readonly #faults: DrillFaults;
   readonly #faultsByName = new Map<string, InjectedFault & Readonly<Record<"fault" | "requested", FaultSpec>>>();

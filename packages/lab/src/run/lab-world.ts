@@ -1,4 +1,5 @@
-// Creates the simulator's world for the lab, and runs it until the table exists and leadership is stable.
+// Creates the simulator's world (a cluster with its clock, network and disks) for the lab, and runs it until the table
+// exists and leadership is stable.
 //
 // Messages and syncs take several times longer than in a data centre, so that they are visible at a hundredth of real
 // time. Their durations are whole milliseconds, generated without Math.log, whose last digit may differ between

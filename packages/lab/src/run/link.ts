@@ -1,5 +1,6 @@
-// A link holds an experiment, the time to show, and the run's fingerprint at that time, by which another version of
-// Azimuth notices that it runs differently. It is deflated JSON in base64url after "#run=", so no server sees it.
+// A link to a run of the lab holds an experiment (settings and timed actions), the time to show, and the run's
+// fingerprint (a hash of its messages) at that time, by which another version of Azimuth notices that it runs
+// differently. It is deflated JSON in base64url after "#run=", so no server sees it.
 import { scanBrackets } from "@azimuth/transfer/json/brackets.ts";
 import { deflateSync, inflateSync } from "fflate";
 import {

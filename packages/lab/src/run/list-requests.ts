@@ -1,5 +1,5 @@
-// The transactions of the lab's load, which append a number to several lists or read several atomically, and their
-// translation into steps for the serializability checker.
+// The transactions of the lab's load generator, which append a number to several lists or read several atomically, and
+// their translation into steps for the serializability checker.
 import type { Request } from "./experiment.ts";
 import { idIn, tableName, textAt, valueAt } from "./requests.ts";
 

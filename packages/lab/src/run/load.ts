@@ -1,5 +1,6 @@
-// The load: clients in all zones that together send requests at a given rate. Each has at most one open call. While all
-// of them are waiting, nothing more is sent, which also keeps the history small enough for the checkers.
+// The lab's load generator: clients in all zones that together send requests at a given rate. Each has at most one open
+// call. While all of them are waiting, nothing more is sent, which also keeps the history small enough for the
+// consistency checkers.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import { defaultZones as zones } from "@azimuth/model/topology.ts";

@@ -1,5 +1,5 @@
-// The processes of the lab's cluster, named and placed as the simulator's world does it: a router and one or two
-// storage nodes in each zone.
+// The processes of the lab's cluster, named and placed as the simulator does it: a router and one or two storage nodes
+// in each zone.
 import { defaultZones as zones } from "@azimuth/model/topology.ts";
 
 export interface LabProcess {

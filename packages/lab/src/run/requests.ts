@@ -1,5 +1,5 @@
-// The lab's table and the common requests on it, as forms, loads and lessons make them. An item has a key `id`, a
-// number `v` and perhaps a `colour`, by which a global index finds it.
+// The lab's table and the common requests on it, which the page's forms, the load generator and the lessons send. An
+// item has a key `id`, a number `v` and perhaps a `colour`, by which a global index finds it.
 import type { Request } from "./experiment.ts";
 
 export const tableName = "Things";

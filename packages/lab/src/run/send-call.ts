@@ -1,5 +1,5 @@
-// Sends one request to a router and reports its outcome. Unlike an SDK it never retries, so every attempt has its own
-// bar on the page, and throttling and lost responses stay visible.
+// Sends one request to a router of the simulated cluster (`World`) and reports its outcome. Unlike an SDK it never
+// retries, so every attempt has its own bar on the page, and throttling and lost responses stay visible.
 import { nothingChanged } from "@azimuth/cluster/client/outcomes.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import type { Request } from "./experiment.ts";

@@ -1,5 +1,5 @@
-// Sorts what the clients had seen by a given time into histories for the checkers: one for each item, and one for the
-// load's transactions. A call that is still open has an unknown outcome.
+// Sorts what the clients had seen by a given time into histories for the consistency checkers: one for each item, and
+// one for the load generator's transactions on lists. A call that is still open has an unknown outcome.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Operation, Outcome } from "@azimuth/history/history.ts";
 import { between, endOf, isOfLoad, type Call, type Recording } from "../recording/recording.ts";
@@ -48,7 +48,7 @@ export function itemHistories(recording: Recording, at: number, tables: KnownTab
       if (end?.outcome !== "rejected") tables.maybeLeaveOut(call.request);
       continue;
     }
-    // Only one of the calls that share a token is executed, and the responses do not say which.
+    // Only one of the calls that share a ClientRequestToken is executed, and the responses do not say which.
     const token = plan.kind === "transact-write" ? plan.clientToken : undefined;
     const isRepeated = token !== undefined && tokens.indexOf(token) !== tokens.lastIndexOf(token);
     for (const write of itemWrites(tables, plan, isRepeated ? undefined : end)) {

@@ -1,6 +1,6 @@
 // The sequential model of one item, for the linearizability checker. Plain writes and reads of whole items behave like
-// a register. Conditions and updates are evaluated by the pure functions of packages/operations, so the verdict checks
-// replication and transactions, not the meaning of expressions.
+// a register. Conditions and updates are evaluated by the pure functions of packages/operations, so the checker
+// verifies replication and transactions, not the meaning of expressions.
 import type { Operation } from "@azimuth/history/history.ts";
 import { illegal, type Model } from "@azimuth/history/models/model.ts";
 import { registerModel } from "@azimuth/history/models/register.ts";
@@ -20,6 +20,7 @@ export type Effect = (before: ItemState) => { readonly after: ItemState; readonl
 
 export interface ItemOperation extends Operation {
   readonly effect: Effect;
+  /** Whether the operation leaves the item unchanged. */
   readonly isPure: boolean;
 }
 

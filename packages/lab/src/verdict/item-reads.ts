@@ -1,5 +1,6 @@
 // Translates a read's response into an observation of each item: the whole item, or its absence. Projections, and items
-// that a filter, an index or an incomplete page omits, yield no observation.
+// that a filter, an index or an incomplete page omits, yield no observation. A `Plan` is a request as a router has
+// parsed it: the commands that it sends to the nodes.
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { keyOfJsonItem } from "@azimuth/model/key.ts";

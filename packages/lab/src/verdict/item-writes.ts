@@ -1,6 +1,6 @@
-// Translates a write call into its effect on each of its items. PartiQL, batches and transactions are planned as the
-// same few commands, so nothing here parses a request. If a response does not report the result of a part, its outcome
-// is unknown.
+// Translates a write call into its effect on each of its items. PartiQL, batches and transactions arrive as a `Plan`,
+// the same few commands that a router sends to the nodes, so nothing here parses a request. If a response does not
+// report the result of a part, its outcome is unknown.
 import type { Outcome as Ending } from "@azimuth/history/history.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";

@@ -1,5 +1,6 @@
-// The tables that a run has had. The verdict uses them to plan each request as a router did, and to name its items.
-// Tables whose items change without a client's write are excluded, to avoid false positives.
+// The tables that a run has had. The consistency check uses them to parse each request into its commands (a `Plan`) as
+// a router did, and to name its items. Tables whose items change without a client's write are excluded, to avoid false
+// positives.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -11,6 +12,7 @@ import { between, endOf, type Recording } from "../recording/recording.ts";
 import type { Request } from "../run/experiment.ts";
 import { tableName, textAt } from "../run/requests.ts";
 
+/** Identifies an item by its table and its encoded key. */
 export interface ItemPlace {
   readonly table: TableDefinition;
   readonly key: Uint8Array;
@@ -20,7 +22,7 @@ const reasonByOperation = new Map([
   ["DeleteTable", "was deleted"], ["UpdateTimeToLive", "has a time to live"],
   ["RestoreTableFromBackup", "was restored"], ["RestoreTableToPointInTime", "was restored"],
 ]);
-/** The region and account of the simulator's world. */
+/** The region and account of the simulated cluster. */
 const account = { region: "us-east-1", accountId: "000000000000" };
 
 const bareName = (nameOrArn: string): string => nameOrArn.slice(nameOrArn.lastIndexOf("/") + 1);

@@ -1,4 +1,6 @@
-// Describes what a log entry does, by decoding it as a replica would.
+// Describes what a Raft log entry does, by decoding it as a replica would. Group 0 is the control plane, whose entries
+// change the cluster map. In other groups an entry has effects: puts and deletes of engine keys, whose first byte tells
+// an item from a transaction's lock.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -50,7 +52,7 @@ function describeEffect(tables: readonly TableDefinition[], effect: EntryEffect)
   try {
     return [`stores ${encodedItemToJson(effect.value).slice(0, itemLengthMax)}`];
   } catch {
-    // The ledger of transactions stores records in another format.
+    // The ledger (the system table of transaction states) stores records in another format.
     return ["stores a record"];
   }
 }

@@ -1,4 +1,5 @@
-// Explains an element of the page and its state at the time shown.
+// Explains an element of the lab's page and its state at the time shown. A `Picture` is the state of the cluster at
+// that time. A group is the Raft group of a partition, or the control plane if it is 0.
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import { endOf, latest, type Call, type Recording, type Message, type ReplicaState } from "../recording/recording.ts";
 import type { LabProcess } from "../run/processes.ts";
@@ -21,6 +22,7 @@ export type Thing =
 export interface Explanation {
   readonly title: string;
   readonly sentences: readonly string[];
+  /** A call's steps through the cluster. */
   readonly story?: Story;
   /** A replica's items. */
   readonly values?: Values;

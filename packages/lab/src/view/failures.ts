@@ -1,5 +1,5 @@
 // Explains why a run has stopped. The simulator's invariants name groups, replicas and checksums; this file rewords
-// those that a planted bug violates with the page's names.
+// those that a deliberate bug (bugs.ts) violates, using the names on the lab's page.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { groupName } from "./words.ts";
 

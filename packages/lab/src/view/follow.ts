@@ -5,6 +5,7 @@ import { between, endOf, entryName, latest, type Call, type Recording, type Mess
 import { tokenOfEntry } from "./entries.ts";
 import { responseLabel, groupName, requestLabel } from "./words.ts";
 
+/** The steps of one call, as lines of text in time order. */
 export interface Story {
   readonly lines: { readonly at: number; readonly text: string }[];
   /** The ids of the messages that served the call. */

@@ -16,7 +16,7 @@ type Attributes = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
 const textLengthMax = 60;
 
-/** Describes the item under the engine key of an item or of its lock. */
+/** Describes the item under the engine key of an item or of a transaction's lock on it. */
 export function itemText(tables: readonly TableDefinition[], key: Uint8Array, stored?: Uint8Array): ItemText {
   const id = new DataView(key.buffer, key.byteOffset).getUint32(1);
   const table = tables.find(({ tableId, indexes = [] }) =>
@@ -46,7 +46,7 @@ export function lockText(tables: readonly TableDefinition[], key: Uint8Array, lo
   return after === undefined ? "unchanged" : itemText(tables, key, after ?? undefined).value ?? "deleted";
 }
 
-/** Returns the bytes of a `bytesName` string. */
+/** Returns the bytes of a string with one character per byte, as `bytesName` creates it. */
 export function bytesOf(name: string): Uint8Array {
   return Buffer.from(name, "latin1");
 }

@@ -1,4 +1,5 @@
-// The tail of a replica's log at a point in time: what each entry contains, and how far it has come on that replica.
+// The tail of a replica's Raft log at a point in time, with one cell on the page for each entry: what each entry
+// contains, and how far it has come on that replica.
 import type { Entry } from "@azimuth/raft/types.ts";
 import { entryName, latest, tailEntries, type Recording, type ReplicaState } from "../recording/recording.ts";
 import { entryLabel } from "./entries.ts";

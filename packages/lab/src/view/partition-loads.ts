@@ -9,7 +9,10 @@ export interface PartitionLoad {
   throttled: number;
 }
 
-/** Returns the loads by group, over the `windowMs` before `at`. A call counts once for each partition that it uses. */
+/**
+ * Returns the loads by partition number, over the `windowMs` before `at`. A call counts once for each partition that it
+ * uses.
+ */
 export function partitionLoads(
   recording: Recording, at: number, windowMs: number,
 ): Readonly<Record<number, PartitionLoad>> {

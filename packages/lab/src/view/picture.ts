@@ -17,11 +17,12 @@ export interface Picture {
   readonly loads: Readonly<Record<number, PartitionLoad>>;
   readonly faults: readonly FaultState[];
   readonly messages: readonly Message[];
+  /** The latest calls of the user or a lesson, as opposed to those of the load generator. */
   readonly ownCalls: readonly (Bar & { readonly label: string; readonly response: string })[];
   /** The load's calls of the last `loadWindowMs`. */
   readonly loadCalls: readonly Bar[];
   readonly notes: readonly Note[];
-  /** The stops of the lesson so far. */
+  /** The points at which the lesson has paused to show a text. */
   readonly stops: readonly Stop[];
 }
 
@@ -32,6 +33,7 @@ export interface Replica extends ReplicaState {
   readonly setUpTo: number;
 }
 
+/** A call as a bar on the timeline. */
 export interface Bar {
   readonly id: number;
   readonly client: string;

@@ -1,4 +1,5 @@
-// The items and locks that a replica holds at a point in time, from the recorded contents of its node's engine.
+// The items and transaction locks that a replica holds at a point in time, from the recorded contents of its node's
+// storage engine.
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
 import { itemSpace, lockSpace } from "@azimuth/storage/keys/spaces.ts";
@@ -31,7 +32,8 @@ export function valuesAt(recording: Recording, replica: ReplicaState, at: number
   for (const key of [...tracks?.keys() ?? []].reverse()) {
     if (!(key >= start && key < end) && !(key >= lockStart && key < lockEnd)) continue;
     const track = tracks?.get(key) ?? [];
-    // The ledger may have tens of thousands of keys, but the remaining ones have not changed since.
+    // The system table of transactions may have tens of thousands of keys, but the remaining ones have not changed
+    // since.
     if ((track.at(-1)?.at ?? 0) < (newest[most - 1]?.at ?? 0)) break;
     const version = latest(track, at);
     if (version?.value === undefined) continue;
@@ -52,6 +54,7 @@ export function valuesAt(recording: Recording, replica: ReplicaState, at: number
   return { recent: recent.sort((one, other) => byName(one.name, other.name)), more };
 }
 
+/** Replaces the first byte of an engine key, which tells an item from its lock. */
 function inSpace(space: number, key: string): string {
   return String.fromCharCode(space) + key.slice(1);
 }

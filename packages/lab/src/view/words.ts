@@ -9,6 +9,7 @@ import type { CallResult } from "../run/send-call.ts";
  */
 export const speeds: readonly number[] = [0.002, 0.01, 0.03, 0.1, 0.3, 1, 3, 10, 1000];
 
+/** Names a Raft group: 0 is the control plane, and every other one a partition. */
 export function groupName(group: number): string {
   return group === 0 ? "the control plane" : `P${group}`;
 }

@@ -1,4 +1,5 @@
-// Describes a request's longest wait (critical-path.ts), and finds the injected faults that explain it.
+// Describes a request's longest wait (critical-path.ts), and finds the injected faults that explain it. "answers" is
+// the legacy name of the fault kind `responses`.
 import type { FaultPeriod } from "../fault-periods.ts";
 import type { CauseKind, TraceSpan } from "../trace-types.ts";
 import type { Wait } from "./critical-path.ts";

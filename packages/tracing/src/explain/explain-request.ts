@@ -12,7 +12,7 @@ export interface Evidence {
   readonly nodes: ReadonlyMap<string, NodeTrace | undefined>;
   readonly faults: readonly FaultPeriod[];
   readonly staleRead: StaleRead | null;
-  /** One sentence for each host agent that did not respond. */
+  /** One sentence for each host agent (a machine's supervisor) that did not respond. */
   readonly problems: readonly string[];
 }
 

@@ -7,6 +7,7 @@ import { describeWait, type DescribedWait } from "./describe-wait.ts";
 import { outages, type RequestFaults } from "./request-faults.ts";
 import { formatDuration } from "./wording.ts";
 
+/** The evidence about one request. */
 export interface Findings {
   readonly request: LoggedRequest;
   readonly spans: readonly TraceSpan[];

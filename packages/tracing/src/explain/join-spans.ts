@@ -1,6 +1,6 @@
 // Joins the spans of a router and of the nodes into one tree, and says which are missing and why. Nothing is invented
-// for a missing span. The nodes' events are added where the request waited for them: an election under the command that
-// was retried, and a follower's log write under its acknowledgement.
+// for a missing span. The nodes' events are added where the request waited for them: an election under the span of the
+// read or write that the router retried, and a follower's log write under its acknowledgement.
 import type { NodeTrace, RouterTrace } from "../admin-api.ts";
 import type { RecordedSpan, TraceSpan } from "../trace-types.ts";
 import { describeSpan, formatDuration, isFailedAttempt } from "./wording.ts";

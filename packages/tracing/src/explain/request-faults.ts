@@ -11,6 +11,7 @@ const aftermathMs = 2000;
 
 const pastByKind: { readonly [Kind in FaultKind]?: string } =
   { kill: "was killed", pause: "was paused", stop: "was stopped", restart: "was restarted" };
+/** The kinds of fault that make a process unreachable. */
 export const outages: readonly FaultKind[] = ["kill", "pause", "stop", "restart", "failed-sync", "cut"];
 
 export class RequestFaults {
@@ -27,7 +28,7 @@ export class RequestFaults {
     this.#periods = periods.filter(({ fault, process, peers, since, until }) => {
       const lastsMs = wasRetried && outages.includes(fault.kind) ? aftermathMs : 0;
       if (since > request.ended || (until ?? Infinity) + lastsMs < request.began) return false;
-      // A response fault selects requests, and the router notes which.
+      // A response fault (legacy name "answers") affects only some requests, and the router records which.
       if (fault.kind === "answers" && fault.disturbance.replace("partly", "partial") !== request.fault) return false;
       return involved.has(process) && (peers === undefined || peers.some((peer) => involved.has(peer)));
     });

@@ -1,5 +1,6 @@
-// The tracer of a storage node. It keeps the node's spans of recent requests and its events in memory, and serves them
-// on the admin port (admin-api.ts). They are lost when the node's process ends.
+// The tracer of a storage node. It keeps the node's spans of recent requests and its events (elections that it won, and
+// slow log writes) in memory, and serves them on the admin port (admin-api.ts). They are lost when the node's process
+// ends.
 import type { AdminResponse, AdminRoutes } from "@azimuth/foundation/admin-server.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { KeySpan, Span, SpanAttributes, SpanName, Tracer } from "@azimuth/foundation/tracing/tracer.ts";
@@ -11,13 +12,17 @@ import { BoundedQueue } from "./bounded-queue.ts";
 import { definedIn, Segment, type SpanRecorder } from "./span-recorder.ts";
 import { parseTraceField } from "./trace-context.ts";
 
-/** A segment is counted before its size is known, as a write with its seven spans and its key. */
+/**
+ * The assumed size of a segment (one request's spans on this node), which is queued before it is complete: a write with
+ * its seven spans and its key.
+ */
 const segmentBytes = 8 * spanBytes;
 
 export class NodeTracer implements Tracer {
   readonly #recorder: SpanRecorder;
   readonly #startedAt: number;
   readonly #recent = new BoundedQueue<Segment>(nodeBytesMax.recent);
+  /** Slow and retried requests, which are kept apart so that healthy traffic does not displace them. */
   readonly #notable = new BoundedQueue<Segment>(nodeBytesMax.notable);
   readonly #eventsByName = {
     "election": new BoundedQueue<RecordedSpan>(eventsMax), "log write": new BoundedQueue<RecordedSpan>(eventsMax),
@@ -28,6 +33,7 @@ export class NodeTracer implements Tracer {
     this.#startedAt = recorder.now();
   }
 
+  /** Continues a router's trace from the `trace` field of its message. Returns undefined if it is not sampled. */
   resume(trace: string, name: SpanName, attributes: SpanAttributes): Span | undefined {
     const parsed = parseTraceField(trace);
     if (parsed === undefined) return undefined;

@@ -1,5 +1,5 @@
-// Decides which requests a router traces on the nodes: all of them at low rates and during drills, and a fixed number
-// per second under load. It is a token bucket, so it needs no random numbers.
+// Decides which requests a router traces on the nodes: all of them at low rates and during drills (chaos experiments),
+// and a fixed number per second under load. It is a token bucket, so it needs no random numbers.
 import { sampledBurstMax, sampledPerSecond } from "../limits.ts";
 
 export class Sampler {

@@ -1,6 +1,6 @@
 // Creates the spans of one router or node. The spans of one request in one process form a segment. Recording is cheap
 // enough for every request: a span is one object with two readings of the monotonic clock, and IDs, wall-clock times
-// and merged attributes are computed only for the segments that are kept.
+// and merged attributes are computed only for the segments that are kept for later queries and export.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -180,6 +180,7 @@ export class LiveSpan implements Span {
     if (this.parent === undefined) segment.options.ended?.(segment);
   }
 
+  /** Records the storage keys that the request reads or writes. */
   touch({ start, end }: KeySpan): void {
     // The keys may be views of a whole message, which must not stay in memory.
     this.#segment.keys = { start: Uint8Array.from(start), ...(end && { end: Uint8Array.from(end) }) };
@@ -189,6 +190,7 @@ export class LiveSpan implements Span {
     this.#segment.isSampled = true;
   }
 
+  /** Returns the `trace` field for a message to a node: the request ID, and the trace context if it is sampled. */
   propagate(): string {
     const segment = this.#segment;
     if (!segment.isSampled || this.position === spansMax) return segment.requestId;

@@ -1,5 +1,6 @@
-// The waits of a reset and a restore. The next test must find a cluster that serves requests, and none of its reads,
-// not even an eventually consistent one or one of a global index, may see the previous test's items.
+// Waits for the cluster during a reset or a snapshot restore between two tests. The next test must find a cluster that
+// serves requests, and none of its reads, not even an eventually consistent one or one of a global index, may see the
+// previous test's items.
 import { sleep } from "@azimuth/drills/sleep.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
@@ -42,7 +43,7 @@ function problemIn({ nodes, routers, partitions }: ClusterStatus): string | unde
   if (down !== undefined) return `${down.name} is ${down.state}`;
   const cutOff = [...nodes, ...routers].find(({ cutOffFrom }) => cutOffFrom.length > 0);
   if (cutOff !== undefined) return `${cutOff.name} does not reach ${cutOff.cutOffFrom.join(", ")}`;
-  // The replicas of a deleted table have no table, and disappear one after another.
+  // The replicas of a deleted table have no table, and disappear one after another. Group 0 is the control plane.
   const leaderless = partitions.find(({ group, table, leader }) => leader === null && (group === 0 || table !== null));
   return leaderless && `partition ${leaderless.group} has no leader`;
 }
@@ -58,7 +59,10 @@ export async function awaitRequests({ clock, fetchJson }: AwaitDeps, sources: Re
   });
 }
 
-/** Waits until the global indexes and then all replicas that respond have applied the writes so far. */
+/**
+ * Waits until the global indexes and then all replicas that respond have applied the writes so far. System tables,
+ * whose names begin with "$", are ignored. An index is named "TABLE/INDEX".
+ */
 export async function awaitReplicas({ clock, status }: AwaitDeps): Promise<void> {
   let isDelivered = false;
   let commitByGroup: ReadonlyMap<number, number> | undefined;

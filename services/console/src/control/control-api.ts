@@ -1,6 +1,7 @@
 // The routes with which a test suite in any language controls a cluster: faults, reset, snapshots, observations with
 // their verdicts, the request log and traces. docs/reference/control-api.yaml describes them, and
-// test/cluster/control-api.test.ts compares that file with this server.
+// test/cluster/control-api.test.ts compares that file with this server. An observation records the traffic and the
+// faults of a period; its verdict says whether they show a bug.
 import { catalogEntries } from "@azimuth/faults/catalog.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { failure, type HttpReply } from "@azimuth/operator/http.ts";

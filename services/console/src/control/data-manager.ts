@@ -1,4 +1,5 @@
-// Serves reset and the snapshots, one request at a time. Snapshots are kept in this process's memory.
+// Serves the control API's reset and snapshots, with which tests undo their writes, one request at a time. Snapshots
+// are kept in this process's memory.
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import type { Database } from "@azimuth/operator/data/database.ts";
 import { endFaults, type FaultSources, type HealedReply } from "@azimuth/operator/send-fault.ts";

@@ -1,5 +1,5 @@
-// Reads drills and assertions that arrive over HTTP, in the format of a drill file. The console never runs a command
-// for a caller, so it rejects the fields that would need one.
+// Reads drills (chaos experiments) and assertions that arrive over HTTP, in the format of a drill file. The console
+// never runs a command for a caller, so it rejects the fields that would need one.
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { Expectations } from "@azimuth/drills/observation.ts";
 import { isJson } from "@azimuth/operator/data/item.ts";
@@ -23,7 +23,7 @@ export async function readDrillDocument(document: unknown): Promise<Drill | stri
 
 /**
  * Parses the `expect` and `ignore` of a verdict. `expect` is a list of a drill's assertions, or one object that has
- * several. Findings fail the verdict unless `expect` gives their limit.
+ * several. Findings (bugs found in the application) fail the verdict unless `expect` gives their limit.
  */
 export async function readExpectations(expect: unknown, ignore: unknown): Promise<Expectations> {
   if (expect === undefined && ignore === undefined) return { assertions: [noFindings] };

@@ -1,5 +1,5 @@
-// The routes that inject and heal faults. Each tells the open observations, so that a verdict knows even a fault that
-// lasted for a millisecond.
+// The routes that inject and heal (end) faults. Each notifies the open observations, which record a test's traffic and
+// faults, so that their verdicts include even a fault that lasted for a millisecond.
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";

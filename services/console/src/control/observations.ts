@@ -1,5 +1,6 @@
-// The open observations of the control API (packages/drills, observation.ts), by their IDs. A test that crashes never
-// asks for its verdict, so the oldest observation is closed when there are too many.
+// The open observations of the control API (packages/drills, observation.ts), by their IDs. An observation records
+// traffic and faults until a test asks for its verdict: whether they show a bug. A test that crashes never asks for its
+// verdict, so the oldest observation is closed when there are too many.
 import { adminDepsOfCluster, type ReachableCluster } from "@azimuth/drills/cluster-deps.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import type { Observation } from "@azimuth/drills/observation.ts";

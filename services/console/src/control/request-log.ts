@@ -1,5 +1,5 @@
 // Serves the routers' request logs to tests: filtered, merged in the order of their start, and with keys and bodies as
-// JSON values instead of text. Requests of the verdict's checks, of a reset and of a snapshot are left out.
+// JSON values instead of text. Azimuth's own requests, for consistency checks, resets and snapshots, are left out.
 import { injectedEffect } from "@azimuth/drills/legacy-names.ts";
 import { TrafficReader } from "@azimuth/drills/traffic-reader.ts";
 import { isOfApplication } from "@azimuth/drills/verdict/read-back.ts";

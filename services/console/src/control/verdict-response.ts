@@ -1,4 +1,5 @@
-// Builds the response that carries a verdict, of an observation or of a drill. The report code is loaded at first use.
+// Builds the response that carries the verdict (passed, failed or inconclusive) on a test's recorded traffic or on a
+// drill (a chaos experiment). The report code is loaded at first use.
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { verdictJson } from "@azimuth/drills/legacy-names.ts";
 

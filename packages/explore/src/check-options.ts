@@ -1,4 +1,4 @@
-// Validates the options of a search, for the command line and the library alike.
+// Validates the options of a fault search, for the command line and the library alike.
 import { ExploreError } from "./explore-error.ts";
 import type { ExploreOptions } from "./explore-types.ts";
 import { faultKinds, parsePlanId } from "./faults/fault-catalog.ts";

@@ -1,4 +1,4 @@
-// The two ways in which a search ends early.
+// The two ways in which a fault search ends early.
 
 /** The search cannot run. The message names the cause for the user. */
 export class ExploreError extends Error {

@@ -1,5 +1,6 @@
 // The public types of fault search: its options, its progress and its report. The JSON report is an ExploreReport. This
-// file imports nothing, because it is copied into the declarations of the npm package.
+// file imports nothing, because it is copied into the declarations of the npm package. A clean run is a run without a
+// fault.
 
 export type ExploreFaultKind =
   | "lost-response" | "lost-responses" | "errors" | "throttling" | "kill" | "partial-batch" | "partial-batches"
@@ -106,6 +107,10 @@ export interface ExploreFinding {
 export interface ExploreAttempt {
   readonly id: string;
   readonly faults: readonly ExploreFaultKind[];
+  /**
+   * "clean-failure": the command failed without doing harm. "set-aside": a difference that is not reported as a
+   * finding, for `reason`.
+   */
   readonly result: "passed" | "clean-failure" | "set-aside" | "violation" | "difference" | "untested";
   /** Why the fault is untested, or what was set aside. */
   readonly reason: string | null;

@@ -1,9 +1,9 @@
 // Fault search: runs a user's command again and again on a temporary cluster, each time with one fault at one call, and
-// compares the outcomes with those of clean runs.
+// compares the outcomes with those of clean runs (runs without a fault).
 //
 //   sandbox/  a cluster, a proxy that names each call, and the reset between runs
 //   faults/   what the proxy can do to a call
-//   compare/  whether data and output differ from the reference runs
+//   compare/  whether data and output differ from the clean runs that serve as references
 //   search/   the baseline, the plan of runs, their evaluation and confirmation
 //   report/   the result as text, HTML and JUnit XML
 import { resolve } from "node:path";

@@ -4,7 +4,7 @@
 //
 // Only the order of events is evidence. An operation precedes another if it returned before the other was invoked;
 // everything else is concurrent. So checkers compare `invokeIndex` and `returnIndex` (positions in the history), while
-// `time` is for pictures only. An operation whose outcome is unknown may take effect at any later time or never: it
+// `time` is for diagrams only. An operation whose outcome is unknown may take effect at any later time or never: it
 // returns at infinity.
 //
 // A failed condition is a `fail` with error "condition", and has the outcome "refused". It changed nothing, and proves
@@ -22,7 +22,7 @@ export interface HistoryEvent {
   readonly f: string;
   /** The arguments in an invocation, and the result in a completion, as JSON. */
   readonly value: unknown;
-  /** Milliseconds by the recorder's clock; for pictures only. */
+  /** Milliseconds by the recorder's clock; for diagrams only. */
   readonly time: number;
   /** The item or list that the operation concerns, where there is one. */
   readonly key?: string;

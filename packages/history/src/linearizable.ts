@@ -47,7 +47,7 @@ export function checkLinearizable<State>(
 function describeViolation<State>(
   key: string, operations: readonly Operation[], model: Model<State>, dead: DeadEnd<State>, stepsMax: number,
 ): Anomaly {
-  // Only one state was possible at the checkpoint, so earlier operations do not matter. A model that names values
+  // Only one state was possible at the checkpoint, so earlier operations do not matter. A model that has `values`
   // shrinks well without it, and then shows where the state came from.
   const checkpoint = model.values === undefined ? dead.checkpoint : undefined;
   const kept = untilReturnOf(dead.operation, operations)

@@ -2,8 +2,9 @@
 // were read it infers the dependencies between transactions. Then it searches for what no serial order explains: single
 // reads that are wrong, and dependency cycles, classified by their edges. It takes nearly linear time.
 //
-// A serial order exists exactly when there is no anomaly without a suffix. One that respects each client's order also
-// needs none with -process, and one that respects real time none with -realtime and no lost appends.
+// A serial order exists exactly when there is no anomaly whose kind lacks the suffixes -process and -realtime. An order
+// that respects each client's order also needs none with -process, and one that respects real time none with -realtime
+// and no lost appends.
 import type { Operation } from "./history.ts";
 import { findCycles, type Cycle } from "./list-append/cycles.ts";
 import { buildGraph, type Edge, type Graph } from "./list-append/dependencies.ts";
@@ -18,7 +19,10 @@ export interface ListAppendVerdict extends Verdict {
   readonly contradicts: readonly ConsistencyModel[];
 }
 
-/** Checks the operations "txn", "append" and "read" (list-append/transactions.ts). Unknown reads may be left out. */
+/**
+ * Checks the operations "txn", "append" and "read" (list-append/transactions.ts). Reads of unknown outcome may be left
+ * out.
+ */
 export function checkListAppend(
   operations: Iterable<Operation>, options: { readonly model?: ConsistencyModel } = {},
 ): ListAppendVerdict {

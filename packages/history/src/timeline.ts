@@ -1,4 +1,4 @@
-// Computes the layout that both pictures of a counterexample (explain-svg.ts, explain-text.ts) share: one row per
+// Computes the layout that both diagrams of a counterexample (explain-svg.ts, explain-text.ts) share: one row per
 // process, one box per operation, columns that keep the order of all invocations and returns but not their
 // distances, so that a violation that took an hour still fits on a page. Widths are in characters; every label fits
 // its box.
@@ -23,9 +23,9 @@ export interface Timeline {
   readonly width: number;
 }
 
-/** Longer labels are cut. */
+/** Longer labels are truncated. */
 const labelMax = 48;
-/** The most operations in a picture. The last ones are kept, because they matter most. */
+/** The most operations in a diagram. The last ones are kept, because they matter most. */
 const boxesMax = 40;
 
 export function layOut(anomaly: Anomaly): Timeline {

@@ -7,7 +7,7 @@ import type { Operation, Process } from "./history.ts";
 export interface Because {
   readonly from: Operation;
   readonly to: Operation;
-  /** A short label for the arrow in a picture: "ww x", "real time". */
+  /** A short label for the arrow in a diagram: "ww x", "real time". */
   readonly label: string;
 }
 

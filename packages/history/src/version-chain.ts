@@ -1,5 +1,5 @@
-// Checks conditional updates from version n to n + 1, each with a unique token, as in optimistic locking. The
-// successful ones must form one chain, however many clients there are. The check takes O(n log n).
+// Checks conditional updates from version n to n + 1, each with a unique string (its token), as in optimistic locking.
+// The successful ones must form one chain, however many clients there are. The check takes O(n log n).
 //
 //   advance  input { from, token }       ok: the version is from + 1, with the token; refused: it was not `from`
 //   read     output { version, token }   or null for an absent item (version 0)

@@ -1,11 +1,12 @@
 // Checks the linearizability of registers whose written values are all different, in O(n log n) (Gibbons and
 // Korach 1997, "Testing shared memories"), for histories too long or too concurrent for a search.
 //
-// A value's write and its reads form a cluster. They are linearized together, so what counts of a cluster is the
-// first time one of them has ended (`firstReturn`) and the last time one of them begins (`lastInvoke`). Two
+// A value's write and its reads form a cluster. They are linearized together, so only two times of a cluster matter:
+// the first time one of them has ended (`firstReturn`) and the last time one of them begins (`lastInvoke`). Two
 // clusters conflict when each has an operation that ends before one of the other begins. A history is linearizable
-// exactly when no read ends before its write begins and no two clusters conflict. Call a zone [firstReturn,
-// lastInvoke] forward, and a reversed one backward: no two forward zones overlap, no backward one lies within one.
+// exactly when no read ends before its write begins and no two clusters conflict. The interval between the two times is
+// the cluster's zone. It is forward if `firstReturn` comes first, and backward otherwise. Forward zones must not
+// overlap, and no backward zone may lie within a forward one.
 import { groupByKey, precedes, type Operation } from "./history.ts";
 import { nameOperation, verdictOf, type Anomaly, type Verdict } from "./verdict.ts";
 

@@ -1,7 +1,7 @@
-// Sends an action on a node or a zone to the host agents: start, stop, kill, restart, pause, resume, cut (a network
-// partition) or heal. The reply has the state of each process instead of a list of faults. The host agent turns stop,
-// kill, restart, pause and cut into the fault of that name and injects it like any other, so `faults` lists them and
-// `heal` ends them.
+// Sends an action on a node or a zone to the host agents (the supervisors of each machine's processes): start, stop,
+// kill, restart, pause, resume, cut (a network partition) or heal. The reply has the state of each process instead of a
+// list of faults. The host agent turns stop, kill, restart, pause and cut into the fault of that name and injects it
+// like any other, so `faults` lists them and `heal` ends them.
 import { isNetworkAction, isProcessAction, isTarget, missingTarget, type ActedReport } from "./agent-commands.ts";
 import { askAgents } from "./ask-agents.ts";
 import { failure, type FetchJson, type HttpReply } from "./http.ts";

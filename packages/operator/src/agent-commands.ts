@@ -1,5 +1,5 @@
-// The commands of a host agent and its responses: the contract between the agent and its callers, the console and the
-// command line.
+// The commands of a host agent (the supervisor of a machine's processes) and its responses: the contract between the
+// agent and its callers, the console and the command line.
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { failure } from "./http.ts";
 
@@ -35,7 +35,7 @@ export interface ActedReport extends AgentReport {
 
 /** A fault in an agent's history. */
 export interface EndedFault extends Omit<CurrentFault, "until"> {
-  /** The end time, in milliseconds since the epoch. */
+  /** The end time, in milliseconds since 1970. */
   readonly ended: number;
 }
 

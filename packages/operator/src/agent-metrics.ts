@@ -1,6 +1,6 @@
-// The metrics of a host agent: which of its processes are running, how often each was started, and the agent's own
-// resource usage. The metrics library is loaded on the first scrape, so that it does not delay the start of the agent's
-// processes.
+// The metrics of a host agent (the supervisor of a machine's processes): which of its processes are running, how often
+// each was started, and the agent's own resource usage. The metrics library is loaded on the first scrape, so that it
+// does not delay the start of the agent's processes.
 import type { PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import type { ProcessReport } from "./agent-commands.ts";
 

@@ -1,5 +1,5 @@
-// Sends one request to every host agent. All fault routes use it, because the processes of one zone can belong to
-// several agents: under Compose, every container has its own.
+// Sends one request to every host agent (the supervisor of a machine's processes). All fault routes use it, because the
+// processes of one zone can belong to several agents: under Docker Compose, every container has its own.
 import type { FetchJson } from "./http.ts";
 import { stringAt } from "./json-fields.ts";
 

@@ -125,7 +125,7 @@ function usageOfReplica(group: unknown): readonly PartitionUsage[] {
   }];
 }
 
-/** Sums the values that have the same name, and returns the sums sorted by name. */
+/** Sums the values that have the same key, and returns the sums sorted by key. */
 function sumsBy<One>(all: readonly One[], nameOf: (one: One) => string, add: (a: One, b: One) => One): readonly One[] {
   const byName = new Map<string, One>();
   for (const one of all) {

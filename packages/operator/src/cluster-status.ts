@@ -1,5 +1,6 @@
 // The status of a cluster as operators see it: the JSON of the console's GET /api/status and of `azimuth status
-// --json`. collect-status.ts builds it from the reports of the processes and their agents.
+// --json`. collect-status.ts builds it from the reports of the processes and their host agents (each machine's
+// supervisor).
 import type { ReplicaStatus } from "@azimuth/replication/host-api.ts";
 
 /** The process states of the host agent, and two more that an agent cannot detect. */
@@ -30,7 +31,9 @@ export interface ProcessView {
 export interface NodeView extends ProcessView {
   /** Whether the node was told to drain: its replicas are moving to other nodes, or have moved. */
   readonly isDraining: boolean;
+  /** The id that the control plane assigned to the node. */
   readonly number: number | null;
+  /** The version of the cluster map that the node has. */
   readonly revision: number | null;
   readonly replicas: number;
   /** The number of partitions that it leads. */
@@ -58,6 +61,7 @@ export interface PartitionView {
   /** The Raft group; 0 is the control plane. */
   readonly group: number;
   readonly table: string | null;
+  /** The partition's range of tokens (hashes of partition keys). */
   readonly firstToken: string | null;
   readonly lastToken: string | null;
   /** The name of the leader's node; null if no replica both claims leadership and reaches a quorum. */

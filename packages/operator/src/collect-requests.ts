@@ -1,5 +1,5 @@
-// Reads the request records of all routers of a cluster, for drills. It can also make the routers record whole requests
-// instead of outlines for a limited time (request-record.ts).
+// Reads the request records of all routers of a cluster, for drills (fault experiments). It can also make the routers
+// record whole requests instead of summaries for a limited time (request-record.ts).
 import type { FetchJson } from "./http.ts";
 import { stringAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
@@ -13,7 +13,7 @@ export interface RecordSources {
 /** The page size. A router may return fewer records, and the rest on the next call. */
 export const requestsMax = 10_000;
 
-/** Fetches new records. `after` holds the last known number by router name. Unreachable routers are omitted. */
+/** Fetches new records. `after` holds the last known record number by router name. Unreachable routers are omitted. */
 export function collectRequests(
   fetchJson: FetchJson, sources: RecordSources, after: Readonly<Record<string, number>>, limit = requestsMax,
 ): Promise<readonly RecordedRequests[]> {

@@ -1,5 +1,5 @@
 // Parses test/simulation/seeds.txt, the seeds of the simulator that every test run replays. Each found a bug once,
-// or reaches a rare state. One line each:
+// or reaches a rare state. Each has one line:
 //
 //   seed [until=MS] [scenario=NAME] [workloads=a,b]   # why
 //

@@ -50,7 +50,7 @@ const workloadMakers: Readonly<Record<string, () => Workload>> = {
 };
 
 export const workloadNames: readonly string[] = Object.keys(workloadMakers);
-/** The workloads that no seed chooses, because that would change the load of the seeds in the corpus. */
+/** The workloads that no seed chooses, because that would change the load of the regression seeds (corpus.ts). */
 const onlyByName: ReadonlySet<string> = new Set(["dialects", "streams", "recovery", "functions"]);
 
 export interface RandomOptions {
@@ -63,6 +63,7 @@ export interface RandomOptions {
   readonly nodeDeadAfterMs: number;
   readonly partitionsPerTable: number;
   readonly routerDeadlineMs: number;
+  /** Whether routers deduplicate the retries of clients. */
   readonly recognisesRetries: boolean;
   readonly capacity: SimulatedCapacity | undefined;
   readonly ttlSweepMs: number;
@@ -70,13 +71,14 @@ export interface RandomOptions {
   readonly replication: Partial<ReplicationLimits>;
   readonly workloads: readonly string[];
   readonly clientsPerWorkload: number;
+  /** The mean pause of a client between two calls. */
   readonly thinkMeanMs: number;
   readonly faults: FaultPlan;
-  /** The share of the buggify sites (seeded-buggify.ts) that are active in this run. */
+  /** The share of the hooks that force rare code paths (seeded-buggify.ts) that are active in this run. */
   readonly buggifyShare: number;
   /** The mean time between partition splits, or 0 for none. */
   readonly splitMeanMs: number;
-  /** The zone that stays down in the liveness phase, if it may; 0 for none. */
+  /** The zone that stays down after the faults end, if the cluster can spare it; 0 for none. */
   readonly zoneLeftDown: number;
 }
 

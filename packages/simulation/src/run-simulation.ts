@@ -31,7 +31,7 @@ export interface SimulationOptions {
   readonly seed: string;
   /** The duration of the load under faults, in virtual milliseconds. */
   readonly loadMs: number;
-  /** Ends the load at this virtual time. Up to there the run is the same, which with a smaller `loadMs` it is not. */
+  /** Ends the load at this virtual time. Unlike a smaller `loadMs`, it leaves the run unchanged until then. */
   readonly stopAtMs?: number | undefined;
   /** The scenario, which decides the kinds of faults; see fault-plan.ts. */
   readonly scenario: string;
@@ -53,6 +53,7 @@ export interface SimulationResult {
   readonly events: number;
   readonly calls: number;
   readonly faults: Readonly<Record<string, number>>;
+  /** How often each rare state was reached (checks/coverage.ts). */
   readonly probes: Readonly<Record<string, number>>;
   /** The trace around the first counterexample. */
   readonly linesAround: readonly string[];

@@ -54,6 +54,7 @@ class Slot {
     return `${this.#name}/${this.#generation}`;
   }
 
+  /** Returns a unique value that identifies the next write. */
   nextToken(): Attribute {
     return { S: `${this.name}/${this.#writes++}` };
   }

@@ -12,10 +12,12 @@ export const table = "items";
 
 export interface Part {
   readonly key: string;
+  /** The operation's name, as Jepsen calls this field. */
   readonly f: "put" | "update" | "delete" | "read";
   readonly input: ItemInput | null;
 }
 
+/** The result of one part. "refused" means that its condition failed. */
 export type PartEnd =
   | { readonly kind: "ok"; readonly output: unknown }
   | { readonly kind: "refused"; readonly output: unknown }

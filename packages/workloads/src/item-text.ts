@@ -45,6 +45,7 @@ export class Placeholders {
     return placeholder;
   }
 
+  /** Returns the fields that the request needs for its placeholders. */
   members(): object {
     return {
       ...(Object.keys(this.#names).length > 0 ? { ExpressionAttributeNames: this.#names } : {}),

@@ -2,7 +2,7 @@
 // conditions, singly, in batches and as PartiQL statements, with all their return values, and strongly consistent reads
 // in all forms. The responses and errors must be linearizable with respect to a model of an item that is independent of
 // this code. That shows that no write is lost or applied twice, and that no response is wrong, not even one replayed
-// from an idempotency record.
+// to a retry from the stored outcome of its first attempt.
 //
 // The search for a linearization costs most where many clients wait concurrently and where outcomes stay unknown. So
 // there are few items at a time, and an item is replaced by a new one after enough writes or unknown outcomes.

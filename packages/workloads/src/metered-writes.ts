@@ -3,7 +3,7 @@
 //
 // - An acknowledged write is present at the end, and a throttled one is not.
 // - On the healed cluster all routers together admit the table's capacity, hardly more and nearly all of it, whatever
-//   they had leased, overdrawn or lost in a crash.
+//   capacity they had leased, overdrawn or lost in a crash.
 import type { OpenOperation } from "@azimuth/history/recorder.ts";
 import type { CallResult, Client } from "./client.ts";
 import { scanAll } from "./scan-all.ts";

@@ -20,6 +20,7 @@ interface Called {
 
 interface Held {
   readonly id: { readonly S: string };
+  /** Counts the client's tables, to tell this one from an earlier one of the same name. */
   readonly life: { readonly N: string };
 }
 

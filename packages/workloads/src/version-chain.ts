@@ -1,7 +1,7 @@
 // The workload `version-chain`: clients read version n of an item with strong consistency, then update it to n + 1 with
-// a unique token, on condition that it still is n. The acknowledged updates must form one chain without forks. A read
-// must never return a version older than one acknowledged before it began, and each version must have the token of the
-// client whose update was acknowledged. packages/history checks the history.
+// a unique string (its token), on condition that it still is n. The acknowledged updates must form one chain without
+// forks. A read must never return a version older than one acknowledged before it began, and each version must have the
+// token of the client whose update was acknowledged. packages/history checks the history.
 import { checkVersionChain } from "@azimuth/history/version-chain.ts";
 import type { Client } from "./client.ts";
 import { createTable, itemOf, record, type Workload, type WorkloadContext } from "./workload.ts";

@@ -34,12 +34,13 @@ export interface WorkloadContext {
   readonly serveFunction?: (name: string, handler: (event: unknown) => unknown) => void;
   /** A client's pause between two calls. */
   think(): Promise<void>;
-  /** Reports a violation, with the few operations of the history that show it, for a picture. */
+  /** Reports a violation, with the few operations of the history that show it, for a timeline diagram. */
   violated(what: string, ...shownBy: readonly (OpenOperation | undefined)[]): void;
   /** Reports the verdict of a checker. */
   reportVerdict(verdict: Verdict): void;
   /**
-   * Returns the items of a table, by its TableId, from its archive as of a timestamp; absent where that is impossible.
+   * Returns the items of a table, by its TableId, from its archive (its stored snapshots and changes) as of a
+   * timestamp; absent where that is impossible.
    */
   itemsAt?(table: string, timestamp: number): Promise<readonly object[]>;
 }
@@ -115,7 +116,7 @@ interface RecordedCall {
   readonly input: object;
 }
 
-/** Like `callUntilKnown`, but records each attempt in the history, so that a picture can show it. */
+/** Like `callUntilKnown`, but records each attempt in the history, so that a timeline diagram can show it. */
 export async function recordUntilKnown(
   context: WorkloadContext,
   { f, key, target, input }: RecordedCall,

@@ -21,7 +21,7 @@ export interface Call {
   readonly index: number;
   readonly operation: string;
   readonly access: Access;
-  /** The program asked for no faults at this call, as a test's fixtures do. Its writes are still tracked. */
+  /** Whether the program asked for no faults at this call, as a test's fixtures do. Its writes are still tracked. */
   readonly isExempt: boolean;
   readonly request: Json;
   readonly names: Readonly<Record<TableNaming, CallName>>;
@@ -33,7 +33,7 @@ export interface Call {
   /** Times are by the monotonic clock. */
   readonly began: number;
   ended: number;
-  /** Another call was waiting for its response when this one arrived. */
+  /** Another call that was waiting for its response when this one arrived. */
   readonly overlaps: Call | undefined;
   /** What happened to each attempt, in words. */
   readonly attempts: string[];
@@ -41,7 +41,7 @@ export interface Call {
   response: Json | undefined;
   /** Whether the program received a response other than an injected error. */
   hasResponse: boolean;
-  /** Expired items were removed from one of its tables just before it. */
+  /** Whether expired items were removed from one of its tables just before it. */
   followsExpiry: boolean;
 }
 

@@ -1,9 +1,10 @@
-// Decides whether the data after a run differs from the data after the reference runs.
+// Decides whether the data after a run differs from the data after the reference runs, which have no faults.
 //
-// The changes of a run are reduced to features: how often each masked item occurs, how many items each table gained,
-// how often each value occurs, and how much each numeric attribute changed in total. A feature that has the same value
-// in all reference runs must have that value in every run. For a deterministic program this is plain equality. For a
-// concurrent one it accepts any winner, but not two winners or a lost increment.
+// The changes of a run are reduced to features: how often each item occurs once its random values are masked
+// (masks.ts), how many items each table gained, how often each value occurs, and how much each numeric attribute
+// changed in total. A feature that has the same value in all reference runs must have that value in every run. For a
+// deterministic program this is plain equality. For a concurrent one it accepts any winner, but not two winners or a
+// lost increment.
 import type { Change } from "../data/change-tracker.ts";
 import { canonical, itemText, type Item } from "@azimuth/operator/data/item.ts";
 import type { ExploreItemChange } from "../explore-types.ts";

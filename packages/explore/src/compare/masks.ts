@@ -1,6 +1,6 @@
-// Learns from reference runs which values of the data are random or depend on the order of workers, and masks them.
-// Masks apply to values and not to whole attributes: a value that every reference run has stays, so that seeded and
-// random keys can share a table.
+// Learns from reference runs (runs without faults) which values of the data are random or depend on the order of
+// workers, and masks them. Masks apply to values and not to whole attributes: a value that every reference run has
+// stays, so that seeded and random keys can share a table.
 import type { TableNaming } from "../calls/call.ts";
 import type { Change } from "../data/change-tracker.ts";
 import { canonical, type Item, type Value } from "@azimuth/operator/data/item.ts";
@@ -13,7 +13,7 @@ export interface MaskOptions {
   readonly counters: RegExp;
 }
 
-/** A scalar of an item. `path` is for example "Orders.lines[].price"; the names of a map are scalars at "path{}". */
+/** A scalar of an item. `path` is for example "Orders.lines[].price"; the keys of a map are scalars at "path{}". */
 export interface Leaf {
   readonly path: string;
   readonly type: string;
@@ -34,7 +34,7 @@ export class Masks {
 
   constructor(references: readonly (readonly Change[])[], options: MaskOptions) {
     this.#options = options;
-    // Paths contain the names of maps, which may be random themselves. Each pass settles one more level of names.
+    // Paths contain the keys of maps, which may be random themselves. Each pass resolves one more level of keys.
     for (let size = -1; size !== this.#ruleByPath.size;) {
       size = this.#ruleByPath.size;
       this.#learn(references);

@@ -1,6 +1,6 @@
-// Decides whether the standard output of a run differs from that of the reference runs. Lines are compared as a
-// multiset, after words that differ between reference runs have been masked. A missing line is always a difference. An
-// additional line often only reports a retry, so the caller decides about those.
+// Decides whether the standard output of a run differs from that of the reference runs, which have no faults. Lines are
+// compared as a multiset, after words that differ between reference runs have been masked. A missing line is always a
+// difference. An additional line often only reports a retry, so the caller decides about those.
 import { withoutColours } from "@azimuth/operator/programs/program.ts";
 import { wildcard } from "./masks.ts";
 
@@ -13,7 +13,10 @@ export interface OutputComparison {
   readonly repeated: readonly string[];
 }
 
-/** These vary between runs, or with the number of requests, even if three runs happen to agree. */
+/**
+ * The patterns in `volatile` match text that varies between runs, or with the number of requests, even if three runs
+ * happen to agree.
+ */
 const counted = "(?:attempts?|tries|retr(?:y|ies)|resends?|pages?|rounds?|polls?|conflicts?|batches|calls|version|fence)";
 const volatile: readonly RegExp[] = [
   /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/gi,

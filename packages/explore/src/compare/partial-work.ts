@@ -1,5 +1,5 @@
 // Recognises work that a failed run left half done, for commands whose second run is a new operation and therefore
-// cannot be compared with the first. Two properties of the clean runs must survive a failure:
+// cannot be compared with the first. Two properties of the clean runs (those without faults) must survive a failure:
 //
 // - Items that share a generated id, such as an order and its shipment, exist together or not at all.
 // - A numeric attribute whose total never changes, such as the balances in a transfer, keeps its total.

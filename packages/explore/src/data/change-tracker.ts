@@ -1,5 +1,6 @@
 // Tracks what the runs since the last reset wrote, so that a snapshot and a reset cost as much as those writes and not
-// as much as the whole data set. The outcome of a run is its list of changes against the data after the setup.
+// as much as the whole data set. The outcome of a run is its list of changes against the data after the user's setup
+// command.
 import type { Call } from "../calls/call.ts";
 import { writesBetween, type Database, type Items, type Table } from "@azimuth/operator/data/database.ts";
 import { canonical, type Item } from "@azimuth/operator/data/item.ts";
@@ -35,7 +36,10 @@ export class ChangeTracker {
     return [...this.#writtenByTable.keys()];
   }
 
-  /** Must finish before the call reaches the cluster. */
+  /**
+   * Saves the changes of a table that the run created and now deletes. It must finish before the call reaches the
+   * cluster.
+   */
   async before({ operation, tables }: Call): Promise<void> {
     const [table] = tables;
     if (operation !== "DeleteTable" || table === undefined || !this.#created.has(table.name)) return;

@@ -1,5 +1,5 @@
-// The client with which fault search itself reads and writes the temporary cluster, past the proxy. The cluster needs
-// no signatures.
+// The client with which fault search itself reads and writes the temporary cluster, bypassing the proxy. The cluster
+// needs no signatures.
 import { Database } from "@azimuth/operator/data/database.ts";
 import type { Json } from "@azimuth/operator/data/item.ts";
 import type { SendRequest } from "../explore-deps.ts";

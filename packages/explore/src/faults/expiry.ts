@@ -16,7 +16,7 @@ const expiredForMs = 60_000;
 const fix = (): string => "Time to live removes items up to a few days after they expire. Compare the TTL attribute " +
   "with the current time in the code, in a FilterExpression or in the ConditionExpression.";
 
-/** Clean runs remove expired items immediately, so this fault only stops the removal. */
+/** Runs without faults remove expired items immediately, so this fault only stops the removal. */
 export const expiredItem: FaultDefinition = {
   description: "an item has expired, and time to live has not removed it yet",
   visibility: "response",
@@ -31,7 +31,10 @@ export const expiredItem: FaultDefinition = {
   },
 };
 
-/** For programs whose items do not expire during a run. Its reference run is `expiringItems(context, true)`. */
+/**
+ * This fault is for programs whose items do not expire during a run. Its reference run is `expiringItems(context,
+ * true)`.
+ */
 export const earlyExpiry: FaultDefinition = {
   description: "the items that the read returns have just expired, and time to live has not removed them yet",
   visibility: "response",
@@ -44,7 +47,7 @@ export const earlyExpiry: FaultDefinition = {
   inject: (context) => expiringItems(context, false),
 };
 
-/** Moves every timestamp of the items that the target would return, so that they expired a minute ago. */
+/** Moves every timestamp of the items that the targeted call would return, so that they expired a minute ago. */
 export function expiringItems(context: FaultContext, isRemoved: boolean): Interceptor {
   const { isTarget, injected, skipped, database, tracker, session, clock } = context;
   return async (call, next, attempt) => {

@@ -36,9 +36,9 @@ export interface FaultContext {
   kill(): void;
 }
 
-/** How fast the program makes its calls, as measured in clean runs. */
+/** How fast the program makes its calls, as measured in runs without faults. */
 export interface Pace {
-  /** After this long without a call, the program is assumed to be waiting for a held one. */
+  /** After this long without a call, the program is assumed to be waiting for a call that the proxy delays. */
   readonly quietMs: number;
   /** The time from its first call to its last. */
   readonly spanMs: number;

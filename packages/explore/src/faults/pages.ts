@@ -44,7 +44,7 @@ export const emptyPage: FaultDefinition = {
   fix: (call) => "DynamoDB filters after it has read a page, so an empty page says nothing about the rest. Stop " +
     `only when the response has no ${cursorNames(call).next}.`,
   inject({ isTarget, injected, skipped }) {
-    /** The cursor of the empty page stands for the place where the target began to read. */
+    /** The cursor of the empty page stands for the position at which the targeted call began to read. */
     let marker: { readonly cursor: string | undefined; readonly start: unknown } | undefined;
     return async (call, next) => {
       const names = cursorNames(call);

@@ -60,7 +60,7 @@ const probeMsMin = 25;
 const probeMsMax = 2_000;
 const probeTotalMsMax = 10_000;
 
-/** Holds each call for longer than the program took to make the next one in the clean run. */
+/** Holds each call for longer than the program took to make the next one in a run without faults (`clean`). */
 export function overlapProbe(clock: Clock, clean: readonly Call[]): Interceptor {
   const items = clean.filter(isItemCall);
   let [position, leftMs] = [0, probeTotalMsMax];
@@ -74,7 +74,10 @@ export function overlapProbe(clock: Clock, clean: readonly Call[]): Interceptor 
 }
 
 export interface SerialOrder {
-  /** The shapes of the calls with which workers begin. Such a call waits for the other workers to arrive. */
+  /**
+   * The shapes (call-shape.ts) of the calls with which workers begin. Such a call waits for the other workers to
+   * arrive.
+   */
   readonly firstShapes: ReadonlySet<string>;
   readonly naming: TableNaming;
   readonly quietMs: number;
@@ -83,7 +86,10 @@ export interface SerialOrder {
   readonly rotation: number;
 }
 
-/** After this many first calls that nobody joined, or turns, the schedule waits only briefly. */
+/**
+ * After this many first calls that no other worker joined, or this many switches between workers, the schedule waits
+ * only briefly.
+ */
 const longWaitsMax = 12;
 const shortWaitMs = 40;
 

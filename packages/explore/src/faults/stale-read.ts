@@ -1,7 +1,7 @@
 // The fault that serves an eventually consistent read, or a read of a global index, from before the latest write of the
-// run that affects its result. The interceptor keeps the items as they were before each write. At the target it fills
-// a scratch table with an earlier state and sends the read there, so the cluster itself evaluates keys, filters and
-// indexes.
+// run that affects its result. The interceptor keeps the items as they were before each write. At the targeted call it
+// fills a scratch table with an earlier state and sends the read there, so the cluster itself evaluates keys, filters
+// and indexes.
 import { mayShareItem, type Call } from "../calls/call.ts";
 import { partsOf, statementTable } from "@azimuth/operator/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";

@@ -1,4 +1,5 @@
-// Assembles the report of a search: its outcome, which calls were tried with which faults, and what was masked.
+// Assembles the report of a search: its outcome, which calls were tried with which faults, and which random values were
+// left out of the comparison (masked).
 import { isItemCall } from "../calls/call.ts";
 import { describeCall } from "../calls/describe-call.ts";
 import type { ExploreAttempt, ExploreFinding, ExploreReport } from "../explore-types.ts";

@@ -1,5 +1,5 @@
-// Writes the report of a search as one HTML file that needs no other. It begins with the result and a list of what was
-// found. Findings with the same outcome share a card, which shows the first of them as a sequence diagram.
+// Writes the report of a fault search as one HTML file that needs no other. It begins with the result and a list of
+// what was found. Findings with the same outcome share a card, which shows the first of them as a sequence diagram.
 import { escaped } from "@azimuth/drills/report/escape.ts";
 import { htmlPage, resultsHtml, type ResultLine } from "@azimuth/drills/report/html-page.ts";
 import { sequenceHtml, type SequenceMessage } from "@azimuth/drills/report/sequence-html.ts";

@@ -1,4 +1,4 @@
-// Writes findings and the summary of a search for a terminal.
+// Writes findings and the summary of a fault search for a terminal.
 import { painter } from "@azimuth/drills/report/terminal-colours.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { outputExcerpt } from "./output-excerpt.ts";

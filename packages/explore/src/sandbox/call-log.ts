@@ -1,5 +1,5 @@
 // Turns the requests of one execution of a command into calls: it groups an SDK's attempts by their invocation id,
-// finds the tables and keys, and gives each call its name.
+// finds the tables and keys, and gives each call a name that identifies it across runs (`CallName`).
 import type { Call, CallName } from "../calls/call.ts";
 import { shapeOf } from "../calls/call-shape.ts";
 import { accessOf, itemOf, partsOf } from "@azimuth/operator/data/request-parts.ts";

@@ -1,8 +1,8 @@
 // One execution of a command, as the proxy sees it. The session logs each call, passes it through the interceptors
 // that inject faults, and forwards it to the cluster.
 //
-// It also plays time to live at its fastest: an expired item is removed before the next call on its table. The fault
-// "expired-item" switches that off, which is what DynamoDB does for up to a few days.
+// It also simulates the earliest possible deletion by time to live: an expired item is removed before the next call on
+// its table. The fault "expired-item" switches that off, which is what DynamoDB does for up to a few days.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { isItemCall, type Call } from "../calls/call.ts";
 import { parseJson, responseText } from "../calls/responses.ts";

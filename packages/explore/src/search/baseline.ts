@@ -1,5 +1,5 @@
-// The baseline is what the reference runs say about a command: its calls, its legal outcomes, and whether it can be
-// run twice. Runs with faults are compared with it. measure-baseline.ts makes the reference runs.
+// The baseline is what the reference runs (runs without faults) say about a command: its calls, its legal outcomes, and
+// whether it can be run twice. Runs with faults are compared with it. measure-baseline.ts makes the reference runs.
 import { nameText, type Call, type TableNaming } from "../calls/call.ts";
 import { DataModel } from "../compare/data-model.ts";
 import { OutputModel } from "../compare/output-model.ts";
@@ -18,13 +18,16 @@ export interface Profile {
   /** Whether the reference runs ran the workers one after the other. */
   readonly isSerial: boolean;
   readonly isTestSuite: boolean;
-  /** The check passes before the command has run, so it must also pass after the command has failed. */
+  /** Whether the user's check passes before the command has run, so it must also pass after the command has failed. */
   readonly isCheckInvariant: boolean;
   /** The run whose calls receive the faults. */
   readonly sample: Outcome;
 }
 
-/** A retry raises such a number once more, and no correct program depends on its exact value. */
+/**
+ * The names of version attributes. A retry raises such a number once more, and no correct program depends on its exact
+ * value.
+ */
 const versions = /^_*(\w*_)?(v|ver|version|rev|revision|fence|fencing\w*|token|epoch|generation)(_?(number|no))?$|Version$/i;
 const versionsAndAttempts = new RegExp(`${versions.source}|^(attempts?|tries|retries|runs)(_?count)?$`, "i");
 /** An item that expires this soon may or may not have been removed when the snapshot is taken. */
@@ -57,6 +60,7 @@ export class Baseline {
     return this.twice !== undefined && this.#unrepeatable.size === 0;
   }
 
+  /** The duration of the longest run without faults. */
   get cleanMs(): number {
     return Math.max(this.profile.sample.execution.durationMs,
       ...this.#references.map((run) => run.execution.durationMs));

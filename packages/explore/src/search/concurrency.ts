@@ -1,11 +1,11 @@
-// Measures, from clean runs, how fast a program makes its calls and whether it has concurrent workers.
+// Measures, from runs without faults, how fast a program makes its calls and whether it has concurrent workers.
 import { isItemCall, type Call, type TableNaming } from "../calls/call.ts";
 import type { Pace } from "../faults/fault.ts";
 
 export interface Concurrency {
   /** The most calls that waited at the same time; 1 for a sequential program. */
   readonly workers: number;
-  /** The shapes of the calls with which workers begin. */
+  /** The shapes (call-shape.ts) of the calls with which workers begin. */
   readonly firstShapes: ReadonlySet<string>;
   /** The shapes of all calls in the part of the run that has several workers. */
   readonly shapes: ReadonlySet<string>;

@@ -1,5 +1,5 @@
-// Evaluates a run in which the command failed or was killed. That is acceptable if the fault explains it, the
-// check still holds, and running the command again leads to the data of a clean run.
+// Evaluates a run in which the command failed or was killed. That is acceptable if the fault explains it, the user's
+// check still holds, and running the command again leads to the data of a clean run (one without faults).
 import { exitText } from "@azimuth/operator/programs/program.ts";
 import type { Call } from "../calls/call.ts";
 import { findPartialWork } from "../compare/partial-work.ts";

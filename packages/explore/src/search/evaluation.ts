@@ -18,11 +18,12 @@ export interface Problem {
 
 export type Evaluation =
   | Problem
+  /** "clean-failure": the command failed, but did no harm. */
   | { readonly result: "passed" | "clean-failure" }
   /** "set-aside": the outcome differs in a way that correct programs also show. */
   | { readonly result: "set-aside" | "untested"; readonly reason: string };
 
-/** The reason given for a replay under a debugger, which has no reference runs. */
+/** The reason given for a replay under a debugger, which has no runs without faults to compare with. */
 export const notCompared = "the command ran only once, so its outcome was not compared with clean runs";
 
 export interface Trial {

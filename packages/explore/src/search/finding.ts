@@ -1,4 +1,4 @@
-// Turns a run with a problem into a finding that explains itself.
+// Turns a run with a problem into a finding for the report: its faults, calls, changed items and a suggested fix.
 import { lastLines } from "@azimuth/operator/programs/program.ts";
 import { isItemCall, type TableNaming } from "../calls/call.ts";
 import { describeCall } from "../calls/describe-call.ts";
@@ -46,7 +46,10 @@ export function describeFinding(
   };
 }
 
-/** Faults with one cause at calls of one shape, with the same symptom in the same attributes, are one finding. */
+/**
+ * Faults with one cause at calls of one shape (call-shape.ts), with the same symptom in the same attributes, are one
+ * finding.
+ */
 function effectKey(faults: Injection["faults"], { result, symptom, items }: Problem, naming: TableNaming): string {
   const causes = faults.map(({ kind, call }) => [sameCauseAs[kind] ?? kind, call.names[naming].shape]);
   const attributes = result === "violation" ? [] : [...new Set(items.flatMap((item) => item.attributes))].sort();

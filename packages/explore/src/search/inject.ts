@@ -18,7 +18,7 @@ export interface InjectOptions {
   /** False: the limit is not extended for a lease. */
   readonly waitsForLeases?: boolean;
   readonly isInteractive?: boolean;
-  /** Replaces the injection of the catalog, for the reference run of a fault. */
+  /** Replaces the injection of the catalog, for the run that a fault's run is compared with. */
   readonly inject?: FaultDefinition["inject"];
 }
 

@@ -1,5 +1,6 @@
-// Makes the reference runs of a command. A sequential program runs three times. A concurrent one runs with its workers
-// one after the other in several orders, because its clean runs may already contain the race that is being sought.
+// Makes the reference runs of a command: the runs without faults that all others are compared with. A sequential
+// program runs three times. A concurrent one runs with its workers one after the other in several orders, because its
+// ordinary runs may already contain the race that is being sought.
 import { sleep } from "@azimuth/drills/sleep.ts";
 import { commandText, exitText, lastLines, withoutColours } from "@azimuth/operator/programs/program.ts";
 import { isItemCall, type TableNaming } from "../calls/call.ts";

@@ -1,5 +1,6 @@
-// Decides which faults are tried at which calls, and in which order. A loop makes many calls of one shape; its first,
-// second and last call come early, and at most `occurrencesMax` of them are tried.
+// Decides which faults are tried at which calls, and in which order. A loop makes many calls of one shape (the same
+// request with other values); its first, second and last call come early, and at most `occurrencesMax` of them are
+// tried.
 import { isItemCall, nameText, type Call } from "../calls/call.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { faultCatalog, faultKinds, type PlannedFault } from "../faults/fault-catalog.ts";
@@ -8,7 +9,7 @@ import type { Injection } from "./inject.ts";
 
 export interface PlannedRun {
   readonly faults: readonly PlannedFault[];
-  /** The call of the sample run that the first fault is for. */
+  /** The call of the sample run (a run without faults) that the first fault is for. */
   readonly call: Call;
   /** Lower numbers run first. */
   readonly priority: number;

@@ -1,5 +1,5 @@
 // Repeats the run of one finding. The command's output is shown and its input is the terminal's. The run is compared
-// with new reference runs, unless the command is under a debugger, where it must start only once.
+// with new runs without faults, unless the command is under a debugger, where it must start only once.
 import { commandText, exitText } from "@azimuth/operator/programs/program.ts";
 import { ExploreError } from "../explore-error.ts";
 import type { Execution } from "../sandbox/sandbox.ts";

@@ -1,4 +1,4 @@
-// Runs the user's command and check in one sandbox. Reference runs and runs with faults both go through it.
+// Runs the user's command and check in one sandbox (a temporary cluster and its proxy), with or without faults.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { CommandLine } from "@azimuth/operator/programs/program.ts";
 import type { Change } from "../data/change-tracker.ts";
@@ -14,7 +14,7 @@ export interface RunnerSettings {
   readonly counts: { runs: number };
 }
 
-/** How the data is prepared for a run. The baseline finds the first mode in which the command works. */
+/** How the data is prepared for a run. measure-baseline.ts finds the first mode in which the command works. */
 export interface Mode {
   readonly runsSetup: boolean;
   readonly removesExpired: boolean;

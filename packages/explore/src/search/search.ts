@@ -1,6 +1,7 @@
 // The search itself: each job takes the next planned run, and a run with a problem is confirmed before it is reported.
 // Confirmation has three steps. The run is repeated. A pair of faults is reduced to one if that is enough. Then a run
-// without faults must still agree with the baseline, because the clock or chance may have changed the outcome.
+// without faults must still agree with the baseline (the earlier runs without faults), because the clock or chance may
+// have changed the outcome.
 import { callTitle } from "../calls/describe-call.ts";
 import type { ExploreAttempt, ExploreFaultKind, ExploreFinding } from "../explore-types.ts";
 import { planId, type RunPlan } from "../faults/fault-catalog.ts";
@@ -35,7 +36,7 @@ export class Search {
   readonly #waiting: PlannedRun[];
   readonly #stuckShapes = new Set<string>();
   readonly #plannedPairs = new Set<string>();
-  /** The shape keys of runs that found a violation. Later occurrences are not tried. */
+  /** The `shapeKey`s of runs that found a violation. Later occurrences are not tried. */
   readonly #violated = new Set<string>();
   readonly #findingByKey = new Map<string, ExploreFinding>();
   readonly planned: PlannedRun[];

@@ -1,5 +1,6 @@
-// Runs and evaluates one plan. A hang or a failed check is a violation. A command that succeeded is compared
-// with the reference runs here; one that failed is evaluated by evaluate-failure.ts.
+// Runs and evaluates one plan (the faults of one run). A hang or a failed check is a violation. A command that
+// succeeded is compared with the reference runs (those without faults) here; one that failed is evaluated by
+// evaluate-failure.ts.
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import { exitText } from "@azimuth/operator/programs/program.ts";
 import type { Call } from "../calls/call.ts";
@@ -20,7 +21,10 @@ import type { Runner } from "./runner.ts";
 export interface TrialContext {
   readonly runner: Runner;
   readonly baseline: Baseline;
-  /** The shapes of calls at which the command is known to hang. Another run that is stuck there is ended sooner. */
+  /**
+   * The shapes (call-shape.ts) of calls at which the command is known to hang. Another run that is stuck there is ended
+   * sooner.
+   */
   readonly stuckShapes: Set<string>;
   readonly isInteractive?: boolean;
 }

@@ -1,10 +1,11 @@
 // The set of configurations that the search for a linearization (search.ts) has reached and still has to follow. A
 // configuration says which of the open operations have taken effect, and in which state the object is.
 //
-// Open operations have slots. A bit in `done` marks an operation that must take effect and has. A bit in `cost` marks
-// a disadvantage: an operation of unknown outcome that has been used up, or a pure operation (a read) that is still
-// waiting for its state. Of two configurations with equal state and `done`, the one whose costs are a subset can do
-// whatever the other can; only it is kept. This is what keeps timeouts affordable.
+// Each open operation (invoked, but not returned) has a slot, which is its position in the bit sets. A bit in `done`
+// marks an operation that must take effect and has. A bit in `cost` marks a disadvantage: an operation of unknown
+// outcome that has been used up, or a pure operation (a read) that is still waiting for its state. Of two
+// configurations with equal state and `done`, the one whose costs are a subset can do whatever the other can; only it
+// is kept. This is what keeps timeouts affordable.
 //
 // Sets are found by a Zobrist hash (one random number per slot, combined by exclusive or, so that a change costs one
 // operation) and always compared in full on a hit.

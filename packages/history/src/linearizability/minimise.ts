@@ -1,7 +1,7 @@
 // Shrinks a history that is not linearizable to a few operations that still are not. Shrinking must not create a
 // violation: without its write, a valid read looks wrong. So it only drops what could be dropped from any linearizable
-// history: single pure operations and, if the model names values, all operations that produce a value together with all
-// that depend on it, transitively. A violation that remains was therefore in the original.
+// history: single pure (read-only) operations and, if the model has `values`, all operations that produce a value
+// together with all that depend on it, transitively. A violation that remains was therefore in the original.
 import type { Operation } from "../history.ts";
 import { everyValue, type Model } from "../models/model.ts";
 
@@ -36,8 +36,9 @@ export function minimise<State>(
 }
 
 /**
- * Most violations involve two values: the culprit's and one other. Searches for another value such that the operations
- * on these alone, with the producers of all values that they need, still are a violation. Every try is small.
+ * Most violations involve two values: that of the unexplained operation (`culprit`) and one other. This searches for
+ * another value such that the operations on these alone, with the producers of all values that they need, still are a
+ * violation. Every try is small.
  */
 export function aroundTwoValues<State>(
   operations: readonly Operation[],

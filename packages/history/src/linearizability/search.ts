@@ -1,7 +1,8 @@
-// Searches for a linearization of one object's history (Wing and Gong 1993, with Lowe's just-in-timelinearization,
-// 2017). It walks the history event by event with the set of all configurations possible so far: nothing is linearized
-// before some operation's return demands it, and then every sequence of open operations that ends in that one is tried.
-// At a quiescent point only possible states remain, so a long history costs no more per operation than a short one.
+// Searches for a linearization of one object's history (Wing and Gong 1993, with Lowe's just-in-time linearization,
+// 2017). It walks the history event by event with the set of all configurations (configurations.ts) possible so far:
+// nothing is linearized before some operation's return demands it, and then every sequence of open operations that ends
+// in that one is tried. At a quiescent point only possible states remain, so a long history costs no more per operation
+// than a short one.
 //
 // Reads and failed conditions change nothing, so they are placed as soon as their state occurs.
 //
@@ -88,6 +89,7 @@ function eventsOf(operations: readonly Operation[]): Event[] {
 /** An operation between its call and its return, with its slot in the bit sets. */
 interface Open {
   readonly operation: Operation;
+  /** "must": a completed write. "may": an operation of unknown outcome. "pure": one that changes nothing. */
   readonly role: "must" | "may" | "pure";
   readonly slot: number;
 }
@@ -103,6 +105,7 @@ class Run<State> {
   #pure: Open[] = [];
   readonly #freeSlots: number[] = [];
   #slots = 0;
+  /** The configurations that are possible after the events so far. */
   #level: Configuration<State>[];
   #checkpoint: Checkpoint<State> | undefined;
   steps = 0;

@@ -4,11 +4,11 @@
 //
 //   G0 only ww · G1c also wr · G-single one rw · G-nonadjacent several rw, no two in a row · G2-item two in a row
 //
-// The suffix -process or -realtime says that it also needs an edge of that kind. The search goes from the gravest
-// name to the mildest. Strongly connected components (Tarjan 1972, without recursion) show where cycles are, and a
+// The suffix -process or -realtime says that it also needs an edge of that kind. The search goes from the most severe
+// kind to the least. Strongly connected components (Tarjan 1972, without recursion) show where cycles are, and a
 // breadth-first search finds a short one. A milder cycle through transactions of a cycle already found is left out,
-// because it says nothing new. When real time gives a shorter form of a -process cycle, both are reported, the
-// shorter first, because it is easier to understand.
+// because it says nothing new. When real time gives a shorter form of a -process cycle, both are reported, the shorter
+// first, because it is easier to understand.
 import { precedes } from "../history.ts";
 import { realtimeEdge, type Edge, type EdgeKind, type Graph } from "./dependencies.ts";
 import type { Transaction } from "./transactions.ts";
@@ -36,6 +36,7 @@ const kinds: readonly Kind[] = [
   { name: "G2-item", start: "rw", back: ["ww", "wr", "rw"] },
 ];
 
+/** The additional kind of edge that each pass of the search allows. */
 const extras: readonly (EdgeKind | undefined)[] = [undefined, "process", "realtime"];
 
 /** The most start edges tried for each kind and component; enough to find a short cycle. */

@@ -104,7 +104,10 @@ function endsWith(
   return expected.elements.every((element, at) => list[from + at] === element);
 }
 
-/** Checks one read against the transactions that appended its elements: duplicates, unwritten elements, G1a and G1b. */
+/**
+ * Checks one read against the transactions that appended its elements: duplicates, unwritten elements, aborted reads
+ * (G1a) and intermediate reads (G1b).
+ */
 function readAnomalies(
   reader: Transaction, key: string, list: readonly ListElement[], appends: AppendIndex,
 ): Anomaly[] {

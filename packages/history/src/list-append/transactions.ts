@@ -2,7 +2,7 @@
 // that is unique for its list, every read returns the whole list, so a read shows not only what was written but in
 // which order. A transaction is an operation "txn" whose value is a list of
 //
-//   ["append", key, element]   and   ["r", key, the list that was read, null while invoked]
+//   ["append", key, element]   and   ["r", key, the list that was read, null in the invocation]
 //
 // Single operations take part as transactions of one step: "append" (input: the element) and "read"
 // (output: the list), with the operation's key.
@@ -24,7 +24,7 @@ export interface Transaction {
   readonly steps: readonly MicroOperation[];
 }
 
-/** The transaction that appended an element, and whether that was its last to that list. */
+/** The transaction that appended an element, and whether that was its last append to that list. */
 export interface Append {
   readonly transaction: Transaction;
   readonly isFinal: boolean;

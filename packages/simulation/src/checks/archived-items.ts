@@ -1,4 +1,5 @@
-// Reads a table's archive at a point in time, as a restore does, and returns the items in DynamoDB's JSON.
+// Reads a table's archive (its snapshots and changes in the object store) at a point in time, as a restore does, and
+// returns the items in DynamoDB's JSON.
 import type { ObjectStore } from "@azimuth/archive/object-store.ts";
 import { openTableAt } from "@azimuth/archive/table-at.ts";
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";

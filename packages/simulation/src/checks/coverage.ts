@@ -1,5 +1,6 @@
-// Counts the rare states that a batch of seeds should reach, and how often each kind of fault was injected, and prints
-// both as tables. Each state is named after a probe in the code (foundation/probe.ts).
+// Counts the rare states that a batch of simulation runs (one per seed) should reach, and how often each kind of fault
+// was injected, and prints both as tables. Each state is named after a probe, a call in the code that reports when it
+// is reached (foundation/probe.ts).
 import { buggifySites } from "../faults/seeded-buggify.ts";
 
 export const expectedProbes: readonly string[] = [

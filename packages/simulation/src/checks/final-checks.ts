@@ -1,5 +1,6 @@
 // The checks at the end of a run, once the load and the faults have ended: all replicas come back and catch up, the
-// replicas of a group are byte-identical, and the cluster map has no gaps.
+// replicas of each Raft group are byte-identical, and the partitions in the cluster map cover the key space without
+// gaps.
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
 import { copiesOf, digestOf, gapsOf, countOf, groupsOf, whatIsMissing } from "./health.ts";
 import type { Operator } from "../world/operator.ts";

@@ -19,13 +19,14 @@ import type { World } from "../world/world.ts";
 const copies = 3;
 const chunkBytes = 1 << 20;
 
+/** A running replica. `life` is the current process of its node. */
 export interface Copy {
   readonly node: string;
   readonly life: NodeLife;
   readonly status: NodeGroupStatus;
 }
 
-/** Returns all groups in the operator's map, including the control plane's. */
+/** Returns all Raft groups in the cluster map, including the control plane's. */
 export function groupsOf(map: ClusterMap): readonly PartitionRecord[] {
   return map.control === undefined ? [] : [map.control, ...map.partitions];
 }
@@ -106,7 +107,8 @@ export function mentions(map: ClusterMap, node: number): boolean {
 }
 
 /**
- * Returns the errors in the map's ranges. The partitions of a table or global index must cover each token exactly once.
+ * Returns the errors in the map's ranges. The partitions of a table or global index must cover each token (key hash)
+ * exactly once.
  */
 export function gapsOf(map: ClusterMap): readonly string[] {
   const found: string[] = [];

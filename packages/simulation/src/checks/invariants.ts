@@ -4,10 +4,11 @@
 // - election safety: at most one replica leads a group in a term;
 // - state-machine agreement: an entry that any replica has applied is the same on every replica that applies it;
 // - the applied index of a replica never goes back while its process runs;
-// - the map that a router follows has a partition for every key, and only one, whichever updates it has received.
+// - the cluster map that a router follows has a partition for every key, and only one, whichever updates it has
+// received.
 //
 // The world calls `inspect` every thousand events or so. Entries are compared by term, kind and checksum, each
-// once per incarnation of a process, so that the cost grows with what was applied and not with time.
+// once per lifetime of a process (`NodeLife`), so that the cost grows with what was applied and not with time.
 import { crc32 } from "node:zlib";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -34,7 +35,7 @@ export class Invariants {
   readonly #led = new Set<number>();
   /** The applied entries of each group, by index. */
   readonly #chains = new Map<number, Map<number, AppliedEntry>>();
-  /** The last inspected index of each replica, for each incarnation of a process. */
+  /** The last inspected index of each replica, for each lifetime of a process. */
   readonly #compared = new WeakMap<NodeLife, Map<number, number>>();
   /** The number of entries compared so far. */
   entries = 0;

@@ -1,7 +1,7 @@
-// Finds orphans, which no client can see and which a healed cluster must eventually clean up: a replica that the map
-// does not assign to its node, a key that belongs to no replica, and unfinished work (a lock, a change queued for an
-// index, a pending split child, an unresolved transaction). Data that is never cleaned up fills the disks, and
-// unfinished work blocks the next write to the item, or the next split.
+// Finds orphans, which no client can see and which a healed cluster must eventually clean up: a replica that the
+// cluster map does not assign to its node, a key that belongs to no replica, and unfinished work (a lock, a change
+// queued for an index, a pending split child, an unresolved transaction). Data that is never cleaned up fills the
+// disks, and unfinished work blocks the next write to the item, or the next split.
 import { ledgerTableName, decodeLedgerRecord } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import { controlGroup, type ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import { compareBytes, toHex } from "@azimuth/foundation/bytes.ts";
@@ -29,7 +29,10 @@ const unfinishedBySpace: ReadonlyMap<number, string> = new Map([
   [indexQueueSpace, "a change for an index"],
 ]);
 
-/** Returns the orphans on all running nodes. With `withRecords`, idempotency records count too. */
+/**
+ * Returns the orphans on all running nodes. With `withRecords`, idempotency records (the stored outcomes of writes)
+ * count too.
+ */
 export async function findOrphans(world: World, map: ClusterMap, withRecords: boolean): Promise<readonly string[]> {
   const found: string[] = [];
   for (const [name, { life }] of world.nodes) {
@@ -39,7 +42,8 @@ export async function findOrphans(world: World, map: ClusterMap, withRecords: bo
     const held = life.logStore.groups().map(({ group }) => group);
     for (const group of held) if (!wanted.has(group)) found.push(`${name} holds a replica of group ${group}`);
     const kinds = new Map<string, string[]>();
-    // A node whose log has lost records keeps them: they may be all that is left of a replica (group-lifecycle.ts).
+    // A node whose log has lost records keeps its applied indexes: they may be all that is left of a replica
+    // (group-lifecycle.ts).
     const keepsApplied = life.logStore.lostRecords !== undefined;
     await walkOver(life, held, (pair, isOwned) => {
       if (!isOwned && keepsApplied && pair.key[0] === appliedSpace) return;

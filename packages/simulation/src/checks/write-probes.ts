@@ -1,5 +1,6 @@
 // Writes to every partition of every table once the cluster is healed, because reads can succeed while writes are
-// blocked forever. If there is a ledger, one transaction across many partitions must succeed too.
+// blocked forever. If there is a ledger (the system table of transaction decisions), one transaction across many
+// partitions must succeed too.
 import { ledgerTableName } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import { positionOf } from "@azimuth/operations/request/position.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";

@@ -1,6 +1,6 @@
 // Checks that a healed cluster converges at the end of a run. It must clean up what the load has left (orphans.ts),
-// drop expired idempotency records, accept writes everywhere at the first attempt, and fail over quickly when a node is
-// lost. Each check has a time limit, and exceeding it is a violation.
+// drop expired idempotency records (the stored outcomes of writes), accept writes everywhere at the first attempt, and
+// fail over quickly when a node is lost. Each check has a time limit, and exceeding it is a violation.
 //
 // The long checks run only with some seeds, because each costs minutes of virtual time in which nothing else happens.
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -14,7 +14,7 @@ import { writeEverywhere } from "../checks/write-probes.ts";
 
 /**
  * The time after load and faults within which all unfinished work must be gone. An abandoned transaction takes longest:
- * the first ledger sweep that finds it older than 30 s resolves it.
+ * the first sweep of the transaction ledger that finds it older than 30 s resolves it.
  */
 const orphanLimitMs = 120_000;
 const lookPeriodMs = 1000;

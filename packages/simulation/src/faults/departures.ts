@@ -24,7 +24,7 @@ interface Departure {
   /** The time at which the drain is cancelled, or Infinity if the node is to be removed. */
   readonly undoneAt: number;
   isAsking: boolean;
-  /** Whether the removal was requested. Its outcome may be known only from the map. */
+  /** Whether the removal was requested. Its outcome may be known only from the cluster map. */
   isRemovalAsked: boolean;
 }
 
@@ -53,8 +53,8 @@ export class Departures {
   }
 
   /**
-   * Starts removing a node that its zone can spare, unless another removal is in progress. Two founders stay, so that
-   * one that loses its disk can still ask the other where the cluster is.
+   * Starts removing a node that its zone can spare, unless another removal is in progress. Two founders (the nodes that
+   * created the cluster) stay, so that one that loses its disk can still ask the other where the cluster is.
    */
   begin(name: string): void {
     const { world, operator, random } = this.#parts;
@@ -142,7 +142,10 @@ export class Departures {
   }
 }
 
-/** Returns the number of a node that is a member and has not lost its identity with its disk. */
+/**
+ * Returns the id that the control plane assigned to a node that is a member and has not lost its identity with its
+ * disk.
+ */
 export function numberOf(map: ClusterMap, name: string): number | undefined {
   return map.nodes.find((node) => node.name === name && node.retired !== true)?.number;
 }

@@ -1,7 +1,7 @@
-// Injects the faults of the catalog (packages/faults) into the simulator, for drills and the lab. The world applies
-// process, network, clock and sync faults. Any other is delivered to the simulated process, which injects it with the
-// same code as a real one. The tables of a drill's load do not exist here, so the leader of an unknown table is the
-// node that leads most partitions.
+// Injects the faults of the catalog (packages/faults) into the simulator, for drills (scripted fault experiments) and
+// the lab (the simulator in a browser). The simulated world applies process, network, clock and sync faults. Any other
+// is delivered to the simulated process, which injects it with the same code as a real one. The tables of a drill's
+// load do not exist here, so the leader of an unknown table is the node that leads most partitions.
 import type { DrillStep } from "@azimuth/drills/drill.ts";
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";

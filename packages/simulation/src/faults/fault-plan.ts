@@ -3,6 +3,7 @@
 // catalog (packages/faults) has the same name there, here followed by its target.
 import type { Random } from "@azimuth/foundation/random.ts";
 
+/** A `cut` is a network partition. A `swizzle` stalls the links of several nodes, then frees them in another order. */
 export const faultKinds = [
   "kill-node",
   "kill-zone",

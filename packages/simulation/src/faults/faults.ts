@@ -5,7 +5,7 @@
 // The nemesis never destroys more than the cluster guarantees to survive, so every violation is a bug: a disk is lost
 // or corrupted only while the cluster is fully replicated (attrition.ts, health.ts). Clocks jump by seconds, in some
 // runs by minutes, but no two are ever ten minutes apart, because the outcomes of transactions are kept for ten minutes
-// of wall-clock time (decision 7).
+// of wall-clock time (docs/decisions, number 7).
 import type { Random } from "@azimuth/foundation/random.ts";
 import { defaultZones } from "@azimuth/model/topology.ts";
 import { Attrition } from "./attrition.ts";
@@ -374,7 +374,7 @@ export class Nemesis {
       others.flatMap((outside) => [this.#cut(inside, outside), this.#cut(outside, inside)])));
   }
 
-  /** Clogs half of the nodes at random times, then unclogs them in another order. */
+  /** Clogs (stalls) the links of half of the nodes at random times, then unclogs them in another order. */
   #swizzle(nodes: readonly string[]): Undo {
     const { time } = this.#world;
     const chosen = this.#random.shuffle(nodes).slice(0, Math.ceil(nodes.length / 2));

@@ -1,6 +1,6 @@
-// Decides which rare but legal code paths a run forces (foundation/buggify.ts). A seed activates some of the sites, and
-// an active site fires with its own probability, from its own random stream, so that adding a site changes no other
-// choice. Each firing is counted as a rare state (coverage.ts).
+// Decides which rare but legal code paths a run forces (foundation/buggify.ts). A seed activates some of the sites (the
+// calls of `buggify` in the code), and an active site fires with its own probability, from its own random stream, so
+// that adding a site changes no other choice. Each firing is counted as a rare state (coverage.ts).
 import { assert } from "@azimuth/foundation/assert.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { Random } from "@azimuth/foundation/random.ts";

@@ -51,6 +51,7 @@ export class Splits {
     this.#operator.send({ operation: "StartSplit", partition: record.partition, at });
   }
 
+  /** Returns a random token (key hash) in the partition's range. */
   #anywhereIn({ firstToken, lastToken }: PartitionRecord): string {
     const first = tokenToNumber(firstToken);
     const size = tokenToNumber(lastToken) - first + 1n;

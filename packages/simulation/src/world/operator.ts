@@ -11,7 +11,7 @@ import type { Transport } from "@azimuth/rpc/transport.ts";
 import type { ProcessClock } from "./virtual-time.ts";
 
 export interface Operator {
-  /** Returns the latest map that the operator has received. */
+  /** Returns the latest cluster map that the operator has received. */
   map(): ClusterMap;
   /** Sends a command. `done` receives its outcome, or undefined if that is unknown. */
   send(command: ControlCommand, done?: (outcome: ControlOutcome | undefined) => void): void;

@@ -58,6 +58,7 @@ export interface NodeMachine {
   engineWatcher?: EngineWatcher;
   /** The running incarnation; undefined while the machine is off. */
   life: NodeLife | undefined;
+  /** The number of times that the process has started. */
   lives: number;
   /** Whether the node has been permanently removed from the cluster. */
   isRemoved: boolean;
@@ -74,7 +75,7 @@ export interface RouterMachine {
 }
 
 export class Region {
-  /** The store in which all nodes archive tables. No fault affects it. */
+  /** The store in which all nodes archive the snapshots and changes of tables. No fault affects it. */
   readonly archive: ObjectStore = createMemoryObjectStore();
   readonly nodes = new Map<string, NodeMachine>();
   readonly routers = new Map<string, RouterMachine>();
@@ -111,7 +112,8 @@ export class Region {
   }
 
   /**
-   * The founding nodes that others ask for the map when they start without one, except those that were switched off.
+   * The founding nodes that others ask for the cluster map when they start without one, except those that were switched
+   * off.
    */
   get foundersInService(): readonly string[] {
     return this.#founders.map(({ name }) => name).filter((name) => !this.#node(name).isRemoved);
@@ -348,7 +350,7 @@ export class Region {
   }
 }
 
-/** Picks limits that range from unbuffered writes, as behind a stalled disk, to the batches of a real node. */
+/** Picks limits that range from unbuffered writes, as with a stalled disk, to the batches of a real node. */
 function randomWriteBufferLimits(random: Random): WriteBufferLimits {
   return random.split("gathering").pick([
     { batchBytes: 1, batchMs: 1, sealedBatchesMax: 0 },

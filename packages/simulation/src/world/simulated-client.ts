@@ -110,7 +110,10 @@ function isThrottled(body: Record<string, unknown>): boolean {
   return /#(ProvisionedThroughputExceeded|Throttling)Exception$|#RequestLimitExceeded$/.test(String(body["__type"]));
 }
 
-/** The operations to which SDKs add a token, by which the ledger identifies all attempts of a call. */
+/**
+ * The operations to which SDKs add a ClientRequestToken, by which the transaction ledger identifies all attempts of a
+ * call.
+ */
 const takesToken: ReadonlySet<string> = new Set(["TransactWriteItems", "ExecuteTransaction"]);
 const idempotentOperations: ReadonlySet<string> = new Set([
   ...takesToken, "GetItem", "Query", "Scan", "BatchGetItem", "TransactGetItems", "DescribeTable", "ListTables",

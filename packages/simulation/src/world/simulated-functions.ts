@@ -1,4 +1,4 @@
-// Functions that the simulated routers can invoke, as they invoke HTTP addresses and modules in production. An
+// Lambda functions that the simulated routers can invoke, as they invoke HTTP addresses and modules in production. An
 // invocation takes time. The request may be lost, or the response after the function has run. A function also runs if
 // its router has crashed in the meantime.
 import type { FunctionInvoker } from "@azimuth/consumers/functions/function-invoker.ts";
@@ -28,7 +28,7 @@ export class SimulatedFunctions {
     this.#handlers.set(name, handler);
   }
 
-  /** Returns the invoker for one incarnation of a router. */
+  /** Returns the invoker for one router process, from its start to its crash. */
   invokerOf(clock: ProcessClock): FunctionInvoker {
     const handlers = this.#handlers;
     return {

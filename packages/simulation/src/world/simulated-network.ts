@@ -36,7 +36,9 @@ export const calmNetwork: NetworkConditions = {
   responseLossProbability: 0,
 };
 
-/** Returns the network's conditions: for each parameter, the worst of the given degradations and the calm network. */
+/**
+ * Returns the network's conditions: for each parameter, the worst of the given degradations and the fault-free network.
+ */
 export function worstOf(degradations: Iterable<Partial<NetworkConditions>>): NetworkConditions {
   const worst: { -readonly [Name in keyof NetworkConditions]: number } = { ...calmNetwork };
   for (const each of degradations) {
@@ -104,7 +106,7 @@ export class SimulatedNetwork {
     this.#toClients = random.split("to-clients");
   }
 
-  /** Returns the transport for one incarnation of a process. */
+  /** Returns the transport for one process, from its start to its crash. */
   transport(name: Address, clock: ProcessClock): Transport {
     let endpoint: Endpoint | undefined;
     return {
@@ -319,7 +321,9 @@ export class SimulatedNetwork {
   }
 }
 
-/** Drops the Raft messages of group 0, but keeps other groups' heartbeats in the same batch. */
+/**
+ * Drops the Raft messages of the control plane (Raft group 0), but keeps other groups' heartbeats in the same batch.
+ */
 function withoutControlPlane(message: WireMessage): WireMessage | undefined {
   if (message.kind === "raft") return message.group === controlGroup ? undefined : message;
   if (message.kind !== "heartbeats" || !message.beats.some((beat) => beat.group === controlGroup)) return message;

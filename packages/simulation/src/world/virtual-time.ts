@@ -144,7 +144,7 @@ function isBefore(left: TimedEvent, right: TimedEvent): boolean {
   return left.at < right.at || (left.at === right.at && left.sequence < right.sequence);
 }
 
-/** The clock of one incarnation of a process. */
+/** The clock of one process, from its start to its crash. */
 export class ProcessClock implements Clock {
   readonly #time: VirtualTime;
   /** Runs an event of this process and handles its exceptions: the world ends the process or the run. */

@@ -1,14 +1,15 @@
-// A simulated node's engine, which reports its writes to a watcher. Reading an engine takes virtual time and changes
-// its caches, so an observer that must not change the run, such as the lab, follows the writes instead.
+// A simulated node's storage engine, which reports its writes to a watcher. Reading an engine takes virtual time and
+// changes its caches, so an observer that must not change the run, such as the lab (the simulator in a browser),
+// follows the writes instead.
 import type { WriteOperation } from "@azimuth/storage/engine.ts";
 import type { MemoryEngineDisk } from "@azimuth/storage/memory-engine.ts";
 import { CachingEngine } from "@azimuth/storage/read-cache/caching-engine.ts";
 import type { BufferingEngine } from "@azimuth/storage/write-buffer/buffering-engine.ts";
 
 export interface EngineWatcher {
-  /** Is called when the node starts. The engine then holds exactly the disk's durable pairs. */
+  /** Called when the node starts. The engine then holds exactly the disk's durable key-value pairs. */
   opened(disk: MemoryEngineDisk): void;
-  /** Is called when reads begin to see the operations. Their memory may be reused afterwards. */
+  /** Called when reads begin to see the operations. Their memory may be reused afterwards. */
   written(operations: readonly WriteOperation[]): void;
 }
 

@@ -26,12 +26,16 @@ export interface ProcessSettings {
   /** The limits of a partition, and whether they are enforced. By default DynamoDB's limits are only metered. */
   readonly capacity?: SimulatedCapacity | undefined;
   readonly ttlSweepMs?: number;
+  /** The interval between deletions of expired idempotency records. */
   readonly recordSweepMs?: number;
   /** Whether routers check signatures, as in production. Simulated clients send none. */
   readonly authentication?: boolean;
   /** Returns the disk space that a node sees. Without it, nodes do not check their disk space. */
   readonly spaceOf?: (node: string) => DiskSpace;
-  /** Whether processes accept injected faults, as they do from a host agent (drill-faults.ts). */
+  /**
+   * Whether processes accept injected faults, as they do from the agent that supervises a real machine
+   * (drill-faults.ts).
+   */
   readonly acceptsFaults?: boolean;
 }
 
@@ -39,6 +43,7 @@ export interface ProcessSettings {
 export interface SimulatedCapacity {
   readonly capacity: "count" | "enforce";
   readonly partitionUnits: { readonly readUnits: number; readonly writeUnits: number };
+  /** The interval over which the traffic of a partition is measured. */
   readonly heatWindowMs: number;
   readonly colocatesLeaders?: boolean;
 }

@@ -1,7 +1,7 @@
 // The workload `recovery`: clients write items of a table with point-in-time recovery, singly and in transactions,
-// while one of them occasionally restores it. At the end the table's archive is read as of many timestamps, and the
-// restored tables are compared with it. Each must show what a strongly consistent read could have shown then, with
-// atomic transactions, and indexes that agree with their table.
+// while one of them occasionally restores it. At the end the table's archive (its snapshots and changes in the object
+// store) is read as of many timestamps, and the restored tables are compared with it. Each must show what a strongly
+// consistent read could have shown then, with atomic transactions, and indexes that agree with their table.
 import type { Client } from "../client.ts";
 import { lines, scanAll, type Attributes } from "../scan-all.ts";
 import { untilConverged } from "../until-converged.ts";
@@ -20,6 +20,7 @@ interface State {
   readonly restored: Map<string, number | undefined>;
   /** The table's id, which identifies its archive. */
   uuid: string;
+  /** The earliest restorable time, in milliseconds since 1970. */
   from: number;
   versions: number;
 }

@@ -28,6 +28,7 @@ export class TableCopy {
     this.#violated = violated;
   }
 
+  /** Checks a record and applies it to the copy. */
   take({ eventName, dynamodb }: CopiedRecord): void {
     const { Keys, OldImage, NewImage, SequenceNumber: sequence } = dynamodb;
     this.records++;

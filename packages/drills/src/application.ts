@@ -1,5 +1,5 @@
-// Runs the user's application for a drill: its setup, the application itself until the drill ends, and a shutdown that
-// is graceful first. It keeps the output for the report.
+// Runs the user's application for a drill (a fault experiment): its setup, the application itself until the drill ends,
+// and a shutdown that is graceful first. It keeps the output for the report.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import {
   commandText, exitText, lastLines, type CommandLine, type ProgramExit, type RunningProgram,

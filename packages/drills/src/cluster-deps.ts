@@ -1,4 +1,5 @@
-// Implements DrillDeps for a real cluster. The command line, the console and `startCluster()` use it.
+// Implements DrillDeps, the dependencies of a drill (a fault experiment), for a real cluster. The command line, the
+// console and `startCluster()` use it.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";

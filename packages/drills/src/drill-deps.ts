@@ -1,5 +1,5 @@
-// The dependencies of a running drill: fault injection, a DynamoDB endpoint, and the routers' request logs.
-// cluster-deps.ts implements them for a real cluster; tests use mocks.
+// The dependencies of a running drill (a fault experiment): fault injection, a DynamoDB endpoint, and the routers'
+// request logs. cluster-deps.ts implements them for a real cluster; tests use mocks.
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import type { StartApplication } from "./application.ts";

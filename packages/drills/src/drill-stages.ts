@@ -27,7 +27,7 @@ export function stepTitles({ steps }: Drill): readonly string[] {
   return steps.map(({ fault }) => `${describeFault(fault)}${fault.forMs ? ` for ${durationText(fault.forMs)}` : ""}`);
 }
 
-/** In a manual drill the user's faults are one stage. `now` is in milliseconds since 1970. */
+/** In a manual drill the user injects the faults, which form one stage. `now` is in milliseconds since 1970. */
 export function stagesOf(
   drill: Drill, { events, stepTimes }: DrillProgress, { now, isManual }: { now: number; isManual: boolean },
 ): readonly DrillStage[] {

@@ -1,5 +1,5 @@
-// The result of a drill. verdict/build-verdict.ts computes it, the files in report/ render it as text, HTML and JUnit
-// XML, and legacy-names.ts turns it into the JSON report.
+// The result of a drill (a fault experiment). verdict/build-verdict.ts computes it, the files in report/ render it as
+// text, HTML and JUnit XML, and legacy-names.ts turns it into the JSON report.
 import type { ApplicationResult } from "./application.ts";
 import type { Drill } from "./drill.ts";
 import type { TimedEvent } from "./drill-events.ts";
@@ -32,12 +32,13 @@ export interface DrillVerdict {
   readonly times: DrillTimes;
   readonly faults: readonly InjectedFault[];
   readonly stats: CallStats;
-  /** Findings that certainly happened and changed data. */
+  /** Bugs of the application that certainly happened and changed data. */
   readonly findings: readonly Finding[];
   /** Findings that only look suspicious. */
   readonly warnings: readonly Finding[];
   /** Null if the drill did not run the application. */
   readonly application: ApplicationResult | null;
+  /** The checks of the database itself, such as linearizability. */
   readonly guarantees: readonly Guarantee[];
   readonly assertions: readonly AssertionResult[];
   readonly timeline: readonly TimeBucket[];

@@ -14,10 +14,11 @@ export interface Drill {
   readonly setup?: string | undefined;
   /** The application, which the drill starts and stops. A drill has either this or `load`. */
   readonly run?: CommandLine | undefined;
-  /** The application is a job that may exit with 0 before the drill ends. */
+  /** Whether the application is a job that may exit with 0 before the drill ends. */
   readonly mayExit?: boolean | undefined;
   /** The seed of probabilistic faults and of the built-in load; random by default. */
   readonly seed?: number | undefined;
+  /** The findings (detected bugs of the application) that are left out of the verdict. */
   readonly ignore?: readonly IgnoreRule[] | undefined;
   /** How long the steady state is measured before the first step. */
   readonly steadyMs: number;

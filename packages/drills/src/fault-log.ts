@@ -1,5 +1,6 @@
-// Keeps the list of the faults that were active during a drill, and from when to when, for its verdict. The drill adds
-// its own faults. Faults from a button, a command or a test are found by polling the cluster.
+// Keeps the list of the faults that were active during a drill (a fault experiment), and from when to when, for its
+// verdict. The drill adds its own faults. Faults from the console, a command or a test are found by polling the
+// cluster.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";

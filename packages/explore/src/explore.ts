@@ -94,9 +94,9 @@ class Exploration {
     } catch (error) {
       if (!(error instanceof BaselineOutdated)) throw error;
       // The setup may have written timestamps, such as a lease, that have grown old during the search.
-      if (this.#request.setup === undefined || this.#baseline?.profile.mode.runsSetup === true) throw unstable();
+      if (this.#request.setup === undefined || this.#baseline?.profile.mode.runsSetup === true) throw flakyError();
       await this.#searchWith(runner, { ...mode, runsSetup: true }).catch((again: unknown) => {
-        throw again instanceof BaselineOutdated ? unstable() : again;
+        throw again instanceof BaselineOutdated ? flakyError() : again;
       });
     }
   }
@@ -131,8 +131,8 @@ class Exploration {
       },
     });
     this.#search = search;
-    const helpers = Array.from({ length: Math.min(jobs, search.total) - 1 }, () => this.#addJob(search, runner));
-    const results = await Promise.allSettled([search.work(runner), ...helpers].map((job) =>
+    const otherJobs = Array.from({ length: Math.min(jobs, search.total) - 1 }, () => this.#addJob(search, runner));
+    const results = await Promise.allSettled([search.work(runner), ...otherJobs].map((job) =>
       job.catch((error: unknown) => {
         search.abandon();
         throw error;
@@ -223,7 +223,7 @@ class Exploration {
   }
 }
 
-function unstable(): ExploreError {
+function flakyError(): ExploreError {
   return new ExploreError("The command or the check began to fail without any fault. It is flaky, or it keeps state " +
     "outside DynamoDB that --setup must reset.");
 }

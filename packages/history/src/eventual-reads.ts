@@ -26,7 +26,7 @@ export function checkEventualReads(operations: Iterable<Operation>): Verdict {
   for (const [key, group] of byKey) {
     count += group.length;
     const reads = group.filter((operation) => operation.f === "read" && operation.outcome === "ok");
-    for (const anomaly of [...unfounded(group, reads), ...backward(group)]) {
+    for (const anomaly of [...findUnwrittenReads(group, reads), ...findNonMonotonicReads(group)]) {
       anomalies.push(key === "" ? anomaly : { ...anomaly, key });
     }
   }
@@ -34,7 +34,7 @@ export function checkEventualReads(operations: Iterable<Operation>): Verdict {
 }
 
 /** Finds reads of a value that was never written, or not yet. */
-function unfounded(operations: readonly Operation[], reads: readonly Operation[]): Anomaly[] {
+function findUnwrittenReads(operations: readonly Operation[], reads: readonly Operation[]): Anomaly[] {
   const writesByVersion = new Map<number, Operation[]>();
   for (const write of operations) {
     if (write.f !== "write") continue;
@@ -62,7 +62,7 @@ function unfounded(operations: readonly Operation[], reads: readonly Operation[]
 }
 
 /** Finds reads that returned an older version than their replica had returned or acknowledged before. */
-function backward(operations: readonly Operation[]): Anomaly[] {
+function findNonMonotonicReads(operations: readonly Operation[]): Anomaly[] {
   const anomalies: Anomaly[] = [];
   const byReplica = new Map<string, Operation[]>();
   for (const operation of operations) {

@@ -38,8 +38,8 @@ export function explainAsSvg(anomaly: Anomaly): string {
   const rowsBottom = titleHeight + timeline.rows.length * rowHeight;
   const explanationLines = wrap(anomaly.explanation, Math.floor((width - 2 * margin) / letterWidth));
   const height = rowsBottom + 44 + explanationLines.length * lineHeight + margin / 2;
-  const place = placer(gutter, width - margin);
-  const arrows = drawArrows(anomaly, timeline, place);
+  const positionOf = positioner(gutter, width - margin);
+  const arrows = drawArrows(anomaly, timeline, positionOf);
   const title = anomaly.key === undefined ? anomaly.kind : `${anomaly.kind} on ${anomaly.key}`;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${round(width)} ${round(height)}" ` +
@@ -51,7 +51,7 @@ export function explainAsSvg(anomaly: Anomaly): string {
     `<text class="title" x="${margin}" y="34">${escapeXml(title)}</text>`,
     ...rowsOf(timeline, gutter, width),
     ...arrows.map(({ path }) => path),
-    ...timeline.boxes.map((box) => drawBox(box, place)),
+    ...timeline.boxes.map((box) => drawBox(box, positionOf)),
     ...arrows.map(({ text }) => text),
     horizontal("axis", gutter, width - margin, rowsBottom + 6),
     `<text class="label" x="${margin}" y="${rowsBottom + 10}">time</text>`,
@@ -62,14 +62,14 @@ export function explainAsSvg(anomaly: Anomaly): string {
   ].join("\n");
 }
 
-interface Place {
+interface Position {
   readonly left: number;
   readonly right: number;
   readonly middle: number;
 }
 
 /** Returns a function that positions a box. A box with an unknown outcome extends to the right edge. */
-function placer(gutter: number, edge: number): (box: Box) => Place {
+function positioner(gutter: number, edge: number): (box: Box) => Position {
   return (box) => ({
     left: gutter + box.left * characterWidth,
     right: box.isOpen ? edge : gutter + box.right * characterWidth,
@@ -89,8 +89,8 @@ function horizontal(kind: string, from: number, to: number, y: number): string {
   return `<line class="${kind}" x1="${round(from)}" x2="${round(to)}" y1="${y}" y2="${y}"/>`;
 }
 
-function drawBox(box: Box, place: (box: Box) => Place): string {
-  const { left, right, middle } = place(box);
+function drawBox(box: Box, positionOf: (box: Box) => Position): string {
+  const { left, right, middle } = positionOf(box);
   const top = middle - boxHeight / 2;
   const culprit = box.isCulprit ? " culprit" : "";
   const shape = box.isOpen
@@ -107,20 +107,20 @@ interface Arrow {
   readonly text: string;
 }
 
-function drawArrows(anomaly: Anomaly, timeline: Timeline, place: (box: Box) => Place): Arrow[] {
+function drawArrows(anomaly: Anomaly, timeline: Timeline, positionOf: (box: Box) => Position): Arrow[] {
   const boxById = new Map(timeline.boxes.map((box) => [box.operation.id, box]));
   return (anomaly.because ?? []).flatMap(({ from, to, label }, at) => {
     const [first, second] = [boxById.get(from.id), boxById.get(to.id)];
     if (first === undefined || second === undefined || first === second) return [];
-    return [drawArrow(place(first), place(second), label, at)];
+    return [drawArrow(positionOf(first), positionOf(second), label, at)];
   });
 }
 
 /** An arrow for time order leads from a box's end to another's start; other arrows connect their middles. */
-function drawArrow(from: Place, to: Place, label: string, number: number): Arrow {
+function drawArrow(from: Position, to: Position, label: string, number: number): Arrow {
   const isTime = label === "real time" || label === "process";
   const offset = (number % 2 === 0 ? -0.5 : 0.5) * arrowSpread;
-  const pointOf = (one: Place): number => {
+  const pointOf = (one: Position): number => {
     const middle = (one.left + Math.min(one.right, one.left + 40 * characterWidth)) / 2;
     return Math.max(one.left + 6, Math.min(one.right - 6, middle + offset));
   };

@@ -25,7 +25,7 @@ export class HistoryRecorder {
   readonly #now: () => number;
   readonly #observe: ((event: HistoryEvent) => void) | undefined;
   /** The number of unknown outcomes of each client. */
-  readonly #livesByClient = new Map<Process, number>();
+  readonly #timeoutsByClient = new Map<Process, number>();
 
   /** `now` returns milliseconds; `observe` receives each event as it is recorded. */
   constructor(now: () => number, observe?: (event: HistoryEvent) => void) {
@@ -35,8 +35,8 @@ export class HistoryRecorder {
 
   /** `client` must have no other operation open. */
   invoke(client: Process, f: string, value: unknown, key?: string): OpenOperation {
-    const life = this.#livesByClient.get(client) ?? 0;
-    const process = life === 0 ? client : `${client}'${life + 1}`;
+    const timeouts = this.#timeoutsByClient.get(client) ?? 0;
+    const process = timeouts === 0 ? client : `${client}'${timeouts + 1}`;
     const keyPart = key === undefined ? {} : { key };
     const record = (type: HistoryEvent["type"], eventValue: unknown, error?: string): void => {
       const errorPart = error === undefined ? {} : { error };
@@ -50,7 +50,7 @@ export class HistoryRecorder {
     const end = (type: "ok" | "fail" | "info", eventValue: unknown, error?: string): void => {
       assert(open, `${f} of ${client} ended twice`);
       open = false;
-      if (type === "info") this.#livesByClient.set(client, life + 1);
+      if (type === "info") this.#timeoutsByClient.set(client, timeouts + 1);
       record(type, eventValue, error);
     };
     record("invoke", value);

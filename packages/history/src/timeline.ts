@@ -31,7 +31,7 @@ const boxesMax = 40;
 export function layOut(anomaly: Anomaly): Timeline {
   const byInvocation = anomaly.operations.toSorted((one, other) => one.invokeIndex - other.invokeIndex);
   const operations = byInvocation.slice(-boxesMax);
-  const positions = place(operations, (operation) => labelOf(operation, anomaly).length + 4);
+  const positions = columnsOf(operations, (operation) => labelOf(operation, anomaly).length + 4);
   const width = Math.max(0, ...positions.values()) + 6;
   const rows: string[] = [];
   /** For each row, where its last box ends. */
@@ -64,7 +64,7 @@ function labelOf(operation: Operation, anomaly: Anomaly): string {
 }
 
 /** Assigns a column to every event, in order, far enough from the operation's start for its label to fit. */
-function place(operations: readonly Operation[], widthOf: (operation: Operation) => number): Map<number, number> {
+function columnsOf(operations: readonly Operation[], widthOf: (operation: Operation) => number): Map<number, number> {
   const eventIndexes = new Set<number>();
   for (const { invokeIndex, returnIndex } of operations) {
     eventIndexes.add(invokeIndex);

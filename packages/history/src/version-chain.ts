@@ -236,10 +236,11 @@ function unexplainedRejections(chain: Chain): Anomaly[] {
     const { from } = inputOf(refused);
     const current = bounds[from - 1];
     if (from > bounds.length) continue;
-    const arrived = from === 0 ? -Infinity : (current?.latest?.returnIndex ?? Infinity);
+    const currentFrom = from === 0 ? -Infinity : (current?.latest?.returnIndex ?? Infinity);
     const next = bounds[from];
-    const left = next === undefined ? (firstTryFrom.get(from) ?? Infinity) : next.earliest?.invokeIndex ?? -Infinity;
-    if (arrived >= refused.invokeIndex || left <= refused.returnIndex) continue;
+    const currentUntil =
+      next === undefined ? (firstTryFrom.get(from) ?? Infinity) : next.earliest?.invokeIndex ?? -Infinity;
+    if (currentFrom >= refused.invokeIndex || currentUntil <= refused.returnIndex) continue;
     const witnesses = [current?.latest, next?.earliest].filter((operation) => operation !== undefined);
     anomalies.push({
       kind: "unexplained-refusal",

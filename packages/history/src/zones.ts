@@ -104,14 +104,14 @@ function extend(cluster: Cluster, read: Operation): void {
 }
 
 /** A failed write constrains nothing, nor does an unread write with an unknown outcome. */
-function counts(cluster: Cluster): boolean {
+function constrainsOrder(cluster: Cluster): boolean {
   return cluster.reads > 0 || cluster.write?.outcome === "ok";
 }
 
 function conflicts(clusters: readonly Cluster[]): Anomaly[] {
   const anomalies: Anomaly[] = [];
-  const counting = clusters.filter(counts);
-  const forward = counting.filter((one) => one.firstReturn < one.lastInvoke);
+  const constraining = clusters.filter(constrainsOrder);
+  const forward = constraining.filter((one) => one.firstReturn < one.lastInvoke);
   forward.sort((one, other) => one.firstReturn - other.firstReturn);
   /** For each prefix of the forward zones, the one that ends last. */
   const reaching: Cluster[] = [];
@@ -120,7 +120,7 @@ function conflicts(clusters: readonly Cluster[]): Anomaly[] {
     if (furthest !== undefined && zone.firstReturn < furthest.lastInvoke) anomalies.push(conflict(furthest, zone));
     reaching.push(furthest !== undefined && furthest.lastInvoke > zone.lastInvoke ? furthest : zone);
   }
-  for (const zone of counting) {
+  for (const zone of constraining) {
     if (zone.firstReturn < zone.lastInvoke) continue;
     const around = reaching[countBefore(forward, zone.lastInvoke) - 1];
     if (around !== undefined && zone.firstReturn < around.lastInvoke) anomalies.push(conflict(around, zone));

@@ -1,5 +1,5 @@
-// Adds a node to the plan of a running local cluster, or removes one. The other processes keep their arguments except
-// for the list of nodes. They keep running, and read the new list when they are next restarted.
+// Adds a node to the plan (cluster.json) of a running local cluster, or removes one. The other processes keep their
+// arguments except for the list of nodes. They keep running, and read the new list when they are next restarted.
 import { join } from "node:path";
 import type { ProcessSpec } from "@azimuth/host-agent/processes.ts";
 import { assert } from "@azimuth/foundation/assert.ts";

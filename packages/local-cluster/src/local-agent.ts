@@ -1,5 +1,5 @@
-// Controls the host agent of a local cluster: starts it, queries its processes and sends it commands. The agent keeps
-// running after the command that started it has exited.
+// Controls the host agent of a local cluster, which supervises all its other processes: starts it, queries its
+// processes and sends it commands. The agent keeps running after the command that started it has exited.
 import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { join, parse } from "node:path";

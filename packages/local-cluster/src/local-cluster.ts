@@ -1,7 +1,7 @@
-// Starts and stops a local cluster: three zones of storage nodes, routers and a console. One host agent owns these
-// processes and keeps running after this one exits. A start succeeds when the cluster serves clients, whether it
-// started every process, found them running or repaired the cluster. Tests use the same functions with free ports and
-// their own directory.
+// Starts and stops a local cluster: three zones of storage nodes, routers and a console. One supervisor, the host
+// agent, owns these processes and keeps running after this one exits. A start succeeds when the cluster serves clients,
+// whether it started every process, found them running or repaired the cluster. Tests use the same functions with free
+// ports and their own directory.
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -42,7 +42,9 @@ export interface StartOptions extends ClusterOptions {
   readonly notify?: (message: string) => void;
   /** The folder that contains services/, if it is not this installation. Tests put dummy services there. */
   readonly sources?: string;
-  /** Runs the agent of a plan in this process instead of a new one (single-process/start-single-process.ts). */
+  /**
+   * Runs the agent of a planned cluster in this process instead of a new one (single-process/start-single-process.ts).
+   */
   readonly embed?: (cluster: LocalCluster) => Promise<EmbeddedAgent>;
 }
 
@@ -65,14 +67,14 @@ export interface StartedCluster {
 }
 
 const pollMs = 15;
-/** A cluster in this process is asked without a connection, which costs almost nothing. */
+/** A cluster in this process is polled without a connection, which costs almost nothing. */
 const embeddedPollMs = 2;
 const shutdownMs = 60_000;
 const defaultQuietMs = 120_000;
 /** How long a start leaves injected faults in place, to see whether the cluster serves clients despite them. */
 const faultGraceMs = 5_000;
 const portTries = 4;
-/** The settings that the processes inherit as environment variables, and that the plan must therefore record. */
+/** The settings that the processes inherit as environment variables, and that cluster.json must therefore record. */
 const inheritedFlags = {
   "strict-tls": { kind: "text" }, "strict-signatures": { kind: "boolean" }, "tls-cert": { kind: "text" },
   login: { kind: "text" },

@@ -1,5 +1,5 @@
-// Reads and writes the files of a local cluster's directory: cluster.json (the plan of the last start),
-// credentials (an AWS shared-credentials file, readable by its owner only), pids, and logs.
+// Reads and writes the files of a local cluster's directory: cluster.json (the processes and ports of the last start,
+// called its plan), credentials (an AWS shared-credentials file, readable by its owner only), pids, and logs.
 import {
   chmodSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync,
 } from "node:fs";

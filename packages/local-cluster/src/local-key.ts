@@ -1,5 +1,5 @@
-// Finds, checks and remembers the key of a local cluster. Its directory keeps only the path of the key's file, in
-// `key-reference`, where nodes and routers look it up.
+// Finds, checks and remembers the encryption key of a local cluster. Its directory keeps only the path of the key's
+// file, in `key-reference`, where nodes and routers look it up.
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import {
@@ -25,7 +25,7 @@ export function rejectEncryptionInMemory(running: LocalCluster | undefined): voi
   throw new ClusterError("This cluster was started with --in-memory, so it has no data on disk to encrypt.");
 }
 
-/** Applies `keyFile` at a start. Only a new cluster is encrypted, because an existing archive would stay plain. */
+/** Applies `keyFile` at a start. Only a new cluster is encrypted, because existing backups would stay unencrypted. */
 export function settleKeyOfStart(spec: KeySpec): void {
   const { directory, keyFile } = spec;
   if (keyFile !== undefined && nodeFolders(directory).length > 0 && !hasKey(directory)) {
@@ -36,7 +36,8 @@ export function settleKeyOfStart(spec: KeySpec): void {
 }
 
 /**
- * Checks that the key decrypts all encrypted data, or throws a ClusterError. Creates a missing key for a plain cluster.
+ * Checks that the key decrypts all encrypted data, or throws a ClusterError. Creates a missing key for an unencrypted
+ * cluster.
  */
 export function settleKey({ directory, keyFile, notify }: KeySpec): void {
   const known = keyFileOf(directory);
@@ -54,7 +55,8 @@ export function settleKey({ directory, keyFile, notify }: KeySpec): void {
     }
     const key = file === undefined ? undefined : readClusterKey(file);
     for (const folder of nodeFolders(directory)) readDataKey(folder, key);
-    // The archive is encrypted as soon as a key is named, before any node has a data key that could verify it.
+    // The archive (of backups) is encrypted as soon as a key is given, before any node has a data key that could verify
+    // it.
     const isOther = known !== undefined && !nodeFolders(directory).some(hasDataKey) &&
       Buffer.compare(readClusterKey(known).key, key!.key) !== 0;
     if (isOther) throw new KeyProblem(`${directory} is being encrypted with the key in ${known}.`);

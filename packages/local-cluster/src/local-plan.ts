@@ -1,6 +1,6 @@
 // Plans a local cluster: gives each process of a topology its loopback ports and its paths in the data directory. The
-// plan is saved there as cluster.json. The host agent starts the processes from it, and the `azimuth` command finds the
-// cluster by it. process-specs.ts builds the command lines.
+// plan is saved there as cluster.json. The host agent (the supervisor) starts the processes from it, and the `azimuth`
+// command finds the cluster by it. process-specs.ts builds the command lines.
 import { join } from "node:path";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
 import type { ProcessSpec } from "@azimuth/host-agent/processes.ts";
@@ -12,7 +12,7 @@ import { membersOf, serviceSpecs, type Deployment, type ServiceSpec } from "./pr
 
 export const localHost = "127.0.0.1";
 const everyHost = "0.0.0.0";
-/** The folder in the data directory in which tables are archived without `--archive`, and its bucket name. */
+/** The folder in the data directory in which backups are stored without `--archive`, and its bucket name. */
 export const archiveFolder = "archive";
 export const defaultArchiveBucket = "azimuth-archive";
 

@@ -1,7 +1,7 @@
-// Finds and kills the processes of a local cluster that outlived their host agent. They hold the cluster's ports and
-// data directories, so `azimuth start` and `azimuth stop` kill them first when no agent responds (local-cluster.ts).
-// The system may have reused a recorded process ID, so a process is killed only if it has the command line with which
-// it was started.
+// Finds and kills the processes of a local cluster that outlived their supervisor, the host agent. They hold the
+// cluster's ports and data directories, so `azimuth start` and `azimuth stop` kill them first when no agent responds
+// (local-cluster.ts). The system may have reused a recorded process ID, so a process is killed only if it has the
+// command line with which it was started.
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ const pollMs = 10;
 export async function killOrphans(directory: string, cluster: LocalCluster): Promise<readonly string[]> {
   const ended: string[] = [];
   for (const { name, pid } of recordedPids(directory)) {
-    // A hung agent holds its port too. The path of its plan identifies it as this cluster's.
+    // A hung agent holds its port too. The path of its cluster.json identifies it as this cluster's.
     const words = name === agentName
       ? ["--manifest", join(directory, "cluster.json")]
       : cluster.processes.find((process) => process.name === name)?.arguments;

@@ -27,7 +27,7 @@ export interface Deployment {
   /** Locates the node at a position in the topology. */
   locateNode(index: number): NodeLocation;
   locateRouter(index: number): RouterLocation;
-  /** Additional arguments that tell nodes and routers where the key and the archive are. */
+  /** Additional arguments that tell nodes and routers where the encryption key and the archive of backups are. */
   readonly storageArguments: readonly string[];
   readonly console: { readonly listen: string; readonly agent: string; readonly plan: string };
 }

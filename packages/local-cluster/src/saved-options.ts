@@ -1,5 +1,6 @@
-// Reads from cluster.json the options with which a local cluster was last started, and merges the remembered ones into
-// a new start. Plans of older versions have no `options`, so theirs are recovered from the processes' arguments.
+// Reads from cluster.json the options with which a local cluster was last started, and merges those that carry over
+// (`remembered`) into a new start. The files of older versions have no `options`, so theirs are recovered from the
+// processes' arguments.
 import { clusterOptions, type ClusterOptions } from "@azimuth/operator/options.ts";
 import { flagsOf } from "@azimuth/operator/options/declaration.ts";
 import { parseRows } from "@azimuth/operator/options/parse-options.ts";
@@ -28,7 +29,10 @@ export function withRememberedOptions(options: ClusterOptions, last: LocalCluste
   return { ...options, ...Object.fromEntries(remembered), ...archiveLocation(options, saved) };
 }
 
-/** Keeps the location of a remembered archive. With another one, the cluster would list backups it cannot restore. */
+/**
+ * Keeps the location of a remembered archive (the bucket for backups). With another one, the cluster would list backups
+ * it cannot restore.
+ */
 function archiveLocation(options: ClusterOptions, { archive, buckets, s3Endpoint }: ClusterOptions): ClusterOptions {
   if (archive === undefined || options.archive !== undefined) return {};
   const folder = new Map(Object.entries(buckets ?? {})).get(archive);

@@ -13,6 +13,7 @@ export class UnusableDirectory extends ClusterError {}
 
 /** The error for a process that exited unexpectedly. */
 export class ProcessEnded extends ClusterError {
+  /** Whether the process exited because another program had taken its port. */
   readonly lostPort: boolean;
 
   constructor(message: string, logFile: string, output: string) {

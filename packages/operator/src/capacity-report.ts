@@ -106,10 +106,10 @@ export async function collectCapacity(
   const keys = ofRouters.flatMap((body) => listAt(body, "keys") as readonly HotKey[]);
   const partitions = ofNodes.flatMap((body) => listAt(body, "groups").flatMap(usageOfReplica));
   return {
-    tables: sumsBy(usages, ({ table, index = "" }) => `${table}/${index}`, addTables),
-    keys: sumsBy(keys, ({ table, key }) => `${table} ${key}`, addKeys)
+    tables: sumsByKey(usages, ({ table, index = "" }) => `${table}/${index}`, addTables),
+    keys: sumsByKey(keys, ({ table, key }) => `${table} ${key}`, addKeys)
       .toSorted((left, right) => right.requests - left.requests),
-    partitions: sumsBy(partitions, ({ partition }) => String(partition), addPartitions),
+    partitions: sumsByKey(partitions, ({ partition }) => String(partition), addPartitions),
     problems: problems.toSorted(),
   };
 }
@@ -126,13 +126,15 @@ function usageOfReplica(group: unknown): readonly PartitionUsage[] {
 }
 
 /** Sums the values that have the same key, and returns the sums sorted by key. */
-function sumsBy<One>(all: readonly One[], nameOf: (one: One) => string, add: (a: One, b: One) => One): readonly One[] {
-  const byName = new Map<string, One>();
+function sumsByKey<Value>(
+  all: readonly Value[], keyOf: (one: Value) => string, add: (a: Value, b: Value) => Value,
+): readonly Value[] {
+  const byKey = new Map<string, Value>();
   for (const one of all) {
-    const before = byName.get(nameOf(one));
-    byName.set(nameOf(one), before === undefined ? one : add(before, one));
+    const before = byKey.get(keyOf(one));
+    byKey.set(keyOf(one), before === undefined ? one : add(before, one));
   }
-  return [...byName].toSorted(([left], [right]) => left.localeCompare(right, "en", { numeric: true }))
+  return [...byKey].toSorted(([left], [right]) => left.localeCompare(right, "en", { numeric: true }))
     .map(([, sum]) => sum);
 }
 

@@ -1,6 +1,7 @@
-// Collects a ClusterStatus: queries every agent, node and router concurrently, each with a timeout, and combines the
-// responses. A process that does not respond is part of the result and not an error, because the status exists to show
-// what is broken. Responses are read field by field, so that a process of another version cannot break the view.
+// Collects a ClusterStatus: queries every host agent (each machine's supervisor), node and router concurrently, each
+// with a timeout, and combines the responses. A process that does not respond is part of the result and not an error,
+// because the status exists to show what is broken. Responses are read field by field, so that a process of another
+// version cannot break the view.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { AgentReport } from "./agent-commands.ts";
 import type { FetchJson } from "./http.ts";
@@ -197,14 +198,17 @@ function partitionViews(responses: readonly StatusResponse[], cuts: Cuts): reado
   return views.toSorted(byTableAndRange);
 }
 
-/** Sorts by table and token range, so that the halves of a split are adjacent. The control plane comes first. */
+/**
+ * Sorts by table and key range (token range), so that the halves of a split are adjacent. The control plane comes
+ * first.
+ */
 function byTableAndRange(left: PartitionView, right: PartitionView): number {
   const place = ({ table, firstToken }: PartitionView): string => `${table ?? ""} ${firstToken ?? ""}`;
   if (place(left) === place(right)) return left.group - right.group;
   return place(left) < place(right) ? -1 : 1;
 }
 
-/** One node's report on one group, with the revision of that node's cluster map. */
+/** One node's report on one Raft group, with the version of that node's cluster map. */
 interface Report {
   readonly member: Member;
   readonly group: unknown;

@@ -1,5 +1,5 @@
-// Detects network partitions from what each process reports about its connections. A partition leaves every process
-// running, and the console has its own route to each zone, so only the processes themselves notice it.
+// Detects network partitions (cuts) from what each process reports about its connections. A partition leaves every
+// process running, and the console has its own route to each zone, so only the processes themselves notice it.
 //
 // When one zone loses all others, they lose it too. Only the zone that lost the most others is shown as cut off.
 //
@@ -26,7 +26,10 @@ export interface Cuts {
   cutOffFrom(name: string): readonly string[];
 }
 
-/** "fresh" is a link that broke so recently that other processes may not have noticed their own broken links. */
+/**
+ * "whole" is a working link. "fresh" is one that broke so recently that other processes may not have noticed their own
+ * broken links.
+ */
 type Link = "cut" | "fresh" | "whole" | "unknown";
 
 interface Peer {

@@ -1,5 +1,5 @@
-// The HTTP server of the console and the host agent: node:http around an HttpHandler, with limits on the size and
-// duration of requests. Malformed input gets an error status and a one-sentence message.
+// The HTTP server of the console and the host agent (each machine's supervisor): node:http around an HttpHandler, with
+// limits on the size and duration of requests. Malformed input gets an error status and a one-sentence message.
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { type Address, formatAddress, parseAddress } from "@azimuth/foundation/address.ts";

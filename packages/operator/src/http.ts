@@ -1,6 +1,6 @@
-// The types that the admin APIs of the agent and the console share, and the responses that reject cross-site requests
-// from a web page in the operator's browser. foundation's operators-port.ts recognises such requests. In addition, a
-// request that changes something must be JSON, which another site cannot send without a CORS preflight.
+// The types that the admin APIs of the host agent and the console share, and the responses that reject cross-site
+// requests from a web page in the operator's browser. foundation's operators-port.ts recognises such requests. In
+// addition, a request that changes something must be JSON, which another site cannot send without a CORS preflight.
 import { findForeign, operatorsPorts } from "@azimuth/foundation/operators-port.ts";
 
 export interface HttpRequest {

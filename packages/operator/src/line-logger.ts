@@ -1,5 +1,5 @@
-// A logger without a library, for the programs whose start would wait for one: the host agent, the console and the
-// single-process cluster. Its lines have the same form as those of foundation's winston-logger.ts.
+// A logger without a library, for the programs whose start would be slowed by loading one: the host agent, the console
+// and the single-process cluster. Its lines have the same form as those of foundation's winston-logger.ts.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { stackOf, unexpectedMessage, type LogFields, type Logger } from "@azimuth/foundation/logger.ts";
 import type { LogLevel, WinstonLoggerConfig } from "@azimuth/foundation/winston-logger.ts";

@@ -38,7 +38,7 @@ export async function requestNodeAction(
   return failure(502, `${node.name} stopped responding (${result.reason}); it may have forwarded the request.`);
 }
 
-/** Returns 200 with `{ nodes: [{ name, zone, state, copies, moving, holdsControl }] }`, from any node's map. */
+/** Returns 200 with `{ nodes: [{ name, zone, state, copies, moving, holdsControl }] }`, from any node's cluster map. */
 export async function listCopies(fetchJson: FetchJson, sources: NodeSources): Promise<HttpReply> {
   const node = await firstHealthy(fetchJson, sources);
   if (node === undefined) return noResponse;

@@ -179,7 +179,10 @@ export type OptionDeclarations = typeof declarations;
 export type OptionName = keyof OptionDeclarations;
 export type ClusterOption = OptionRow<OptionName>;
 
-/** Validated start options. An option that is omitted has its remembered value or its default. */
+/**
+ * Validated start options. An option that is omitted has the value of the previous start, if it is `remembered`, or its
+ * default.
+ */
 export type ClusterOptions = { readonly [Name in OptionName]?: ValueOf<OptionDeclarations[Name]> | undefined };
 
 /** All start options, in the order of the help. */

@@ -1,5 +1,6 @@
-// The record that a router keeps of each request: the client, the operation, its timing and its result. Drills and the
-// console read these records from the router's admin API, to check or show an application's traffic:
+// The record that a router keeps of each request: the client, the operation, its timing and its result. Drills (fault
+// experiments) and the console read these records from the router's admin API, to check or show an application's
+// traffic:
 //
 //   GET  /requests?after=17&limit=1000        → RecordedRequests: the records after number 17, in order. There may be
 //                                               more: repeat the call with the last number

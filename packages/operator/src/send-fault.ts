@@ -1,5 +1,6 @@
-// Sends fault requests to the host agents and merges their lists. An agent knows only its own processes, so this file
-// resolves the affected processes, the other side of a network fault, and the node that leads a table.
+// Sends fault requests to the host agents (the supervisors of each machine's processes) and merges their lists. An
+// agent knows only its own processes, so this file resolves the affected processes, the other side of a network fault,
+// and the node that leads a table.
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { definitionOf, isEligible, isNetworkFault, mergeFaults } from "@azimuth/faults/fault-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";

@@ -7,7 +7,7 @@ import type { Member } from "./members.ts";
 export interface SplitOptions {
   readonly nodes: readonly Member[];
   readonly partition: unknown;
-  /** The first token of the second half, or a prefix of it. The default is the middle of the partition. */
+  /** The first token (key hash) of the second half, or a prefix of it. The default is the middle of the partition. */
   readonly at: unknown;
   /** The timeout of a node's health check. */
   readonly healthTimeoutMs: number;

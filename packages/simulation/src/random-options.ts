@@ -97,14 +97,14 @@ const slowSyncMs = 20;
 const smallBatchBytes = 2000;
 
 /** The choices for the number of calls in a run, assuming zero latency. An actual run makes fewer. */
-const callsAimedAt = [1500, 1500, 1500, 2000, 2000, 4000];
+const callCountTargets = [1500, 1500, 1500, 2000, 2000, 4000];
 
 export function randomOptions(random: Random, request: DrawRequest): RandomOptions {
-  const generated = drawAll(random, request.scenario);
+  const generated = generateAll(random, request.scenario);
   const { workloads = generated.workloads, loadMs } = request;
   // A long run is valuable for its faults, so spread the same number of calls over all of it.
   const spreadMs =
-    (workloads.length * generated.clientsPerWorkload * loadMs) / random.split("calls").pick(callsAimedAt);
+    (workloads.length * generated.clientsPerWorkload * loadMs) / random.split("calls").pick(callCountTargets);
   // A deduplicated retry is never throttled, so the table's limit could not be measured.
   const recognisesRetries = generated.recognisesRetries && !workloads.includes("metered-writes");
   const thinkMeanMs = Math.max(generated.thinkMeanMs, spreadMs);
@@ -121,7 +121,7 @@ function withUsableLog(generated: RandomOptions): RandomOptions {
   return { ...generated, replication: { ...replication, appendBatchBytesMax: smallBatchBytes } };
 }
 
-function drawAll(random: Random, scenario: string): RandomOptions {
+function generateAll(random: Random, scenario: string): RandomOptions {
   // Use separate random streams, so that adding a workload does not change any seed's cluster.
   const choosing = random.split("workloads");
   const chosen = randomWorkloads(choosing);
@@ -204,10 +204,10 @@ function randomReplicationLimits(random: Random): Partial<ReplicationLimits> {
     logBytesMax: [2000, 100_000],
   };
   const generated: Record<string, number> = {};
-  const eagerness = random.pick([0, 0.15, 0.4]);
+  const overrideProbability = random.pick([0, 0.15, 0.4]);
   for (const [name, values] of Object.entries(choices)) {
     const value = random.pick(values as readonly number[]);
-    if (random.chance(eagerness)) generated[name] = value;
+    if (random.chance(overrideProbability)) generated[name] = value;
   }
   return generated as Partial<ReplicationLimits>;
 }

@@ -141,8 +141,8 @@ class Run {
     const setUp = Promise.all(this.#loads.map(({ workload, context }) => workload.setUp(context)));
     await within(world, setUpLimitMs, setUp, "the tables are not usable");
     const { steps = [] } = this.#options;
-    const isCalm = this.#generated.faults.kinds.length === 0 && steps.length === 0;
-    if (isCalm && this.#hasGenerousLimits()) this.#expectNoFailures();
+    const isFaultFree = this.#generated.faults.kinds.length === 0 && steps.length === 0;
+    if (isFaultFree && this.#hasGenerousLimits()) this.#expectNoFailures();
     this.#drillFaults.start(steps);
     const nemesis = new Nemesis(world, operator, this.#random.split("nemesis"), this.#generated.faults);
     this.#nemesis = nemesis;
@@ -207,12 +207,12 @@ class Run {
   #reportVerdict(name: string, history: HistoryRecorder, verdict: Verdict): void {
     if (verdict.verdict === "unknown") this.#undecided.push(`${name}: ${verdict.explanation}`);
     if (verdict.verdict !== "violated") return;
-    for (const anomaly of verdict.anomalies) this.#keep(name, history, anomaly);
+    for (const anomaly of verdict.anomalies) this.#keepAnomaly(name, history, anomaly);
     this.violated(`${name}: ${explainVerdictAsText(verdict)}`);
   }
 
   /** Records a violation that a workload found, with a diagram of the operations involved. */
-  #found(name: string, history: HistoryRecorder, what: string, shownBy: readonly (OpenOperation | undefined)[]): void {
+  #reportViolation(name: string, history: HistoryRecorder, what: string, shownBy: readonly (OpenOperation | undefined)[]): void {
     const ids = new Set(shownBy.map((open) => open?.index));
     const operations = ids.size === 0 ? [] : history.operations().filter(({ id }) => ids.has(id));
     const kept = this.#anomaliesByWorkload.get(name)?.length ?? 0;
@@ -222,11 +222,11 @@ class Run {
     const isOfOneKey = key !== undefined && operations.every((operation) => operation.key === key);
     const of = isOfOneKey ? { key } : {};
     const anomaly: Anomaly = { kind: name, ...of, explanation: `${what}.`, operations, culprit };
-    this.#keep(name, history, anomaly);
+    this.#keepAnomaly(name, history, anomaly);
     this.violated(`${name}: ${what}\n${explainAsText({ ...anomaly, explanation: "" })}`);
   }
 
-  #keep(name: string, history: HistoryRecorder, anomaly: Anomaly): void {
+  #keepAnomaly(name: string, history: HistoryRecorder, anomaly: Anomaly): void {
     const kept = this.#anomaliesByWorkload.get(name) ?? [];
     this.#anomaliesByWorkload.set(name, kept);
     kept.push(anomaly);
@@ -276,7 +276,7 @@ class Run {
       isStopped: () => this.#stopped,
       serveFunction: (name, handler) => world.functions.serve(name, handler),
       think: () => world.sleep(-Math.log(1 - thinking.next()) * this.#generated.thinkMeanMs),
-      violated: (what, ...shownBy) => this.#found(workload.name, history, what, shownBy),
+      violated: (what, ...shownBy) => this.#reportViolation(workload.name, history, what, shownBy),
       reportVerdict: (verdict) => this.#reportVerdict(workload.name, history, verdict),
       itemsAt: (table, timestamp) => archivedItems(world.archive, table, timestamp),
     };
@@ -300,8 +300,8 @@ class Run {
 
   #zoneToLeaveDown(nemesis: Nemesis, operator: Operator): number {
     const { zoneLeftDown } = this.#generated;
-    const isWhole = zoneLeftDown !== 0 && !nemesis.isDamaged && isFullyReplicated(this.#world, operator);
-    return isWhole && canDoWithout(operator, `az-${zoneLeftDown}`) ? zoneLeftDown : 0;
+    const isReplicated = zoneLeftDown !== 0 && !nemesis.isDamaged && isFullyReplicated(this.#world, operator);
+    return isReplicated && canDoWithout(operator, `az-${zoneLeftDown}`) ? zoneLeftDown : 0;
   }
 
   /** Ends all faults, except that one zone may stay down. */

@@ -45,13 +45,13 @@ export function createBankWorkload(): Workload {
 
   function step(client: Client, account: string, transfer: Transfer, kind: "debit" | "credit") {
     const isDebit = kind === "debit";
-    const notes = isDebit ? "#out" : "#in";
+    const idSet = isDebit ? "#out" : "#in";
     return client.call("UpdateItem", {
       TableName: table,
       Key: { id: { S: account } },
-      UpdateExpression: `SET balance = balance ${isDebit ? "-" : "+"} :amount ADD ${notes} :note`,
+      UpdateExpression: `SET balance = balance ${isDebit ? "-" : "+"} :amount ADD ${idSet} :note`,
       ConditionExpression: isDebit ? "balance >= :amount" : "NOT contains(#in, :id)",
-      ExpressionAttributeNames: { [notes]: isDebit ? "out" : "in" },
+      ExpressionAttributeNames: { [idSet]: isDebit ? "out" : "in" },
       ExpressionAttributeValues: {
         ":amount": { N: String(transfer.amount) },
         ":note": { SS: [transfer.id] },
@@ -102,8 +102,8 @@ export function createBankWorkload(): Workload {
   }
 
   function halfDoneIn(seen: ReadonlyMap<string, Seen>): readonly Transfer[] {
-    const has = (account: string, notes: "in" | "out", id: string): boolean =>
-      seen.get(account)?.account?.[notes]?.SS.includes(id) === true;
+    const has = (account: string, idSet: "in" | "out", id: string): boolean =>
+      seen.get(account)?.account?.[idSet]?.SS.includes(id) === true;
     return transfers.filter(({ id, from, to }) => has(from, "out", id) && !has(to, "in", id));
   }
 

@@ -66,12 +66,14 @@ export function createDialectsWorkload(): Workload {
     const chosen = random.shuffle(free).slice(0, random.between(1, batchMax));
     const written = new Map(chosen.map((at) => [at, random.chance(0.7) ? ++versions : undefined]));
     const uncertain = new Set<number>();
-    let left = chosen.map((at) => entryOf(owner, at, written.get(at)));
-    while (left.length > 0) {
-      const result = await client.call("BatchWriteItem", { RequestItems: { [table]: left } });
-      if (result.kind === "ok") left = (result.body["UnprocessedItems"] as Record<string, typeof left>)[table] ?? [];
-      if (result.kind !== "unreachable") for (const entry of left) uncertain.add(placeOf(entry));
-      if (left.length > 0) await context.time.sleep(50);
+    let unprocessed = chosen.map((at) => entryOf(owner, at, written.get(at)));
+    while (unprocessed.length > 0) {
+      const result = await client.call("BatchWriteItem", { RequestItems: { [table]: unprocessed } });
+      if (result.kind === "ok") {
+        unprocessed = (result.body["UnprocessedItems"] as Record<string, typeof unprocessed>)[table] ?? [];
+      }
+      if (result.kind !== "unreachable") for (const entry of unprocessed) uncertain.add(sortKeyOf(entry));
+      if (unprocessed.length > 0) await context.time.sleep(50);
     }
     for (const [at, version] of written) owner.elements.set(at, { version, isFinal: uncertain.has(at) });
   }
@@ -183,12 +185,12 @@ async function scans(context: WorkloadContext, client: Client, { name }: Owner):
 async function batches(context: WorkloadContext, client: Client, { name }: Owner): Promise<readonly Item[]> {
   const found: Item[] = [];
   const Keys = Array.from({ length: elements }, (_, at) => keyOf(name, at));
-  let left: Body = { [table]: { Keys, ConsistentRead: true } };
-  while (Object.keys(left).length > 0) {
-    const result = await client.call("BatchGetItem", { RequestItems: left });
+  let unprocessed: Body = { [table]: { Keys, ConsistentRead: true } };
+  while (Object.keys(unprocessed).length > 0) {
+    const result = await client.call("BatchGetItem", { RequestItems: unprocessed });
     if (result.kind === "ok") {
       found.push(...((result.body["Responses"] as Record<string, readonly Item[]>)[table] ?? []));
-      left = result.body["UnprocessedKeys"] as Body;
+      unprocessed = result.body["UnprocessedKeys"] as Body;
     } else await context.time.sleep(50);
   }
   return found;
@@ -209,6 +211,6 @@ function entryOf({ name }: Owner, at: number, version: number | undefined): Entr
   return { PutRequest: { Item: { ...Key, version: { N: String(version) } } } };
 }
 
-function placeOf({ PutRequest, DeleteRequest }: Entry): number {
+function sortKeyOf({ PutRequest, DeleteRequest }: Entry): number {
   return Number((PutRequest?.Item ?? DeleteRequest!.Key).at.N);
 }

@@ -85,9 +85,9 @@ export function createExpiryWorkload(): Workload {
     async check(context) {
       await untilGone(context);
       for (const slot of all) await readSlot(context, context.clients[0] as Client, slot);
-      const truth = await scanAll(context, { TableName: table, ConsistentRead: true });
-      await checkIndex(context, { IndexName: localIndex, ConsistentRead: true }, truth);
-      await checkIndex(context, { IndexName: globalIndex }, truth);
+      const tableItems = await scanAll(context, { TableName: table, ConsistentRead: true });
+      await checkIndex(context, { IndexName: localIndex, ConsistentRead: true }, tableItems);
+      await checkIndex(context, { IndexName: globalIndex }, tableItems);
     },
   };
 }
@@ -190,7 +190,7 @@ async function change(context: WorkloadContext, client: Client, slot: Slot): Pro
     const attributes = { ...rest, token, ...(value === undefined ? {} : { [timeAttribute]: value }) };
     slot.item = { attributes, expires, since, write: open };
   } else if (result.kind === "unknown") slot.abandon();
-  else if (result.kind === "refused" && result.type === conditionFailed) isGone(context, slot, open);
+  else if (result.kind === "refused" && result.type === conditionFailed) recordAbsent(context, slot, open);
 }
 
 async function readSlot(context: WorkloadContext, client: Client, slot: Slot): Promise<void> {
@@ -199,7 +199,7 @@ async function readSlot(context: WorkloadContext, client: Client, slot: Slot): P
   record(context, open, result, (body) => itemOf(body) ?? null);
   if (result.kind !== "ok") return;
   const found = itemOf<Attributes>(result.body);
-  if (found === undefined) return isGone(context, slot, open);
+  if (found === undefined) return recordAbsent(context, slot, open);
   const [seen] = lines([found]);
   const { item } = slot;
   if (item === undefined) return context.violated(`${slot.name} came back: ${seen}`, slot.gone, open);
@@ -208,7 +208,7 @@ async function readSlot(context: WorkloadContext, client: Client, slot: Slot): P
 }
 
 /** Records that the item was found absent, and checks that it could have expired. */
-function isGone(context: WorkloadContext, slot: Slot, seen: OpenOperation): void {
+function recordAbsent(context: WorkloadContext, slot: Slot, seen: OpenOperation): void {
   const { item } = slot;
   slot.item = undefined;
   slot.gone = seen;
@@ -234,9 +234,9 @@ async function untilGone(context: WorkloadContext): Promise<void> {
   }
 }
 
-async function checkIndex(context: WorkloadContext, index: object, truth: readonly Attributes[]): Promise<void> {
+async function checkIndex(context: WorkloadContext, index: object, tableItems: readonly Attributes[]): Promise<void> {
   const deadline = context.time.now() + goneLimitMs;
-  const wanted = lines(truth).join("\n");
+  const wanted = lines(tableItems).join("\n");
   for (;;) {
     const found = lines(await scanAll(context, { TableName: table, ...index })).join("\n");
     if (found === wanted) return;

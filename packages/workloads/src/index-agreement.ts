@@ -14,21 +14,21 @@ const table = "indexed";
 const items = 24;
 const partitionKeys = 6;
 const groups = 4;
-const queries = 0.2;
+const queryShare = 0.2;
 const stepsPerSearch = 4;
 /** Virtual time from the end of the faults within which global indexes must have been created and have caught up. */
 const agreementLimitMs = 30_000;
 
-interface IndexOfTest {
+interface TestedIndex {
   readonly name: string;
   /** An item is in the index if it has this attribute. */
   readonly attribute: string;
   readonly consistent: boolean;
 }
 
-const local: IndexOfTest = { name: "byAmount", attribute: "amount", consistent: true };
-const global: IndexOfTest = { name: "byGroup", attribute: "group", consistent: false };
-const added: IndexOfTest = { name: "byColour", attribute: "colour", consistent: false };
+const local: TestedIndex = { name: "byAmount", attribute: "amount", consistent: true };
+const global: TestedIndex = { name: "byGroup", attribute: "group", consistent: false };
+const added: TestedIndex = { name: "byColour", attribute: "colour", consistent: false };
 
 export function createIndexAgreementWorkload(): Workload {
   let versions = 0;
@@ -38,7 +38,7 @@ export function createIndexAgreementWorkload(): Workload {
     async run(context, client, number) {
       for (let step = 0; !context.isStopped(); step++) {
         if (number === 0 && step === 5) await addIndex(client);
-        if (context.random.chance(queries)) await query(context, client);
+        if (context.random.chance(queryShare)) await query(context, client);
         else await write(context, client, ++versions);
         if (step % stepsPerSearch === 1) await searchMeanwhile(context, client, table);
         await context.think();
@@ -46,9 +46,9 @@ export function createIndexAgreementWorkload(): Workload {
     },
     async check(context) {
       await untilActive(context);
-      const truth = await scanAll(context, { TableName: table, ConsistentRead: true });
-      for (const index of [local, global, added]) await checkIndex(context, index, truth);
-      await checkVectors(context, table, truth, agreementLimitMs);
+      const tableItems = await scanAll(context, { TableName: table, ConsistentRead: true });
+      for (const index of [local, global, added]) await checkIndex(context, index, tableItems);
+      await checkVectors(context, table, tableItems, agreementLimitMs);
       context.reportVerdict(checkEventualReads(context.history.operations().flatMap(readsOf)));
     },
   };
@@ -170,10 +170,12 @@ async function untilActive(context: WorkloadContext): Promise<void> {
   }
 }
 
-async function checkIndex(context: WorkloadContext, index: IndexOfTest, truth: readonly Attributes[]): Promise<void> {
+async function checkIndex(
+  context: WorkloadContext, index: TestedIndex, tableItems: readonly Attributes[],
+): Promise<void> {
   const { name, attribute, consistent } = index;
   const needed = name === global.name ? [attribute, "amount"] : [attribute];
-  const wanted = lines(truth.filter((item) => needed.every((each) => item[each] !== undefined)));
+  const wanted = lines(tableItems.filter((item) => needed.every((each) => item[each] !== undefined)));
   const deadline = context.time.now() + (consistent ? 0 : agreementLimitMs);
   for (;;) {
     const found = lines(await scanAll(context, { TableName: table, IndexName: name, ConsistentRead: consistent }));

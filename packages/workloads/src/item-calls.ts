@@ -131,7 +131,7 @@ function generateCondition({ random, keys, seen }: CallSource): ItemCondition | 
   return { equals: { [name]: value } };
 }
 
-function generateNames({ random }: CallSource): readonly string[] | undefined {
+function generateProjection({ random }: CallSource): readonly string[] | undefined {
   return random.chance(0.4) ? random.shuffle(attributes).slice(0, random.between(1, 2)) : undefined;
 }
 
@@ -205,25 +205,25 @@ function readPart(key: string, only: readonly string[] | undefined): Part {
 }
 
 /** Converts an item that was read, whole or projected, into the model's form. */
-function shown(item: Attributes | undefined, key: string, only: readonly string[] | undefined): ItemState {
+function toModelItem(item: Attributes | undefined, key: string, only: readonly string[] | undefined): ItemState {
   if (only === undefined) return wholeItem(item, key);
   return item === undefined ? null : plainValues(item);
 }
 
 function generateGet(source: CallSource): ItemCall {
   const key = source.keys[0] as string;
-  const only = generateNames(source);
+  const only = generateProjection(source);
   const bindings = new Placeholders();
   const projection = only === undefined ? {} : { ProjectionExpression: projectionText(only, bindings) };
   const request = { TableName: table, Key: encodeKey(key), ConsistentRead: true, ...projection, ...bindings.members() };
   const endsOf = ({ Item }: Record<string, unknown>): readonly PartEnd[] =>
-    [{ kind: "ok", output: shown(Item as Attributes | undefined, key, only) }];
+    [{ kind: "ok", output: toModelItem(Item as Attributes | undefined, key, only) }];
   return { target: "GetItem", request, parts: [readPart(key, only)], endsOf, returnsItemOnFailure: false };
 }
 
 function generateQuery(source: CallSource): ItemCall {
   const key = source.keys[0] as string;
-  const only = generateNames(source);
+  const only = generateProjection(source);
   const condition = generateCondition(source);
   const filter = condition?.exists === undefined ? condition : undefined;
   const bindings = new Placeholders();
@@ -238,7 +238,7 @@ function generateQuery(source: CallSource): ItemCall {
   const { f, input } = readPart(key, only);
   const parts = [{ key, f, input: filter === undefined ? input : withCondition(input ?? {}, filter) }];
   const endsOf = ({ Items }: Record<string, unknown>): readonly PartEnd[] =>
-    [{ kind: "ok", output: onlyOne(Items as Attributes[], (item) => shown(item, key, only)) }];
+    [{ kind: "ok", output: onlyOne(Items as Attributes[], (item) => toModelItem(item, key, only)) }];
   return { target: "Query", request, parts, endsOf, returnsItemOnFailure: false };
 }
 
@@ -249,7 +249,7 @@ function onlyOne<Result>(items: readonly Attributes[], read: (item: Attributes |
 
 function generateBatchGet(source: CallSource): ItemCall {
   const { keys } = source;
-  const only = generateNames(source);
+  const only = generateProjection(source);
   const bindings = new Placeholders();
   const projection = only === undefined ? {} : { ProjectionExpression: projectionText(["id", ...only], bindings) };
   const wanted = { Keys: keys.map(encodeKey), ConsistentRead: true, ...projection, ...bindings.members() };
@@ -277,7 +277,7 @@ interface GeneratedStatement {
 
 function generateWriteStatement(source: CallSource, key: string): GeneratedStatement {
   const { random } = source;
-  const about = { ...source, keys: [key] };
+  const sourceForKey = { ...source, keys: [key] };
   const text = new StatementText(random.chance(0.5));
   const returnsItemOnFailure = random.chance(0.5);
   const choice = random.next();
@@ -286,19 +286,19 @@ function generateWriteStatement(source: CallSource, key: string): GeneratedState
     text.add(`INSERT INTO ${table} VALUE `).addItem(key, input.item);
     return { part: { key, f: "put", input }, text, returnsItemOnFailure: false, outputOf: () => ({}) };
   }
-  const generated = generateCondition(about);
-  const asked = generated?.exists === undefined ? generated : undefined;
+  const generated = generateCondition(sourceForKey);
+  const whereCondition = generated?.exists === undefined ? generated : undefined;
   if (choice < 0.75) {
-    const input = { ...generateChange(source, false), condition: { ...asked, exists: true } };
-    text.add(`UPDATE ${table}`).addChange(input).addWhere(key, asked);
+    const input = { ...generateChange(source, false), condition: { ...whereCondition, exists: true } };
+    text.add(`UPDATE ${table}`).addChange(input).addWhere(key, whereCondition);
     const forms = { ALL_OLD: "ALL OLD", ALL_NEW: "ALL NEW", UPDATED_OLD: "MODIFIED OLD", UPDATED_NEW: "MODIFIED NEW" };
     const returning = random.pick([undefined, ...Object.entries(forms)]);
     if (returning !== undefined) text.add(` RETURNING ${returning[1]} *`);
     const outputOf = (item: Attributes | undefined): object => outputFor(returning?.[0] ?? "NONE", item, key);
     return { part: { key, f: "update", input }, text, returnsItemOnFailure, outputOf };
   }
-  const input = asked === undefined ? {} : { condition: { ...asked, orAbsent: true as const } };
-  text.add(`DELETE FROM ${table}`).addWhere(key, asked);
+  const input = whereCondition === undefined ? {} : { condition: { ...whereCondition, orAbsent: true as const } };
+  text.add(`DELETE FROM ${table}`).addWhere(key, whereCondition);
   const returns = random.pick(["NONE", "ALL_OLD"]);
   if (returns !== "NONE") text.add(" RETURNING ALL OLD *");
   return {
@@ -307,10 +307,12 @@ function generateWriteStatement(source: CallSource, key: string): GeneratedState
 }
 
 function generateSelect(source: CallSource, key: string): GeneratedStatement {
-  const only = generateNames(source);
+  const only = generateProjection(source);
   const text = new StatementText(source.random.chance(0.5));
   text.add(`SELECT ${only === undefined ? "*" : only.join(", ")} FROM ${table}`).addWhere(key, undefined);
-  return { part: readPart(key, only), text, returnsItemOnFailure: false, outputOf: (item) => shown(item, key, only) };
+  return {
+    part: readPart(key, only), text, returnsItemOnFailure: false, outputOf: (item) => toModelItem(item, key, only),
+  };
 }
 
 function statement({ part: only, text, returnsItemOnFailure, outputOf }: GeneratedStatement): ItemCall {

@@ -32,14 +32,14 @@ const watchersPauseMs = 120;
 /** The share of a client's requests that go to the item assigned to it. */
 const ownItemShare = 0.8;
 
-interface Place {
+interface Slot {
   key: string;
   writes: number;
   unknowns: number;
 }
 
 export function createItemsWorkload(): Workload {
-  const places: Place[] = [];
+  const slots: Slot[] = [];
   const used: string[] = [];
   const seen = new Map<string, ItemState>();
   let tokens = 0;
@@ -47,14 +47,14 @@ export function createItemsWorkload(): Workload {
   /** Returns distinct keys. The client's own key usually comes first. */
   function chooseKeys({ random }: WorkloadContext, own: number): readonly string[] {
     for (let number = 0; number < itemsAtATime; number++) {
-      const place = places[number];
-      if (place !== undefined && place.writes < writesPerItem && place.unknowns < unknownsPerItem) continue;
+      const slot = slots[number];
+      if (slot !== undefined && slot.writes < writesPerItem && slot.unknowns < unknownsPerItem) continue;
       const key = `item-${used.length}`;
       used.push(key);
-      places[number] = { key, writes: 0, unknowns: 0 };
+      slots[number] = { key, writes: 0, unknowns: 0 };
     }
-    const shuffled = random.shuffle(places.map(({ key }) => key));
-    const first = random.chance(ownItemShare) ? (places[own] as Place).key : (shuffled[0] as string);
+    const shuffled = random.shuffle(slots.map(({ key }) => key));
+    const first = random.chance(ownItemShare) ? (slots[own] as Slot).key : (shuffled[0] as string);
     return [first, ...shuffled.filter((key) => key !== first)].slice(0, random.between(2, itemsPerBatchMax));
   }
 
@@ -76,11 +76,11 @@ export function createItemsWorkload(): Workload {
   }
 
   function finish(open: OpenOperation, { key, f, input }: Part, end: PartEnd | "failed"): void {
-    const place = places.find((each) => each.key === key);
+    const slot = slots.find((each) => each.key === key);
     if (end === "failed") return open.fail();
-    if (place !== undefined && f !== "read" && end.kind !== "refused") place.writes++;
+    if (slot !== undefined && f !== "read" && end.kind !== "refused") slot.writes++;
     if (end.kind === "unknown") {
-      if (place !== undefined && f !== "read") place.unknowns++;
+      if (slot !== undefined && f !== "read") slot.unknowns++;
       return open.info();
     }
     const returned = end.output as ItemOutput | undefined;

@@ -22,10 +22,10 @@ const measuredMs = 40_000;
 /**
  * The tolerated excess of all routers together (docs/guides/capacity.md), plus burst capacity and requests in flight.
  */
-const shareOver = 1.05;
-const secondsOver = 3;
+const excessFactor = 1.05;
+const excessSeconds = 3;
 /** The least share of the capacity that must be used. Throttled writes back off, so some of it may stay unused. */
-const shareTaken = 0.7;
+const usedShareMin = 0.7;
 
 const readUnits = 1000;
 const provisioned = (writeUnits: number) => ({
@@ -76,8 +76,8 @@ export function createMeteredWritesWorkload(): Workload {
       }
     }));
     const seconds = measuredMs / 1000;
-    const most = measuredUnits * (seconds * shareOver + secondsOver) + clients.length;
-    const least = measuredUnits * seconds * shareTaken;
+    const most = measuredUnits * (seconds * excessFactor + excessSeconds) + clients.length;
+    const least = measuredUnits * seconds * usedShareMin;
     if (admitted <= most && admitted >= least) return;
     violated(`${admitted} writes were admitted in ${seconds} s, of a table that has ${measuredUnits} a second`);
   }

@@ -31,15 +31,15 @@ export function createRegistersWorkload(conditional: boolean): Workload {
   let lastValue = 0;
   const seen = new Map<string, string | null>();
 
-  async function one(context: WorkloadContext, client: Client, reads: number): Promise<void> {
+  async function runOperation(context: WorkloadContext, client: Client, readShare: number): Promise<void> {
     const { random, history } = context;
-    if (reads < readsOfReaders) operations++;
+    if (readShare < readsOfReaders) operations++;
     const generation = Math.floor(operations / (operationsPerKey * keysAtATime));
     const key = `${name}-${generation}-${random.integer(keysAtATime)}`;
     const Key = { id: { S: key } };
     const value = String(++lastValue);
     const choice = random.next();
-    if (choice < reads) {
+    if (choice < readShare) {
       const open = history.invoke(client.name, "read", null, key);
       const result = await client.call("GetItem", { TableName: name, Key, ConsistentRead: true });
       record(context, open, result, valueOf);
@@ -68,7 +68,7 @@ export function createRegistersWorkload(conditional: boolean): Workload {
     async run(context, client, number) {
       const isReader = number % 2 === 0;
       while (!context.isStopped()) {
-        await one(context, client, isReader ? readsOfReaders : readsOfWriters);
+        await runOperation(context, client, isReader ? readsOfReaders : readsOfWriters);
         await (isReader ? context.time.sleep(readersPauseMs) : context.think());
       }
     },

@@ -12,19 +12,19 @@ import { type Workload, type WorkloadContext } from "./workload.ts";
 const itemsPerTable = 6;
 const waitPollMs = 60;
 
-interface Called {
+interface CompletedCall {
   readonly open: OpenOperation;
   /** The response; undefined unless the call is known to have succeeded. */
   readonly body: Record<string, unknown> | undefined;
 }
 
-interface Held {
+interface TableItem {
   readonly id: { readonly S: string };
   /** Counts the client's tables, to tell this one from an earlier one of the same name. */
   readonly life: { readonly N: string };
 }
 
-const itemsIn = (body: Record<string, unknown>): readonly Held[] => body["Items"] as readonly Held[];
+const itemsIn = (body: Record<string, unknown>): readonly TableItem[] => body["Items"] as readonly TableItem[];
 
 export function createTablesWorkload(): Workload {
   /** Names that some request may still create or delete. */
@@ -40,7 +40,7 @@ export function createTablesWorkload(): Workload {
   ): Promise<boolean> {
     const open = history.invoke(client.name, target === "CreateTable" ? "create" : "drop", name, name);
     const result = await client.call(target, { TableName: name, ...input });
-    note(open, result, () => name);
+    recordResult(open, result, () => name);
     if (result.kind === "unknown") tainted.add(name);
     if (result.kind === "refused") violated(`${target} of ${name}: ${result.type}: ${result.message}`, open);
     return result.kind === "ok";
@@ -71,18 +71,18 @@ export function createTablesWorkload(): Workload {
 
   async function use(context: WorkloadContext, client: Client, name: string, life: number): Promise<void> {
     const { violated } = context;
-    const call = async (f: string, value: unknown, target: string, input: object): Promise<Called> => {
+    const call = async (f: string, value: unknown, target: string, input: object): Promise<CompletedCall> => {
       const open = context.history.invoke(client.name, f, value, name);
       const result = await client.call(target, { TableName: name, ...input });
-      note(open, result, f === "scan" ? (body) => itemsIn(body).map(({ id }) => id.S) : () => value);
+      recordResult(open, result, f === "scan" ? (body) => itemsIn(body).map(({ id }) => id.S) : () => value);
       const rejection = result.kind === "refused" ? `${result.type}: ${result.message}` : undefined;
       if (rejection !== undefined) violated(`${target} on the active ${name}: ${rejection}`, open);
       return { open, body: result.kind === "ok" ? result.body : undefined };
     };
-    const scan = (): Promise<Called> => call("scan", null, "Scan", { ConsistentRead: true });
+    const scan = (): Promise<CompletedCall> => call("scan", null, "Scan", { ConsistentRead: true });
     const before = await scan();
-    const held = before.body?.["Count"] ?? 0;
-    if (held !== 0) violated(`the new table ${name} holds ${String(held)} items`, before.open);
+    const itemCount = before.body?.["Count"] ?? 0;
+    if (itemCount !== 0) violated(`the new table ${name} holds ${String(itemCount)} items`, before.open);
     const acknowledged = new Map<string, OpenOperation>();
     for (let item = 0; item < itemsPerTable && !context.isStopped(); item++) {
       const id = `item-${item}`;
@@ -135,7 +135,9 @@ export function createTablesWorkload(): Workload {
 }
 
 /** Records the result. A rejection is a violation, which the caller reports. */
-function note(open: OpenOperation, result: CallResult, valueOf: (body: Record<string, unknown>) => unknown): void {
+function recordResult(
+  open: OpenOperation, result: CallResult, valueOf: (body: Record<string, unknown>) => unknown,
+): void {
   switch (result.kind) {
     case "ok":
       return open.ok(valueOf(result.body));

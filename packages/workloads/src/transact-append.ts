@@ -40,29 +40,30 @@ export function createTransactAppendWorkload(): Workload {
     const open = context.history.invoke(client.name, "txn", steps);
     const TransactItems = steps.map(([, key, value]) => ({ Update: appendTo(key, value) }));
     const token = context.random.chance(0.5) ? { ClientRequestToken: `append-${last}` } : {};
-    end(context, open, await client.call("TransactWriteItems", { TransactItems, ...token }), () => steps);
+    recordResult(context, open, await client.call("TransactWriteItems", { TransactItems, ...token }), () => steps);
   }
 
   async function appendAlone(context: WorkloadContext, client: Client): Promise<void> {
     const [key] = choose(context, 1) as [string];
     const steps = [["append", key, ++last]] as const;
     const open = context.history.invoke(client.name, "txn", steps);
-    end(context, open, await client.call("UpdateItem", appendTo(key, last)), () => steps);
+    recordResult(context, open, await client.call("UpdateItem", appendTo(key, last)), () => steps);
   }
 
   async function read(context: WorkloadContext, client: Client, keys: readonly string[]): Promise<boolean> {
     const open = context.history.invoke(client.name, "txn", keys.map((key) => ["r", key, null]));
-    const TransactItems = keys.map((key) => ({ Get: at(key) }));
+    const TransactItems = keys.map((key) => ({ Get: locationOf(key) }));
     const result = await client.call("TransactGetItems", { TransactItems });
-    end(context, open, result, (body) => (body as unknown as TransactGetResponse).Responses.map(({ Item }, position) =>
-      ["r", keys[position], elementsOf(Item)]));
+    recordResult(context, open, result, (body) =>
+      (body as unknown as TransactGetResponse).Responses.map(({ Item }, position) =>
+        ["r", keys[position], elementsOf(Item)]));
     return result.kind === "ok";
   }
 
   async function readAlone(context: WorkloadContext, client: Client, key: string): Promise<void> {
     const open = context.history.invoke(client.name, "txn", [["r", key, null]]);
-    const result = await client.call("GetItem", { ...at(key), ConsistentRead: true });
-    end(context, open, result, (body) => [["r", key, elementsOf(itemOf<ListItem>(body))]]);
+    const result = await client.call("GetItem", { ...locationOf(key), ConsistentRead: true });
+    recordResult(context, open, result, (body) => [["r", key, elementsOf(itemOf<ListItem>(body))]]);
   }
 
   return {
@@ -89,13 +90,13 @@ export function createTransactAppendWorkload(): Workload {
 }
 
 /** Returns the table and key of a list. Neighbouring lists are stored in different tables. */
-function at(key: string): { TableName: string; Key: { id: { S: string } } } {
+function locationOf(key: string): { TableName: string; Key: { id: { S: string } } } {
   return { TableName: tables[Number(key.at(-1)) % tables.length] as string, Key: { id: { S: key } } };
 }
 
 function appendTo(key: string, value: number): object {
   return {
-    ...at(key),
+    ...locationOf(key),
     UpdateExpression: "SET elements = list_append(if_not_exists(elements, :empty), :new)",
     ExpressionAttributeValues: { ":empty": { L: [] }, ":new": { L: [{ N: String(value) }] } },
   };
@@ -106,7 +107,7 @@ function elementsOf(item: ListItem | undefined): readonly number[] {
 }
 
 /** Records the result. A transaction conflict is an expected error, after which nothing was applied. */
-function end(
+function recordResult(
   context: WorkloadContext,
   open: Open,
   result: CallResult,

@@ -29,7 +29,7 @@ interface Transfer {
 const balancesIn = (body: Record<string, unknown>): readonly number[] =>
   (body as unknown as TransactGetResponse).Responses.map(({ Item }) => Number(Item?.balance?.N));
 
-const names = Array.from({ length: accounts }, (_, number) => ({
+const accountKeys = Array.from({ length: accounts }, (_, number) => ({
   TableName: tables[number % tables.length] as string,
   Key: { id: { S: `account-${number}` } },
 }));
@@ -40,13 +40,13 @@ export function createTransfersWorkload(): Workload {
 
   async function transfer(context: WorkloadContext, client: Client): Promise<void> {
     const { random, history } = context;
-    const [from, to] = random.shuffle(names) as [(typeof names)[number], (typeof names)[number]];
+    const [from, to] = random.shuffle(accountKeys) as [(typeof accountKeys)[number], (typeof accountKeys)[number]];
     const id = `transfer-${++transfers}`;
     const amount = { N: String(random.between(1, 60)) };
     const value = { id, from: from.Key.id.S, to: to.Key.id.S, amount: amount.N };
     const open = history.invoke(client.name, "transfer", value);
     known.set(id, { open, done: undefined });
-    const update = (account: (typeof names)[number], sign: "+" | "-") => ({
+    const update = (account: (typeof accountKeys)[number], sign: "+" | "-") => ({
       Update: {
         ...account,
         UpdateExpression: `SET balance = balance ${sign} :amount`,
@@ -64,13 +64,13 @@ export function createTransfersWorkload(): Workload {
     const TransactItems = random.shuffle([update(from, "-"), update(to, "+"), receipt]);
     const token = random.chance(0.5) ? { ClientRequestToken: id } : {};
     const result = await client.call("TransactWriteItems", { TransactItems, ...token });
-    known.set(id, { open, done: note(context, open, result, () => value) });
+    known.set(id, { open, done: recordResult(context, open, result, () => value) });
   }
 
   async function readTogether(context: WorkloadContext, client: Client): Promise<boolean> {
     const open = context.history.invoke(client.name, "read-all", null);
-    const result = await client.call("TransactGetItems", { TransactItems: names.map((name) => ({ Get: name })) });
-    note(context, open, result, balancesIn);
+    const result = await client.call("TransactGetItems", { TransactItems: accountKeys.map((name) => ({ Get: name })) });
+    recordResult(context, open, result, balancesIn);
     if (result.kind === "ok") audit(context, balancesIn(result.body), open);
     return result.kind === "ok";
   }
@@ -85,7 +85,7 @@ export function createTransfersWorkload(): Workload {
     name: "transfers",
     async setUp(context) {
       for (const table of [...tables, receipts]) await createTable(context, table, false);
-      for (const { TableName, Key } of names) {
+      for (const { TableName, Key } of accountKeys) {
         await callUntilKnown(context, "PutItem", { TableName, Item: { ...Key, balance: { N: String(initial) } } });
       }
     },
@@ -112,7 +112,7 @@ export function createTransfersWorkload(): Workload {
 }
 
 /** Records the result. Returns true if the call was applied, false if it was not, and undefined if unknown. */
-function note(
+function recordResult(
   context: WorkloadContext,
   open: OpenOperation,
   result: CallResult,

@@ -21,7 +21,7 @@ export function vectorOf(version: number): { readonly place?: object } {
   return version % everyFourth === 0 ? {} : { place: { L: [{ N: String(version) }, { N: "1" }] } };
 }
 
-type Placed = Attributes & { place?: { L: readonly { N: string }[] } };
+type ItemWithVector = Attributes & { place?: { L: readonly { N: string }[] } };
 
 interface Found {
   readonly Item: Attributes;
@@ -36,8 +36,8 @@ export async function searchMeanwhile(context: WorkloadContext, client: Client, 
   const result = await client.call("SearchVectors", request);
   if (result.kind !== "ok") return;
   const results = result.body["SearchResults"] as readonly Found[];
-  const isOwn = ({ Item, Score }: Found): boolean => Number((Item as Placed).place?.L[0]?.N) === Score;
-  if (!isInOrder(results) || !results.every(isOwn)) context.violated(`a search finds ${JSON.stringify(results)}`);
+  const hasOwnScore = ({ Item, Score }: Found): boolean => Number((Item as ItemWithVector).place?.L[0]?.N) === Score;
+  if (!isInOrder(results) || !results.every(hasOwnScore)) context.violated(`a search finds ${JSON.stringify(results)}`);
 }
 
 function isInOrder(results: readonly Found[]): boolean {
@@ -45,10 +45,10 @@ function isInOrder(results: readonly Found[]): boolean {
 }
 
 export async function checkVectors(
-  context: WorkloadContext, table: string, truth: readonly Attributes[], limitMs: number,
+  context: WorkloadContext, table: string, tableItems: readonly Attributes[], limitMs: number,
 ): Promise<void> {
-  const scored = truth.flatMap((item) => {
-    const { [attribute]: place, ...rest } = item as Placed;
+  const scored = tableItems.flatMap((item) => {
+    const { [attribute]: place, ...rest } = item as ItemWithVector;
     return place === undefined ? [] : [{ ...rest, score: { N: String(Number(place.L[0]?.N)) } }];
   });
   const wanted = lines(scored);

@@ -90,14 +90,14 @@ export class Masks {
 
   #learn(references: readonly (readonly Change[])[]): void {
     const runsByValue = new Map<string, Map<string, Set<number>>>();
-    const variantsByPlace = new Map<string, Set<string>>();
+    const variantsByAttribute = new Map<string, Set<string>>();
     const varyingByKey = new Map<string, string>();
     for (const [run, changes] of references.entries()) {
       for (const change of changes) {
         const leaves = this.leaves(change, change.after);
         for (const [path, own] of Map.groupBy(leaves, (leaf) => leaf.path)) {
-          const place = `${path} ${change.table.name} ${canonical(change.key)}`;
-          const variants = getOrAdd(variantsByPlace, place, () => new Set());
+          const attributeId = `${path} ${change.table.name} ${canonical(change.key)}`;
+          const variants = getOrAdd(variantsByAttribute, attributeId, () => new Set());
           variants.add(own.map(({ text }) => text).sort().join("\n"));
           if (variants.size > 1 && own.length === 1) varyingByKey.set(path, own[0]?.type ?? "");
           const runs = getOrAdd(runsByValue, path, () => new Map<string, Set<number>>());

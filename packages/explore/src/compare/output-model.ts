@@ -17,14 +17,14 @@ export interface OutputComparison {
  * The patterns in `volatile` match text that varies between runs, or with the number of requests, even if three runs
  * happen to agree.
  */
-const counted = "(?:attempts?|tries|retr(?:y|ies)|resends?|pages?|rounds?|polls?|conflicts?|batches|calls|version|fence)";
+const counterNames = "(?:attempts?|tries|retr(?:y|ies)|resends?|pages?|rounds?|polls?|conflicts?|batches|calls|version|fence)";
 const volatile: readonly RegExp[] = [
   /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/gi,
   /\b(?:\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d(?:[.,]\d+)?Z?/g,
   /\b1\d{9}(?:\d{3})?(?:\.\d+)?\b/g,
   /\b\d+(?:\.\d+)? ?(?:[mµn]?s|secs?|seconds?)\b/g,
-  new RegExp(`\\b\\d+(?= ${counted}\\b)`, "gi"),
-  new RegExp(`(?<=\\b${counted}["']?[:= ] ?)\\d+\\b`, "gi"),
+  new RegExp(`\\b\\d+(?= ${counterNames}\\b)`, "gi"),
+  new RegExp(`(?<=\\b${counterNames}["']?[:= ] ?)\\d+\\b`, "gi"),
 ];
 const aboutRetries = /retr[yi]|again|wait|not yet|back.?off|attempt|conflict|page|unprocessed|duplicate|already|skip/i;
 const linesMax = 5_000;
@@ -85,8 +85,9 @@ export class OutputModel {
   /** Returns the candidates with a word that `lines` has less often (-1) or more often (1) than the reference runs. */
   #linesWithWord(candidates: readonly string[], lines: readonly string[], sign: 1 | -1): readonly string[] {
     const counts = countsOf(lines.flatMap(wordsOf));
-    const isOff = (word: string): boolean => sign * ((counts.get(word) ?? 0) - (this.#wordCounts.get(word) ?? NaN)) > 0;
-    return candidates.filter((text) => wordsOf(text).some(isOff));
+    const hasOtherCount = (word: string): boolean =>
+      sign * ((counts.get(word) ?? 0) - (this.#wordCounts.get(word) ?? NaN)) > 0;
+    return candidates.filter((text) => wordsOf(text).some(hasOtherCount));
   }
 
   /** Neighbouring masked words become one, because a random value may contain any number of words. */

@@ -95,23 +95,23 @@ const shortWaitMs = 40;
 
 export function serialSchedule(clock: Clock, session: Session, order: SerialOrder): Interceptor {
   const waiting: (() => void)[] = [];
-  let [isCollecting, running, lastActive, lonelyWaits, turns] = [false, 0, 0, 0, 0];
+  let [isCollecting, running, lastActive, unjoinedWaits, switches] = [false, 0, 0, 0, 0];
   const untilQuiet = async (quietMs: number): Promise<void> => {
     // A worker that polls for one that is waiting never becomes quiet.
     const limit = clock.now() + Math.max(holdMsMin, 2 * order.spanMs);
     do await sleep(clock, pollMs);
     while (!session.isClosed && clock.now() < limit && (running > 0 || clock.now() - lastActive < quietMs));
   };
-  const takeTurns = async (isFirstCall: boolean): Promise<void> => {
+  const releaseOneByOne = async (isFirstCall: boolean): Promise<void> => {
     isCollecting = true;
-    await untilQuiet(lonelyWaits < longWaitsMax ? order.quietMs + (isFirstCall ? startSkewMs : 0) : shortWaitMs);
+    await untilQuiet(unjoinedWaits < longWaitsMax ? order.quietMs + (isFirstCall ? startSkewMs : 0) : shortWaitMs);
     isCollecting = false;
-    if (waiting.length === 1) lonelyWaits++;
+    if (waiting.length === 1) unjoinedWaits++;
     waiting.push(...waiting.splice(0, order.rotation % waiting.length));
     for (let release = waiting.shift(); release !== undefined; release = waiting.shift()) {
       lastActive = clock.now();
       release();
-      if (waiting.length > 0) await untilQuiet(++turns < longWaitsMax ? order.quietMs : shortWaitMs);
+      if (waiting.length > 0) await untilQuiet(++switches < longWaitsMax ? order.quietMs : shortWaitMs);
     }
   };
   let hasBegun = false;
@@ -120,10 +120,10 @@ export function serialSchedule(clock: Clock, session: Session, order: SerialOrde
     const startsGroup = waiting.length === 0 && running === 0 && order.firstShapes.has(call.names[order.naming].shape);
     // While others wait, a call that arrives between two calls of the running worker is that worker's next one.
     if (startsGroup || isCollecting || (running > 0 && waiting.length > 0)) {
-      const turn = new Promise<void>((release) => waiting.push(release));
-      if (startsGroup) void takeTurns(!hasBegun);
+      const released = new Promise<void>((release) => waiting.push(release));
+      if (startsGroup) void releaseOneByOne(!hasBegun);
       hasBegun = true;
-      await turn;
+      await released;
     }
     running++;
     try {

@@ -21,7 +21,7 @@ export const occurrencesMax = 12;
 /** A failover takes seconds, and the router hides it from the program in the same way at every call. */
 const failoversMax = 2;
 const handlerCallsMax = 3;
-const naturalRuns = 3;
+const ordinaryRuns = 3;
 /** These faults make a program run its error handling, whose calls then receive a second fault. */
 const firstOfPair: readonly ExploreFaultKind[] = ["lost-response", "lost-responses", "errors", "conflict"];
 const secondOfPair: readonly ExploreFaultKind[] = ["lost-response", "stale-read", "errors", "kill"];
@@ -44,9 +44,9 @@ export function planRuns(baseline: Baseline, kinds: readonly ExploreFaultKind[])
       })));
   });
   // The reference runs of a concurrent program are serial, so its ordinary runs are checked too.
-  const natural = Array.from({ length: isSerial && kinds.includes("hold") ? naturalRuns : 0 }, (): PlannedRun =>
+  const ordinary = Array.from({ length: isSerial && kinds.includes("hold") ? ordinaryRuns : 0 }, (): PlannedRun =>
     ({ faults: [], call: calls.find(isItemCall) as Call, priority: priorityOf("hold", rounds.first) + 0.5 }));
-  return [...runs, ...natural];
+  return [...runs, ...ordinary];
 }
 
 /** Plans second faults at the calls that the error handling made after the fault of `run`. */

@@ -42,10 +42,10 @@ export async function runTrial(context: TrialContext, plan: RunPlan): Promise<Tr
   const hang = (execution: Execution, subject: string, changes: readonly Change[]): Problem => {
     const last = execution.calls.at(-1);
     stuckShapes.add(shapeOf(last));
-    const place = last === undefined ? "" : ` Its last call was ${callTitle(last)}.`;
+    const lastCallText = last === undefined ? "" : ` Its last call was ${callTitle(last)}.`;
     return {
       result: "violation", symptom: "hang", items: baseline.data.differences(changes),
-      summary: `${subject} hung: it had not exited after ${durationText(execution.durationMs)}.${place}`,
+      summary: `${subject} hung: it had not exited after ${durationText(execution.durationMs)}.${lastCallText}`,
     };
   };
   const options: InjectOptions = { profile, hangAfterMs, isInteractive };
@@ -97,14 +97,14 @@ function evaluateSuccess(
   const kinds = faults.map(({ kind }) => kind);
   // A correct program may well say that a write failed, that it retries, or that a record is a duplicate.
   const hasFailedWrite = hasFailedCall && faults.every(({ call }) => call.access === "write");
-  const namesExpiry = kinds.includes("expired-item") && printed.additional.some((line) => /expired/i.test(line));
-  const isMissed = printed.missing.length > 0 && !hasFailedWrite && !namesExpiry;
-  const isRead =
+  const mentionsExpiry = kinds.includes("expired-item") && printed.additional.some((line) => /expired/i.test(line));
+  const hasMissingLines = printed.missing.length > 0 && !hasFailedWrite && !mentionsExpiry;
+  const isReadFault =
     faults.every(({ kind, call }) => faultCatalog[kind].visibility === "response" && call.access === "read");
   const isRace = kinds.length === 0 || kinds.includes("hold");
-  const isAdded = isRace ? printed.repeated.length > 0
-    : isRead && !kinds.includes("duplicate-records") && lines.found.some((line) => !/expired/i.test(line));
-  if (isMissed || isAdded) {
+  const hasAddedLines = isRace ? printed.repeated.length > 0
+    : isReadFault && !kinds.includes("duplicate-records") && lines.found.some((line) => !/expired/i.test(line));
+  if (hasMissingLines || hasAddedLines) {
     const summary = "The command reported success, but its output differs from the clean runs.";
     return { result: "difference", symptom: "output-differs", summary, items: [], lines };
   }
@@ -130,12 +130,12 @@ async function evaluateEarlyExpiry(
   const removed = new DataModel(references.map((run) => run.changes), data.options);
   const printed = new OutputModel(references.map(({ execution }) => execution.stdout)).compare(kept.stdout);
   // Only a run that goes exactly as if nothing had expired shows that the program ignores the expiry.
-  const isAsClean = kept.code === 0 &&
+  const matchesCleanRun = kept.code === 0 &&
     (profile.isTestSuite || baseline.output.compare(kept.stdout).missing.length === 0);
   const matters = references.every(({ execution }) => execution.code !== 0) ||
     (!profile.isTestSuite && printed.missing.length > 0);
   const items = removed.compare(changes).anomalies.length > 0 ? removed.differences(changes) : [];
-  if (!isAsClean || !(matters || items.length > 0)) return { result: "passed" };
+  if (!matchesCleanRun || !(matters || items.length > 0)) return { result: "passed" };
   return {
     result: "difference", symptom: items.length > 0 ? "data-differs" : "output-differs", items, lines: linesOf(printed),
     summary: "The command used an expired item as if it were valid. It behaves differently once the item is removed.",

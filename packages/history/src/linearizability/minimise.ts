@@ -47,7 +47,7 @@ export function aroundTwoValues<State>(
   isViolated: (operations: readonly Operation[]) => boolean,
 ): Operation[] | undefined {
   if (model.values === undefined) return undefined;
-  const { makersByValue, operationsByValue } = indexValues(operations, model);
+  const { producersByValue, operationsByValue } = indexValues(operations, model);
   const valuesOf = (operation: Operation): readonly string[] => {
     const values = model.values?.(operation);
     return values === undefined ? [] : [...values.makes, ...values.needs];
@@ -60,7 +60,7 @@ export function aroundTwoValues<State>(
       // A failed condition may depend on any value, so it can be dropped but not kept alone.
       if (kept.has(next) || model.values(next).needs.includes(everyValue)) continue;
       kept.add(next);
-      for (const value of model.values(next).needs) queue.push(...(makersByValue.get(value) ?? []));
+      for (const value of model.values(next).needs) queue.push(...(producersByValue.get(value) ?? []));
     }
     const some = [...kept].sort((one, another) => one.invokeIndex - another.invokeIndex);
     if (isViolated(some)) return some;
@@ -69,23 +69,23 @@ export function aroundTwoValues<State>(
 }
 
 interface ValueIndex {
-  readonly makersByValue: ReadonlyMap<string, readonly Operation[]>;
-  readonly needersByValue: ReadonlyMap<string, readonly Operation[]>;
+  readonly producersByValue: ReadonlyMap<string, readonly Operation[]>;
+  readonly dependentsByValue: ReadonlyMap<string, readonly Operation[]>;
   /** The operations that produce or need each value. */
   readonly operationsByValue: ReadonlyMap<string, readonly Operation[]>;
 }
 
 function indexValues<State>(operations: readonly Operation[], model: Model<State>): ValueIndex {
-  const makersByValue = new Map<string, Operation[]>();
-  const needersByValue = new Map<string, Operation[]>();
+  const producersByValue = new Map<string, Operation[]>();
+  const dependentsByValue = new Map<string, Operation[]>();
   const operationsByValue = new Map<string, Operation[]>();
   for (const operation of operations) {
     const { makes, needs } = model.values?.(operation) ?? { makes: [], needs: [] };
-    for (const value of makes) append(makersByValue, value, operation);
-    for (const value of needs) append(needersByValue, value, operation);
+    for (const value of makes) append(producersByValue, value, operation);
+    for (const value of needs) append(dependentsByValue, value, operation);
     for (const value of [...makes, ...needs]) append(operationsByValue, value, operation);
   }
-  return { makersByValue, needersByValue, operationsByValue };
+  return { producersByValue, dependentsByValue, operationsByValue };
 }
 
 /** Returns the operations to drop: `wanted` and their dependents, except those that the model does not allow. */
@@ -93,7 +93,7 @@ function closureOf<State>(
   wanted: readonly Operation[], kept: readonly Operation[], model: Model<State>,
 ): ReadonlySet<Operation> {
   const dropped = new Set<Operation>();
-  const { makersByValue, needersByValue } = indexValues(kept, model);
+  const { producersByValue, dependentsByValue } = indexValues(kept, model);
   const queue = wanted.slice();
   for (let next = queue.pop(); next !== undefined; next = queue.pop()) {
     if (dropped.has(next)) continue;
@@ -102,9 +102,9 @@ function closureOf<State>(
     dropped.add(next);
     if (pure) continue;
     for (const value of model.values?.(next).makes ?? []) {
-      queue.push(...(makersByValue.get(value) ?? []), ...(needersByValue.get(value) ?? []));
+      queue.push(...(producersByValue.get(value) ?? []), ...(dependentsByValue.get(value) ?? []));
     }
-    queue.push(...(needersByValue.get(everyValue) ?? []));
+    queue.push(...(dependentsByValue.get(everyValue) ?? []));
   }
   return dropped;
 }

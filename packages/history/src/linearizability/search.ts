@@ -43,7 +43,7 @@ export interface SearchOptions<State> {
   readonly initial?: State;
 }
 
-const widths = [24, 400, Infinity];
+const beamWidths = [24, 400, Infinity];
 
 /** `operations` belong to one object, may be in any order, and must not include failed ones. */
 export function search<State>(
@@ -53,13 +53,13 @@ export function search<State>(
 ): SearchResult<State> {
   let steps = 0;
   const events = eventsOf(operations.filter((operation) => matters(operation, model, operations)));
-  for (const width of widths) {
+  for (const width of beamWidths) {
     const run = new Run(model, options.initial ?? model.initial, width, options.stepsMax - steps);
     const result = run.walk(events);
     steps += run.steps;
     if (result === "ok") return { kind: "ok", steps };
     if (result === "unknown") return { kind: "unknown", steps };
-    if (!run.hasCut) return { kind: "violated", steps, dead: result };
+    if (!run.hasPruned) return { kind: "violated", steps, dead: result };
   }
   return { kind: "unknown", steps };
 }
@@ -109,7 +109,7 @@ class Run<State> {
   #level: Configuration<State>[];
   #checkpoint: Checkpoint<State> | undefined;
   steps = 0;
-  hasCut = false;
+  hasPruned = false;
 
   constructor(model: Model<State>, initial: State, width: number, stepsMax: number) {
     this.#model = model;
@@ -133,7 +133,7 @@ class Run<State> {
   }
 
   #noteCheckpoint(index: number): void {
-    if (this.#level.length > 1 || this.hasCut || this.#pure.length > 0) return;
+    if (this.#level.length > 1 || this.hasPruned || this.#pure.length > 0) return;
     if (this.#changing.some((open) => open.role === "must")) return;
     const { state, cost } = this.#level[0] as Configuration<State>;
     const unused = this.#changing.filter((open) => !hasBit(cost, open.slot));
@@ -181,7 +181,7 @@ class Run<State> {
         continue;
       }
       if (found >= this.#width || next > this.#width * 16) {
-        this.hasCut = true;
+        this.hasPruned = true;
         continue;
       }
       if (goal.role === "must") this.#linearize(at, goal, seen);
@@ -190,7 +190,7 @@ class Run<State> {
     }
     const reached = seen.all.filter((at) => !at.superseded && isDone(at, goal));
     if (reached.length <= this.#width) return reached;
-    this.hasCut = true;
+    this.hasPruned = true;
     return reached.slice(0, this.#width);
   }
 

@@ -1,7 +1,7 @@
-// Lets the agent and the console of a single-process cluster call admin routes without a connection. Over HTTP, each
-// call would cost both ends of a TLS handshake on the thread that also serves the application. The callers have the
-// cluster's certificate anyway, so no check is bypassed. Bodies pass through JSON, a paused service does not respond,
-// and one that ends breaks its calls. Any other address is called over HTTP.
+// Lets the host agent (the supervisor) and the console of a single-process cluster call admin routes without a
+// connection. Over HTTP, each call would cost both ends of a TLS handshake on the thread that also serves the
+// application. The callers have the cluster's certificate anyway, so no check is bypassed. Bodies pass through JSON, a
+// paused service does not respond, and one that ends breaks its calls. Any other address is called over HTTP.
 import type { AdminOptions } from "@azimuth/foundation/admin-server.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -10,6 +10,7 @@ import { failure, type FetchJson, type FetchResult, type HttpReply } from "@azim
 
 /** A service as its callers see it. */
 interface Callee {
+  /** Stands in for the service's process: it can be paused or ended. */
   readonly scope: ProcessScope;
   readonly log: Logger;
   handle(method: string, url: URL, body: unknown): HttpReply | Promise<HttpReply>;

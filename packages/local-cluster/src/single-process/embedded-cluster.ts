@@ -1,5 +1,6 @@
-// Runs the host agent of a planned cluster in this process, with all its services embedded (embedded-processes.ts).
-// The agent has its usual port and routes, so commands and the console treat the cluster like any other.
+// Runs the host agent (the supervisor) of a planned cluster in this process, with all its services embedded
+// (embedded-processes.ts). The agent has its usual port and routes, so commands and the console treat the cluster like
+// any other.
 import { join } from "node:path";
 import { createErrorCounter } from "@azimuth/foundation/errors/real-error-counter.ts";
 import { createSilentMetrics } from "@azimuth/foundation/metrics.ts";

@@ -1,6 +1,7 @@
-// Implements the host agent's Processes with services that run inside this process. The agent starts and signals them
-// as it does real processes, from the same command lines, so every command and process fault works unchanged. A signal
-// acts on the service's scope (embedded-scope.ts), and an exit is reported when its ports and files are free.
+// Implements `Processes`, the interface by which the host agent supervises processes, with services that run inside
+// this process. The agent starts and signals them as it does real processes, from the same command lines, so every
+// command and process fault works unchanged. A signal acts on the service's scope (embedded-scope.ts), and an exit is
+// reported when its ports and files are free.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { stackOf } from "@azimuth/foundation/logger.ts";
 import { clockWithin } from "@azimuth/foundation/scope/process-scope.ts";

@@ -38,7 +38,7 @@ export class EmbeddedScope implements ProcessScope {
   }
 
   onEnd(release: Release): () => void {
-    // A function of its own, because the same one may be registered twice.
+    // The callback is wrapped, because the same one may be registered twice.
     const entry: Release = () => release();
     if (this.#ended === undefined) this.#releases.add(entry);
     else void release();

@@ -17,7 +17,7 @@ export interface EmbeddedStorage {
     node: { readonly name: string; readonly scope: ProcessScope }, options: StorageOptions,
     done: (storage: NodeStorage) => void,
   ): void;
-  /** Is called with the names of all nodes when the plan has changed. */
+  /** Discards the in-memory disks of all other nodes. It is called when cluster.json has changed. */
   keepOnly(names: readonly string[]): void;
 }
 

@@ -1,5 +1,6 @@
-// Confines an engine and files to a process scope (process-scope.ts), for nodes that share a process. No
-// callback runs while the node is paused or after it has ended, and an ended node changes nothing any more.
+// Confines a storage engine and files to a node's scope (process-scope.ts), which stands in for its process when nodes
+// share one. No callback runs while the node is paused or after it has ended, and an ended node changes nothing any
+// more.
 import { ScopeEnded, type ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
 import type { Engine, EngineReader } from "@azimuth/storage/engine.ts";
 import type { AppendFile, Files } from "@azimuth/storage/files.ts";

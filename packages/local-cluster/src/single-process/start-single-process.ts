@@ -1,6 +1,6 @@
 // Starts a single-process cluster inside the calling process, so that it ends with the caller however that exits. It
-// has the same directory, plan and ports as any local cluster, so the `azimuth` command can operate it. While it runs,
-// it logs the process's unhandled rejections instead of letting them end the process.
+// has the same directory, cluster.json and ports as any local cluster, so the `azimuth` command can operate it. While
+// it runs, it logs the process's unhandled rejections instead of letting them end the process.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";

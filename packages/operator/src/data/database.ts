@@ -1,5 +1,6 @@
-// A client that reads and writes whole tables. Fault search restores its temporary cluster with it, and the control API
-// resets, saves and restores a cluster's data. The caller supplies the transport, with its signatures and retries.
+// A client that reads and writes whole tables. Fault search (`azimuth explore`) restores its temporary cluster with it,
+// and the control API for tests resets, saves and restores a cluster's data. The caller supplies the transport, with
+// its signatures and retries.
 import { canonical, digest, keyOf, type Item, type Json } from "./item.ts";
 
 export interface Table {

@@ -36,7 +36,7 @@ export function keyOf(item: Item, keyNames: readonly string[]): Item {
   return Object.fromEntries(Object.entries(item).filter(([name]) => keyNames.includes(name)));
 }
 
-/** For example `{id: "a", balance: 5}`. Attributes in `first` lead, and long values are cut. */
+/** For example `{id: "a", balance: 5}`. Attributes in `first` lead, and long values are truncated. */
 export function itemText(item: Item, first: readonly string[] = []): string {
   const names = new Set([...first.filter((name) => name in item), ...Object.keys(item).sort()]);
   return `{${listText([...names].map((name) => `${name}: ${valueText(item[name] as Value)}`))}}`;

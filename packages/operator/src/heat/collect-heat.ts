@@ -15,6 +15,7 @@ export interface HeatReport {
   readonly table: string | null;
   /** The limit of one partition, in units per second. */
   readonly ceiling: Throughput;
+  /** The load of each partition, with one span for each period in which its key range was unchanged. */
   readonly spans: readonly HeatSpan[];
   /** Messages about missing data. */
   readonly problems: readonly string[];

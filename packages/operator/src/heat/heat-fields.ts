@@ -6,7 +6,7 @@ import type { Throughput } from "@azimuth/model/table.ts";
 /** A partition's utilisation: 0 idle, 1 under 25%, 2 under 50%, 3 under 80%, 4 higher, 5 over its limit. */
 export type HeatLevel = 0 | 1 | 2 | 3 | 4 | 5;
 
-/** A partition's load in one time step, or in the part of the step during which it had this token range. */
+/** A partition's load in one time step, or in the part of the step during which it had this key range. */
 export interface HeatField {
   readonly from: number;
   readonly to: number;
@@ -21,6 +21,7 @@ export interface HeatField {
   readonly refused: number;
 }
 
+/** A rectangle of the heat map: one partition, for as long as its key range was unchanged. */
 export interface HeatBlock extends Omit<HeatSpan, "cells"> {
   /** The block's first row, counted from 0. `rows` is the number of rows that it spans. */
   readonly top: number;

@@ -17,6 +17,7 @@ interface Hot {
   readonly field: HeatField;
 }
 
+/** The lowest `HeatLevel` at which a partition counts as hot. */
 const hotFrom = 4;
 const hotShown = 3;
 const splitsShown = 12;

@@ -1,5 +1,5 @@
-// Finds the splits of a table's partitions in the history of their token ranges, and computes the load on the split
-// range in the minute before and the minute after each.
+// Finds the splits of a table's partitions in the history of their ranges of tokens (key hashes), and computes the load
+// on the split range in the minute before and the minute after each.
 import type { HeatSpan } from "@azimuth/capacity/heat-history.ts";
 import { isWithin, type TokenRange } from "./token-ranges.ts";
 
@@ -44,7 +44,10 @@ export function findSplits(spans: readonly HeatSpan[], now: number): readonly He
   }).toSorted((one, other) => one.at - other.at);
 }
 
-/** Returns the average load in an interval. A cell that partly overlaps the interval counts proportionally. */
+/**
+ * Returns the average load in an interval. A cell (one time step of a span) that partly overlaps the interval counts
+ * proportionally.
+ */
 function loadOf(spans: readonly HeatSpan[], from: number, to: number): SplitLoad {
   let [units, tooMany] = [0, 0];
   for (const { since, until, cells } of spans) {

@@ -1,4 +1,4 @@
-// Compares the token ranges in status and heat reports.
+// Compares the ranges of tokens (hashes of partition keys) in status and load reports.
 
 export interface TokenRange {
   readonly firstToken: string;

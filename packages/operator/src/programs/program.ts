@@ -1,5 +1,5 @@
-// The interface by which drills and fault search run a user's program. real-program.ts implements it with child
-// processes; tests supply their own.
+// The interface by which drills (fault experiments) and fault search (`azimuth explore`) run a user's program.
+// real-program.ts implements it with child processes; tests supply their own.
 
 /** A string is a command line for the shell. A list is an executable with its arguments. */
 export type CommandLine = string | readonly string[];
@@ -10,7 +10,7 @@ export interface ProgramSpec {
   readonly command: CommandLine;
   readonly folder: string;
   readonly environment: Environment;
-  /** The program reads this process's standard input, and its output is shown as well as captured. */
+  /** Whether the program reads this process's standard input, and its output is shown as well as captured. */
   readonly isInteractive?: boolean;
 }
 

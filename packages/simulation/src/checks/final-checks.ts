@@ -8,7 +8,7 @@ import { within } from "./within.ts";
 import type { World } from "../world/world.ts";
 
 const settleLimitMs = 90_000;
-const lookPeriodMs = 200;
+const pollPeriodMs = 200;
 const comparisonLimitMs = 10_000;
 const comparisonsMax = 20;
 
@@ -18,14 +18,14 @@ export async function waitForCopies(world: World, operator: Operator, zoneIsDown
   for (;;) {
     const lacking = lackingCopies(world, operator, zoneIsDown);
     if (lacking.length === 0) return [];
-    putBackDrained(operator);
+    undrainNodes(operator);
     if (world.time.now() >= deadline) return [`after ${settleLimitMs} ms without faults ${lacking.join("; ")}`];
-    await world.advance(world.time.now() + lookPeriodMs);
+    await world.advance(world.time.now() + pollPeriodMs);
   }
 }
 
 /** Returns drained nodes to service. A delayed drain command may have been applied after the one that cancelled it. */
-function putBackDrained(operator: Operator): void {
+function undrainNodes(operator: Operator): void {
   for (const { number, state, retired } of operator.map().nodes) {
     if (state !== "draining" || retired === true) continue;
     operator.send({ operation: "SetNodeState", node: number, state: "up" });
@@ -78,7 +78,7 @@ async function replicasOnceRecorded(world: World, operator: Operator, group: num
     const { record, copies } = replicasOf(world, operator, group);
     const isRecorded = copies.every(({ status }) => group === controlGroup || status.lastToken === record?.lastToken);
     if (isRecorded || world.time.now() >= deadline) return { record, copies };
-    await world.advance(world.time.now() + lookPeriodMs);
+    await world.advance(world.time.now() + pollPeriodMs);
   }
 }
 
@@ -106,12 +106,12 @@ async function compareCount(world: World, operator: Operator, partition: number)
     if (record === undefined || copy === undefined) return undefined;
     const { items, bytes, applied } = copy.status;
     const counting = countOf(copy, record);
-    const there = await within(world, comparisonLimitMs, counting, `counting group ${partition} did not finish`);
+    const actual = await within(world, comparisonLimitMs, counting, `counting group ${partition} did not finish`);
     const { record: now, copies } = replicasOf(world, operator, partition);
     const same = copies.find(({ node }) => node === copy.node);
     if (now !== record || same?.status.applied !== applied) continue;
-    if (there.items === items && there.bytes === bytes) return undefined;
-    return `partition ${partition} counts ${items} items of ${bytes} bytes and has ${there.items} of ${there.bytes}`;
+    if (actual.items === items && actual.bytes === bytes) return undefined;
+    return `partition ${partition} counts ${items} items of ${bytes} bytes and has ${actual.items} of ${actual.bytes}`;
   }
   return undefined;
 }

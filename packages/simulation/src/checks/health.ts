@@ -16,7 +16,7 @@ import type { Operator } from "../world/operator.ts";
 import type { NodeLife } from "../world/region.ts";
 import type { World } from "../world/world.ts";
 
-const copies = 3;
+const replicationFactor = 3;
 const chunkBytes = 1 << 20;
 
 /** A running replica. `life` is the current process of its node. */
@@ -65,7 +65,7 @@ export function whatIsMissing(world: World, operator: Operator): string | undefi
     if (replacing !== undefined) return `${what} replaces ${replacing.remove} by ${replacing.add}`;
     if (record.splitting !== undefined) return `${what} is being split into ${partition} and ${record.splitting.child}`;
     if (learners.length > 0) return `${what} has learners ${learners.join(" ")}`;
-    if (voters.length < copies) return `${what} lacks a replica, with nodes ${describeNodes(map)}`;
+    if (voters.length < replicationFactor) return `${what} lacks a replica, with nodes ${describeNodes(map)}`;
     const found = copiesOf(world, map, record);
     if (found.length < voters.length) return `${what} has replicas on ${found.map(({ node }) => node).join(" ")} only`;
   }

@@ -19,7 +19,7 @@ import type { World } from "../world/world.ts";
 
 /** An upper bound on replica ids, which consist of a node's number and a counter. No run gets near it. */
 const replicasMax = 2 ** 32;
-const entriesPerLookMax = 1 << 20;
+const bytesPerReadMax = 1 << 20;
 
 /** The properties of an entry that must be equal wherever it is applied. */
 interface AppliedEntry {
@@ -82,7 +82,7 @@ export class Invariants {
     const chain = this.#chains.get(group) ?? new Map<number, AppliedEntry>();
     this.#chains.set(group, chain);
     for (let index = low; index < high; ) {
-      const entries = log.entries(index, high, entriesPerLookMax);
+      const entries = log.entries(index, high, bytesPerReadMax);
       if (entries.length === 0) return;
       for (const entry of entries) this.#compareEntry(name, group, chain, entry);
       index += entries.length;

@@ -47,7 +47,7 @@ export async function findOrphans(world: World, map: ClusterMap, withRecords: bo
     const keepsApplied = life.logStore.lostRecords !== undefined;
     await walkOver(life, held, (pair, isOwned) => {
       if (!isOwned && keepsApplied && pair.key[0] === appliedSpace) return;
-      const kind = isOwned ? unfinished(pair, map, withRecords) : "a key of no replica";
+      const kind = isOwned ? describeUnfinished(pair, map, withRecords) : "a key of no replica";
       if (kind !== undefined) kinds.set(kind, [...(kinds.get(kind) ?? []), toHex(pair.key)]);
     });
     for (const [kind, keys] of kinds) {
@@ -58,23 +58,23 @@ export async function findOrphans(world: World, map: ClusterMap, withRecords: bo
 }
 
 function groupsAt(map: ClusterMap, node: number | undefined): ReadonlySet<number> {
-  const there = groupsOf(map).filter(({ voters, learners, replacing }) =>
+  const hosted = groupsOf(map).filter(({ voters, learners, replacing }) =>
     [...voters, ...learners, replacing?.add ?? 0].some((replica) => nodeOfReplica(replica) === node));
-  return new Set(there.map(({ partition }) => partition));
+  return new Set(hosted.map(({ partition }) => partition));
 }
 
-function unfinished({ key, value }: KeyValue, map: ClusterMap, withRecords: boolean): string | undefined {
+function describeUnfinished({ key, value }: KeyValue, map: ClusterMap, withRecords: boolean): string | undefined {
   const space = key[0] as number;
   if (space === idempotencySpace) return withRecords ? "an expired idempotency record" : undefined;
   const ledger = map.tables.find(({ name }) => name === ledgerTableName);
-  if (ledger !== undefined && isBelow(key, tablePrefix(ledger.tableId))) {
+  if (ledger !== undefined && hasPrefix(key, tablePrefix(ledger.tableId))) {
     const { state } = decodeLedgerRecord(value).record;
     return state === "pending" || state === "committed" ? `a transaction that is ${state}` : undefined;
   }
   return unfinishedBySpace.get(space);
 }
 
-function isBelow(key: Uint8Array, prefix: Uint8Array): boolean {
+function hasPrefix(key: Uint8Array, prefix: Uint8Array): boolean {
   return compareBytes(key.subarray(0, prefix.length), prefix) === 0;
 }
 

@@ -9,7 +9,7 @@ export async function within<Result>(
   world: World,
   limitMs: number,
   promise: Promise<Result>,
-  otherwise: string,
+  timeoutMessage: string,
 ): Promise<Result> {
   const deadline = world.time.now() + limitMs;
   let result: { readonly value: Result } | undefined;
@@ -22,6 +22,6 @@ export async function within<Result>(
     await world.advance(world.time.now() + stepMs);
     if (failure !== undefined) throw failure;
     if (result !== undefined) return result.value;
-    if (world.time.now() >= deadline) throw new Error(`${otherwise} within ${limitMs} ms`);
+    if (world.time.now() >= deadline) throw new Error(`${timeoutMessage} within ${limitMs} ms`);
   }
 }

@@ -34,20 +34,20 @@ export async function writeEverywhere(
     .filter(({ name, status }) => !name.startsWith("$") && status === "ACTIVE")
     .flatMap((table) => itemsIn(table, map.partitions.filter(({ tableId }) => tableId === table.tableId))
       .map((Item) => ({ TableName: table.name, Item })));
-  const take = async (target: string, input: object, written: readonly Probe[]): Promise<string | undefined> => {
+  const write = async (target: string, input: object, written: readonly Probe[]): Promise<string | undefined> => {
     for (;;) {
       const result = await client.call(target, input);
       if (result.kind === "ok" || written.some(isBeingDeleted)) return undefined;
-      const [asked, response] = [JSON.stringify(input), JSON.stringify(result)];
-      const message = `${target} of ${asked} did not succeed within ${limitMs} ms: ${response}`;
+      const [request, response] = [JSON.stringify(input), JSON.stringify(result)];
+      const message = `${target} of ${request} did not succeed within ${limitMs} ms: ${response}`;
       if (world.time.now() >= deadline) return message;
       await world.sleep(retryPauseMs);
     }
   };
-  const failures = await Promise.all(probes.map((probe) => take("PutItem", probe, [probe])));
+  const failures = await Promise.all(probes.map((probe) => write("PutItem", probe, [probe])));
   if (probes.length > 0 && map.tables.some(({ name }) => name === ledgerTableName)) {
     const some = probes.slice(0, transactionItemsMax);
-    failures.push(await take("TransactWriteItems", { TransactItems: some.map((probe) => ({ Put: probe })) }, some));
+    failures.push(await write("TransactWriteItems", { TransactItems: some.map((probe) => ({ Put: probe })) }, some));
   }
   return failures.filter((failure) => failure !== undefined);
 }
@@ -56,14 +56,14 @@ export async function writeEverywhere(
 function itemsIn({ key }: TableDefinition, partitions: readonly PartitionRecord[]): readonly Probe["Item"][] {
   const { type } = key.partition;
   const found: Probe["Item"][] = [];
-  const left = new Set(partitions);
-  for (let number = 0; number < keysTriedMax && left.size > 0; number++) {
+  const uncovered = new Set(partitions);
+  for (let number = 0; number < keysTriedMax && uncovered.size > 0; number++) {
     const partition = valueOf(key.partition, number);
     const value = type === "B" ? Buffer.from(partition, "base64") : partition;
     const { token } = positionOf({ partition: { type, value } as KeyValue, sort: undefined });
-    const hit = [...left].find(({ firstToken, lastToken }) => tokenInRange(token, firstToken, lastToken));
+    const hit = [...uncovered].find(({ firstToken, lastToken }) => tokenInRange(token, firstToken, lastToken));
     if (hit === undefined) continue;
-    left.delete(hit);
+    uncovered.delete(hit);
     const sort = key.sort && { [key.sort.name]: { [key.sort.type]: valueOf(key.sort, number) } };
     found.push({ [key.partition.name]: { [type]: partition }, ...sort });
   }

@@ -11,7 +11,7 @@ import type { World } from "../world/world.ts";
 
 export type Destruction = "lose-disk" | "damage-log";
 
-const lookPeriodMs = 200;
+const pollPeriodMs = 200;
 /**
  * Both times count from when a destructive fault was chosen: other faults are suspended after the first, and it is
  * abandoned after the second.
@@ -33,7 +33,7 @@ export interface AttritionParts {
 
 export class Attrition {
   readonly #parts: AttritionParts;
-  #wanted: { readonly kind: Destruction; readonly since: number } | undefined;
+  #pending: { readonly kind: Destruction; readonly since: number } | undefined;
   #isDamaged = false;
   #stopped = false;
 
@@ -43,13 +43,13 @@ export class Attrition {
 
   /** Whether a destroyed replica has not been replaced yet. */
   get isDamaged(): boolean {
-    if (this.#isDamaged && this.#isWhole()) this.#isDamaged = false;
+    if (this.#isDamaged && this.#isReplicated()) this.#isDamaged = false;
     return this.#isDamaged;
   }
 
   /** Whether other faults should be suspended, so that the cluster becomes fully replicated. */
   get needsQuiet(): boolean {
-    return this.#wanted !== undefined && this.#parts.world.time.now() - this.#wanted.since >= suspendOthersAfterMs;
+    return this.#pending !== undefined && this.#parts.world.time.now() - this.#pending.since >= suspendOthersAfterMs;
   }
 
   stop(): void {
@@ -58,29 +58,29 @@ export class Attrition {
 
   /** Destroys the data of some node, as soon as the cluster is fully replicated. */
   destroy(kind: Destruction): void {
-    if (this.#wanted !== undefined) return;
-    this.#wanted = { kind, since: this.#parts.world.time.now() };
+    if (this.#pending !== undefined) return;
+    this.#pending = { kind, since: this.#parts.world.time.now() };
     this.#maybeDestroy();
   }
 
   #maybeDestroy(): void {
     const { world, random, keepDown, isSpared, injected } = this.#parts;
-    if (this.#stopped || this.#wanted === undefined) return;
-    const { kind, since } = this.#wanted;
-    if (!this.isDamaged && this.#isWhole()) {
+    if (this.#stopped || this.#pending === undefined) return;
+    const { kind, since } = this.#pending;
+    if (!this.isDamaged && this.#isReplicated()) {
       const nodes = [...world.nodes].filter(([each, { isRemoved }]) => !isRemoved && !isSpared(each));
       const [name] = random.pick(nodes);
       const start = keepDown(name);
       if (kind === "lose-disk") world.loseDisk(name);
       if (kind === "lose-disk" || this.#damageLog(name)) {
-        this.#wanted = undefined;
+        this.#pending = undefined;
         this.#isDamaged = true;
         return injected(kind, name, start);
       }
       start();
     }
-    if (world.time.now() - since >= waitMsMax) this.#wanted = undefined;
-    else world.time.after(lookPeriodMs, () => this.#maybeDestroy());
+    if (world.time.now() - since >= waitMsMax) this.#pending = undefined;
+    else world.time.after(pollPeriodMs, () => this.#maybeDestroy());
   }
 
   /**
@@ -106,7 +106,7 @@ export class Attrition {
     return true;
   }
 
-  #isWhole(): boolean {
+  #isReplicated(): boolean {
     return isFullyReplicated(this.#parts.world, this.#parts.operator);
   }
 }

@@ -17,11 +17,11 @@ import { writeEverywhere } from "../checks/write-probes.ts";
  * the first sweep of the transaction ledger that finds it older than 30 s resolves it.
  */
 const orphanLimitMs = 120_000;
-const lookPeriodMs = 1000;
+const pollPeriodMs = 1000;
 const scanLimitMs = 10_000;
 /** The slack added to the lifetime of records, for the next sweep and the deletion. */
 const recordSlackMs = 30_000;
-const calmWriteLimitMs = 20_000;
+const healthyWriteLimitMs = 20_000;
 const failoverLimitMs = 12_000;
 
 export interface ConvergenceOptions {
@@ -46,7 +46,7 @@ export async function checkConvergence(options: ConvergenceOptions): Promise<rea
   }
   const failed: string[] = [];
   if (!mayFail) client.onFailedAttempt = (what) => failed.push(`failed in a healthy cluster: ${what}`);
-  const failedWrites = await write(options, calmWriteLimitMs);
+  const failedWrites = await write(options, healthyWriteLimitMs);
   client.onFailedAttempt = () => {};
   if (failed.length > 0 || failedWrites.length > 0) return [...failed, ...failedWrites];
   return zoneIsDown || !random.split("failover").chance(0.5) ? [] : checkFailover(options);
@@ -57,11 +57,11 @@ async function waitForNoOrphans(
 ): Promise<readonly string[]> {
   const deadline = world.time.now() + limitMs;
   for (;;) {
-    const looking = findOrphans(world, operator.map(), withRecords);
-    const orphans = await within(world, scanLimitMs, looking, "reading the nodes' data did not finish");
+    const scanning = findOrphans(world, operator.map(), withRecords);
+    const orphans = await within(world, scanLimitMs, scanning, "reading the nodes' data did not finish");
     if (orphans.length === 0) return [];
     if (world.time.now() >= deadline) return orphans.map((orphan) => `after ${limitMs} ms without faults ${orphan}`);
-    await world.advance(world.time.now() + lookPeriodMs);
+    await world.advance(world.time.now() + pollPeriodMs);
   }
 }
 

@@ -11,21 +11,21 @@ import { mentions } from "../checks/health.ts";
 import type { Operator } from "../world/operator.ts";
 import type { World } from "../world/world.ts";
 
-const lookPeriodMs = 200;
-const undoneShare = 0.25;
-const undoneWithinMs = 4000;
+const pollPeriodMs = 200;
+const cancelledShare = 0.25;
+const cancelledWithinMs = 4000;
 const tooEarlyShare = 0.1;
-const endsWithinMs = 3000;
-const returnShare = 0.5;
+const exitsWithinMs = 3000;
+const restartShare = 0.5;
 
 interface Departure {
   readonly name: string;
   readonly number: number;
   /** The time at which the drain is cancelled, or Infinity if the node is to be removed. */
-  readonly undoneAt: number;
-  isAsking: boolean;
+  readonly cancelAt: number;
+  isAwaitingOutcome: boolean;
   /** Whether the removal was requested. Its outcome may be known only from the cluster map. */
-  isRemovalAsked: boolean;
+  isRemovalRequested: boolean;
 }
 
 export interface DepartureParts {
@@ -61,17 +61,17 @@ export class Departures {
     const { nodes, foundersInService } = world;
     if (foundersInService.includes(name) && foundersInService.length <= 2) return;
     const zone = nodes.get(name)?.member.zone;
-    const there = [...nodes.values()].filter(({ member, isRemoved }) => member.zone === zone && !isRemoved);
+    const inZone = [...nodes.values()].filter(({ member, isRemoved }) => member.zone === zone && !isRemoved);
     const number = numberOf(operator.map(), name);
-    if (this.#leaving !== undefined || there.length < 2 || number === undefined) return;
-    const undoneAt = random.chance(undoneShare) ? world.time.now() + random.next() * undoneWithinMs : Infinity;
-    this.#leaving = { name, number, undoneAt, isAsking: false, isRemovalAsked: false };
-    this.#goOn(this.#leaving);
+    if (this.#leaving !== undefined || inZone.length < 2 || number === undefined) return;
+    const cancelAt = random.chance(cancelledShare) ? world.time.now() + random.next() * cancelledWithinMs : Infinity;
+    this.#leaving = { name, number, cancelAt, isAwaitingOutcome: false, isRemovalRequested: false };
+    this.#poll(this.#leaving);
   }
 
   stop(): void {
     this.#stopped = true;
-    if (this.#leaving !== undefined) this.#useAgain(this.#leaving.name);
+    if (this.#leaving !== undefined) this.#undrain(this.#leaving.name);
   }
 
   /** Returns a violation for each removed node that is a member again. */
@@ -81,37 +81,37 @@ export class Departures {
     return back.map(({ name, number }) => `${name} was removed as node ${number} and is a member again`);
   }
 
-  #goOn(leaving: Departure): void {
+  #poll(leaving: Departure): void {
     if (this.#stopped || this.#leaving !== leaving) return;
-    this.#parts.world.time.after(lookPeriodMs, () => this.#goOn(leaving));
-    if (!leaving.isAsking) this.#next(leaving);
+    this.#parts.world.time.after(pollPeriodMs, () => this.#poll(leaving));
+    if (!leaving.isAwaitingOutcome) this.#next(leaving);
   }
 
   #next(leaving: Departure): void {
     const { world, operator, random, isDamaged } = this.#parts;
-    const { name, number, undoneAt } = leaving;
+    const { name, number, cancelAt } = leaving;
     const map = operator.map();
     const node = map.nodes.find((each) => each.number === number && each.retired !== true);
-    if (node === undefined) return leaving.isRemovalAsked ? this.#end(leaving) : this.#giveUp();
-    if (world.time.now() >= undoneAt) return this.#ask(leaving, "use", () => this.#giveUp());
+    if (node === undefined) return leaving.isRemovalRequested ? this.#end(leaving) : this.#giveUp();
+    if (world.time.now() >= cancelAt) return this.#request(leaving, "use", () => this.#giveUp());
     if (node.state !== "draining") {
-      return this.#ask(leaving, "drain", ({ refused }) => {
+      return this.#request(leaving, "drain", ({ refused }) => {
         if (refused !== undefined) this.#giveUp();
       });
     }
     // A node that is down may have lost its disk, and would then rightly be admitted as a new node.
-    const isItself = world.nodes.get(name)?.life?.node.status().node === number && !isDamaged();
-    if (!isItself || (mentions(map, number) && !random.chance(tooEarlyShare))) return;
-    leaving.isRemovalAsked = true;
-    this.#ask(leaving, "remove", ({ refused }) => {
+    const hasSameIdentity = world.nodes.get(name)?.life?.node.status().node === number && !isDamaged();
+    if (!hasSameIdentity || (mentions(map, number) && !random.chance(tooEarlyShare))) return;
+    leaving.isRemovalRequested = true;
+    this.#request(leaving, "remove", ({ refused }) => {
       if (refused === undefined) this.#end(leaving);
     });
   }
 
-  #ask(leaving: Departure, action: NodeAction, onOutcome: (outcome: ControlOutcome) => void): void {
-    leaving.isAsking = true;
+  #request(leaving: Departure, action: NodeAction, onOutcome: (outcome: ControlOutcome) => void): void {
+    leaving.isAwaitingOutcome = true;
     this.#parts.operator.send({ operation: "NodeWish", name: leaving.name, wish: action }, (outcome) => {
-      leaving.isAsking = false;
+      leaving.isAwaitingOutcome = false;
       if (outcome !== undefined && !this.#stopped && this.#leaving === leaving) onOutcome(outcome);
     });
   }
@@ -126,18 +126,18 @@ export class Departures {
     this.#removed.push({ name, number });
     world.retireNode(name);
     injected(name);
-    world.time.after(random.next() * endsWithinMs, () => {
+    world.time.after(random.next() * exitsWithinMs, () => {
       world.removeNode(name);
-      if (random.chance(returnShare)) {
-        world.time.after(random.next() * endsWithinMs, () => world.startRemovedNode(name));
+      if (random.chance(restartShare)) {
+        world.time.after(random.next() * exitsWithinMs, () => world.startRemovedNode(name));
       }
     });
   }
 
   /** Returns a node to service, retrying until that is confirmed; otherwise it would stay drained forever. */
-  #useAgain(name: string): void {
+  #undrain(name: string): void {
     this.#parts.operator.send({ operation: "NodeWish", name, wish: "use" }, (outcome) => {
-      if (outcome === undefined) this.#useAgain(name);
+      if (outcome === undefined) this.#undrain(name);
     });
   }
 }

@@ -20,10 +20,10 @@ export interface InjectedFault {
 
 const restartMs = 300;
 /** The time that a restarted process gets to catch up before the next step. */
-const caughtUpMs = 3_000;
+const catchUpMs = 3_000;
 /** The retransmission parameters, the same as in the real transport (rpc, faulty-network.ts). */
-const firstRepeatMs = 200;
-const repeatsMax = 4;
+const firstRetransmitMs = 200;
+const retransmitsMax = 4;
 
 export class DrillFaults {
   readonly #world: World;
@@ -43,7 +43,7 @@ export class DrillFaults {
   start(steps: readonly DrillStep[]): void {
     let before = 0;
     for (const { atMs = before, fault } of steps) {
-      before = atMs + (fault.kind === "restart" ? restartMs + caughtUpMs : fault.forMs ?? 0);
+      before = atMs + (fault.kind === "restart" ? restartMs + catchUpMs : fault.forMs ?? 0);
       this.#world.time.after(atMs, () => this.inject(fault));
     }
   }
@@ -57,7 +57,7 @@ export class DrillFaults {
   /** Injects a fault now, and calls `ended` when it ends. Returns undefined if no process is eligible. */
   inject({ forMs, ...fault }: FaultSpec, ended?: () => void): InjectedFault | undefined {
     const { time } = this.#world;
-    const names = this.#within(fault.target).filter((name) => canInject(fault, name));
+    const names = this.#processesOf(fault.target).filter((name) => canInject(fault, name));
     if (this.#stopped || names.length === 0) return undefined;
     this.counts.set(fault.kind, (this.counts.get(fault.kind) ?? 0) + 1);
     this.#world.note("drill", `begins ${standardNameOf(fault)}: ${names.join(" ")}`);
@@ -78,11 +78,11 @@ export class DrillFaults {
     const world = this.#world;
     switch (fault.kind) {
       case "kill": case "stop": case "restart":
-        return this.#holds.hold(`${name} down`, () => this.#turn(name, "off"), () => this.#turn(name, "on"));
+        return this.#holds.hold(`${name} down`, () => this.#setPower(name, "off"), () => this.#setPower(name, "on"));
       case "pause":
         return this.#holds.hold(`${name} paused`, () => world.pause(name), () => world.resume(name));
       case "cut": case "delay": case "loss": {
-        const peers = this.#within(fault.from).filter((peer) => !affected.includes(peer));
+        const peers = this.#processesOf(fault.from).filter((peer) => !affected.includes(peer));
         const undos = peers.flatMap((peer) => this.#degradeLink(fault, name, peer));
         return () => undos.forEach((undo) => undo());
       }
@@ -103,7 +103,7 @@ export class DrillFaults {
     }
   }
 
-  #turn(name: string, to: "on" | "off"): void {
+  #setPower(name: string, to: "on" | "off"): void {
     const world = this.#world;
     if (world.nodes.has(name)) return to === "on" ? world.startNode(name) : world.crashNode(name);
     if (to === "on") world.startRouter(name);
@@ -126,8 +126,8 @@ export class DrillFaults {
       return Math.max(0, fault.ms + (2 * this.#random.next() - 1) * (fault.jitterMs ?? 0));
     }
     let waitMs = 0;
-    for (let repeats = 0; repeats < repeatsMax && this.#random.chance(fault.percent / 100); repeats++) {
-      waitMs += firstRepeatMs * 2 ** repeats;
+    for (let retransmits = 0; retransmits < retransmitsMax && this.#random.chance(fault.percent / 100); retransmits++) {
+      waitMs += firstRetransmitMs * 2 ** retransmits;
     }
     return waitMs;
   }
@@ -142,21 +142,21 @@ export class DrillFaults {
   }
 
   /** Returns the names of the nodes and routers that match a target, or all if there is none. */
-  #within(place: string | undefined): readonly string[] {
+  #processesOf(target: string | undefined): readonly string[] {
     const { nodes, routers } = this.#world;
     const all = [
       ...[...nodes].map(([name, { member }]) => ({ name, zone: member.zone })),
       ...[...routers].map(([name, { zone }]) => ({ name, zone })),
     ];
-    const sought = place && this.placeNow(place);
+    const sought = target && this.placeNow(target);
     return all.filter(({ name, zone }) => sought === undefined || name === sought || zone === sought)
       .map(({ name }) => name);
   }
 
   /** Resolves "leader of TABLE" to the current node. Any other target is returned unchanged. */
-  placeNow(place: string): string {
-    const [, table] = /^leader of (.+)$/.exec(place) ?? [];
-    return table === undefined ? place : this.#leaderOf(table);
+  placeNow(target: string): string {
+    const [, table] = /^leader of (.+)$/.exec(target) ?? [];
+    return table === undefined ? target : this.#leaderOf(table);
   }
 
   #leaderOf(table: string): string {

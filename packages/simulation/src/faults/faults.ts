@@ -5,7 +5,7 @@
 // The nemesis never destroys more than the cluster guarantees to survive, so every violation is a bug: a disk is lost
 // or corrupted only while the cluster is fully replicated (attrition.ts, health.ts). Clocks jump by seconds, in some
 // runs by minutes, but no two are ever ten minutes apart, because the outcomes of transactions are kept for ten minutes
-// of wall-clock time (docs/decisions, number 7).
+// of wall-clock time (docs/internals/decisions/0007-transactions.md).
 import type { Random } from "@azimuth/foundation/random.ts";
 import { defaultZones } from "@azimuth/model/topology.ts";
 import { Attrition } from "./attrition.ts";
@@ -75,7 +75,7 @@ export class Nemesis {
   start(): void {
     if (this.#plan.kinds.length === 0) return;
     this.#next();
-    if (this.#plan.turnoverMeanMs > 0) this.#turnOver(this.#random.split("turnover"));
+    if (this.#plan.turnoverMeanMs > 0) this.#churnMembership(this.#random.split("turnover"));
   }
 
   /** Ends all active faults and injects no more. */
@@ -105,11 +105,11 @@ export class Nemesis {
     });
   }
 
-  #turnOver(random: Random): void {
+  #churnMembership(random: Random): void {
     this.#world.time.after(-Math.log(1 - random.next()) * this.#plan.turnoverMeanMs, () => {
       if (this.#stopped) return;
       if (!this.needsQuiet) this.#inject(random.pick(["add-node", "remove-node"]));
-      this.#turnOver(random);
+      this.#churnMembership(random);
     });
   }
 
@@ -140,27 +140,27 @@ export class Nemesis {
     const everyone = [...nodes, ...routers];
     switch (kind) {
       case "kill-node":
-        return this.#crash([this.#one(nodes)]);
+        return this.#crash([this.#pickOne(nodes)]);
       case "kill-zone":
-        return this.#crash(this.#zone(this.#one(nodes)));
+        return this.#crash(this.#nodesInZoneOf(this.#pickOne(nodes)));
       case "kill-all":
         return this.#crash(nodes);
       case "kill-router":
-        return this.#crashRouter(this.#one(routers));
+        return this.#crashRouter(this.#pickOne(routers));
       case "pause":
-        return this.#pause(this.#one(everyone));
+        return this.#pause(this.#pickOne(everyone));
       case "cut-zone":
-        return this.#cutOff(this.#zone(this.#one(nodes)), nodes);
+        return this.#cutOff(this.#nodesInZoneOf(this.#pickOne(nodes)), nodes);
       case "cut-node":
-        return this.#cutOff([this.#one(nodes)], nodes);
+        return this.#cutOff([this.#pickOne(nodes)], nodes);
       case "cut-one-way":
-        return this.#cut(...this.#two(everyone));
+        return this.#cut(...this.#pickTwo(everyone));
       case "delay":
-        return this.#clog(...this.#two(everyone), this.#exponential(this.#plan.lengthMeanMs));
+        return this.#clog(...this.#pickTwo(everyone), this.#exponential(this.#plan.lengthMeanMs));
       case "swizzle":
         return this.#swizzle(nodes);
       case "reset":
-        world.network.reset(...this.#two(everyone));
+        world.network.reset(...this.#pickTwo(everyone));
         return () => {};
       case "loss":
         return this.#degrade({
@@ -172,21 +172,21 @@ export class Nemesis {
       case "lost-responses":
         return this.#degrade({ responseLossProbability: random.next() * 0.5 });
       case "slow-disk":
-        return this.#stall(this.#one(nodes));
+        return this.#stall(this.#pickOne(nodes));
       case "full-disk":
-        return this.#fill(this.#one(nodes), "disk");
+        return this.#fill(this.#pickOne(nodes), "disk");
       case "full-engine-disk":
-        return this.#fill(this.#one(nodes), "engineDisk");
+        return this.#fill(this.#pickOne(nodes), "engineDisk");
       case "failed-sync":
-        return this.#failWrite(this.#one(nodes), ({ disk }) => disk.failNextSync("EIO: simulated"));
+        return this.#failWrite(this.#pickOne(nodes), ({ disk }) => disk.failNextSync("EIO: simulated"));
       case "failed-engine-write":
-        return this.#failWrite(this.#one(nodes), ({ engineDisk }) => engineDisk.failNextWrite("IO error: simulated"));
+        return this.#failWrite(this.#pickOne(nodes), ({ engineDisk }) => engineDisk.failNextWrite("IO error: simulated"));
       case "clock-jump":
-        return this.#jump(this.#one(everyone));
+        return this.#jump(this.#pickOne(everyone));
       case "sleep":
         return this.#sleep(random.pick(sleepHours));
       case "clock-drift":
-        return this.#drift(this.#one(everyone), (random.next() - 0.5) * 0.2);
+        return this.#drift(this.#pickOne(everyone), (random.next() - 0.5) * 0.2);
       case "rolling-restart":
         return this.#rollingRestart(nodes);
       case "lose-disk":
@@ -195,9 +195,9 @@ export class Nemesis {
       case "add-node":
         return this.#addNode();
       case "drain-node":
-        return this.#drain(this.#one(nodes));
+        return this.#drain(this.#pickOne(nodes));
       case "remove-node":
-        return void this.departures.begin(this.#one(nodes));
+        return void this.departures.begin(this.#pickOne(nodes));
       case "control-outage":
         return this.#silenceControlPlane();
     }
@@ -243,13 +243,13 @@ export class Nemesis {
     return () => {};
   }
 
-  #one(names: readonly string[]): string {
+  #pickOne(names: readonly string[]): string {
     const name = this.#random.pick(names);
     this.#chosen = [name];
     return name;
   }
 
-  #two(names: readonly string[]): readonly [string, string] {
+  #pickTwo(names: readonly string[]): readonly [string, string] {
     const [one, other] = this.#random.shuffle(names) as [string, string];
     this.#chosen = [one, other];
     return [one, other];
@@ -326,7 +326,7 @@ export class Nemesis {
     const number = numberOf(this.#operator.map(), name);
     if (number === undefined) return undefined;
     const drain = (): void => this.#operator.send({ operation: "SetNodeState", node: number, state: "draining" });
-    return this.#holds.hold(`node ${number} drained`, drain, () => putBack(this.#operator, number));
+    return this.#holds.hold(`node ${number} drained`, drain, () => undrain(this.#operator, number));
   }
 
   #crash(names: readonly string[]): Undo {
@@ -357,10 +357,10 @@ export class Nemesis {
    */
   #keepStaleLeaders(nodes: readonly string[], end: Undo): Undo {
     const { time } = this.#world;
-    const hasten = together(nodes.map((name) => this.#drift(name, slowDrift) ?? (() => {})));
+    const restoreClocks = together(nodes.map((name) => this.#drift(name, slowDrift) ?? (() => {})));
     const endsAt = time.now() + staleLeaderMs;
     const finish = (): void => {
-      hasten();
+      restoreClocks();
       end();
     };
     return () => {
@@ -412,11 +412,11 @@ export class Nemesis {
     return () => {};
   }
 
-  #zone(node: string): string[] {
+  #nodesInZoneOf(node: string): string[] {
     const zone = this.#world.nodes.get(node)?.member.zone;
     const machines = [...this.#world.nodes.values()];
-    const there = machines.filter((machine) => machine.member.zone === zone && !machine.isRemoved);
-    return there.map(({ member }) => member.name);
+    const inZone = machines.filter((machine) => machine.member.zone === zone && !machine.isRemoved);
+    return inZone.map(({ member }) => member.name);
   }
 
   #exponential(mean: number): number {
@@ -425,9 +425,9 @@ export class Nemesis {
 }
 
 /** Returns a node to service, retrying until that succeeds; otherwise it would stay drained forever. */
-function putBack(operator: Operator, number: number): void {
+function undrain(operator: Operator, number: number): void {
   operator.send({ operation: "SetNodeState", node: number, state: "up" }, (outcome) => {
-    if (outcome === undefined) putBack(operator, number);
+    if (outcome === undefined) undrain(operator, number);
   });
 }
 

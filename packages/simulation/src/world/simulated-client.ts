@@ -61,7 +61,7 @@ export class SimulatedClient implements Client {
       const body = JSON.parse(response.body) as Record<string, unknown>;
       if (response.status === 400 && isThrottled(body)) continue;
       if (response.status === 200) return { kind: "ok", body, replica: response.replica };
-      return classifyError(body, mayHaveHappened && !recognised.has(target));
+      return classifyError(body, mayHaveHappened && !deduplicatedOperations.has(target));
     }
     return mayHaveHappened ? { kind: "unknown", reason } : { kind: "unreachable" };
   }
@@ -69,13 +69,13 @@ export class SimulatedClient implements Client {
   #attempt(target: string, input: object, headers: Record<string, string>): Promise<AttemptResult> {
     const router = this.#router();
     if (router === undefined) return Promise.resolve({ kind: "refused-connection" });
-    const livesBefore = new Map([...this.#world.nodes].map(([name, { lives }]) => [name, lives]));
+    const startsBefore = new Map([...this.#world.nodes].map(([name, { lives }]) => [name, lives]));
     return new Promise((resolve) => {
       const timer = this.#world.wake(attemptTimeoutMs, () => resolve({ kind: "timeout" }));
       this.#world.request(router, target, input, headers).then(
         ({ status, body, replicas }) => {
           timer.cancel();
-          resolve({ kind: "response", status, body, replica: this.#nameReplica(replicas, livesBefore) });
+          resolve({ kind: "response", status, body, replica: this.#nameReplica(replicas, startsBefore) });
         },
         () => resolve({ kind: "timeout" }),
       );
@@ -87,12 +87,12 @@ export class SimulatedClient implements Client {
    * served before, so the name includes the incarnation. If the process ended during the request, the incarnation is
    * unknown.
    */
-  #nameReplica(replicas: string | undefined, livesBefore: ReadonlyMap<string, number>): string | undefined {
+  #nameReplica(replicas: string | undefined, startsBefore: ReadonlyMap<string, number>): string | undefined {
     const parts = /^([^;,]+); partition=(\d+); replica=(\d+); role=\w+$/.exec(replicas ?? "");
     if (parts === null) return undefined;
     const [, node, partition, replica] = parts as unknown as [string, string, string, string];
     const lives = this.#world.nodes.get(node)?.lives;
-    if (replica === "0" || lives === undefined || lives !== livesBefore.get(node)) return undefined;
+    if (replica === "0" || lives === undefined || lives !== startsBefore.get(node)) return undefined;
     return `${node}/${partition}/${replica}, life ${lives}`;
   }
 
@@ -124,7 +124,8 @@ const idempotentOperations: ReadonlySet<string> = new Set([
 /**
  * The operations whose attempts the control plane or the ledger deduplicates, so that a response covers all of them.
  */
-const recognised: ReadonlySet<string> = new Set(["CreateTable", "DeleteTable", "UpdateTable", "TransactWriteItems"]);
+const deduplicatedOperations: ReadonlySet<string> =
+  new Set(["CreateTable", "DeleteTable", "UpdateTable", "TransactWriteItems"]);
 
 /**
  * Classifies an error. A failed condition covers all attempts of the write, because the cluster recognises earlier ones

@@ -220,19 +220,19 @@ export class SimulatedNetwork {
     this.#time.after(delay, () => {
       const waiting = this.#dialling.get(pair) ?? [];
       this.#dialling.delete(pair);
-      const here = this.#endpoints.get(from.name);
-      const there = this.#endpoints.get(to);
+      const local = this.#endpoints.get(from.name);
+      const remote = this.#endpoints.get(to);
       const reachable = !this.#direction(from.name, to).cut && !this.#direction(to, from.name).cut;
-      if (here === undefined || there === undefined || !reachable || there.clock.isDead) {
+      if (local === undefined || remote === undefined || !reachable || remote.clock.isDead) {
         this.dropped += waiting.length;
         for (const lost of waiting) this.watch?.(lost.from, lost.to, lost.message, undefined);
-        if (here !== undefined) here.clock.run(() => here.handlers.peerDown(to));
+        if (local !== undefined) local.clock.run(() => local.handlers.peerDown(to));
         return;
       }
-      const connection: Connection = { ends: [here, there], open: true, lastDeliveryAt: [0, 0] };
+      const connection: Connection = { ends: [local, remote], open: true, lastDeliveryAt: [0, 0] };
       this.#connections.set(pair, connection);
-      here.clock.run(() => here.handlers.peerUp(to));
-      there.clock.run(() => there.handlers.peerUp(from.name));
+      local.clock.run(() => local.handlers.peerUp(to));
+      remote.clock.run(() => remote.handlers.peerUp(from.name));
       for (const { from: sender, to: receiver, message } of waiting) {
         this.#carry(connection, this.#direction(sender, receiver), receiver, message);
       }
@@ -249,8 +249,8 @@ export class SimulatedNetwork {
       return;
     }
     this.#deliver(connection, to, message, direction);
-    const mayDouble = message.kind === "raft" || message.kind === "heartbeats";
-    if (mayDouble && duplicateProbability > 0 && this.#random.chance(duplicateProbability)) {
+    const mayDuplicate = message.kind === "raft" || message.kind === "heartbeats";
+    if (mayDuplicate && duplicateProbability > 0 && this.#random.chance(duplicateProbability)) {
       this.#deliver(connection, to, message, direction);
     }
   }

@@ -74,7 +74,7 @@ async function write(context: WorkloadContext, client: Client, number: number, s
   const isPair = which >= singles;
   const version = random.chance(0.25) ? undefined : ++state.versions;
   const keys = isPair ? ["left", "right"].map((side) => `${number}-${which}-${side}`) : [`${number}-${which}`];
-  const parts = keys.map((id) => partOf(id, version));
+  const parts = keys.map((id) => transactItemOf(id, version));
   const [single] = parts;
   const { target, input } = isPair
     ? { target: "TransactWriteItems", input: { TransactItems: parts } }
@@ -82,17 +82,17 @@ async function write(context: WorkloadContext, client: Client, number: number, s
   const open = context.history.invoke(client.name, "write", version ?? null, keys[0]);
   const ends = keys.map((key) => state.written.begin(key, version, time.wallNow()));
   const result = await client.call(target, input as object);
-  const isUndone = result.kind === "unreachable" || (result.kind === "refused" && conflicts.has(result.type));
-  if (isUndone) ends.forEach((end) => end("refused"));
+  const isNotApplied = result.kind === "unreachable" || (result.kind === "refused" && conflicts.has(result.type));
+  if (isNotApplied) ends.forEach((end) => end("refused"));
   else if (result.kind === "ok") ends.forEach((end) => end(time.wallNow()));
   if (result.kind !== "refused") record(context, open, result, () => null);
-  else if (isUndone) open.fail(result.type);
+  else if (isNotApplied) open.fail(result.type);
   else open.info(result.type);
 }
 
 const conflicts: ReadonlySet<string> = new Set(["TransactionConflictException", "TransactionCanceledException"]);
 
-function partOf(id: string, version: Version): { readonly Put?: object; readonly Delete?: object } {
+function transactItemOf(id: string, version: Version): { readonly Put?: object; readonly Delete?: object } {
   if (version === undefined) return { Delete: { TableName: table, Key: { id: { S: id } } } };
   const Item = { id: { S: id }, version: { N: String(version) }, group: { S: `group-${version % 3}` } };
   return { Put: { TableName: table, Item } };

@@ -63,15 +63,15 @@ export interface Copy {
 export async function untilCopied(context: WorkloadContext, table: string, copy: Copy): Promise<void> {
   const deadline = context.time.now() + limitMs;
   for (;;) {
-    const isQuiet = await copy.poll();
-    const truth = (await scanAll(context, { TableName: table, ConsistentRead: true })).map(attributesText).sort();
+    const isCaughtUp = await copy.poll();
+    const tableItems = (await scanAll(context, { TableName: table, ConsistentRead: true })).map(attributesText).sort();
     const built = copy.items();
-    if (isQuiet && built.join() === truth.join()) return;
+    if (isCaughtUp && built.join() === tableItems.join()) return;
     if (context.time.now() >= deadline) {
-      const [missing, extra] = [[truth, built], [built, truth]].map(([some, others]) =>
+      const [missing, extra] = [[tableItems, built], [built, tableItems]].map(([some, others]) =>
         some?.filter((line) => others?.includes(line) !== true).join(" ") || "nothing");
       return context.violated(`what was built from the stream lacks ${missing} and has ${extra} besides`);
     }
-    await context.time.sleep(isQuiet ? 200 : 10);
+    await context.time.sleep(isCaughtUp ? 200 : 10);
   }
 }

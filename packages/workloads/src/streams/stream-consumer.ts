@@ -11,7 +11,7 @@ interface FollowedShard {
   checkpoint?: string | undefined;
   /** The shard iterator; undefined if one must be fetched for the checkpoint. */
   iterator?: string | undefined;
-  isRead: boolean;
+  isFinished: boolean;
 }
 
 interface Options {
@@ -54,17 +54,17 @@ export class StreamConsumer {
 
   /** Discovers new shards and reads a page of each readable one. Returns true if nothing failed and nothing was new. */
   async poll(): Promise<boolean> {
-    const isKnown = await this.#findShards();
-    let isQuiet = isKnown;
+    const areShardsListed = await this.#findShards();
+    let isCaughtUp = areShardsListed;
     for (const shard of this.#shards.values()) {
-      const isNext = shard.parent === undefined || this.#shards.get(shard.parent)?.isRead !== false;
-      if (shard.isRead || !isNext) continue;
-      const had = this.records;
+      const isParentFinished = shard.parent === undefined || this.#shards.get(shard.parent)?.isFinished !== false;
+      if (shard.isFinished || !isParentFinished) continue;
+      const recordsBefore = this.records;
       const succeeded = await this.#readPage(shard);
       // The children of a shard that has just ended have yet to be read.
-      if (!succeeded || this.records > had || shard.isRead) isQuiet = false;
+      if (!succeeded || this.records > recordsBefore || shard.isFinished) isCaughtUp = false;
     }
-    return isQuiet;
+    return isCaughtUp;
   }
 
   async #findShards(): Promise<boolean> {
@@ -72,14 +72,14 @@ export class StreamConsumer {
     let start: string | undefined;
     do {
       const more = start === undefined ? {} : { ExclusiveStartShardId: start };
-      const body = await this.#ask("DescribeStream", { StreamArn, Limit: 3, ...more });
+      const body = await this.#call("DescribeStream", { StreamArn, Limit: 3, ...more });
       if (body === undefined) return false;
       const { Shards, LastEvaluatedShardId } = body["StreamDescription"] as {
         readonly Shards: readonly { readonly ShardId: string; readonly ParentShardId?: string }[];
         readonly LastEvaluatedShardId?: string;
       };
       for (const { ShardId: id, ParentShardId: parent } of Shards) {
-        if (!this.#shards.has(id)) this.#shards.set(id, { id, parent, isRead: false });
+        if (!this.#shards.has(id)) this.#shards.set(id, { id, parent, isFinished: false });
       }
       start = LastEvaluatedShardId;
     } while (start !== undefined);
@@ -91,23 +91,23 @@ export class StreamConsumer {
     if (shard.iterator === undefined) {
       const from = shard.checkpoint === undefined ? { ShardIteratorType: "TRIM_HORIZON" }
         : { ShardIteratorType: "AFTER_SEQUENCE_NUMBER", SequenceNumber: shard.checkpoint };
-      const begun = await this.#ask("GetShardIterator", { StreamArn, ShardId: shard.id, ...from });
+      const begun = await this.#call("GetShardIterator", { StreamArn, ShardId: shard.id, ...from });
       if (begun === undefined) return false;
       shard.iterator = begun["ShardIterator"] as string;
     }
-    const page = await this.#ask("GetRecords", { ShardIterator: shard.iterator, Limit: limit() });
+    const page = await this.#call("GetRecords", { ShardIterator: shard.iterator, Limit: limit() });
     shard.iterator = page?.["NextShardIterator"] as string | undefined;
     if (page === undefined) return false;
     for (const record of page["Records"] as readonly CopiedRecord[]) {
       this.#copy.take(record);
       shard.checkpoint = record.dynamodb.SequenceNumber;
     }
-    shard.isRead = shard.iterator === undefined;
+    shard.isFinished = shard.iterator === undefined;
     return true;
   }
 
   /** Returns undefined if the call failed. A rejection is a violation. */
-  async #ask(target: string, input: object): Promise<Record<string, unknown> | undefined> {
+  async #call(target: string, input: object): Promise<Record<string, unknown> | undefined> {
     const result = await this.#options.client.call(target, input);
     if (result.kind === "ok") return result.body;
     if (result.kind === "refused") {

@@ -26,9 +26,9 @@ const shutdownMs = 10_000;
 
 /** Throws a LoadError if the setup fails. The caller kills what the setup left running when the drill ends. */
 export async function runSetup(program: RunningProgram, command: string, ending: Ending): Promise<void> {
-  const forget = ending.onEnd(() => program.signal("SIGKILL"));
+  const unsubscribe = ending.onEnd(() => program.signal("SIGKILL"));
   const exit = await program.exit;
-  forget();
+  unsubscribe();
   if (exit.code !== 0 && !ending.isOver) throw failure(`the setup \`${command}\` ${exitText(exit)}`, exit.output);
 }
 

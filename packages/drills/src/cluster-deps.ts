@@ -23,11 +23,11 @@ export interface OutsideDeps {
 
 export type ReachableCluster = Omit<Sources, "timeoutMs">;
 
-const actMs = 30_000;
-const readMs = 10_000;
-const statusMs = 2_000;
+const actionTimeoutMs = 30_000;
+const readTimeoutMs = 10_000;
+const statusTimeoutMs = 2_000;
 const startMsMax = 60_000;
-const askEveryMs = 200;
+const pollMs = 200;
 
 /** The cluster's admin operations, with their raw HTTP responses. */
 interface ClusterApi {
@@ -46,14 +46,14 @@ export function depsOfCluster(outside: OutsideDeps, cluster: ReachableCluster, s
 
 export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableCluster): AdminDeps {
   const { fetchJson, clock } = outside;
-  const status = () => collectStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, clock.wallNow());
+  const status = () => collectStatus(fetchJson, { ...cluster, timeoutMs: statusTimeoutMs }, clock.wallNow());
   const faultDeps = { fetchJson, status };
-  const faultSources = { ...cluster, timeoutMs: actMs };
-  const recordSources = { ...cluster, timeoutMs: readMs };
+  const faultSources = { ...cluster, timeoutMs: actionTimeoutMs };
+  const recordSources = { ...cluster, timeoutMs: readTimeoutMs };
   return depsBy(outside, {
     status,
     fault: (spec) => sendFault(faultDeps, faultSources, spec),
-    faults: () => listFaults(faultDeps, { ...cluster, timeoutMs: statusMs }),
+    faults: () => listFaults(faultDeps, { ...cluster, timeoutMs: statusTimeoutMs }),
     heal: () => endFaults(faultDeps, faultSources),
     keepRequests: (forMs) => keepRequests(fetchJson, recordSources, "full", forMs),
     readRequests: (after, limit) => collectRequests(fetchJson, recordSources, after, limit),
@@ -62,18 +62,18 @@ export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableClust
 
 /** Returns dependencies that go through the console at http://host:port, as a cluster in containers requires. */
 export function depsOfConsole(outside: OutsideDeps, console: string, service: Service): DrillDeps {
-  const ask = async (path: string, body?: object): Promise<HttpReply> => {
+  const callApi = async (path: string, body?: object): Promise<HttpReply> => {
     const method = body === undefined ? "GET" : "POST";
-    const reply = await outside.fetchJson(`${console}/api/${path}`, { method, body, timeoutMs: actMs });
+    const reply = await outside.fetchJson(`${console}/api/${path}`, { method, body, timeoutMs: actionTimeoutMs });
     return reply.kind === "reply" ? reply : failure(502, `The console does not respond: ${reply.reason}.`);
   };
   const admin = depsBy(outside, {
-    status: async () => (await ask("status")).body as ClusterStatus,
-    fault: (spec) => ask("faults", spec),
-    faults: () => ask("faults"),
-    heal: () => ask("heal", {}),
-    keepRequests: async (forMs) => injectedIn(await ask("record", { forMs })).problems,
-    readRequests: async (after) => listAt((await ask("record", { after })).body, "records") as RecordedRequests[],
+    status: async () => (await callApi("status")).body as ClusterStatus,
+    fault: (spec) => callApi("faults", spec),
+    faults: () => callApi("faults"),
+    heal: () => callApi("heal", {}),
+    keepRequests: async (forMs) => injectedIn(await callApi("record", { forMs })).problems,
+    readRequests: async (after) => listAt((await callApi("record", { after })).body, "records") as RecordedRequests[],
   });
   return { ...admin, service };
 }
@@ -105,7 +105,7 @@ async function untilRunning(clock: Clock, { status }: Pick<ClusterApi, "status">
     const missing = [...nodes, ...routers].filter(({ state }) => state !== "running");
     if (missing.length === 0) return [];
     if (clock.now() >= giveUpAt) return missing.map(({ name, state }) => `${name} has not restarted: it is ${state}.`);
-    await sleep(clock, askEveryMs);
+    await sleep(clock, pollMs);
   }
 }
 

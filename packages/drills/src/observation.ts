@@ -1,5 +1,6 @@
 // An observation records an application's traffic and the injected faults between two points in time, and then gives
-// the same verdict as a drill. A test opens one, runs its application, injects faults itself, and asks for the verdict.
+// the same verdict as a drill (a scripted fault experiment). A test opens one, runs its application, injects faults
+// itself, and asks for the verdict.
 //
 // It has no steady state and no recovery phase. At its end it waits for the requests that are still in progress,
 // because a write that is missing from the log would make later reads look wrong. It waits for a fixed time only if the
@@ -83,7 +84,7 @@ export class Observation {
     return (this.#polls.faults = this.#polls.faults.then(() => this.#faults.poll()));
   }
 
-  /** Notes a restart that has just ended. Host agents do not list it as an active fault. */
+  /** Notes a restart that has just ended. The host agents, which inject faults, do not list it as an active fault. */
   noteRestart(spec: Fault, processes: readonly string[], began: number): void {
     const ended = this.#deps.clock.wallNow();
     this.#faults.add({ fault: describeFault(spec), spec, processes, began, ended, until: ended });
@@ -134,7 +135,10 @@ export class Observation {
     });
   }
 
-  /** Polls continuously, because routers drop their oldest records and commands inject faults past the console. */
+  /**
+   * Polls continuously, because routers drop their oldest records and commands inject faults without going through the
+   * console.
+   */
   async #follow(): Promise<void> {
     for (;;) {
       await sleep(this.#deps.clock, followEveryMs, this.#ending);

@@ -1,4 +1,4 @@
-// A cancellable sleep on a Clock. One `Ending` cancels all waits of a drill or a search.
+// A cancellable sleep on a Clock. One `Ending` cancels all waits of a drill or a fault search.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 
 /** A one-time cancellation signal. */

@@ -16,6 +16,7 @@ const documentCharactersMax = 256 * 1024 * 1024;
 /** The routers of one machine round their wall clocks to milliseconds. */
 const routersDifferMs = 3;
 
+/** A period for which there are no request records. */
 export interface Silence {
   readonly began: number;
   readonly ended: number;
@@ -25,8 +26,8 @@ export class TrafficReader {
   readonly #deps: Pick<DrillDeps, "readRequests">;
   readonly #clock: Clock;
   readonly #after: Record<string, number> = {};
-  readonly #runs = new Map<string, string>();
-  /** How far the clock of each run of a router is ahead of this process's. */
+  readonly #runIdByRouter = new Map<string, string>();
+  /** How far the clock of each router process (one start of a router) is ahead of this process's. */
   readonly #aheadByStart = new Map<string, number>();
   #characters = 0;
   /** The application's requests, in the order in which they were read. Times are by this process's clock. */
@@ -89,7 +90,7 @@ export class TrafficReader {
 
   /** The largest difference between the clocks of two routers; 0 if there is only one. */
   get clockErrorMs(): number {
-    return this.#runs.size > 1 ? routersDifferMs : 0;
+    return this.#runIdByRouter.size > 1 ? routersDifferMs : 0;
   }
 
   /** Reads until the routers have nothing new. */
@@ -110,7 +111,7 @@ export class TrafficReader {
       if (replies.some(hasMore)) continue;
       this.pending = replies.flatMap(({ pending = [] }) => pending);
       const responded = new Set(replies.map(({ router }) => router));
-      this.silent = [...this.#runs.keys()].filter((router) => !responded.has(router));
+      this.silent = [...this.#runIdByRouter.keys()].filter((router) => !responded.has(router));
       return;
     }
   }
@@ -138,13 +139,13 @@ export class TrafficReader {
 
   #take({ router, run, now, missed, requests }: RecordedRequests, read: Reading): void {
     this.hasResponded = true;
-    const known = this.#runs.get(router);
+    const known = this.#runIdByRouter.get(router);
     const isNew = known !== undefined && known !== run;
     if (isNew || missed > 0) {
       this.gaps.push({ began: this.#polledAtByRouter.get(router) ?? -Infinity, ended: read.receivedAt });
     }
     this.#polledAtByRouter.set(router, read.sentAt);
-    this.#runs.set(router, run);
+    this.#runIdByRouter.set(router, run);
     if (isNew) {
       this.#restarts++;
       // A restarted router counts from 1 again, so this response may lack its first requests.
@@ -153,7 +154,7 @@ export class TrafficReader {
       return;
     }
     this.missed += missed;
-    // All requests of one run get the same offset, or their order would change.
+    // All requests of one router process get the same offset, or their order would change.
     const start = `${router} ${run}`;
     const shift = this.#aheadByStart.get(start) ?? estimateClockOffset(now, read);
     this.#aheadByStart.set(start, shift);

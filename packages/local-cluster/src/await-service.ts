@@ -49,31 +49,31 @@ export async function awaitService(
   fetchJson: FetchJson, cluster: LocalCluster, options: AwaitOptions,
 ): Promise<Readiness> {
   const began = performance.now();
-  let [checked, notified, moved, served] = [began, began, began, Infinity];
-  let seen = "";
+  let [checkedAt, notifiedAt, progressedAt, servedAt] = [began, began, began, Infinity];
+  let lastProgress = "";
   let lastReason = "";
   for (;;) {
     const readiness = await checkReadiness(fetchJson, cluster);
     const now = performance.now();
     if (readiness.kind === "served") {
-      served = Math.min(served, now);
-      if (readiness.silent.length === 0 || now - served > stragglerMs) {
+      servedAt = Math.min(servedAt, now);
+      if (readiness.silent.length === 0 || now - servedAt > stragglerMs) {
         await options.check(true);
         return readiness;
       }
     }
-    if (now - checked >= checkEveryMs) {
-      checked = now;
+    if (now - checkedAt >= checkEveryMs) {
+      checkedAt = now;
       await options.check(readiness.kind === "served");
       const status = await statusOf(fetchJson, cluster);
-      if (progressOf(status) !== seen) moved = now;
-      seen = progressOf(status);
-      if (now - moved > options.quietMs) return readiness;
-      const words = describeWait(readiness.kind === "waiting" ? readiness.for : "the console to respond", status);
-      if (now - notified >= (words === lastReason ? notifyAgainMs : notifyAfterMs)) {
-        notified = now;
-        lastReason = words;
-        options.notify(words, Math.round((now - began) / 1000));
+      if (progressOf(status) !== lastProgress) progressedAt = now;
+      lastProgress = progressOf(status);
+      if (now - progressedAt > options.quietMs) return readiness;
+      const reason = describeWait(readiness.kind === "waiting" ? readiness.for : "the console to respond", status);
+      if (now - notifiedAt >= (reason === lastReason ? notifyAgainMs : notifyAfterMs)) {
+        notifiedAt = now;
+        lastReason = reason;
+        options.notify(reason, Math.round((now - began) / 1000));
       }
     }
     await wait(options.pollMs ?? defaultPollMs);
@@ -94,9 +94,10 @@ async function checkReadiness(fetchJson: FetchJson, cluster: LocalCluster): Prom
   const { partitions, others } = status;
   const leaderless = partitions.filter(({ leader }) => leader === null).length;
   if (leaderless > 0) return { kind: "waiting", for: `a leader of ${leaderless} of ${partitions.length} partitions` };
-  const page = await fetchJson(`${cluster.console}/health`, { timeoutMs: queryTimeoutMs, isPublic: true });
-  const hasPage = page.kind === "reply" || others.every(({ kind, state }) => kind !== "console" || state !== "running");
-  return { kind: "served", credentials, silent: [...silentNodes(status), ...(hasPage ? [] : ["console"])] };
+  const consoleHealth = await fetchJson(`${cluster.console}/health`, { timeoutMs: queryTimeoutMs, isPublic: true });
+  const isConsoleReady = consoleHealth.kind === "reply" ||
+    others.every(({ kind, state }) => kind !== "console" || state !== "running");
+  return { kind: "served", credentials, silent: [...silentNodes(status), ...(isConsoleReady ? [] : ["console"])] };
 }
 
 async function rootCredentials(fetchJson: FetchJson, router: string): Promise<Credentials | undefined> {

@@ -17,13 +17,13 @@ export interface NodePorts {
 export function withNode(
   cluster: LocalCluster, directory: string, { name, zone, grpc, http }: PlacedProcess & NodePorts,
 ): LocalCluster {
-  const model = cluster.processes.find(({ kind }) => kind === "storage-node");
-  assert(model !== undefined, "a cluster has nodes");
+  const template = cluster.processes.find(({ kind }) => kind === "storage-node");
+  assert(template !== undefined, "a cluster has nodes");
   const address = `${localHost}:${grpc}`;
   const admin = `${localHost}:${http}`;
   const process: ProcessSpec = {
-    ...model, name, zone, admin,
-    arguments: withFlags(model.arguments, {
+    ...template, name, zone, admin,
+    arguments: withFlags(template.arguments, {
       "--name": name, "--zone": zone, "--listen": address, "--advertise": address, "--http": admin,
       "--data": join(directory, name),
     }),
@@ -37,9 +37,9 @@ export function withNode(
 }
 
 export function withoutNode(cluster: LocalCluster, name: string): LocalCluster {
-  const place = cluster.nodes.findIndex((node) => node.name === name);
+  const index = cluster.nodes.findIndex((node) => node.name === name);
   const processes = cluster.processes.filter((process) => process.name !== name);
-  return planned({ ...cluster, processes }, cluster.nodes.toSpliced(place, 1), cluster.ports.nodes.toSpliced(place, 1));
+  return planned({ ...cluster, processes }, cluster.nodes.toSpliced(index, 1), cluster.ports.nodes.toSpliced(index, 1));
 }
 
 function planned(cluster: LocalCluster, nodes: readonly Member[], nodePorts: readonly NodePorts[]): LocalCluster {

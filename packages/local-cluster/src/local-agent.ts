@@ -12,7 +12,7 @@ import { agentName, readLocalCluster, tlsFolder, writePid } from "./local-files.
 import { tlsFlag, type LocalCluster } from "./local-plan.ts";
 
 const queryTimeoutMs = 1_000;
-const actMs = 30_000;
+const actionTimeoutMs = 30_000;
 const pollMs = 100;
 /**
  * The time after which an unresponsive agent counts as dead. A shorter one would misjudge a busy machine, and a second
@@ -45,7 +45,7 @@ export async function askAgent(
   fetchJson: FetchJson, cluster: LocalCluster, action: ProcessAction | "heal", target: string,
 ): Promise<string | undefined> {
   const url = `http://${cluster.agents[0]}/${action}`;
-  const result = await fetchJson(url, { method: "POST", body: { target }, timeoutMs: actMs });
+  const result = await fetchJson(url, { method: "POST", body: { target }, timeoutMs: actionTimeoutMs });
   if (result.kind === "unreachable") return `The cluster's agent does not respond: ${result.reason}.`;
   return result.status === 200 ? undefined : (result.body as { readonly error: string }).error;
 }

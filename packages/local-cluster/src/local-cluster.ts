@@ -73,7 +73,7 @@ const shutdownMs = 60_000;
 const defaultQuietMs = 120_000;
 /** How long a start leaves injected faults in place, to see whether the cluster serves clients despite them. */
 const faultGraceMs = 5_000;
-const portTries = 4;
+const portAttemptsMax = 4;
 /** The settings that the processes inherit as environment variables, and that cluster.json must therefore record. */
 const inheritedFlags = {
   "strict-tls": { kind: "text" }, "strict-signatures": { kind: "boolean" }, "tls-cert": { kind: "text" },
@@ -173,7 +173,7 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
       return { cluster, ...service, alreadyRan: false, repaired: [], killedOrphans };
     } catch (error) {
       // Some other program took a port after it had been found free.
-      if (!(error instanceof ProcessEnded && error.lostPort) || tries === portTries) throw error;
+      if (!(error instanceof ProcessEnded && error.lostPort) || tries === portAttemptsMax) throw error;
     } finally {
       release();
     }

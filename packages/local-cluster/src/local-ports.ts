@@ -51,15 +51,15 @@ export async function choosePorts(requested: RequestedPorts): Promise<ChosenPort
 }
 
 async function chooseAll(
-  { endpoint, console: page, last, nodes: count, routers = 1 }: RequestedPorts, chooser: Chooser,
+  { endpoint, console: consolePort, last, nodes: count, routers = 1 }: RequestedPorts, chooser: Chooser,
 ): Promise<LocalPorts> {
-  const asked = {
+  const reserved = {
     endpoint: endpoint === undefined ? undefined : await chooser.reserve(endpoint),
-    console: page === undefined ? undefined : await chooser.reserve(page),
+    console: consolePort === undefined ? undefined : await chooser.reserve(consolePort),
   };
   const ports = {
-    endpoint: asked.endpoint ?? (await chooser.choose(last?.endpoint, 8000)),
-    console: asked.console ?? (await chooser.choose(last?.console, 8080)),
+    endpoint: reserved.endpoint ?? (await chooser.choose(last?.endpoint, 8000)),
+    console: reserved.console ?? (await chooser.choose(last?.console, 8080)),
     agent: await chooser.choose(last?.agent, 7300),
     routerHttp: await chooser.choose(last?.routerHttp, 7400),
   };

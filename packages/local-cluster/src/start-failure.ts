@@ -65,8 +65,9 @@ export function lowSpaceWarning(directory: string): string | undefined {
 export function explainFileError(error: unknown, directory: string): unknown {
   const { code, syscall, path } = (error ?? {}) as NodeJS.ErrnoException;
   // In /proc the system reports "no such file" for folders that cannot be created there.
-  const isUnmade = code === "ENOENT" && (syscall === "mkdir" || (syscall === "open" && path?.startsWith(directory)));
-  const message = isUnmade
+  const cannotCreate =
+    code === "ENOENT" && (syscall === "mkdir" || (syscall === "open" && path?.startsWith(directory)));
+  const message = cannotCreate
     ? `${directory} cannot be made or written to, or a link leads nowhere; name another with --data`
     : messageFor(String(code), directory);
   if (message === undefined) return error;

@@ -36,11 +36,11 @@ interface AgentReports {
 }
 
 export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: number): Promise<ClusterStatus> {
-  const asking = askAgents(fetchJson, sources);
+  const agentsQuery = askAgents(fetchJson, sources);
   const askAll = (members: readonly Member[]): Promise<readonly StatusResponse[]> => Promise.all(members.map((member) =>
-    Promise.race([ask(fetchJson, member, sources.timeoutMs), whenPaused(member, asking)])));
+    Promise.race([fetchStatus(fetchJson, member, sources.timeoutMs), whenPaused(member, agentsQuery)])));
   const [agents, nodeResponses, routerResponses] = await Promise.all([
-    asking, askAll(sources.nodes), askAll(sources.routers),
+    agentsQuery, askAll(sources.nodes), askAll(sources.routers),
   ]);
   const peerReports = (responses: readonly StatusResponse[], isRouter: boolean): readonly PeerReport[] =>
     responses.flatMap((response) => peerReport(response, isRouter, agents.reports, at));
@@ -60,19 +60,19 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
     nodes, routers, others,
     tables: tableNames(routerResponses),
     partitions,
-    problems: [...agents.problems, ...nodeResponses.flatMap(fullDisk)],
+    problems: [...agents.problems, ...nodeResponses.flatMap(diskWarning)],
   };
 }
 
 /** Returns a warning if a node is low on disk space (services/storage-node, disk-guard.ts). */
-function fullDisk({ member, body }: StatusResponse): readonly string[] {
+function diskWarning({ member, body }: StatusResponse): readonly string[] {
   const disk = (body as { disk?: unknown } | undefined)?.disk;
   const space = stringAt(disk, "room") ?? "enough";
   const freeMb = Math.floor((numberAt(disk, "freeBytes") ?? 0) / 2 ** 20);
   return space === "enough" ? [] : [`The disk of ${member.name} is nearly full: ${freeMb} MB are left.`];
 }
 
-async function ask(fetchJson: FetchJson, member: Member, timeoutMs: number): Promise<StatusResponse> {
+async function fetchStatus(fetchJson: FetchJson, member: Member, timeoutMs: number): Promise<StatusResponse> {
   const result = await fetchJson(`http://${member.http}/status`, { timeoutMs });
   if (result.kind === "unreachable") return { member, body: undefined, problem: result.reason };
   if (result.status !== 200) return { member, body: undefined, problem: `responded with ${result.status}` };
@@ -82,8 +82,8 @@ async function ask(fetchJson: FetchJson, member: Member, timeoutMs: number): Pro
 /**
  * Resolves early for a paused process, which never responds but whose agent knows its state. Otherwise never settles.
  */
-async function whenPaused(member: Member, asking: Promise<AgentReports>): Promise<StatusResponse> {
-  const { reports } = await asking;
+async function whenPaused(member: Member, agentsQuery: Promise<AgentReports>): Promise<StatusResponse> {
+  const { reports } = await agentsQuery;
   if (reports.get(member.name)?.state === "paused") return { member, body: undefined, problem: "is paused" };
   return new Promise<never>(() => undefined);
 }
@@ -174,8 +174,8 @@ function zoneViews(nodes: readonly NodeView[]): readonly ZoneView[] {
     const cut = running.filter(({ cutOffFrom }) => cutOffFrom.length > 0);
     const cutOffFrom = cut.length < running.length ? []
       : [...new Set(cut.flatMap((node) => node.cutOffFrom))].filter((other) => !nodes.includes(other)).toSorted();
-    const isWhole = running.length === members.length && cut.length === 0;
-    const state = running.length === 0 ? "down" : cutOffFrom.length > 0 ? "cut off" : isWhole ? "up" : "degraded";
+    const isHealthy = running.length === members.length && cut.length === 0;
+    const state = running.length === 0 ? "down" : cutOffFrom.length > 0 ? "cut off" : isHealthy ? "up" : "degraded";
     return { name, state, nodes, cutOffFrom };
   });
 }
@@ -203,9 +203,9 @@ function partitionViews(responses: readonly StatusResponse[], cuts: Cuts): reado
  * first.
  */
 function byTableAndRange(left: PartitionView, right: PartitionView): number {
-  const place = ({ table, firstToken }: PartitionView): string => `${table ?? ""} ${firstToken ?? ""}`;
-  if (place(left) === place(right)) return left.group - right.group;
-  return place(left) < place(right) ? -1 : 1;
+  const sortKey = ({ table, firstToken }: PartitionView): string => `${table ?? ""} ${firstToken ?? ""}`;
+  if (sortKey(left) === sortKey(right)) return left.group - right.group;
+  return sortKey(left) < sortKey(right) ? -1 : 1;
 }
 
 /** One node's report on one Raft group, with the version of that node's cluster map. */
@@ -227,13 +227,14 @@ function partitionView(group: number, reports: readonly Report[], connectivity: 
   const source = leading ?? newestFirst[0];
   const voters = votersOf(source?.group);
   const responding = namesOf(voters, connectivity);
-  const together = responding.map((one) => responding.filter((other) => !connectivity.cuts.isCut(one, other)).length);
+  const reachableCounts =
+    responding.map((one) => responding.filter((other) => !connectivity.cuts.isCut(one, other)).length);
   // A replica that lags may have the range and the figures from before a split.
   const leaderFirst = leading === undefined ? newestFirst : [leading, ...newestFirst];
-  const figure = (field: string): number => numberAt(leading?.group, field)
+  const statistic = (field: string): number => numberAt(leading?.group, field)
     ?? Math.max(...reports.map((report) => numberAt(report.group, field) ?? 0));
   // A leader that has just lost its quorum still reports that it leads.
-  const quorum = together.some((count) => count > voters.length / 2);
+  const quorum = reachableCounts.some((count) => count > voters.length / 2);
   return {
     group,
     table: firstText(leaderFirst, "table"),
@@ -242,8 +243,8 @@ function partitionView(group: number, reports: readonly Report[], connectivity: 
     leader: quorum ? leading?.member.name ?? null : null,
     term: termOf(source?.group),
     commit: Math.max(...reports.map((report) => numberAt(report.group, "commit") ?? 0)),
-    items: figure("items"),
-    bytes: figure("bytes"),
+    items: statistic("items"),
+    bytes: statistic("bytes"),
     indexBacklog: numberAt(source?.group, "indexBacklog") ?? 0,
     splitting: splittingOf(reports),
     quorum,

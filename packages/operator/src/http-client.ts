@@ -58,9 +58,9 @@ function exchange(
     signal: AbortSignal.timeout(options.timeoutMs),
   });
   const fail = (error: Error): void => {
-    const late = error.name === "AbortError" || error.name === "TimeoutError";
+    const isTimeout = error.name === "AbortError" || error.name === "TimeoutError";
     const code = (error as NodeJS.ErrnoException).code;
-    const reason = late ? `no response within ${options.timeoutMs} ms` : (code ?? error.message);
+    const reason = isTimeout ? `no response within ${options.timeoutMs} ms` : (code ?? error.message);
     resolve({ kind: "unreachable", reason });
   };
   outgoing.once("error", fail);

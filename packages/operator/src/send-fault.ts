@@ -30,7 +30,7 @@ export interface HealedReply extends FaultsReply {
   readonly processes: readonly ActedReport[];
 }
 
-interface Place {
+interface ClusterProcess {
   readonly name: string;
   readonly zone: string | null;
   readonly kind: "storage-node" | "request-router";
@@ -47,7 +47,7 @@ export async function sendFault(deps: FaultDeps, sources: FaultSources, value: u
   if (typeof spec === "string") return failure(404, spec);
   const request = { method: "POST", path: "/faults", body: spec } as const;
   const { replies, problems } = await askAgents(deps.fetchJson, sources, request);
-  if (replies.length === 0 && problems.length === 0) return failure(404, unknownPlace(spec.target, sources));
+  if (replies.length === 0 && problems.length === 0) return failure(404, unknownTarget(spec.target, sources));
   const reply: FaultsReply = { faults: mergeFaults(replies.map(faultsIn)), problems };
   return { status: problems.length > 0 ? 502 : 200, body: reply };
 }
@@ -87,31 +87,31 @@ async function resolveTargets(
   { status }: FaultDeps, sources: FaultSources, spec: FaultSpec,
 ): Promise<AgentRequest | string> {
   const places = [
-    ...sources.nodes.map(({ name, zone }): Place => ({ name, zone, kind: "storage-node" })),
-    ...sources.routers.map(({ name, zone }): Place => ({ name, zone, kind: "request-router" })),
+    ...sources.nodes.map(({ name, zone }): ClusterProcess => ({ name, zone, kind: "storage-node" })),
+    ...sources.routers.map(({ name, zone }): ClusterProcess => ({ name, zone, kind: "request-router" })),
   ];
   const { target } = spec;
   const from = "from" in spec ? spec.from : undefined;
-  const namesLeader = tablesLedIn(spec).length > 0;
-  const known = namesLeader ? await status() : undefined;
-  const within = (place: string | undefined): readonly Place[] => {
+  const targetsLeader = tablesLedIn(spec).length > 0;
+  const known = targetsLeader ? await status() : undefined;
+  const processesIn = (place: string | undefined): readonly ClusterProcess[] => {
     if (place === undefined) return places;
     const [, table] = leaderPattern.exec(place) ?? [];
     const name = table === undefined ? undefined : leaderOf(table, known as ClusterStatus);
     return places.filter((one) => (table === undefined ? one.name === place || one.zone === place : one.name === name));
   };
   // The agents also have processes that are neither node nor router.
-  if (definitionOf(spec.kind).eligible === "any" && !namesLeader) return spec;
-  const there = within(target);
-  if (there.length === 0) return unknownPlace(target, sources);
-  const affected = there.filter(({ kind }) => isEligible(spec.kind, kind)).map(({ name }) => name);
+  if (definitionOf(spec.kind).eligible === "any" && !targetsLeader) return spec;
+  const targeted = processesIn(target);
+  if (targeted.length === 0) return unknownTarget(target, sources);
+  const affected = targeted.filter(({ kind }) => isEligible(spec.kind, kind)).map(({ name }) => name);
   if (affected.length === 0) {
-    const isProcess = there.some(({ name }) => name === target);
+    const isProcess = targeted.some(({ name }) => name === target);
     const words = [definitionOf(spec.kind).eligible].flat().map((kind) => pluralByKind[kind]).join(" and ");
     return `${spec.kind} applies to ${words}, and ${target} ${isProcess ? "is" : "has"} none.`;
   }
   if (!isNetworkFault(spec.kind)) return { ...spec, processes: affected };
-  const peers = within(from).map(({ name }) => name).filter((name) => !affected.includes(name));
+  const peers = processesIn(from).map(({ name }) => name).filter((name) => !affected.includes(name));
   if (peers.length === 0) return `No process outside ${target} is named ${from}.`;
   return { ...spec, processes: affected, peers };
 }
@@ -123,7 +123,7 @@ function leaderOf(table: string, { partitions }: ClusterStatus): string | undefi
   return counts.toSorted((left, right) => right.count - left.count || (left.name < right.name ? -1 : 1))[0]?.name;
 }
 
-function unknownPlace(place: string | undefined, { nodes, routers }: FaultSources): string {
+function unknownTarget(place: string | undefined, { nodes, routers }: FaultSources): string {
   const [, table] = leaderPattern.exec(place ?? "") ?? [];
   if (table !== undefined) return `There is no table ${table}, or none of its partitions has a leader now.`;
   const members = [...nodes, ...routers];

@@ -212,7 +212,7 @@ class Run {
   }
 
   /** Records a violation that a workload found, with a diagram of the operations involved. */
-  #reportViolation(name: string, history: HistoryRecorder, what: string, shownBy: readonly (OpenOperation | undefined)[]): void {
+  #addViolation(name: string, history: HistoryRecorder, what: string, shownBy: readonly (OpenOperation | undefined)[]): void {
     const ids = new Set(shownBy.map((open) => open?.index));
     const operations = ids.size === 0 ? [] : history.operations().filter(({ id }) => ids.has(id));
     const kept = this.#anomaliesByWorkload.get(name)?.length ?? 0;
@@ -276,7 +276,7 @@ class Run {
       isStopped: () => this.#stopped,
       serveFunction: (name, handler) => world.functions.serve(name, handler),
       think: () => world.sleep(-Math.log(1 - thinking.next()) * this.#generated.thinkMeanMs),
-      violated: (what, ...shownBy) => this.#reportViolation(workload.name, history, what, shownBy),
+      violated: (what, ...shownBy) => this.#addViolation(workload.name, history, what, shownBy),
       reportVerdict: (verdict) => this.#reportVerdict(workload.name, history, verdict),
       itemsAt: (table, timestamp) => archivedItems(world.archive, table, timestamp),
     };

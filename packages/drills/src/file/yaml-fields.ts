@@ -20,7 +20,7 @@ export class Fields {
   readonly #map: YAMLMap<Node, Node | null>;
   readonly #what: string;
   #aliases: Aliases = new Map();
-  readonly #asked = new Set<string>();
+  readonly #knownNames = new Set<string>();
   readonly line: number;
 
   /** `what` names the mapping in error messages, for example "a step". */
@@ -53,7 +53,7 @@ export class Fields {
   }
 
   node(name: string): Node | null | undefined {
-    this.#asked.add(name);
+    this.#knownNames.add(name);
     return this.#entry(name)?.value;
   }
 
@@ -88,9 +88,9 @@ export class Fields {
 
   /** Throws for an unknown field. Call it after all known fields have been read. */
   end(): void {
-    const unknown = this.names().find((name) => !this.#asked.has(name));
+    const unknown = this.names().find((name) => !this.#knownNames.has(name));
     if (unknown === undefined) return;
-    const known = [...this.#asked].join(", ");
+    const known = [...this.#knownNames].join(", ");
     throw this.error(unknown, `unknown field "${unknown}" in ${this.#what}; expected one of ${known}`);
   }
 

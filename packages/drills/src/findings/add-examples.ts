@@ -1,5 +1,6 @@
-// Adds the requests' bodies and the item's states to a few findings of each group, which the reports show as examples.
-// A state comes from the item's history (traffic/item-histories.ts) or from a response, and is otherwise unknown.
+// Adds the requests' bodies and the item's states to a few findings (detected application bugs) of each group of equal
+// ones, which the reports show as examples. A state comes from the item's history (traffic/item-histories.ts) or from a
+// response, and is otherwise unknown.
 import { itemToJson } from "@azimuth/model/attribute-json.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import { isJson, valueText, type Item } from "@azimuth/operator/data/item.ts";

@@ -1,5 +1,5 @@
-// Runs all detectors on the traffic of a drill. Each file of this folder detects one type of application bug, such as a
-// lost update.
+// Runs all detectors on the traffic of a drill (a fault experiment). Each file of this folder detects one type of
+// application bug, such as a lost update.
 import type { Traffic } from "../traffic/traffic.ts";
 import { findAppliedTwice } from "./applied-twice.ts";
 import { findIgnoredPages } from "./ignored-page.ts";
@@ -16,7 +16,10 @@ const detectors: readonly ((traffic: Traffic) => readonly Finding[])[] = [
   findLeftUnprocessed, findMissingBackOff, findIgnoredPages,
 ];
 
-/** Returns the findings, ordered by detector and then by time. Each segment is analysed separately. */
+/**
+ * Returns the findings, ordered by detector and then by time. Each segment (a part of the request log without gaps) is
+ * analysed separately.
+ */
 export function detectFindings(...segments: readonly Traffic[]): readonly Finding[] {
   return detectors.flatMap((detect) =>
     segments.flatMap(detect).toSorted((one, other) => (one.requests[0]?.began ?? 0) - (other.requests[0]?.began ?? 0)));

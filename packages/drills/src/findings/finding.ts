@@ -20,7 +20,7 @@ export interface ShownRequest {
   readonly ended: number;
   /** Set for the write of another call, which may come from the same client. */
   readonly isOtherCall?: true;
-  /** Only the examples of a group have it (add-examples.ts), and only if the body was recorded. */
+  /** Only the findings chosen as examples have it (add-examples.ts), and only if the body was recorded. */
   readonly detail?: RequestDetail;
 }
 
@@ -71,7 +71,7 @@ export interface Finding {
   readonly fix: string;
   /** The evidence, ordered by start time. */
   readonly requests: readonly ShownRequest[];
-  /** The item around each write among the requests. Only the examples of a group have it (add-examples.ts). */
+  /** The item around each write among the requests. Only the findings chosen as examples have it (add-examples.ts). */
   readonly changes?: readonly ItemChange[];
   readonly laterRead?: LaterRead;
 }

@@ -1,4 +1,4 @@
-// Groups equal findings for the reports, and applies a drill's rules for ignoring findings.
+// Groups equal findings (detected application bugs) for the reports, and applies a drill's rules for ignoring findings.
 import { currentFindingType, ignoreRuleAliases } from "../legacy-names.ts";
 import { findingTypes, type Finding, type IgnoreRule } from "./finding.ts";
 

@@ -28,7 +28,9 @@ const staleMsMax = 2_000;
 const stepsMin = 8;
 const sameDirectionShare = 0.9;
 
-/** A write without a guard, with the latest reads of its item before it, newest first. */
+/**
+ * A write without a condition that would detect a change, with the latest reads of its item before it, newest first.
+ */
 interface BlindWrite {
   readonly write: ItemWrite;
   readonly assigned: Item;
@@ -82,7 +84,7 @@ function detect(blind: BlindWrite, accumulating: ReadonlySet<string>): Finding |
   const findings = blind.reads.flatMap((basis, age) => blind.earlier.flatMap((other) => {
     const isConsistent = basis.part.command["consistent"] === true;
     if (other.request.ended < basis.request.began - (isConsistent ? 0 : staleMsMax)) return [];
-    // After an eventual read, only the latest write can be shown to be missing from it.
+    // After an eventually consistent read, only the latest write can be shown to be missing from it.
     if (other.request.ended < basis.request.began && other !== blind.earlier[0]) return [];
     const lost = lostAttributes(blind, basis, other, { isLatestRead: age === 0, accumulating });
     const certain = lost.filter(([, level]) => level === "error");

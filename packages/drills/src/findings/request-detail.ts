@@ -1,5 +1,5 @@
-// Describes what a recorded request asked and what its response said, for the sequence diagram of a finding.
-// Placeholders are replaced by their values, and long values are cut.
+// Describes what a recorded request and its response contained, for the sequence diagram of a finding.
+// Placeholders are replaced by their values, and long values are truncated.
 import { isJson, itemText, shortened, type Item, type Json } from "@azimuth/operator/data/item.ts";
 import {
   expressionText, objectsIn, partsOf, statementText, type RequestPart,
@@ -18,10 +18,12 @@ const expressionMembers = [
   ["KeyConditionExpression", "where"], ["UpdateExpression", "update"], ["ConditionExpression", "condition"],
   ["FilterExpression", "filter"],
 ] as const;
-/** The members that preceded expressions. They are shown as JSON. */
+/** The legacy parameters that expressions have replaced. They are shown as JSON. */
 const legacyMembers = [["KeyConditions", "where"], ["AttributeUpdates", "update"], ["Expected", "condition"]] as const;
 
-/** Returns undefined if the request's body was not recorded. `first` selects the action that leads a batch. */
+/**
+ * Returns undefined if the request's body was not recorded. `first` selects the action of a batch that is shown first.
+ */
 export function describeRequest(
   record: RequestRecord, first: (part: RequestPart) => boolean,
 ): RequestDetail | undefined {

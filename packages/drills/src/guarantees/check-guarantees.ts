@@ -19,7 +19,7 @@ interface Group {
   readonly history: readonly HistoryOperation[];
 }
 
-/** Checks each segment separately, because unrecorded writes may lie between them (segments.ts). */
+/** Checks each segment of the request log separately, because unrecorded writes may lie between them (segments.ts). */
 export function checkGuarantees(segments: readonly Traffic[], slackMs: number): readonly Guarantee[] {
   const groups = segments.flatMap((traffic) => {
     const known = traffic.requests.filter(({ parts }) =>

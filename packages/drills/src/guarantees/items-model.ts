@@ -69,7 +69,7 @@ function write(
 
 /**
  * Returns a memoized `writeItem`, because the search repeats the same write on the same item. Equal items are interned,
- * so that an image can be a map key and its text is computed once.
+ * so that an encoded item can be a map key and its text is computed once.
  */
 function createWriter(): typeof writeItem {
   const images = new Map<string, ItemImage>();

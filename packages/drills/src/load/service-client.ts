@@ -1,5 +1,5 @@
-// A client of the service that behaves like an AWS SDK: it signs each attempt, numbers the attempts of one call
-// under one invocation id, and pauses between them for a random part of a time that doubles. Source: the SDKs'
+// A client of the DynamoDB endpoint that behaves like an AWS SDK: it signs each attempt, numbers the attempts of one
+// call under one invocation id, and backs off exponentially, with full jitter, between them. It follows the SDKs'
 // "standard" retry mode, with three attempts.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -21,14 +21,14 @@ export type Answer =
 
 interface Attempt {
   readonly invocation: string;
-  /** From 1. */
+  /** The attempt's number, from 1. */
   readonly attempt: number;
 }
 
 const attemptsMax = 3;
 const attemptTimeoutMs = 15_000;
 const backoffMs = 100;
-/** After an answer that says that there was too much. */
+/** The base of the backoff after throttling. */
 const throttledBackoffMs = 500;
 const retryPauseMs = 1_000;
 
@@ -37,7 +37,7 @@ export class ServiceClient {
   readonly #service: Service;
   readonly name: string;
 
-  /** `name` is part of the user agent, by which the record tells clients apart. */
+  /** `name` is part of the user agent, by which the routers' request logs tell clients apart. */
   constructor(deps: ServiceDeps, service: Service, name: string) {
     this.#deps = deps;
     this.#service = service;
@@ -60,7 +60,7 @@ export class ServiceClient {
     return { kind: "failed", reason: failure };
   }
 
-  /** Calls again after a failure, with pauses, as long as it is not `until` by the stopwatch. */
+  /** Retries a failed call, with pauses, until the deadline `until` on the monotonic clock. */
   async callWithRetries(operation: string, input: object, until: number): Promise<Answer> {
     const { clock } = this.#deps;
     for (;;) {

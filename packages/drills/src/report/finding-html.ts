@@ -1,5 +1,6 @@
-// Shows a group of equal findings in the HTML report: their fix, one example in full, and a list of the others. An
-// example is a sequence diagram of its requests, the item's states around its writes, and the requests' bodies.
+// Shows a group of equal findings (detected application bugs) in the HTML report: their fix, one example in full, and a
+// list of the others. An example is a sequence diagram of its requests, the item's states around its writes, and the
+// requests' bodies.
 import { durationText } from "../file/duration.ts";
 import { unknownStates, type Finding, type ItemState, type ShownRequest } from "../findings/finding.ts";
 import type { FindingGroup } from "../findings/group-findings.ts";
@@ -37,7 +38,7 @@ function messagesOf(requests: readonly ShownRequest[]): readonly SequenceMessage
   const own = requests.findLast(({ isOtherCall }) => isOtherCall !== true)?.client;
   const timed = requests.flatMap(({ what, end, began, ended, client, isOtherCall, detail }, position) => {
     const side = isOtherCall === true || client !== own ? "right" : "left";
-    // Bodies that were cut may differ further on.
+    // Bodies that were truncated may differ further on.
     const twin = detail?.input.endsWith("…") === false
       ? requests.findIndex((other) => other.detail?.input === detail.input) : position;
     const terms = detail === undefined ? [["body", "not recorded"] as const]

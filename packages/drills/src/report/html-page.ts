@@ -1,4 +1,4 @@
-// The frame of a self-contained HTML report, for drills and for fault search.
+// The frame of a self-contained HTML report, for drills and for fault search (`azimuth explore`).
 import { escaped } from "./escape.ts";
 import { reportStyle } from "./report-style.ts";
 import { sequenceStyle } from "./sequence-html.ts";

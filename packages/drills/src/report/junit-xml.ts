@@ -1,4 +1,4 @@
-// Writes one test suite in JUnit's XML, for the reports of drills and of fault search.
+// Writes one test suite in JUnit's XML, for the reports of drills and of fault search (`azimuth explore`).
 import { escaped } from "./escape.ts";
 
 export interface JunitCase {

@@ -1,4 +1,4 @@
-// Colours text for a terminal, for the reports of drills and of fault search.
+// Colours text for a terminal, for the reports of drills and of fault search (`azimuth explore`).
 
 type Colour = "red" | "green" | "yellow" | "bold";
 

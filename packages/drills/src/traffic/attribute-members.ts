@@ -5,7 +5,7 @@ import { valueText } from "./item-text.ts";
 
 const membersByValue = new WeakMap<AttributeValue, readonly string[] | undefined>();
 
-/** Returns the members as text, or undefined if the value is no collection. A map's members are its names. */
+/** Returns the members as text, or undefined if the value is no collection. A map's members are its keys. */
 export function membersOf(value: AttributeValue | undefined): readonly string[] | undefined {
   if (value === undefined) return undefined;
   if (!membersByValue.has(value)) membersByValue.set(value, listMembers(value));

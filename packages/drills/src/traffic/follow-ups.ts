@@ -1,5 +1,6 @@
-// Learns from the traffic which write usually follows a successful write of some shape. Two writes belong to one piece
-// of work if both contain a string that few other requests have, such as a generated id.
+// Learns from the traffic which write usually follows a successful write of some shape (the same request with other
+// values). Two writes belong to one piece of work if both contain a string that few other requests have, such as a
+// generated id.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { writeShape } from "./written-attributes.ts";
 import type { Traffic } from "./traffic.ts";

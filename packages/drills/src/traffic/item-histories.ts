@@ -35,7 +35,10 @@ export interface ItemHistory {
 /** A write with an unknown outcome may still be applied this long after its router gave up. */
 const lateWriteMs = 10_000;
 
-/** Returns the history of each item. The states of items in untracked tables are always unknown. */
+/**
+ * Returns the history of each item. The states of items in `untrackedTables`, whose changes are not all recorded, are
+ * always unknown.
+ */
 export function writeHistories(
   requests: readonly ParsedRequest[], untrackedTables: ReadonlySet<string>,
 ): ReadonlyMap<string, ItemHistory> {

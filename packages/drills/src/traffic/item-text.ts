@@ -1,4 +1,4 @@
-// Formats an item as one line of text, for comparisons and pictures. Equal items have equal texts, whatever the order
+// Formats an item as one line of text, for comparisons and diagrams. Equal items have equal texts, whatever the order
 // of their attributes.
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";

@@ -48,7 +48,7 @@ export class RequestReader {
     try {
       const plan = operation.parse(JSON.parse(request.input), this.#context);
       const commands = commandsOf(plan);
-      const left = plan.kind === "batch" ? this.#itemsLeft(request) : noItems;
+      const left = plan.kind === "batch" ? this.#unprocessedItems(request) : noItems;
       const parts = commands.map((command, at) => this.#partOf(command, request, at, left));
       return { request, plan, parts, range: plan.kind === "range-read" ? plan.command : undefined };
     } catch (error) {
@@ -71,7 +71,7 @@ export class RequestReader {
   }
 
   /** Returns the unprocessed items of a batch, which have the same format as the request. */
-  #itemsLeft({ operation, output }: RequestRecord): ReadonlySet<string> {
+  #unprocessedItems({ operation, output }: RequestRecord): ReadonlySet<string> {
     const { UnprocessedItems, UnprocessedKeys } =
       JSON.parse(output ?? "{}") as { readonly UnprocessedItems?: object; readonly UnprocessedKeys?: object };
     const RequestItems = UnprocessedItems ?? UnprocessedKeys ?? {};

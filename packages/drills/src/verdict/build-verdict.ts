@@ -1,4 +1,5 @@
-// Computes the verdict of a drill from its traffic: call statistics, findings, database guarantees and assertions.
+// Computes the verdict of a drill from its traffic: call statistics, findings (detected application bugs), database
+// guarantees (such as linearizability) and the drill's assertions.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ApplicationResult } from "../application.ts";
 import type { Drill } from "../drill.ts";
@@ -82,7 +83,7 @@ export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<D
 }
 
 interface Examination extends Pick<DrillVerdict, "findings" | "warnings" | "guarantees" | "assertions" | "notes"> {
-  /** For each fault, how many requests it touched. */
+  /** For each fault, how many requests it affected. */
   readonly touched: readonly number[];
 }
 

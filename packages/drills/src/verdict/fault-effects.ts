@@ -12,7 +12,7 @@ export interface EffectEvidence {
   readonly tables: ReadonlyMap<string, TableDefinition>;
 }
 
-/** A router that is down records nothing, so the traffic of this time before the fault stands in for its own. */
+/** A router that is down records nothing, so the requests of this period before the fault count as affected. */
 const beforeRouterMs = 2_000;
 const reading = /^(GetItem|BatchGetItem|Query|Scan|ExecuteStatement|BatchExecuteStatement)$/;
 

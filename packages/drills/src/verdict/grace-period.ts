@@ -1,6 +1,7 @@
-// Three detectors look for a request that never came, such as the retry of unprocessed items, and skip the last seconds
-// of the traffic. A drill has its recovery phase for that. A test may last only milliseconds, so its observation is
-// extended when one of these detectors would otherwise have no evidence.
+// Three detectors of application bugs (findings/) look for a request that never came, such as the retry of unprocessed
+// items, and skip the last seconds of the traffic. A drill has its recovery phase for that. A test may last only
+// milliseconds, so its recording of the traffic (observation.ts) is extended when one of these detectors would
+// otherwise have no evidence.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 import { continueWithinMs, findIgnoredPages } from "../findings/ignored-page.ts";

@@ -50,15 +50,15 @@ export class DirectCalls {
     const url = new URL(text);
     const { method = "GET", timeoutMs } = options;
     return new Promise((resolve) => {
-      let withdraw = (): void => undefined;
+      let unsubscribe = (): void => undefined;
       const finish = (result: FetchResult): void => {
         timer.cancel();
-        withdraw();
+        unsubscribe();
         resolve(result);
       };
       const timer = this.#clock.after(timeoutMs, () =>
         finish({ kind: "unreachable", reason: `no response within ${timeoutMs} ms` }));
-      withdraw = callee.scope.onEnd(() => finish({ kind: "unreachable", reason: "ECONNRESET" }));
+      unsubscribe = callee.scope.onEnd(() => finish({ kind: "unreachable", reason: "ECONNRESET" }));
       void whenRunning(callee.scope)
         .then(() => callee.handle(method, url, copyOf(options.body)))
         .then(({ status, body }) => ({ status, body: copyOf(body) }))

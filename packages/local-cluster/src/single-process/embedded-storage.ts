@@ -68,9 +68,9 @@ export function createMemoryStorage(clock: Clock): EmbeddedStorage {
       disksByName.set(name, disks);
       const engine = openMemoryEngine(disks.engine, { clock: options.clock, onFatal });
       const files = filesWithin(scope, disks.log.open(onFatal));
-      const withdraw = scope.onEnd(() => disks.engine.crash(random));
+      const unsubscribe = scope.onEnd(() => disks.engine.crash(random));
       const close: Engine["close"] = (closed) => engine.close(() => {
-        withdraw();
+        unsubscribe();
         closed();
       });
       done({

@@ -66,7 +66,7 @@ function fileWithin(scope: ProcessScope, file: AppendFile, checkAlive: () => unk
   let isAppending = false;
   let appended: (() => void) | undefined;
   // The node's successor must not read the file while an append is still changing it.
-  const withdraw = scope.onEnd(async () => {
+  const unsubscribe = scope.onEnd(async () => {
     if (isAppending) await new Promise<void>((resolve) => (appended = resolve));
     file.close();
   });
@@ -87,7 +87,7 @@ function fileWithin(scope: ProcessScope, file: AppendFile, checkAlive: () => unk
     read: (offset, length) => file.read(offset, length),
     close() {
       checkAlive();
-      withdraw();
+      unsubscribe();
       file.close();
     },
   };

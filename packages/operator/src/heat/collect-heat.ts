@@ -66,8 +66,8 @@ function merged(same: readonly HeatSpan[]): HeatSpan {
   };
   const known = new Map<number, readonly HeatCell[]>();
   for (const { cells } of same) {
-    for (const [minute, heard] of Map.groupBy(cells, ([from]) => Math.floor(from / minuteMs))) {
-      if (requestsIn(heard) > requestsIn(known.get(minute) ?? [])) known.set(minute, heard);
+    for (const [minute, minuteCells] of Map.groupBy(cells, ([from]) => Math.floor(from / minuteMs))) {
+      if (requestsIn(minuteCells) > requestsIn(known.get(minute) ?? [])) known.set(minute, minuteCells);
     }
   }
   const cells = [...known.values()].flat().toSorted(([one], [other]) => one - other);

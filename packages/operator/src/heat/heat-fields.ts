@@ -33,7 +33,7 @@ export interface HeatBlock extends Omit<HeatSpan, "cells"> {
 /** The shortest interval over which a rate is computed, because nodes report only twice per second. */
 const shortestMs = 2_000;
 /** The share of excess requests from which a partition counts as over its limit. A smaller share is a burst. */
-const tooMuchFrom = 0.05;
+const overLimitShareMin = 0.05;
 
 interface Steps {
   readonly from: number;
@@ -51,9 +51,9 @@ export function fieldsOf(
     const seconds = Math.max(shortestMs, end - begin) / 1000;
     const [readUnits, writeUnits, tooMany, refused] = served;
     const load = (readUnits / readsMax + writeUnits / writesMax) / seconds;
-    const isTooMuch = tooMany > tooMuchFrom * (readUnits + writeUnits + refused);
+    const isOverLimit = tooMany > overLimitShareMin * (readUnits + writeUnits + refused);
     return {
-      from: begin, to: end, level: levelOf(load, tooMany, isTooMuch), load,
+      from: begin, to: end, level: levelOf(load, tooMany, isOverLimit), load,
       readUnits: readUnits / seconds, writeUnits: writeUnits / seconds,
       tooMany: Math.round(tooMany), refused: Math.round(refused),
     };
@@ -69,15 +69,15 @@ function servedBySteps({ since, until, cells }: HeatSpan, { from, stepMs }: Step
     for (let step = Math.floor((begin - from) / stepMs); from + step * stepMs < end; step++) {
       const overlap = Math.min(end, from + (step + 1) * stepMs) - Math.max(begin, from + step * stepMs);
       const before = byStep.get(step) ?? [0, 0, 0, 0];
-      const sums = served.map((count, place) => before[place]! + count * overlap / (end - begin));
+      const sums = served.map((count, index) => before[index]! + count * overlap / (end - begin));
       if (step >= 0) byStep.set(step, sums as unknown as Served);
     }
   }
   return byStep;
 }
 
-function levelOf(load: number, tooMany: number, isTooMuch: boolean): HeatLevel {
-  if (isTooMuch) return 5;
+function levelOf(load: number, tooMany: number, isOverLimit: boolean): HeatLevel {
+  if (isOverLimit) return 5;
   if (load >= 0.8 || tooMany > 0) return 4;
   if (load >= 0.5) return 3;
   if (load >= 0.25) return 2;

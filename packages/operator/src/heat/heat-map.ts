@@ -45,13 +45,13 @@ export function heatMap({ spans, ...report }: HeatReport, { now, rowsMax, minute
   const shown = spans.filter(({ until }) => until === null || until > from);
   const all = shown.filter(({ until }) => until === null).toSorted(byTokens);
   const rows = busiest(all, shown, rowsMax);
-  const place = (span: TokenRange): { readonly top: number; readonly rows: number } => ({
+  const rowsOf = (span: TokenRange): { readonly top: number; readonly rows: number } => ({
     top: rows.findIndex((row) => isWithin(row, span)), rows: rows.filter((row) => isWithin(row, span)).length,
   });
   const blocks = shown.toSorted((one, other) => one.epoch - other.epoch || byTokens(one, other))
     .map(({ cells, ...span }): HeatBlock => {
       const fields = fieldsOf({ ...span, cells }, { from, stepMs, now }, report.ceiling);
-      return { ...span, ...place(span), fields };
+      return { ...span, ...rowsOf(span), fields };
     }).filter((block) => block.rows > 0);
   const splits = findSplits(spans, now).filter(({ at }) => at >= from);
   return {
@@ -59,7 +59,7 @@ export function heatMap({ spans, ...report }: HeatReport, { now, rowsMax, minute
     rows: rows.map(({ partition, firstToken, lastToken }) => ({ partition, firstToken, lastToken })),
     leftOut: all.length - rows.length,
     blocks,
-    splits: splits.map((split) => ({ ...split, ...place(split) })).filter((split) => split.rows > 0),
+    splits: splits.map((split) => ({ ...split, ...rowsOf(split) })).filter((split) => split.rows > 0),
     hot: notesOnHot(blocks, { now, stepMs }),
     notes: notesOnSplits(splits),
   };

@@ -28,7 +28,7 @@ export function notesOnHot(
   const hot = blocks.flatMap((block): readonly Hot[] => {
     const field = block.until === null ? latest(block, now - 2 * stepMs) : undefined;
     return field === undefined || field.level < hotFrom ? [] : [{ block, field }];
-  }).toSorted((one, other) => tooManyOf(other.field) - tooManyOf(one.field) || other.field.load - one.field.load);
+  }).toSorted((one, other) => excessRateOf(other.field) - excessRateOf(one.field) || other.field.load - one.field.load);
   if (hot.length === 0) return [{ at: null, sentence: "No partition is near its limit now", tone: "good" }];
   const more = hot.length - hotShown;
   const others = `${more === 1 ? "One more partition is" : `${more} more partitions are`} hot, with less traffic`;
@@ -52,12 +52,12 @@ function latest({ fields }: HeatBlock, since: number): HeatField | undefined {
 function noteOnHot({ block, field }: Hot, blocks: readonly HeatBlock[], stepMs: number): HeatNote {
   const at = hotSince(field, blocks.filter((other) => isWithin(block, other)), stepMs);
   const { partition } = block;
-  const isTooMuch = field.level > hotFrom;
+  const isOverLimit = field.level > hotFrom;
   const load = `${Math.round(field.load * 100)}% utilisation`;
-  const sentence = isTooMuch
-    ? `Partition ${partition} is at its limit: ${load}, and ${tooManyText(field)}`
+  const sentence = isOverLimit
+    ? `Partition ${partition} is at its limit: ${load}, and ${excessText(field)}`
     : `Partition ${partition} is near its limit: ${load}`;
-  return { at, sentence, tone: isTooMuch ? "bad" : "warn" };
+  return { at, sentence, tone: isOverLimit ? "bad" : "warn" };
 }
 
 /** Returns when the partition became hot. Before a split, its parent's load counts as its own. */
@@ -79,14 +79,14 @@ function noteOnSplit({ at, partition, child, before, after }: HeatSplit): HeatNo
 }
 
 /** Describes the rate of the requests over the limit, and whether they were throttled. */
-function tooManyText(field: HeatField): string {
+function excessText(field: HeatField): string {
   const { tooMany, refused } = field;
-  const perSecond = rateText(tooManyOf(field));
+  const perSecond = rateText(excessRateOf(field));
   if (refused === 0) return `${perSecond} requests/s would be throttled`;
   return `${perSecond} requests/s are ${refused < tooMany / 2 ? "over the limit" : "throttled"}`;
 }
 
-function tooManyOf({ from, to, tooMany }: HeatField): number {
+function excessRateOf({ from, to, tooMany }: HeatField): number {
   return tooMany / (Math.max(1000, to - from) / 1000);
 }
 

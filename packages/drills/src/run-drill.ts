@@ -199,9 +199,9 @@ class DrillRun {
     let before: Promise<void> = Promise.resolve();
     await Promise.all(steps.map((step, position) => {
       const { atMs } = step;
-      const turn = atMs === undefined ? before : sleep(clock, began + atMs - clock.now(), this.ending);
+      const ready = atMs === undefined ? before : sleep(clock, began + atMs - clock.now(), this.ending);
       const fault = withSeed(step.fault, this.seed, position);
-      return (before = turn.then(() => (this.ending.isOver ? undefined : this.#runStep(fault, position))));
+      return (before = ready.then(() => (this.ending.isOver ? undefined : this.#runStep(fault, position))));
     }));
     if (work !== undefined) await Promise.race([work, this.ending.over]);
   }
@@ -219,7 +219,7 @@ class DrillRun {
     const { forMs = 0, ...fault } = spec;
     const isSingle = fault.kind === "answers" && (fault.nth ?? fault.times) !== undefined;
     const span = isSingle ? ` (if it comes within ${durationText(forMs)})` : ` for ${durationText(forMs)}`;
-    const words = `${describeFault(fault)}${forMs === 0 ? "" : span}`;
+    const description = `${describeFault(fault)}${forMs === 0 ? "" : span}`;
     const began = clock.wallNow();
     this.#faults.own(nameOf(fault));
     const { hasBegun, faults, problems } = await this.#deps.inject(spec);
@@ -231,13 +231,13 @@ class DrillRun {
     }
     const processes = faults.flatMap((begun) => begun.processes);
     const others = processes.filter((name) => name !== fault.target);
-    this.#emitNote(`${words}${others.length === 0 ? "" : ` (${others.join(", ")})`}.`);
+    this.#emitNote(`${description}${others.length === 0 ? "" : ` (${others.join(", ")})`}.`);
     for (const problem of problems) this.#addNote(problem);
     await sleep(clock, forMs - (clock.wallNow() - began), this.ending);
     const ended = clock.wallNow();
     // A sync fails at the next write, whenever that comes.
     const until = fault.kind === "failed-sync" && forMs === 0 ? Infinity : ended + faultSlackMs;
-    this.#faults.add({ fault: words, spec: fault, processes, began, ended, until });
+    this.#faults.add({ fault: description, spec: fault, processes, began, ended, until });
   }
 
   async #heal(): Promise<void> {

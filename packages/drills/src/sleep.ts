@@ -32,10 +32,10 @@ export function sleep(clock: Clock, ms: number, ending?: Ending): Promise<void> 
   if (ending?.isOver === true) return Promise.resolve();
   return new Promise((resolve) => {
     const timer = clock.after(Math.max(0, ms), () => {
-      forget?.();
+      unsubscribe?.();
       resolve();
     });
-    const forget = ending?.onEnd(() => {
+    const unsubscribe = ending?.onEnd(() => {
       timer.cancel();
       resolve();
     });

@@ -12,9 +12,9 @@ const finalReadMsMax = 10_000;
 /** The shortest gap that counts as silence. Polls are `pollMs` apart, or more on a busy machine. */
 const silenceMsMin = 2_000;
 const requestsMax = 400_000;
-const documentCharactersMax = 256 * 1024 * 1024;
+const bodyCharactersMax = 256 * 1024 * 1024;
 /** The routers of one machine round their wall clocks to milliseconds. */
-const routersDifferMs = 3;
+const routerClockSkewMs = 3;
 
 /** A period for which there are no request records. */
 export interface Silence {
@@ -90,7 +90,7 @@ export class TrafficReader {
 
   /** The largest difference between the clocks of two routers; 0 if there is only one. */
   get clockErrorMs(): number {
-    return this.#runIdByRouter.size > 1 ? routersDifferMs : 0;
+    return this.#runIdByRouter.size > 1 ? routerClockSkewMs : 0;
   }
 
   /** Reads until the routers have nothing new. */
@@ -167,9 +167,9 @@ export class TrafficReader {
     if (this.requests.length >= requestsMax) return void this.missed++;
     this.#characters += (request.input?.length ?? 0) + (request.output?.length ?? 0);
     const { input: _input, output: _output, ...outline } = request;
-    const isTooMuch = this.#characters > documentCharactersMax;
-    if (isTooMuch) this.hasDroppedBodies = true;
-    const kept = isTooMuch ? outline : request;
+    const isOverLimit = this.#characters > bodyCharactersMax;
+    if (isOverLimit) this.hasDroppedBodies = true;
+    const kept = isOverLimit ? outline : request;
     this.requests.push(shift === 0 ? kept : { ...kept, began: kept.began - shift, ended: kept.ended - shift });
   }
 }

@@ -212,7 +212,9 @@ class Run {
   }
 
   /** Records a violation that a workload found, with a diagram of the operations involved. */
-  #addViolation(name: string, history: HistoryRecorder, what: string, shownBy: readonly (OpenOperation | undefined)[]): void {
+  #addViolation(
+    name: string, history: HistoryRecorder, what: string, shownBy: readonly (OpenOperation | undefined)[],
+  ): void {
     const ids = new Set(shownBy.map((open) => open?.index));
     const operations = ids.size === 0 ? [] : history.operations().filter(({ id }) => ids.has(id));
     const kept = this.#anomaliesByWorkload.get(name)?.length ?? 0;

@@ -69,7 +69,7 @@ function readApplication(fields: Fields): Pick<Drill, "setup" | "run" | "mayExit
   const readWords = (value: unknown): readonly string[] | undefined =>
     (Array.isArray(value) && value.length > 0 && value.every((word) => typeof word !== "object")
       ? value.map(String) : undefined);
-  return given({
+  return withoutUndefined({
     setup: fields.read("setup", "a shell command", readText),
     run: fields.read("run", "a shell command, or a list of words", (value) =>
       readText(value) ?? readWords(value)),
@@ -84,14 +84,14 @@ function readChoices(fields: Fields, lines: LineCounter): Pick<Drill, "seed" | "
     if (typeof rule === "string") throw new DrillFileError(own.line, rule);
     return rule;
   });
-  return given({
+  return withoutUndefined({
     seed: fields.read("seed", `a whole number from 0 to ${seedMax}`, (value) => (isSeed(value) ? value : undefined)),
     ignore: ignore.length === 0 ? undefined : ignore,
   });
 }
 
 /** Leaves out the fields that the file does not have. */
-function given<Values extends object>(values: Values): Partial<Values> {
+function withoutUndefined<Values extends object>(values: Values): Partial<Values> {
   return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined)) as Partial<Values>;
 }
 
@@ -115,7 +115,7 @@ function readStep(fields: Fields): DrillStep {
   const others = fields.names().filter((name) => !["at", "for", "fault"].includes(name));
   const details = Object.fromEntries(others.map((name) => [name, fields.value(name)]));
   const parsed = parseFault({ ...details, kind, ...(forMs === undefined ? {} : { forMs }) });
-  if (parsed.kind === "invalid") throw fields.error("fault", withoutStop(parsed.message));
+  if (parsed.kind === "invalid") throw fields.error("fault", withoutFullStop(parsed.message));
   if (forMs === undefined && kind !== "restart" && kind !== "failed-sync") {
     throw fields.error("fault", `say how long the fault "${kind}" lasts, such as "for: 10s"`);
   }
@@ -162,6 +162,6 @@ function readPercent(value: unknown): number | undefined {
   return amount === undefined || Number(amount) > 100 ? undefined : Number(amount);
 }
 
-function withoutStop(message: string): string {
+function withoutFullStop(message: string): string {
   return message.replace(/\.$/, "");
 }

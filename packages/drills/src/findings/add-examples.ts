@@ -54,10 +54,10 @@ function historyOf({ table, key, requests }: Finding, foundById: ReadonlyMap<str
 }
 
 function changeOf({ request, before, after, isCertain }: ItemWrite): ItemChange {
-  const asked = parseObject(request.input)?.["ReturnValues"];
+  const returnValues = parseObject(request.input)?.["ReturnValues"];
   const { Attributes } = (request.status === 200 ? parseObject(request.output) : undefined) ?? {};
   const returned = (kind: string): ItemState =>
-    (asked === kind && isJson(Attributes) ? stateOfJson(Attributes as Item) : "unknown");
+    (returnValues === kind && isJson(Attributes) ? stateOfJson(Attributes as Item) : "unknown");
   return {
     requestId: request.requestId, isCertain,
     before: before === undefined ? returned("ALL_OLD") : stateOf(before),

@@ -17,22 +17,22 @@ export function findAppliedTwice(traffic: Traffic): readonly Finding[] {
 }
 
 function detect({ attempts }: Call, traffic: Traffic): Finding | undefined {
-  const done = attempts.filter(wasApplied);
-  const [first, second] = done;
+  const applied = attempts.filter(wasApplied);
+  const [first, second] = applied;
   const parsed = first && traffic.parsed.get(first);
   if (first === undefined || second === undefined || parsed === undefined || identityOf(parsed) !== undefined) {
     return undefined;
   }
   const added = parsed.parts.find(({ command }) => accumulatedBy(command as WriteCommand).length > 0);
-  if (added !== undefined) return addedTwice(added, done, attempts);
+  if (added !== undefined) return addedTwice(added, applied, attempts);
   return overwritten(parsed, first, second, attempts, traffic);
 }
 
 function addedTwice(
-  { table, key, command }: ItemPart, done: readonly RequestRecord[], attempts: readonly RequestRecord[],
+  { table, key, command }: ItemPart, applied: readonly RequestRecord[], attempts: readonly RequestRecord[],
 ): Finding {
-  const [first, second] = done as [RequestRecord, RequestRecord];
-  const [times, again] = done.length === 2 ? ["twice", "once more"] : [`${done.length} times`, "each time"];
+  const [first, second] = applied as [RequestRecord, RequestRecord];
+  const [times, again] = applied.length === 2 ? ["twice", "once more"] : [`${applied.length} times`, "each time"];
   return {
     type: "applied twice", level: "error", table: table.name, key, attributes: accumulatedBy(command as WriteCommand),
     message: `${first.operation} on ${table.name} (${keyText(key)}) counted ${times}. The first attempt was ` +

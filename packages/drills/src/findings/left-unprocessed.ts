@@ -9,25 +9,25 @@ import { keyText, showRequest, timeText } from "./show-request.ts";
 const retryWithinMs = 1_000;
 
 export function findLeftUnprocessed(traffic: Traffic): readonly Finding[] {
-  const again = new Map<string, ParsedRequest[]>();
+  const byItem = new Map<string, ParsedRequest[]>();
   for (const parsed of traffic.requests) {
     for (const { item } of parsed.parts) {
-      const list = again.get(item);
-      if (list === undefined) again.set(item, [parsed]);
+      const list = byItem.get(item);
+      if (list === undefined) byItem.set(item, [parsed]);
       else list.push(parsed);
     }
   }
-  return traffic.requests.flatMap((parsed) => detect(parsed, again, traffic.ended) ?? []);
+  return traffic.requests.flatMap((parsed) => detect(parsed, byItem, traffic.ended) ?? []);
 }
 
 function detect(
-  { request, plan, parts }: ParsedRequest, again: ReadonlyMap<string, readonly ParsedRequest[]>, ended: number,
+  { request, plan, parts }: ParsedRequest, byItem: ReadonlyMap<string, readonly ParsedRequest[]>, ended: number,
 ): Finding | undefined {
   if (plan.kind !== "batch" || request.operation === "BatchExecuteStatement") return undefined;
   if (request.status !== 200) return undefined;
   if (request.ended + retryWithinMs > ended) return undefined;
   const dropped = parts.filter(({ isUnprocessed, item }) => isUnprocessed &&
-    !(again.get(item) as readonly ParsedRequest[]).some((other) => other.request.began >= request.ended));
+    !(byItem.get(item) as readonly ParsedRequest[]).some((other) => other.request.began >= request.ended));
   const [first] = dropped;
   if (first === undefined) return undefined;
   const isWrite = first.command.kind === "write";

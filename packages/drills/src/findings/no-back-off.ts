@@ -10,7 +10,7 @@ import type { Finding } from "./finding.ts";
 import { keyText, showRequest, timeText } from "./show-request.ts";
 
 /** The fewest consecutive attempts that count. An SDK gives up earlier. */
-const triesMin = 8;
+const attemptsMin = 8;
 /** The longest median pause that counts as no backoff. An SDK's fourth pause averages 100 ms. */
 const pauseMsMax = 25;
 /** The same limit for a program's own loop, which can be this slow on a busy machine but does not slow down. */
@@ -26,12 +26,12 @@ export function findMissingBackOff({ calls }: Traffic): readonly Finding[] {
 }
 
 function detect(same: readonly RequestRecord[]): Finding | undefined {
-  if (same.length < triesMin) return undefined;
+  if (same.length < attemptsMin) return undefined;
   const ordered = same.toSorted((one, other) => one.began - other.began);
   // Concurrent workers that send the same request would look like one that does not pause.
   if (ordered.some(({ began }, at) => at > 0 && began < (ordered[at - 1] as RequestRecord).ended)) return undefined;
   const storm = longestStorm(ordered);
-  if (storm.length < triesMin) return undefined;
+  if (storm.length < attemptsMin) return undefined;
   const pauses = storm.slice(1).map(({ began }, at) => began - (storm[at] as RequestRecord).ended);
   const pauseMs = percentileOf(pauses, 50) as number;
   if (pauseMs > pauseMsMax && !isFlatLoop(storm, pauses)) return undefined;

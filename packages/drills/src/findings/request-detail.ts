@@ -43,10 +43,10 @@ export function describeRequest(
     ...(parts.length > partsShown ? [["and", `${parts.length - partsShown} more`] as const] : []),
     ...(typeof token === "string" ? [["token", token] as const] : []),
   ];
-  const cut = (list: readonly Term[]) => list.map(([name, text]): Term => [name, shortened(text, termLengthMax)]);
+  const trim = (list: readonly Term[]) => list.map(([name, text]): Term => [name, shortened(text, termLengthMax)]);
   return {
-    replicas, request: cut(terms),
-    response: status === 0 ? [] : cut(responseTerms(operation, parseObject(output ?? pageEnd))),
+    replicas, request: trim(terms),
+    response: status === 0 ? [] : trim(responseTerms(operation, parseObject(output ?? pageEnd))),
     input: shortened(input, bodyLengthMax),
     output: status === 0 || output === undefined ? null : shortened(output, bodyLengthMax),
   };

@@ -64,14 +64,14 @@ function missedWrite(read: ParsedRequest, { writes }: ItemHistory): ItemWrite | 
   const write = earlier[at];
   if (write === undefined) return undefined;
   const since = earlier.slice(at);
-  const wanted = since.map(({ after, part }) => after === undefined ? undefined : shownOf(read, after, part.table));
+  const wanted = since.map(({ after, part }) => after === undefined ? undefined : expectedOf(read, after, part.table));
   if (wanted.some((shown) => shown === undefined)) return undefined;
   const seen = seenIn(read, write);
   return seen === undefined || wanted.includes(seen) ? undefined : write;
 }
 
 /** Returns what the read would return for this state of the item, or undefined if that cannot be computed. */
-function shownOf({ plan, range }: ParsedRequest, image: ItemImage, table: TableDefinition): ItemText | undefined {
+function expectedOf({ plan, range }: ParsedRequest, image: ItemImage, table: TableDefinition): ItemText | undefined {
   if (plan.kind === "point-read") {
     const operation = nodeOperations.get(plan.command.operation) as PointReadOperation;
     const outcome = operation.read(plan.command as never, table, image ?? undefined);

@@ -11,7 +11,7 @@ import { createItemsModel, type ItemsState } from "./items-model.ts";
 
 /** The step limit of the search for each guarantee, which takes some seconds. A step executes one operation. */
 const stepsMax = 2_000_000;
-const picturesMax = 5;
+const diagramsMax = 5;
 
 interface Group {
   readonly traffic: Traffic;
@@ -52,7 +52,7 @@ function checkGuarantee(name: Guarantee["name"], groups: readonly Group[]): Guar
   }
   const [first] = anomalies;
   if (first !== undefined) {
-    const pictures = anomalies.slice(0, picturesMax).map(explainAsSvg);
+    const pictures = anomalies.slice(0, diagramsMax).map(explainAsSvg);
     return { name, result: "violated", message: first.explanation, pictures };
   }
   const all = itemCount === 1 ? "1 item" : `${itemCount} items`;
@@ -70,11 +70,11 @@ function checkGuarantee(name: Guarantee["name"], groups: readonly Group[]): Guar
  * unobserved ones is a valid proof, so they are included only if no such order exists.
  */
 function findOrder({ items, history, traffic }: Group, steps: { left: number }): Verdict {
-  const initial = items.map((item) => heldAtFirst(item, traffic));
+  const initial = items.map((item) => initialStateOf(item, traffic));
   const model = createItemsModel(items, initial, history);
-  const step = (...words: Parameters<typeof model.step>): ReturnType<typeof model.step> => {
+  const step = (...args: Parameters<typeof model.step>): ReturnType<typeof model.step> => {
     steps.left--;
-    return model.step(...words);
+    return model.step(...args);
   };
   const check = (some: readonly HistoryOperation[], stepsMax: number): Verdict => {
     const operations = new Map([[nameOf(history, items), some.map(({ operation }) => operation)]]);
@@ -107,7 +107,7 @@ function groupOperations(history: readonly HistoryOperation[]): readonly Omit<Gr
 }
 
 /** Returns the state of an item before its first write, if a strongly consistent read showed it. */
-function heldAtFirst(item: string, { items }: Traffic): ItemsState[number] {
+function initialStateOf(item: string, { items }: Traffic): ItemsState[number] {
   return items.get(item)?.writes[0]?.before;
 }
 

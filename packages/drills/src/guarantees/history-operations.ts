@@ -43,13 +43,13 @@ export function withoutUnseen(history: readonly HistoryOperation[]): readonly Hi
     parts.every(({ command }) => membersText(assignedBy(command as WriteCommand)).every((member) => seen.has(member))));
 }
 
-interface Place {
+interface Context {
   readonly id: number;
   readonly slackMs: number;
 }
 
 function historyOperationOf(
-  parsed: ParsedRequest, parts: readonly ItemPart[], { id, slackMs }: Place,
+  parsed: ParsedRequest, parts: readonly ItemPart[], { id, slackMs }: Context,
 ): HistoryOperation | undefined {
   const { request, plan } = parsed;
   const isRead = parts.every(({ command }) => command.kind === "point-read");

@@ -19,7 +19,7 @@ export function createItemsModel(
   const positionOf = new Map(items.map((item, at) => [item, at]));
   const operationById = new Map(history.map((entry) => [entry.operation.id, entry]));
   const at = ({ item }: ItemPart): number => positionOf.get(item) as number;
-  const once = createWriter();
+  const writeCached = createWriter();
   return {
     name: "items",
     initial,
@@ -27,10 +27,10 @@ export function createItemsModel(
       const entry = operationById.get(operation.id) as HistoryOperation;
       const { parts, returned } = entry;
       if (entry.isRead) {
-        const isLegal = parts.every((part, number) => agrees(shownOf(part, state[at(part)]), returned[number]));
+        const isLegal = parts.every((part, number) => agrees(readResultOf(part, state[at(part)]), returned[number]));
         return isLegal ? state : illegal;
       }
-      return write(state, entry, operation, { at, once });
+      return write(state, entry, operation, { at, writeCached });
     },
     isPure: ({ id, outcome }) => outcome === "refused" || (operationById.get(id) as HistoryOperation).isRead,
     encode: (state) => state.map(imageText).join("\n"),
@@ -41,12 +41,12 @@ export function createItemsModel(
 
 interface WriteDeps {
   readonly at: (part: ItemPart) => number;
-  readonly once: typeof writeItem;
+  readonly writeCached: typeof writeItem;
 }
 
 function write(
   state: ItemsState, { parts, returned, failedConditions }: HistoryOperation, { outcome }: Operation,
-  { at, once }: WriteDeps,
+  { at, writeCached }: WriteDeps,
 ): ItemsState | typeof illegal {
   const next = [...state];
   for (const [number, part] of parts.entries()) {
@@ -56,7 +56,7 @@ function write(
       next[at(part)] = afterUnknown(command);
       continue;
     }
-    const written = once(command, before, part.table);
+    const written = writeCached(command, before, part.table);
     const isRejected = written.outcome.refused !== undefined;
     if (outcome === "refused") {
       const isSeen = !isRejected || agrees(itemText(written.outcome.refused?.item), returned[number]);
@@ -97,7 +97,7 @@ function returnedBy(outcome: Outcome): ItemText {
   return itemText(outcome["attributes"] as Uint8Array | undefined);
 }
 
-function shownOf({ command, table }: ItemPart, image: ItemImage | undefined): ItemText | undefined {
+function readResultOf({ command, table }: ItemPart, image: ItemImage | undefined): ItemText | undefined {
   if (image === undefined) return undefined;
   const { read } = nodeOperations.get(command.operation) as PointReadOperation;
   const outcome = read(command as never, table, image ?? undefined);

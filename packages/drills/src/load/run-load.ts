@@ -22,7 +22,7 @@ const createByName: Readonly<Record<LoadName, (deps: ServiceDeps) => Load>> = {
 /** The number of simulated users. Each has its own user agent in the request log. */
 const customers = 8;
 /** The limit on pending actions. Further ones are dropped, or a long outage would pile them up. */
-const waitingMax = 500;
+const pendingMax = 500;
 
 export async function startLoad(
   deps: ServiceDeps, service: Service, options: { readonly name: string; readonly perSecond: number },
@@ -36,15 +36,15 @@ export async function startLoad(
   const auditor = new ServiceClient(deps, service, `${options.name}-auditor`);
   await load.setUp(auditor);
   const ending = new Ending();
-  const waiting = new Set<Promise<void>>();
+  const pending = new Set<Promise<void>>();
   let number = 0;
   const pace = async (): Promise<void> => {
     const began = deps.clock.now();
     while (!ending.isOver) {
-      if (waiting.size < waitingMax) {
+      if (pending.size < pendingMax) {
         const action = load.act(clients[number % customers] as ServiceClient);
-        waiting.add(action);
-        void action.finally(() => waiting.delete(action));
+        pending.add(action);
+        void action.finally(() => pending.delete(action));
       }
       number++;
       await sleep(deps.clock, began + (number * 1_000) / options.perSecond - deps.clock.now(), ending);
@@ -55,7 +55,7 @@ export async function startLoad(
     async stop() {
       ending.end();
       await pacing;
-      await Promise.all(waiting);
+      await Promise.all(pending);
     },
     audit: () => load.audit(auditor),
   };

@@ -39,10 +39,10 @@ function messagesOf(requests: readonly ShownRequest[]): readonly SequenceMessage
   const timed = requests.flatMap(({ what, end, began, ended, client, isOtherCall, detail }, position) => {
     const side = isOtherCall === true || client !== own ? "right" : "left";
     // Bodies that were truncated may differ further on.
-    const twin = detail?.input.endsWith("…") === false
+    const firstSame = detail?.input.endsWith("…") === false
       ? requests.findIndex((other) => other.detail?.input === detail.input) : position;
     const terms = detail === undefined ? [["body", "not recorded"] as const]
-      : twin < position ? [["body", `the same as in request ${twin + 1}`] as const] : detail.request;
+      : firstSame < position ? [["body", `the same as in request ${firstSame + 1}`] as const] : detail.request;
     const isLost = /response lost|disconnected/.test(end);
     const kind = isLost ? "lost" : end === "succeeded" ? "response" : "error";
     return [
@@ -98,13 +98,13 @@ function stateHtml(state: ItemState, previous: ItemState | undefined): string {
 /** Marks the members that a collection has gained, or else the whole value. */
 function changedValueHtml(text: string, earlier: string): string {
   const unmatched = earlier.split(valueToken).filter((_, position) => position % 2 === 1);
-  const pieces = text.split(valueToken).map((piece, position) => {
-    if (position % 2 === 0 || piece.startsWith("…")) return escaped(piece);
-    if (!unmatched.includes(piece)) return `<mark>${escaped(piece)}</mark>`;
-    unmatched.splice(unmatched.indexOf(piece), 1);
-    return escaped(piece);
+  const tokens = text.split(valueToken).map((token, position) => {
+    if (position % 2 === 0 || token.startsWith("…")) return escaped(token);
+    if (!unmatched.includes(token)) return `<mark>${escaped(token)}</mark>`;
+    unmatched.splice(unmatched.indexOf(token), 1);
+    return escaped(token);
   });
-  return pieces.some((piece) => piece.startsWith("<mark>")) ? pieces.join("") : `<mark>${escaped(text)}</mark>`;
+  return tokens.some((token) => token.startsWith("<mark>")) ? tokens.join("") : `<mark>${escaped(text)}</mark>`;
 }
 
 function bodiesHtml({ what, began, ended, client, requestId, detail }: ShownRequest, position: number): string {

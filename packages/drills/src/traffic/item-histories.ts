@@ -50,40 +50,40 @@ export function writeHistories(
       else list.push({ part, request });
     }
   }
-  return new Map([...byItem].map(([item, touches]) => {
-    const isUntracked = untrackedTables.has((touches[0] as ItemRead).part.table.name);
-    return [item, historyOf(touches, isUntracked)];
+  return new Map([...byItem].map(([item, accesses]) => {
+    const isUntracked = untrackedTables.has((accesses[0] as ItemRead).part.table.name);
+    return [item, historyOf(accesses, isUntracked)];
   }));
 }
 
 type Happened = "yes" | "no" | "maybe";
 
-function historyOf(touches: readonly ItemRead[], isUntracked: boolean): ItemHistory {
-  const ordered = touches.toSorted((one, other) => one.request.began - other.request.began);
+function historyOf(accesses: readonly ItemRead[], isUntracked: boolean): ItemHistory {
+  const ordered = accesses.toSorted((one, other) => one.request.began - other.request.began);
   const isWrite = ({ part: { command } }: ItemRead): boolean =>
     command.kind === "write" && command.operation !== "ConditionCheck";
-  const writes = ordered.filter((touch) => isWrite(touch) && happened(touch) !== "no");
+  const writes = ordered.filter((access) => isWrite(access) && happened(access) !== "no");
   const reads = ordered.filter(({ part: { command, isUnprocessed }, request }) =>
     command.kind === "point-read" && request.status === 200 && !isUnprocessed);
-  const alone = isUntracked ? new Set() : findAlone(writes);
-  let held: ItemImage | undefined;
+  const isolated = isUntracked ? new Set() : findIsolated(writes);
+  let state: ItemImage | undefined;
   let next = 0;
   /** Takes the item's state from the strongly consistent reads between two writes. */
   const learn = (until: number, since: number): void => {
     for (; next < reads.length && (reads[next] as ItemRead).request.ended <= until; next++) {
       const read = reads[next] as ItemRead;
-      if (held === undefined && read.request.began >= since) held = wholeItem(read);
+      if (state === undefined && read.request.began >= since) state = wholeItem(read);
     }
   };
-  let settled = -Infinity;
+  let settledAt = -Infinity;
   const known = writes.map((write): ItemWrite => {
     const { part, request } = write;
     const isCertain = happened(write) === "yes";
-    learn(request.began, settled);
-    const before = alone.has(write) ? held : undefined;
-    const after = isCertain && alone.has(write) ? imageAfter(part.command as WriteCommand, before, part) : undefined;
-    held = after;
-    settled = Math.max(settled, endOf(write));
+    learn(request.began, settledAt);
+    const before = isolated.has(write) ? state : undefined;
+    const after = isCertain && isolated.has(write) ? imageAfter(part.command as WriteCommand, before, part) : undefined;
+    state = after;
+    settledAt = Math.max(settledAt, endOf(write));
     return { part, request, isCertain, before, after };
   });
   return { writes: known, reads };
@@ -103,16 +103,16 @@ function endOf(write: ItemRead): number {
 }
 
 /** Returns the writes that no other write can have overlapped. */
-function findAlone(writes: readonly ItemRead[]): ReadonlySet<ItemRead> {
-  const alone = new Set<ItemRead>();
+function findIsolated(writes: readonly ItemRead[]): ReadonlySet<ItemRead> {
+  const isolated = new Set<ItemRead>();
   let latest = -Infinity;
   for (const [at, write] of writes.entries()) {
     const next = writes[at + 1];
     const end = endOf(write);
-    if (latest <= write.request.began && (next === undefined || next.request.began >= end)) alone.add(write);
+    if (latest <= write.request.began && (next === undefined || next.request.began >= end)) isolated.add(write);
     latest = Math.max(latest, end);
   }
-  return alone;
+  return isolated;
 }
 
 function imageAfter(

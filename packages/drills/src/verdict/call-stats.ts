@@ -38,9 +38,9 @@ export interface CallStats {
 
 /** A shorter time without a successful response is a slow request, not an outage. */
 const outageMsMin = 250;
-/** A call is slow if it takes longer than this, and `slowTimes` times the p99 before the faults. */
+/** A call is slow if it takes longer than this, and `slowFactor` times the p99 before the faults. */
 const slowMsMin = 100;
-const slowTimes = 5;
+const slowFactor = 5;
 /** This long without a failed or slow call counts as recovered. */
 const quietMs = 1_000;
 
@@ -117,7 +117,7 @@ function longestOutage(table: string, calls: readonly Call[], unserved: readonly
 
 function recoveryOf(calls: readonly Call[], before: readonly Call[], times: DrillTimes): number | null {
   const usual = percentileOf(before.map(({ began, ended }) => ended - began), 99) ?? 0;
-  const limit = Math.max(slowMsMin, usual * slowTimes);
+  const limit = Math.max(slowMsMin, usual * slowFactor);
   const isBad = ({ began, ended, outcome }: Call): boolean => outcome === "failed" || ended - began > limit;
   const isOfFault = ({ began, ended, hasFailure }: Degradation): boolean =>
     hasFailure || began < times.faultsEnded + quietMs || ended - began >= quietMs;

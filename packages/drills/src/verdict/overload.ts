@@ -13,14 +13,14 @@ const slowPercentile = 75;
 /** Fewer calls than this are no evidence. */
 const callsMin = 5;
 
-/** Returns a note, or undefined if the machine was not overloaded. `brokenAt` is the start of the first fault. */
-export function describeOverload(calls: readonly Call[], brokenAt: number): string | undefined {
+/** Returns a note, or undefined if the machine was not overloaded. `faultsBegan` is the start of the first fault. */
+export function describeOverload(calls: readonly Call[], faultsBegan: number): string | undefined {
   const attempts = calls.flatMap((call) => call.attempts);
   const shed = attempts.filter(wasShed).length;
   if (attempts.length >= callsMin && isShare(shed, attempts.length, shedPercentMin)) {
     return overloadNote(`its routers shed ${shed} of ${attempts.length} requests because too many were waiting`);
   }
-  const before = calls.filter(({ ended }) => ended < brokenAt);
+  const before = calls.filter(({ ended }) => ended < faultsBegan);
   if (before.length < callsMin) return undefined;
   const failed = before.filter(({ attempts: own }) => isOwnFailure(own.at(-1) as RequestRecord)).length;
   if (isShare(failed, before.length, failedPercentMin)) {

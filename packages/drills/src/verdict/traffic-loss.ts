@@ -19,7 +19,7 @@ export interface TrafficLoss {
 
 /** A pause is silence if it is this long, and several times the longest pause before the faults. */
 const silenceMsMin = 1_500;
-const silenceTimes = 3;
+const silenceFactor = 3;
 const collapsedShare = 1 / 3;
 /** A lower rate says nothing unless at least this many calls were expected. */
 const expectedCallsMin = 10;
@@ -75,7 +75,7 @@ function silenceMsOf(calls: readonly Call[], { began, faultsBegan }: DrillTimes)
   // With a single call before the faults, the application's period is at least as long as that time.
   const pauses = before.length === 1 ? [{ from: began, until: faultsBegan }]
     : pausesOf(before.length > 1 ? before : calls);
-  return pauses.reduce((ms, { from, until }) => Math.max(ms, silenceTimes * (until - from)), silenceMsMin);
+  return pauses.reduce((ms, { from, until }) => Math.max(ms, silenceFactor * (until - from)), silenceMsMin);
 }
 
 /** Returns the periods in which no call was in flight. */

@@ -180,7 +180,8 @@ export class Nemesis {
       case "failed-sync":
         return this.#failWrite(this.#pickOne(nodes), ({ disk }) => disk.failNextSync("EIO: simulated"));
       case "failed-engine-write":
-        return this.#failWrite(this.#pickOne(nodes), ({ engineDisk }) => engineDisk.failNextWrite("IO error: simulated"));
+        return this.#failWrite(this.#pickOne(nodes), ({ engineDisk }) =>
+          engineDisk.failNextWrite("IO error: simulated"));
       case "clock-jump":
         return this.#jump(this.#pickOne(everyone));
       case "sleep":

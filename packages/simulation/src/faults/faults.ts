@@ -140,19 +140,19 @@ export class Nemesis {
     const everyone = [...nodes, ...routers];
     switch (kind) {
       case "kill-node":
-        return this.#crash([this.#pickOne(nodes)]);
+        return this.#crash([this.#pick(nodes)]);
       case "kill-zone":
-        return this.#crash(this.#nodesInZoneOf(this.#pickOne(nodes)));
+        return this.#crash(this.#nodesInZoneOf(this.#pick(nodes)));
       case "kill-all":
         return this.#crash(nodes);
       case "kill-router":
-        return this.#crashRouter(this.#pickOne(routers));
+        return this.#crashRouter(this.#pick(routers));
       case "pause":
-        return this.#pause(this.#pickOne(everyone));
+        return this.#pause(this.#pick(everyone));
       case "cut-zone":
-        return this.#cutOff(this.#nodesInZoneOf(this.#pickOne(nodes)), nodes);
+        return this.#cutOff(this.#nodesInZoneOf(this.#pick(nodes)), nodes);
       case "cut-node":
-        return this.#cutOff([this.#pickOne(nodes)], nodes);
+        return this.#cutOff([this.#pick(nodes)], nodes);
       case "cut-one-way":
         return this.#cut(...this.#pickTwo(everyone));
       case "delay":
@@ -172,22 +172,21 @@ export class Nemesis {
       case "lost-responses":
         return this.#degrade({ responseLossProbability: random.next() * 0.5 });
       case "slow-disk":
-        return this.#stall(this.#pickOne(nodes));
+        return this.#stall(this.#pick(nodes));
       case "full-disk":
-        return this.#fill(this.#pickOne(nodes), "disk");
+        return this.#fill(this.#pick(nodes), "disk");
       case "full-engine-disk":
-        return this.#fill(this.#pickOne(nodes), "engineDisk");
+        return this.#fill(this.#pick(nodes), "engineDisk");
       case "failed-sync":
-        return this.#failWrite(this.#pickOne(nodes), ({ disk }) => disk.failNextSync("EIO: simulated"));
+        return this.#failWrite(this.#pick(nodes), ({ disk }) => disk.failNextSync("EIO: simulated"));
       case "failed-engine-write":
-        return this.#failWrite(this.#pickOne(nodes), ({ engineDisk }) =>
-          engineDisk.failNextWrite("IO error: simulated"));
+        return this.#failWrite(this.#pick(nodes), ({ engineDisk }) => engineDisk.failNextWrite("IO error: simulated"));
       case "clock-jump":
-        return this.#jump(this.#pickOne(everyone));
+        return this.#jump(this.#pick(everyone));
       case "sleep":
         return this.#sleep(random.pick(sleepHours));
       case "clock-drift":
-        return this.#drift(this.#pickOne(everyone), (random.next() - 0.5) * 0.2);
+        return this.#drift(this.#pick(everyone), (random.next() - 0.5) * 0.2);
       case "rolling-restart":
         return this.#rollingRestart(nodes);
       case "lose-disk":
@@ -196,9 +195,9 @@ export class Nemesis {
       case "add-node":
         return this.#addNode();
       case "drain-node":
-        return this.#drain(this.#pickOne(nodes));
+        return this.#drain(this.#pick(nodes));
       case "remove-node":
-        return void this.departures.begin(this.#pickOne(nodes));
+        return void this.departures.begin(this.#pick(nodes));
       case "control-outage":
         return this.#silenceControlPlane();
     }
@@ -244,7 +243,7 @@ export class Nemesis {
     return () => {};
   }
 
-  #pickOne(names: readonly string[]): string {
+  #pick(names: readonly string[]): string {
     const name = this.#random.pick(names);
     this.#chosen = [name];
     return name;

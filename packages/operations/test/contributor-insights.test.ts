@@ -34,3 +34,15 @@ test("enabled insights are described with their rules, and listed", () => {
   const summary = { TableName, ContributorInsightsStatus: "ENABLED", ContributorInsightsMode: "THROTTLED_KEYS" };
   assert.deepEqual(tables.call("ListContributorInsights", { TableName }), { ContributorInsightsSummaries: [summary] });
 });
+
+test("insights are listed in pages of MaxResults", () => {
+  const tables = new LocalTables();
+  const insights = ["second", undefined, "first"].map((index) => ({ index, mode: "THROTTLED_KEYS", since: 1 }) as const);
+  tables.controlOutcome = () => ({ table: { ...baseTable, insights } });
+  const list = (NextToken?: string) => tables.call("ListContributorInsights", { TableName, MaxResults: 2, NextToken }) as
+    { ContributorInsightsSummaries?: { IndexName?: string }[]; NextToken?: string };
+  const pages = [list(), list(list().NextToken)];
+  assert.deepEqual(pages.map((page) => page.ContributorInsightsSummaries?.map(({ IndexName }) => IndexName)),
+    [[undefined, "first"], ["second"]]);
+  assert.equal(pages[1]?.NextToken, undefined);
+});

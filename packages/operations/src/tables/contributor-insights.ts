@@ -21,6 +21,7 @@ interface InsightsRequest {
 interface ListInsightsRequest {
   readonly TableName?: string;
   readonly MaxResults?: number;
+  readonly NextToken?: string;
 }
 
 const members: Members = {
@@ -108,13 +109,22 @@ function checkGlobalIndex({ name, indexes = [] }: TableDefinition, index: string
 }
 
 function parseList(input: unknown, context: ParseContext): Plan {
-  const { TableName, MaxResults } = readRequest<ListInsightsRequest>(input, listMembers);
+  const { TableName, MaxResults, NextToken = "" } = readRequest<ListInsightsRequest>(input, listMembers);
   checkMembers("ListContributorInsights", { TableName, MaxResults }, context);
-  const summaries = (tables: readonly TableDefinition[]): object => ({
-    ContributorInsightsSummaries: tables.flatMap(({ name, insights = [] }) => insights.map(({ index, mode }) => ({
-      TableName: name, IndexName: index, ContributorInsightsStatus: "ENABLED", ContributorInsightsMode: mode,
-    }))),
-  });
+  const summaries = (tables: readonly TableDefinition[]): object => {
+    // A page token names the last table and index of its page, so it stays valid when insights change.
+    const remaining = tables.flatMap(({ name, insights = [] }) => insights.map(({ index, mode }) => ({
+      token: `${name}/${index ?? ""}`,
+      summary: {
+        TableName: name, IndexName: index, ContributorInsightsStatus: "ENABLED", ContributorInsightsMode: mode,
+      },
+    }))).filter(({ token }) => token > NextToken).sort((left, right) => (left.token < right.token ? -1 : 1));
+    const page = remaining.slice(0, MaxResults);
+    return {
+      ContributorInsightsSummaries: page.map(({ summary }) => summary),
+      NextToken: page.length < remaining.length ? page.at(-1)?.token : undefined,
+    };
+  };
   if (TableName === undefined) return respondImmediately(summaries(context.tables?.() ?? []));
   return respondAboutTable(namedTable(TableName, context), (table) => summaries([table]));
 }

@@ -1,9 +1,12 @@
 // Tests the mutations that `npm run mutate -- --random` generates.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { applied, generateMutations } from "../mutation/generate.ts";
-import { reasonOfHarmless } from "../mutation/harmless.ts";
+import { harmlessMutations, reasonOfHarmless } from "../mutation/harmless.ts";
+import { root } from "../source-files.ts";
 
 const path = "packages/raft/src/sample.ts";
 const text = `// Counts votes. More follows here.
@@ -85,4 +88,8 @@ test("changing a writer's initial size is harmless, but other changes on its lin
   assert.ok(reason("const writer = new ByteWriter(12).uint32(7);", "const writer = new ByteWriter(13).uint32(7);"));
   assert.equal(reason("const writer = new ByteWriter(12).uint32(7);", "const writer = new ByteWriter(12).uint32(8);"), undefined);
   assert.equal(reason("tell();", ";"), undefined);
+});
+
+test("every equivalent mutant quotes a line that its file still contains", () => {
+  assert.deepEqual(harmlessMutations.filter(({ file, from }) => !readFileSync(join(root, file), "utf8").includes(from)), []);
 });

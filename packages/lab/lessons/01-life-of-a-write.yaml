@@ -42,13 +42,13 @@ steps:
     speed: 0.002
   - until: Ann succeeds
   - expect: $C is still writing
-  - say: Ann has her "ok", while $C is still saving the entry to its slow disk. She did not have to wait for it.
+  - say: Ann has her "ok", while $C is still saving the entry to its slow disk. She did not have to wait for it. A follower turns the entry green and applies it only once it hears that the entry is committed.
     highlight: [call of Ann, log of $C]
     speed: 0.01
   - until: the replicas agree
   - until: $C has stored its log
   - heal: all
   - expect: $C stores cart = 1
-  - say: All three replicas hold cart = 1. Why were two disks enough? If any one node fails, another still has the entry. And a new leader needs two votes, which it gets only if its log has every committed entry. You can now rewind with the timeline at the top, or click anything to learn more.
+  - say: All three replicas hold cart = 1. Why were two disks enough? If any one node fails, another still has the entry. If the leader fails, the other two elect a new one. It needs both votes, and no node votes for one whose log is behind its own, so the winner has the entry. You can now rewind with the timeline at the top, or click anything to learn more.
     show: [controls]
     highlight: [values]

@@ -25,5 +25,5 @@ steps:
   - wait: 500
   - { send: find red, by: Bob, in: $B.zone }
   - until: Bob gets 1 item
-  - say: Every replica had the queue, so a new leader has delivered the change. The index has the hat, and Bob finds it. Such an index misses nothing, but writes do not wait for it. That is why it offers no strong reads.
-    highlight: [index, call of Bob]
+  - say: Every replica had the queue, so the next leader has delivered the change ("index updated"). The index has the hat, and Bob finds it. Such an index misses nothing, but writes do not wait for it. That is why it offers no strong reads. Each "new leader" is an entry without data, with which a leader begins. There can be several, because the cluster also moves leaders to spread its work.
+    highlight: [entry new leader, index, call of Bob]

@@ -16,7 +16,7 @@ steps:
     speed: 0.1
   - { send: put savings = 70 and put wallet = 30, by: Ann, in: $B.zone }
   - until: the ledger says pending
-  - say: Ann's router, $B.router, runs the transaction. It has first recorded it as "pending" in the **ledger**, a separate table that the nodes keep for this purpose. If the router crashes, the nodes look there to learn whether to finish the transaction or to cancel it.
+  - say: Ann's router, $B.router, runs the transaction. It has first recorded it as "pending" in the **ledger**, a separate table with its own leader and its own log, which are not drawn here. If the router crashes, the nodes look there to learn whether to finish the transaction or to cancel it.
     show: [ledger, calls]
     highlight: [$B.router, ledger]
     speed: 0.01
@@ -25,7 +25,7 @@ steps:
   - until: the replicas agree
   - expect: $A stores savings = 100
   - expect: Ann waits
-  - say: A transaction has two phases. In the first, the router has put a **lock** on each item. A lock reserves the item for this transaction and holds its next value. The balances are still 100 and 0, so the transaction could still be cancelled.
+  - say: A transaction has two phases. In the first, the router has put a **lock** on each item, with one entry each. That reserves the item for this transaction and holds its next value. The balances are still 100 and 0, so the transaction could still be cancelled.
     highlight: [entry lock, values]
   - ask: At this moment Bob sends an ordinary write, savings = 0. What happens to it?
     highlight: [values of $A]
@@ -38,7 +38,7 @@ steps:
     speed: 0.01
   - until: the ledger says committed
   - expect: $A stores savings = 100
-  - say: Meanwhile Ann's router, which holds both locks, has written **committed** into the ledger. That one write is the decision. From now on the transaction will be completed even if the router crashes, although the balances have not changed yet.
+  - say: Meanwhile Ann's router, which holds both locks, has marked the whole transaction as **committed** in the ledger. That one write is the decision. From now on the transaction will be completed even if the router crashes, although the balances have not changed yet.
     highlight: [ledger]
     speed: 0.01
   - until: Ann succeeds
@@ -46,5 +46,5 @@ steps:
   - expect: $C stores savings = 70
   - expect: $C stores wallet = 30
   - expect: $C does not store a lock on savings
-  - say: In the second phase, two more entries have stored the new balances, 70 and 30, and removed the locks. Ann has her "ok". Each item was written twice, which is why a transaction costs double. Keep transactions small, and retry after a conflict.
+  - say: In the second phase, two more entries have stored the new balances, 70 and 30, and removed the locks. Ann has her "ok", and the router tells the ledger that it has finished. Each item was written twice, which is why DynamoDB charges double for a transaction. Keep transactions small, and retry after a conflict.
     highlight: [entry savings = 70, entry wallet = 30, values]

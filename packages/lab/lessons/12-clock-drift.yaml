@@ -17,8 +17,8 @@ steps:
   - until: Bob succeeds
   - expect: $A leads
   - expect: $A stores cart = 1
-  - ask: $leader has committed Bob's 2. By the clock of $A hardly any time has passed, so it believes that it still leads, and it holds cart = 1. Ann asks it for a strong read. What does she get?
-    highlight: [values of $A, values of $leader]
+  - ask: $leader began its term with an entry without data, "new leader", and has committed Bob's 2. By the clock of $A hardly any time has passed, so it believes that it still leads, and it holds cart = 1. Ann asks it for a strong read. What does she get?
+    highlight: [entry new leader, values of $A, values of $leader]
     speed: 0.002
   - { send: get cart strongly, by: Ann, in: $A.zone }
   - wait: 5

@@ -201,7 +201,7 @@ test("a blind guess at a secret bug earns nothing, and a counterexample exposes 
   await visitor.press("Verdict");
   await visitor.page.getByText("without confirming").first().click();
   await visitor.press("It is this one");
-  assert.match(await visitor.page.locator(".tools").innerText(), /Guarantees held[^]*shows no violation yet/);
+  assert.match(await visitor.page.locator(".tools").innerText(), /No calls to check[^]*shows no violation yet/);
   await assertAccessible(visitor.page, "the secret bug");
   await visitor.press("Give up and show the bug");
   assert.doesNotMatch(await visitor.page.locator(".tools").innerText(), /You found it/);

@@ -58,7 +58,7 @@ function Owner({ view, replica: { node, group, role, term, vote, queued } }: { v
   return <button class="name" onClick={() => select({ kind: "replica", node, group })}>
     {node} <span>{isOff ? "no power" : <>{role === "leader" && <Icon name="leader" />}{role}</>}</span>
     <small>
-      {isShown(view, "terms") && <span class={highlight(view, "terms")}>term {term}</span>}
+      {isShown(view, "terms") && <span class={`term ${highlight(view, "terms")}`}>term {term}</span>}
       {queued > 0 ? <b> queue: {counted(queued, "change")}</b>
         : !isGuided(view) && vote !== 0 && `, voted for node-${vote}`}
     </small>

@@ -31,8 +31,11 @@ export function SetUpPanel({ view: { settings, fingerprint } }: { view: View }) 
         options={[["", "No bug"], ["secret", "A secret bug"], ...bugOptions]} />
     </Form>
     <p class="quiet">
-      The seed decides every delay and every election, so the same actions give the same run. Its current
-      fingerprint is <code id="fingerprint">{fingerprint}</code>.
+      A partition is a part of the table with its own leader and log. The table's index gets as many again.
+    </p>
+    <p class="quiet">
+      The seed decides every delay and every election, so the same actions give the same run. Equal runs have the same
+      fingerprint, which is now <code id="fingerprint" class="unbroken">{fingerprint}</code>.
     </p>
     <h3>Keys</h3>
     <p class="quiet">

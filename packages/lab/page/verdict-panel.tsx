@@ -21,10 +21,10 @@ export function VerdictPanel({ view: { runVerdict, settings, lesson } }: { view:
   </>;
 }
 
-function Verdict({ runVerdict: { verdict, at, sentences, proof } }: { runVerdict: RunVerdict }) {
+function Verdict({ runVerdict: { verdict, at, sentences, proof, isEmpty } }: { runVerdict: RunVerdict }) {
   const dialog = useRef<HTMLDialogElement>(null);
-  return <div class={`verdict ${verdict}`}>
-    <b>{headlines[verdict]} <small>by {seconds(at)}</small></b>
+  return <div class={`verdict ${isEmpty ? "unknown" : verdict}`}>
+    <b>{isEmpty ? "No calls to check" : headlines[verdict]} <small>by {seconds(at)}</small></b>
     {sentences.map((sentence) => <p>{sentence}</p>)}
     {proof && <div class="buttons">
       <button onClick={() => dialog.current?.showModal()}>Show the counterexample</button>
@@ -51,14 +51,17 @@ function SecretBugQuiz({ bug, runVerdict }: { bug: Bug; runVerdict: RunVerdict |
   };
   return <>
     <h3>This cluster has one of these bugs</h3>
-    <p>It has no effect without faults. Send requests and inject faults until a guarantee is violated, then name it.</p>
+    <p>
+      The bug has no effect without faults. Open one for a hint, and use Send and Faults until the check above finds a
+      violation. Then name the bug.
+    </p>
     {bugs.map(({ name, title, hint }) => <details>
       <summary>{title}</summary>
       <p class="quiet">{hint}</p>
+      <p><button onClick={() => choose(name)}>It is this one</button></p>
       <p role="status">
-        <button onClick={() => choose(name)}>It is this one</button>
         {guess === name && runVerdict
-          && (isViolated ? " No, it is not." : " The verdict shows no violation yet. Provoke one first.")}
+          && (isViolated ? "No, it is not." : "The verdict shows no violation yet. Provoke one first.")}
       </p>
     </details>)}
     <p><button onClick={() => setHasGivenUp(true)}>Give up and show the bug</button></p>

@@ -16,6 +16,8 @@ export interface RunVerdict {
   readonly at: number;
   readonly verdict: Verdict["verdict"];
   readonly sentences: readonly string[];
+  /** Whether nothing was violated only because there was no call to check. */
+  readonly isEmpty?: boolean;
   /** The smallest counter-example, and when the last of its calls ended. */
   readonly proof?: { readonly svg: string; readonly text: string; readonly at: number };
 }
@@ -31,7 +33,8 @@ export function checkRun(recording: Recording, at: number): RunVerdict {
     .toSorted((one, other) => one.operations.length - other.operations.length);
   if (smallest === undefined) {
     const isUndecided = verdicts.some(({ verdict }) => verdict === "unknown");
-    return { at, verdict: broken !== undefined ? "violated" : isUndecided ? "unknown" : "ok", sentences };
+    if (broken !== undefined) return { at, verdict: "violated", sentences };
+    return { at, verdict: isUndecided ? "unknown" : "ok", sentences, isEmpty: verdicts.length === 0 };
   }
   const endedAt = Math.max(0, ...smallest.operations.map(({ returnTime }) => returnTime).filter(Number.isFinite));
   const proof = { svg: explainAsSvg(smallest), text: explainAsText(smallest), at: endedAt };

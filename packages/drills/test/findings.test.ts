@@ -34,6 +34,11 @@ test("a write that adds, repeated after a lost response, is applied twice", () =
   assertFinding(traffic(elsewhere), "applied twice", /counted twice/);
 });
 
+test("a request that names its table by ARN is analysed too", () => {
+  const byArn = { ...add, TableName: "arn:aws:dynamodb:eu-west-1:123456789012:table/Things" };
+  assertFinding(traffic(lostThenRepeated(0, "UpdateItem", byArn)), "applied twice", /UpdateItem on Things \(id a\) counted twice/);
+});
+
 test("an idempotent write, a transaction with a token, or a first attempt that failed is no finding", () => {
   const set = { ...key(), UpdateExpression: "SET n = :one", ...one };
   const transaction = { TransactItems: [{ Update: add }], ClientRequestToken: "t" };

@@ -5,6 +5,7 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ParseContext, PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import type { Plan, RouterOperation } from "@azimuth/operations/plan.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
+import { isTableArn } from "@azimuth/operations/request/table-name.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 
 /** The part of a request that concerns one item. */
@@ -46,7 +47,7 @@ export class RequestReader {
     if (operation === undefined || request.input === undefined) return undefined;
     if (request.status === 400 && !conditionErrors.has(request.error ?? "")) return undefined;
     try {
-      const plan = operation.parse(JSON.parse(request.input), this.#context);
+      const plan = this.#parse(operation, JSON.parse(request.input));
       const commands = commandsOf(plan);
       const left = plan.kind === "batch" ? this.#unprocessedItems(request) : noItems;
       const parts = commands.map((command, at) => this.#partOf(command, request, at, left));
@@ -55,6 +56,14 @@ export class RequestReader {
       if (error instanceof DynamoDbException || error instanceof SyntaxError) return undefined;
       throw error;
     }
+  }
+
+  /** Takes the region and account from a table's ARN, because the router has rejected those of other clusters. */
+  #parse(operation: RouterOperation, input: unknown): Plan {
+    const arn = operation.tableNames(input).find(isTableArn);
+    if (arn === undefined) return operation.parse(input, this.#context);
+    const [region = "", accountId = ""] = arn.split(":").slice(3);
+    return operation.parse(input, { ...this.#context, region, accountId });
   }
 
   #partOf(
@@ -76,7 +85,7 @@ export class RequestReader {
       JSON.parse(output ?? "{}") as { readonly UnprocessedItems?: object; readonly UnprocessedKeys?: object };
     const RequestItems = UnprocessedItems ?? UnprocessedKeys ?? {};
     if (Object.keys(RequestItems).length === 0) return noItems;
-    const plan = (routerOperations.get(operation) as RouterOperation).parse({ RequestItems }, this.#context);
+    const plan = this.#parse(routerOperations.get(operation) as RouterOperation, { RequestItems });
     return new Set(commandsOf(plan).map(itemOf));
   }
 }

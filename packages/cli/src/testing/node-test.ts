@@ -1,5 +1,5 @@
 // `import { useAzimuth } from "azimuth-db/node-test"`: the test helpers for Node's own test runner.
-import { afterEach, before, beforeEach, test } from "node:test";
+import { afterEach, before, beforeEach, test, type TestContext } from "node:test";
 import type { StartClusterOptions } from "../start-cluster.ts";
 import { exactPattern, fromHere, type TestRunner } from "./test-runner.ts";
 import type { TestCluster } from "./testing-types.ts";
@@ -12,7 +12,7 @@ const flagWithoutValue = /^--experimental-(strip-types|transform-types|test-modu
 const runner: TestRunner = {
   beforeAll: (hook, timeout) => before(hook, { timeout }),
   beforeEach: (hook, timeout) => beforeEach(hook, { timeout }),
-  afterEach: (hook, timeout) => afterEach(hook, { timeout }),
+  afterEach: afterEveryTest,
   test: (name, body, timeout) => void test(name, { timeout }, () => body((more) => [
     process.execPath, ...loaderFlags(process.execArgv), "--test", "--test-reporter=spec",
     `--test-name-pattern=${exactPattern(name)}`, ...more, fromHere(process.argv[1] ?? ""),
@@ -21,6 +21,19 @@ const runner: TestRunner = {
 
 export function useAzimuth(options?: StartClusterOptions): TestCluster {
   return useCluster(runner, options);
+}
+
+/** Adds an `afterEach` hook. Node 20 omits those after a test that calls `skip()`, but runs its `after` hooks. */
+function afterEveryTest(hook: () => Promise<void>, timeout: number): void {
+  const running = new WeakSet<object>();
+  const end = async (context: object): Promise<void> => {
+    if (running.delete(context)) await hook();
+  };
+  beforeEach((context) => {
+    running.add(context);
+    (context as TestContext).after(() => end(context), { timeout });
+  });
+  afterEach(end, { timeout });
 }
 
 function loaderFlags(words: readonly string[]): readonly string[] {

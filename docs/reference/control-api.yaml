@@ -108,6 +108,7 @@ paths:
           application/json:
             schema:
               type: object
+              additionalProperties: false
               properties: { id: { type: string }, target: { type: string }, from: { type: string } }
       responses:
         "200":

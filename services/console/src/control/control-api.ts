@@ -43,7 +43,7 @@ export function createControlApi(deps: ControlApiDeps, cluster: Sources, actions
       "/api/snapshots": () => ({ status: 200, body: { snapshots: data.listSnapshots() } }),
     },
     post: {
-      ...faults,
+      ...Object.fromEntries(Object.entries(faults).map(([path, serve]) => [path, catchingErrors(serve)])),
       "/api/reset": route((body) => data.reset(body)),
       "/api/snapshots": route((body) => data.takeSnapshot(body)),
       "/api/snapshots/restore": route((body) => data.restoreSnapshot(body)),
@@ -64,9 +64,13 @@ export function createControlApi(deps: ControlApiDeps, cluster: Sources, actions
 }
 
 function route(serve: (body: unknown) => unknown): (body: unknown) => Promise<HttpReply> {
+  return catchingErrors(async (body) => ({ status: 200, body: await serve(body) }));
+}
+
+function catchingErrors(serve: (body: unknown) => Promise<HttpReply>): (body: unknown) => Promise<HttpReply> {
   return async (body) => {
     try {
-      return { status: 200, body: await serve(body) };
+      return await serve(body);
     } catch (error) {
       if (!(error instanceof ControlError)) throw error;
       return failure(error.status, error.message);

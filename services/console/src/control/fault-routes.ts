@@ -7,7 +7,9 @@ import { processActions } from "@azimuth/operator/agent-commands.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
 import { endFaults, sendFault, tablesLedIn, type FaultDeps, type FaultSources } from "@azimuth/operator/send-fault.ts";
 import { awaitLeaders } from "./await-cluster.ts";
+import { ControlError } from "./control-error.ts";
 import type { Observations } from "./observations.ts";
+import { readMembers } from "./read-members.ts";
 
 export interface FaultRouteDeps extends FaultDeps {
   readonly clock: Clock;
@@ -35,7 +37,8 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
     if (tables.length > 0) await awaitLeaders(deps, tables);
     return observed(spec.kind === "restart" ? spec.target : undefined, () => sendFault(deps, sources, spec));
   };
-  const act = (action: string): Route => (body) => {
+  const act = (action: string): Route => async (body) => {
+    if (action === "heal") checkHeal(body);
     const { target, from, id } = (body ?? {}) as Readonly<Record<string, unknown>>;
     return observed(action === "restart" ? target : undefined, () => (action === "heal" && target === undefined
       ? endFaults(deps, sources, id)
@@ -45,4 +48,10 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
     "/api/faults": inject,
     ...Object.fromEntries([...processActions, "cut", "heal"].map((action) => [`/api/${action}`, act(action)])),
   };
+}
+
+/** Rejects a body that would end all faults although its author meant only some. */
+function checkHeal(body: unknown): void {
+  const { target, from } = readMembers(body, ["id", "target", "from"]);
+  if (from !== undefined && target === undefined) throw new ControlError(400, '"from" needs "target".');
 }

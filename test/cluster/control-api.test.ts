@@ -191,6 +191,18 @@ test("resets and replaced or deleted tables within an observation cause no false
   assert.deepEqual([result, verdict.stats.calls], ["passed", 7], text);
 });
 
+test("a verdict does not pass if the writes to a deleted table could not be analysed", async () => {
+  await db.createTable({ ...orders, TableName: "Other" });
+  const id = await observe();
+  await api.post("/api/faults", { kind: "responses", effect: "lost", nth: 1 });
+  await increment("a");
+  await db.putItem({ TableName: "Other", Item: keyOf("a") });
+  await db.deleteTable({ TableName });
+  const { result, text } = await verdictOf(id);
+  assert.equal(result, "inconclusive");
+  assert.match(text, /the writes to Orders could not be analysed/);
+});
+
 test("a drill runs from a document, and a reset stops a running one", async () => {
   await api.post("/api/drills/verdict", {}, 404);
   const steps = [{ fault: "responses", effect: "lost", operation: "UpdateItem", nth: 1, for: "2s" }];
@@ -225,6 +237,8 @@ test("an invalid request gets a message that names the cause", async () => {
   const cases: readonly (readonly [path: string, body: unknown, status: number, message: RegExp])[] = [
     ["/api/reset", { tables: "all" }, 400, /one of empty, drop, keep/],
     ["/api/reset", { table: "keep" }, 400, /Unknown member "table"/],
+    ["/api/heal", { fault: "kill az-2" }, 400, /Unknown member "fault"/],
+    ["/api/heal", { from: "az-1" }, 400, /"from" needs "target"/],
     ["/api/snapshots", [], 400, /JSON object/],
     ["/api/snapshots/delete", {}, 400, /"name" must be a string/],
     ["/api/observations", { seed: -1 }, 400, /"seed"/],

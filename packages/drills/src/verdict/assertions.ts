@@ -31,6 +31,8 @@ export interface Evidence {
   readonly warnings: readonly Finding[];
   /** The number of requests whose items the detectors could identify. */
   readonly analysed: number;
+  /** The tables with successful writes that the detectors could not analyse. */
+  readonly unanalysedTables: readonly string[];
 }
 
 export function resultOf(name: string, passed: boolean, actual: string): AssertionResult {
@@ -122,7 +124,11 @@ function checkRecovery(msMax: number, { stats, times, hasFaults }: Evidence): As
 
 function checkFindings(kind: "findings" | "warnings", max: number, evidence: Evidence): AssertionResult {
   const name = max === 0 ? `no ${kind}` : `at most ${max} ${kind}`;
-  const { [kind]: { length }, analysed } = evidence;
+  const { [kind]: { length }, analysed, unanalysedTables } = evidence;
+  if (length <= max && unanalysedTables.length > 0) {
+    return untested(name, `the writes to ${unanalysedTables.join(" and ")} could not be analysed; ` +
+      "a table must not be deleted or redefined before the verdict");
+  }
   if (analysed === 0) return untested(name, "no request could be analysed");
   const checked = `none in ${analysed} requests; checked: ${findingTypes.join(", ")}`;
   return resultOf(name, length <= max, length === 0 ? checked : `${length} found`);

@@ -15,7 +15,7 @@ import { isIgnored } from "../findings/group-findings.ts";
 import { checkGuarantees } from "../guarantees/check-guarantees.ts";
 import { injectedEffect } from "../legacy-names.ts";
 import { segmentsOf, tableReplacements } from "../traffic/segments.ts";
-import { readTraffic, type Traffic } from "../traffic/traffic.ts";
+import { readTraffic, writing, type Traffic } from "../traffic/traffic.ts";
 import type { TrafficReader } from "../traffic-reader.ts";
 import { callsOf, type Call } from "./calls.ts";
 import { checkAssertion, resultOf, checkExit, type Evidence, type AssertionResult } from "./assertions.ts";
@@ -112,6 +112,7 @@ async function examine(
     analysed: watched.flatMap(({ requests }) => requests)
       .filter(({ request }) => isOfApplication(request))
       .filter(({ parts, range }) => parts.length > 0 || range !== undefined).length,
+    unanalysedTables: unanalysedTablesOf(watched),
   };
   const assertions = application === null ? [] : [checkExit(application, drill.mayExit === true, seen.times)];
   for (const assertion of drill.assertions) {
@@ -130,6 +131,14 @@ async function examine(
       ...(ignored === 0 ? [] : [`The drill's rules ignored ${ignored} ${ignored === 1 ? "finding" : "findings"}.`]),
     ],
   };
+}
+
+/** Returns the tables of successful writes that have a recorded body, but do not fit any known table definition. */
+function unanalysedTablesOf(segments: readonly Traffic[]): readonly string[] {
+  const writes = segments.flatMap(({ calls, parsed }) => calls.flatMap(({ attempts }) => attempts)
+    .filter((record) => writing.test(record.operation) && record.status === 200 && !parsed.has(record)))
+    .filter((record) => isOfApplication(record) && (record.input ?? "") !== "");
+  return [...new Set(writes.flatMap(({ tables }) => tables))];
 }
 
 function untestedText(faults: readonly InjectedFault[], assertions: readonly AssertionResult[]): string | undefined {

@@ -2,8 +2,10 @@
 // that gives the segment and offset of its data. Recently used data is kept in the slots up to a bound shared by all
 // groups (EntryCache); the rest is read from its file, and checked against the checksum taken when it left the cache.
 //
+// A section is the record that one append writes for one group: its metadata and any new entries (log-format.ts).
+//
 // Invariants: slots are the entries start.index + 1 … lastIndex without a gap; every slot, and the group's latest
-// section (log-format.ts), is counted in the `live` of the segment that holds it.
+// section, is counted in the `live` of the segment that holds it.
 import { crc32 } from "node:zlib";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Entry, EntryKind, HardState, SnapshotMeta } from "@azimuth/raft/types.ts";

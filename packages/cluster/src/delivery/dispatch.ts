@@ -40,8 +40,8 @@ export interface DispatchContext {
   /** The number of the first attempt. It is above 0 when the client itself is retrying. */
   readonly firstAttempt: number;
   /**
-   * True if an eventually consistent read should go to the leader while there may be one, to see every acknowledged
-   * write.
+   * True if an eventually consistent read should try the leader first, to see every acknowledged write. It falls back
+   * to any replica after `leaderSoughtMs`, or if no majority of the replicas is reachable.
    */
   readonly prefersLeader?: boolean;
   /**
@@ -123,8 +123,9 @@ export interface Batch {
 }
 
 /**
- * The timeouts of an attempt at a leader that is silent, and at one that is busy. A busy leader gets its time even
- * beyond the deadline, because finishing its work is faster than repeating it. Other replicas get a shorter timeout.
+ * The timeouts of an attempt at a leader that responds to no request, and at one that is merely busy. The sender waits
+ * for a busy leader even beyond the deadline, because finishing its work is faster than repeating it. Other replicas
+ * get a shorter timeout.
  */
 const attemptTimeouts = { silenceMs: 1000, mostMs: 3000 };
 const staleReadTimeoutMs = 300;
@@ -133,7 +134,7 @@ const leaderSoughtMs = 2500;
 /** The timeout of a batch. It does not wait for a busy leader, because its sender has other partitions to serve. */
 const batchTimeoutMs = 1000;
 const pauseMs = 20;
-/** The number of leader hints and epoch corrections that are followed without a pause. */
+/** The number of redirects (leader hints and wrong-epoch responses) that are followed without a pause. */
 const quickCorrectionsMax = 3;
 
 export function createDispatcher(deps: DispatchDeps): BatchDispatcher {

@@ -1,8 +1,8 @@
 // Finds changes that the application's own retry applied twice. To the SDK such a retry is a new call, so neither the
 // invocation id nor the idempotency token connects it with the first. Two patterns do:
 //
-// - A call is applied but fails for the application, and an identical request follows.
-// - A conditional write fails its own retry, and a later write makes the same change to the item again.
+// - A call is applied but the application receives an error, and an identical request follows.
+// - A conditional write is applied, its retry fails the condition, and a later write makes the same change to the item.
 //
 // The second request could also be a new operation that happens to look the same. So the finding is certain only if the
 // application's requests, or its changes, do not otherwise repeat.
@@ -25,7 +25,7 @@ import { keyText, laterText, showRequest, timeText } from "./show-request.ts";
 const retryWithinMs = 30_000;
 /** If more of the acknowledged requests are repeated than this, a repetition proves nothing. */
 const repeatedShareMax = 0.05;
-/** An amount is distinctive only among at least this many other amounts. */
+/** A repeated amount counts as evidence only if the attribute was changed by at least this many different amounts. */
 const amountsMin = 5;
 
 export function findRepeatedByApplication(traffic: Traffic): readonly Finding[] {

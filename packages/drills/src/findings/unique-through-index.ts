@@ -1,6 +1,6 @@
 // Recognises an application that asks a global index whether a value is taken, and then writes an item with that value.
-// If the index lacked an earlier item, the value now exists twice. The evidence that the value is meant to be unique is
-// that the application never writes a second item after a query that found one.
+// If an earlier item had not reached the index yet, the value now exists twice. The evidence that the value is meant to
+// be unique is that the application never writes a second item after a query that found one.
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import type { ItemWrite } from "../traffic/item-histories.ts";
@@ -11,7 +11,7 @@ import { assignedBy } from "../traffic/written-attributes.ts";
 import type { Finding } from "./finding.ts";
 import { keyText, showRequest, timeText } from "./show-request.ts";
 
-/** A write that is decided by a query follows it within this time. */
+/** A write is assumed to depend on a query's result if it starts within this time after the query ends. */
 const decidedWithinMs = 5_000;
 
 interface IndexUse {
@@ -22,7 +22,7 @@ interface IndexUse {
 
 const usesByTraffic = new WeakMap<Traffic, Map<number, IndexUse>>();
 
-/** `missed` is the write that the read of an index lacked. */
+/** `missed` is the write that the index did not reflect yet when it was read. */
 export function findDuplicate(read: ParsedRequest, missed: ItemWrite, traffic: Traffic): Finding | undefined {
   const { table, key, item } = missed.part;
   const index = table.indexes?.find(({ indexId }) => indexId === read.range?.indexId);

@@ -1,4 +1,4 @@
-// Colours text for a terminal, for the reports of drills and of fault search (`azimuth explore`).
+// Colours text for a terminal, for the reports of drills (chaos experiments) and of `azimuth explore`.
 
 type Colour = "red" | "green" | "yellow" | "bold";
 

@@ -67,6 +67,7 @@ test("a batch and a transaction have a span for each of their commands", async (
   assert.deepEqual(spans.filter(({ name }) => name === "write").map(({ detail }) => detail.split(",")[0]), [
     "ledger: begin", "prepare an item", "prepare an item", "ledger: commit", "commit an item", "commit an item", "ledger: finish",
   ]);
+  assert.ok(spans.some(({ name }) => name === "control plane"), "the first transaction creates the ledger");
 });
 
 test("a failed condition names the leader that evaluated it", async () => {

@@ -155,7 +155,7 @@ export const faultCatalog = {
     title: "Clock jump",
     category: "Clocks",
     description: "Sets the wall clock forward or back. It is corrected when the fault ends.",
-    impact: "Items expire too early or too late. From 15 minutes, a router rejects request signatures.",
+    impact: "Items expire too early or too late. From 5 minutes, a router rejects request signatures.",
     parameters: {
       target,
       ms: {

@@ -61,3 +61,28 @@ test("a timeout at one node is not blamed on the fault of another", () => {
   assert.equal(cause, "The request spent 300 ms on a failed attempt in partition 3, because node-1 did not respond.");
   assert.deepEqual(faults.map(({ sentence }) => sentence), ["node-2 is killed"]);
 });
+
+const delayed = (ms: number, process: string, peer: string): FaultPeriod =>
+  ({ fault: { kind: "delay", target: process, from: peer, ms }, process, peers: [peer], since: -50, until: null });
+
+test("an injected latency is the cause of a wait only if it is large enough to explain it", () => {
+  const causeWith = (ms: number) => explain(attempted({}), { faults: [delayed(ms, "node-1", "router-1")] }).cause;
+  assert.equal(causeWith(3), "The request waited 300 ms for a response from node-1.");
+  assert.match(causeWith(140), /injected fault: messages between node-1 and router-1 take 140 ms longer/);
+});
+
+test("a latency within the election timeout is not the cause of a missing leader", () => {
+  const causeWith = (ms: number) => explain(attempted({ result: "not-leader", replicas }), {
+    faults: [killed("node-2"), delayed(ms, "node-1", "node-3")],
+  }, { retries: 1 }).cause;
+  assert.equal(causeWith(50), "The request waited 300 ms for a leader of partition 3 after node-2 was killed.");
+  assert.match(causeWith(2000), /injected fault: messages between node-1 and node-3/);
+});
+
+test("an expired signature is explained by a large jump of the router's clock", () => {
+  const causeWith = (ms: number, message: string) => explain([span("PutItem", 0, 1, { message })], {
+    faults: [{ ...killed("router-1"), fault: { kind: "clock-jump", target: "router-1", ms } }],
+  }, { status: 400, error: "InvalidSignatureException", durationMs: 1 }).cause;
+  assert.match(causeWith(1_200_000, "Signature expired"), /Signature expired \(injected fault: the clock of router-1 /);
+  assert.doesNotMatch(causeWith(5_000, "Signature expired") + causeWith(1_200_000, "The signature does not match"), /injected/);
+});

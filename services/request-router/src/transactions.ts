@@ -34,7 +34,10 @@ export async function executeTransactWrite(
 ): Promise<string> {
   const { clock, random } = deps;
   const { trace, deadline } = context;
+  const creation = deps.catalog.find(ledgerTableName) === undefined
+    ? context.span?.child("control plane", { operation: "CreateTable" }) : undefined;
   const { tableId: ledger } = await ensureSystemTable(deps, { definition: ledgerDefinition }, { trace, deadline });
+  creation?.end();
   const deliver = (command: Parameters<typeof deps.dispatcher.write>[0], until: number): Promise<DeliveryResult> =>
     promised<DispatchResult>((done) =>
       deps.dispatcher.write(command, { ...context, deadline: until, requestToken: noToken, firstAttempt: 0 }, done));

@@ -19,8 +19,24 @@ const activityByStep: Readonly<Record<string, string>> = {
   "decide": "waiting for the leader's decision", "apply": "applying the log entry", "serve read": "reading",
 };
 
+/** An injected latency explains a wait only if the wait is at most this many times as long. */
+const waitPerLatencyMax = 20;
+/** A lower injected latency is well within the election timeout, so it does not cost a partition its leader. */
+const electionLatencyMsMin = 250;
+
 export function describeWait(wait: Wait, faults: RequestFaults): DescribedWait {
-  if (wait.isRetry) return describeRetries(wait, faults);
+  const described = wait.isRetry ? describeRetries(wait, faults) : describeStep(wait, faults);
+  // `wait.ms` may be the sum of many steps, of which each met the latency again.
+  const stepMs = Math.min(wait.ms, wait.span.end - wait.span.start);
+  return { ...described, faults: withoutLatencyBelow(stepMs / waitPerLatencyMax, described.faults) };
+}
+
+function withoutLatencyBelow(ms: number, periods: readonly FaultPeriod[]): readonly FaultPeriod[] {
+  return periods.filter(({ fault }) =>
+    (fault.kind === "delay" ? fault.ms + (fault.jitterMs ?? 0) >= ms : fault.kind !== "slow-disk" || fault.ms >= ms));
+}
+
+function describeStep(wait: Wait, faults: RequestFaults): DescribedWait {
   const { span: { name, process, attributes }, children } = wait;
   const { node, follower, partition, replicas } = attributes;
   const time = formatDuration(wait.ms);
@@ -79,13 +95,15 @@ function describeRetries({ span, children, ms }: Wait, faults: RequestFaults): D
   const election = children.findLast(({ name }) => name === "election");
   if (election !== undefined) {
     const former = [election.attributes["previousLeader"]];
-    const ofFormer = [...faults.at(outages, former), ...faults.between(former, replicas)];
+    const ofFormer =
+      withoutLatencyBelow(electionLatencyMsMin, [...faults.at(outages, former), ...faults.between(former, replicas)]);
     return {
       kind: "election", text: `waited ${time} for an election in partition ${partition}`,
       faults: ofFormer.length > 0 ? ofFormer : faults.at(outages, replicas),
     };
   }
-  const ofReplicas = [...faults.at([...outages, "slow-disk"], replicas), ...faults.between(replicas, replicas)];
+  const ofReplicas = withoutLatencyBelow(electionLatencyMsMin,
+    [...faults.at([...outages, "slow-disk"], replicas), ...faults.between(replicas, replicas)]);
   if (failed.some(({ attributes }) => attributes["result"] === "not-leader" && !("leader" in attributes))) {
     return { kind: "no-leader", text: `waited ${time} for a leader of partition ${partition}`, faults: ofReplicas };
   }

@@ -19,6 +19,8 @@ export interface Findings {
 const unremarkableMs = 50;
 /** A shorter wait is not attributed to a fault. */
 const faultWaitMsMin = 5;
+/** A smaller jump of a router's clock does not invalidate a signature. */
+const clockJumpMsMin = 5 * 60_000;
 
 export function findCause(findings: Findings): { readonly kind: CauseKind; readonly sentence: string } {
   const { request, spans, faults } = findings;
@@ -77,7 +79,13 @@ function describeOutcome({ request, spans, faults, staleRead }: Findings): Descr
   }
   if (error !== null) {
     const message = String(spans[0]?.attributes["message"] ?? "").replace(/\.$/, "");
-    return plain(outcome === "throttled" ? "throttled" : "error", `failed with ${error}${message && `: ${message}`}`);
+    const isAboutTime = /^Signature (expired|not yet current)/.test(message);
+    const jumps = faults.at(["clock-jump"], [router])
+      .filter(({ fault }) => fault.kind === "clock-jump" && Math.abs(fault.ms) >= clockJumpMsMin);
+    return {
+      kind: outcome === "throttled" ? "throttled" : "error", text: `failed with ${error}${message && `: ${message}`}`,
+      faults: isAboutTime ? jumps : [],
+    };
   }
   return staleRead === null ? undefined : describeStaleRead(staleRead, spans, faults);
 }

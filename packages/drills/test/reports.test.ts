@@ -50,3 +50,13 @@ test("only three findings of a group carry bodies, and findings with an attribut
   assert.deepEqual(groupFindings(varied).map(({ title, members }) => [title, members.length]),
     [["applied twice on Things (a, b)", 2], ["applied twice on Things (c)", 1], ["applied twice on Things", 1]]);
 });
+
+test("a key neither controls the terminal nor reverses the text after it, and a long one is cut", () => {
+  const Key = { id: { S: `a\u001b[31m\u202e${"W".repeat(300)}` } };
+  const verdict = verdictOf(lostThenRepeated(100, "UpdateItem", { ...add, Key }));
+  const [withoutBodies = ""] = reportHtml(verdict).split("Request ids and bodies");
+  for (const report of [verdictText(verdict, { colour: false }), withoutBodies]) {
+    assert.match(report, /\(id a\\u001b\[31m\\u202eW{100,120}…\) counted twice/);
+    assert.deepEqual([report.includes("\u001b"), report.includes("\u202e")], [false, false]);
+  }
+});

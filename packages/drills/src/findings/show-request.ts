@@ -1,8 +1,11 @@
 // Formats requests, times and item keys for the messages of findings.
 import { durationText } from "../file/duration.ts";
 import { injectedEffect } from "../legacy-names.ts";
+import { shortened, visible } from "@azimuth/operator/data/item.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ShownRequest } from "./finding.ts";
+
+const keyValueLengthMax = 120;
 
 export function showRequest(request: RequestRecord, attempts = 1): ShownRequest {
   const { requestId, client, operation, attempt, began, ended } = request;
@@ -26,11 +29,12 @@ export function timeText(time: number): string {
   return new Date(time).toISOString().slice(11, 23);
 }
 
-/** Formats {"id":{"S":"a"},"n":{"N":"1"}} as "id a, n 1". */
+/** Formats {"id":{"S":"a"},"n":{"N":"1"}} as "id a, n 1". A long value is cut. */
 export function keyText(key: string): string {
   if (key === "") return "an item";
   const members = Object.entries(JSON.parse(key) as Record<string, Record<string, string>>);
-  return members.map(([name, value]) => `${name} ${Object.values(value)[0]}`).join(", ");
+  return visible(members
+    .map(([name, value]) => `${name} ${shortened(String(Object.values(value)[0]), keyValueLengthMax)}`).join(", "));
 }
 
 export function laterText(earlier: number, later: number): string {

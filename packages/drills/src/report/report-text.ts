@@ -1,4 +1,5 @@
 // Writes the verdict of a drill as lines for a terminal, in colour if it can show them.
+import { visible } from "@azimuth/operator/data/item.ts";
 import { lastLines } from "@azimuth/operator/programs/program.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
@@ -27,8 +28,10 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
   const findingLines = (all: readonly Finding[], tone: "red" | "yellow"): readonly string[] => {
     const groups = groupFindings(all);
     return [
-      ...groups.slice(0, groupsShown).flatMap(({ title, members: [first, ...more] }) =>
-        [`${paint(title, tone)}, ${timesText(more.length + 1)}`, `  ${first.message}`, `  Fix: ${first.fix}`]),
+      ...groups.slice(0, groupsShown).flatMap(({ title, members: [first, ...more] }) => [
+        `${paint(visible(title), tone)}, ${timesText(more.length + 1)}`,
+        `  ${visible(first.message)}`, `  Fix: ${visible(first.fix)}`,
+      ]),
       ...(groups.length > groupsShown ? [`and ${groups.length - groupsShown} more, in the report`] : []),
     ];
   };

@@ -39,12 +39,12 @@ export function keyOf(item: Item, keyNames: readonly string[]): Item {
 /** For example `{id: "a", balance: 5}`. Attributes in `first` lead, and long values are truncated. */
 export function itemText(item: Item, first: readonly string[] = []): string {
   const names = new Set([...first.filter((name) => name in item), ...Object.keys(item).sort()]);
-  return `{${listText([...names].map((name) => `${name}: ${valueText(item[name] as Value)}`))}}`;
+  return `{${listText([...names].map((name) => `${visible(name)}: ${valueText(item[name] as Value)}`))}}`;
 }
 
 export function valueText(value: Value): string {
   if (!isJson(value as unknown)) return JSON.stringify(value);
-  if (value.S !== undefined) return JSON.stringify(shortened(String(value.S), valueLengthMax));
+  if (value.S !== undefined) return visible(JSON.stringify(shortened(String(value.S), valueLengthMax)));
   if (value.N !== undefined) return value.N;
   if (value.B !== undefined) return `binary ${shortened(String(value.B), valueLengthMax)}`;
   if (value.BOOL !== undefined) return String(value.BOOL);
@@ -62,6 +62,12 @@ function listText(members: readonly string[]): string {
 
 export function shortened(text: string, lengthMax: number): string {
   return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
+}
+
+/** Escapes the characters that would control a terminal, or change the direction of the text that follows. */
+export function visible(text: string): string {
+  return text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, (character) =>
+    `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
 export function isJson(value: unknown): value is Json {

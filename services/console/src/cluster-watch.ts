@@ -138,8 +138,11 @@ export class ClusterWatch {
   async #collect(): Promise<ClusterNow> {
     const { clock, status: askStatus } = this.#deps;
     this.#polledAt = clock.now();
-    const [status, changes] = await Promise.all([askStatus(), this.#faults.poll(), this.#readTraffic()]);
-    await this.#observe(status, changes);
+    const [{ status, receivedAt }, changes] = await Promise.all([
+      askStatus().then((received) => ({ status: received, receivedAt: clock.wallNow() })),
+      this.#faults.poll(), this.#readTraffic(),
+    ]);
+    await this.#observe(status, receivedAt, changes);
     const traffic = this.#traffic.seconds(clock.wallNow());
     const shownSince = traffic[0]?.from ?? 0;
     return {
@@ -150,11 +153,13 @@ export class ClusterWatch {
     };
   }
 
-  async #observe(status: ClusterStatus, { active, ended }: FaultChanges): Promise<void> {
+  async #observe(status: ClusterStatus, receivedAt: number, { active, ended }: FaultChanges): Promise<void> {
     this.#runningRouters = status.routers.filter(({ state }) => state === "running").map(({ name }) => name);
     this.#hasActiveFaults = active.length > 0;
     const createdAt = await this.#readCreationTimes(status);
-    this.log.observe({ status, faults: active, ended, traffic: (from, to) => this.#traffic.sum(from, to), createdAt });
+    this.log.observe({
+      status, receivedAt, faults: active, ended, traffic: (from, to) => this.#traffic.sum(from, to), createdAt,
+    });
     if (this.log.isAwaiting) this.#pollAgain();
   }
 

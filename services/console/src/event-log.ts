@@ -28,6 +28,8 @@ export interface SeenFault extends Pick<CurrentFault, "id" | "fault" | "processe
 /** The result of one poll of the cluster. */
 export interface Observation {
   readonly status: ClusterStatus;
+  /** The time at which the status was complete. `status.at` is the time at which the poll began. */
+  readonly receivedAt?: number;
   readonly faults: readonly CurrentFault[];
   /** Faults that have ended. The list may repeat those of earlier observations. */
   readonly ended?: readonly EndedFault[];
@@ -51,7 +53,7 @@ interface Incident {
   movedAt: number | undefined;
   /** How many of them had another leader at that time. */
   moved: number;
-  /** Whether a poll saw the failover in progress. Otherwise `movedAt` is only an upper bound. */
+  /** Whether polls saw the failover in progress and promptly saw its end. If not, `movedAt` is an upper bound. */
   wasWatched: boolean;
 }
 
@@ -80,6 +82,8 @@ const injectionMsMax = 3_000;
 /** How much longer the summary is updated, because a failed attempt may still be retried. */
 const retriesMs = 10_000;
 const failoverTimeoutMs = 15_000;
+/** A slower poll does not tell when a failover ended. */
+const precisePollMsMax = 300;
 /** The shortest leaderless period that is logged, so that an ordinary election is not. */
 const leaderlessMsMin = 3_000;
 
@@ -129,12 +133,12 @@ export class EventLog {
     return event;
   }
 
-  observe({ status, faults, ended = [], traffic, createdAt = new Map() }: Observation): void {
+  observe({ status, receivedAt = status.at, faults, ended = [], traffic, createdAt = new Map() }: Observation): void {
     for (const fault of ended) this.#takeEnded(fault);
     this.#compareFaults(faults, status.at);
     this.#compareProcesses(status);
     if (this.#before !== undefined) this.#compareTables(this.#before, status, createdAt);
-    this.#followIncidents(status, traffic);
+    this.#followIncidents(status, receivedAt, traffic);
     this.#watchLeaders(status);
     this.#before = status;
     const led = status.partitions.flatMap(({ group, leader }) => (leader === null ? [] : [[group, leader] as const]));
@@ -210,7 +214,7 @@ export class EventLog {
     return [...new Set(led.map(([group]) => group))];
   }
 
-  #followIncidents({ at, partitions }: ClusterStatus, traffic: Observation["traffic"]): void {
+  #followIncidents({ at, partitions }: ClusterStatus, receivedAt: number, traffic: Observation["traffic"]): void {
     const leaderOf = new Map(partitions.map(({ group, leader }) => [group, leader]));
     this.#incidents = this.#incidents.filter((incident) => {
       const { event, begun, since, processes, groups, seen } = incident;
@@ -218,7 +222,10 @@ export class EventLog {
       const moved = leaders.filter((leader) => leader !== null && !processes.includes(leader)).length;
       // After the fault, its processes may lead again.
       const waiting = seen.ended === null ? leaders.length - moved : leaders.filter((leader) => leader === null).length;
-      if (waiting === 0 && incident.movedAt === undefined) Object.assign(incident, { movedAt: at, moved });
+      if (waiting === 0 && incident.movedAt === undefined) {
+        Object.assign(incident, { movedAt: receivedAt, moved });
+        incident.wasWatched &&= receivedAt - at <= precisePollMsMax;
+      }
       const { movedAt } = incident;
       if (movedAt === undefined) {
         incident.wasWatched = true;

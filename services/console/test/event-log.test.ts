@@ -113,3 +113,13 @@ test("thousands of routine events do not displace the event of a fault", () => {
   for (let at = 1; at <= 3_000; at++) log.note(at, `Table T${at} was created`);
   assert.deepEqual([log.events.length, sentences(log).at(-1)], [2_000, "az-2 is killed"]);
 });
+
+test("a slow poll bounds a failover by the time of its response, not of its start", () => {
+  const log = new EventLog();
+  const faults = [current({ kind: "kill", target: "az-2" }, 10_000, ["node-2"])];
+  const traffic = () => quiet;
+  log.observe({ status: status(9_000, ["node-2"]), faults: [], traffic });
+  log.observe({ status: status(10_050, [null]), faults, traffic });
+  log.observe({ status: status(10_200, ["node-1"]), receivedAt: 11_100, faults, traffic });
+  assert.deepEqual(sentences(log), ["az-2 is killed; 1 leader moved in at most 1.1 s"]);
+});

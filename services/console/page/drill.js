@@ -23,9 +23,11 @@ export function drillPart({ drill, faults, at }, offer) {
   const { tone, words } = outcomes[drill.outcome];
   return [
     element("div", { key: "verdict", class: `verdict ${tone}`, role: "status" },
-      element("h3", {}, `${drill.name}: ${words.toLowerCase()}`),
-      findingList(drill),
-      element("p", {}, element("a", { href: "api/drills/report", target: "_blank" }, "Open the full report"))),
+      // The findings push the timeline off the screen, and a terminal has already shown those of its own drill.
+      element("details", { key: String(drill.began), open: drill.source !== "command line" },
+        element("summary", {}, element("h3", {}, `${drill.name}: ${words.toLowerCase()}`)),
+        findingList(drill),
+        element("p", {}, element("a", { href: "api/drills/report", target: "_blank" }, "Open the full report")))),
     startForm(offer, "#drill"),
   ];
 }

@@ -25,12 +25,13 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
   if (calls === 0) return [...reason, finding("plain", "No application sent requests during the drill.")];
   const longestMs = Math.max(...[before, during, after].map((each) => each.longestMs ?? 0));
   const groups = [findings, warnings].flatMap(groupFindings);
+  const retries = `${retried} ${retried === 1 ? "was" : "were"} retried`;
   const longest = `, the slowest took ${durationText(longestMs)}`;
   return [
     ...reason,
     failed === 0
-      ? finding("good", `None of ${calls} calls failed; ${retried} were retried${longest}.`)
-      : finding("bad", `${failed} of ${calls} calls failed after retries; ${retried} were retried${longest}.`),
+      ? finding("good", `None of ${calls} calls failed; ${retries}${longest}.`)
+      : finding("bad", `${failed} of ${calls} calls failed after retries; ${retries}${longest}.`),
     ...outages.slice(0, 1).map(({ table, ms, since }) => {
       const when = since + ms < times.faultsBegan ? ", before the first fault" : "";
       return finding("plain", `${table} was unavailable for ${durationText(ms)}${when}.`);

@@ -300,6 +300,23 @@ test("after Start the focus goes to Heal and check, as soon as that is there", n
   await page.waitForSelector('#drill [data-key="check"]:focus');
 });
 
+test("the verdict of a drill from the command line is collapsed, and a long key in it wraps", needsBrowser, async (context) => {
+  const { page } = await openPage(context);
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.route("**/api/now", async (route) => {
+    const response = await route.fetch();
+    const drill = {
+      name: "fares", source: "command line", began: 0, outcome: "failed", findings: [{ tone: "bad", sentence: "W".repeat(300) }],
+    };
+    await route.fulfill({ response, json: { ...await response.json() as object, drill } });
+  });
+  await page.waitForSelector("#drill .verdict h3");
+  assert.equal(await page.isVisible("#drill .verdict li"), false);
+  await page.click("#drill .verdict summary");
+  const box = await page.locator("#drill .verdict li").boundingBox();
+  assert.ok(box !== null && box.x + box.width <= 390, JSON.stringify(box));
+});
+
 test("the picture of partitions over time is read with the arrow keys, from before a split to after it", needsBrowser, async (context) => {
   const { page, errors } = await openPage(context, "#partitions");
   const minute = Math.floor(Date.now() / 60_000) * 60_000 - 120_000;

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { explainRequest, type Evidence } from "../src/explain/explain-request.ts";
 import type { FaultPeriod } from "../src/fault-periods.ts";
 import type { Attributes, LoggedRequest, RecordedSpan } from "../src/trace-types.ts";
+import { describeAttempt } from "../src/explain/wording.ts";
 
 const request: LoggedRequest = {
   requestId: "ID", invocation: null, attempt: 1, client: "", operation: "PutItem", tables: ["Orders"], keys: [], began: 0, ended: 300,
@@ -85,4 +86,9 @@ test("an expired signature is explained by a large jump of the router's clock", 
   }, { status: 400, error: "InvalidSignatureException", durationMs: 1 }).cause;
   assert.match(causeWith(1_200_000, "Signature expired"), /Signature expired \(injected fault: the clock of router-1 /);
   assert.doesNotMatch(causeWith(5_000, "Signature expired") + causeWith(1_200_000, "The signature does not match"), /injected/);
+});
+
+test("an attempt during a leadership transfer is described in words", () => {
+  const attributes = { node: "node-1", result: "unavailable", reason: "transferring" };
+  assert.equal(describeAttempt({ attributes } as never), "node-1 was transferring its leadership to another replica");
 });

@@ -31,6 +31,9 @@ export function describeAttempt({ attributes: { node, result, leader, reason } }
     case "unknown":
       return `${node} lost its leadership before the commit`;
     default:
+      // Raft reports these two reasons as codes.
+      if (reason === "transferring") return `${node} was transferring its leadership to another replica`;
+      if (reason === "too-much-uncommitted") return `${node} had too many uncommitted entries`;
       return `${node} could not serve it (${reason ?? result})`;
   }
 }

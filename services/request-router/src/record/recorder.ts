@@ -5,6 +5,7 @@
 // Times come from the monotonic clock, so the order of two requests is never reversed. They are reported as wall-clock
 // times, using an offset that is corrected only when the wall clock has been set.
 import type { KeyUse } from "@azimuth/aws-services/cloudwatch/insight-rules.ts";
+import { BusyMap } from "@azimuth/foundation/busy-map.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { HotKey } from "@azimuth/operator/capacity-report.ts";
@@ -46,7 +47,7 @@ export class Recorder {
   readonly #limits: RecordLimits;
   readonly #ring: RequestRing;
   /** The IDs of the requests in progress, oldest first. */
-  readonly #pending = new Map<RequestState, string>();
+  readonly #pending = new BusyMap<RequestState, string>();
   #newest = 0;
   #oldest = 1;
   #bytes = 0;

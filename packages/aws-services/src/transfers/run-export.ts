@@ -53,7 +53,7 @@ export async function archiveMoment(
   throw failureOf({ kind: "unavailable", reason: result.reason });
 }
 
-/** `held.job.wish` is the export's specification, under its stored name. */
+/** The held job contains the export's specification. */
 export async function runExport(deps: ExportDeps, held: LeasedJob<ExportJob>): Promise<void> {
   let ending: Partial<ExportState>;
   try {

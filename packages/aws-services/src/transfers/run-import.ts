@@ -41,7 +41,7 @@ const someFailed = {
     "Please check CloudWatch error logs for more details.",
 };
 
-/** The job's `wish` is its specification, and `state.ending` its saved outcome; both are stored names. */
+/** The job contains the import's specification, and `state.ending` is its saved outcome. */
 export async function runImport(deps: ImportDeps, held: LeasedJob<ImportJob>): Promise<void> {
   if (held.job.state.ending === undefined) {
     const run = new ImportRun(deps, held);

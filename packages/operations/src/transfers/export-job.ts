@@ -55,7 +55,7 @@ export interface ExportJob {
   /** The last part of the export's ARN. */
   readonly id: string;
   readonly startedAt: number;
-  /** The job's specification. The name `wish` is part of the stored format. */
+  /** The job's specification. The member's name is part of the stored format. */
   readonly wish: ExportSpec;
   /** UUID of the table. */
   readonly tableId: string;

@@ -51,7 +51,7 @@ export interface ImportJob {
   /** The last part of the import's ARN. */
   readonly id: string;
   readonly startedAt: number;
-  /** The job's specification. The name `wish` is part of the stored format. */
+  /** The job's specification. The member's name is part of the stored format. */
   readonly wish: ImportSpec;
   readonly state: ImportState;
 }

@@ -11,7 +11,7 @@ const layerOf: Readonly<Record<string, number>> = {
   model: 1, raft: 1, faults: 1, http: 1,
   storage: 2, rpc: 2, expression: 2, auth: 2, iam: 2, placement: 2, history: 2, partiql: 2, capacity: 2,
   streams: 2,
-  transfer: 2,
+  transfer: 2, regions: 2,
   operations: 3, replication: 3, workloads: 3, archive: 3,
   consumers: 3,
   "aws-protocol": 4, cluster: 4, operator: 4,

@@ -649,7 +649,7 @@ components:
       properties:
         kind:
           enum: [kill, pause, stop, restart, cut, delay, loss, slow-disk, full-disk, failed-sync, clock-jump,
-            clock-drift, responses, stale-reads, index-lag]
+            clock-drift, responses, stale-reads, index-lag, pause-replication, replication-lag]
         target: { type: string, description: 'A process, a zone, or "leader of TABLE".' }
         forMs: { type: number, description: The time after which the fault ends by itself. }
         from: { type: string, description: The other side of a network fault. }

@@ -30,6 +30,12 @@ const inNodesAndRouters = { ...inNodes, eligible: ["storage-node", "request-rout
 const processFault = {
   category: "Processes", eligible: "any", injectedBy: "host-agent", defaultForMs: null, parameters: { target },
 } as const;
+const replicationFault = { ...inRouters, category: "Replication" } as const;
+const replicationScope = {
+  target: { ...targetField, help: "The region whose replication is affected.", default: "all regions" },
+  from: { ...from, help: "The region on the other side.", default: "all other regions" },
+  table: { type: "string", label: "Table", help: "Affect only this global table.", default: "all" },
+} as const;
 
 export const faultCatalog = {
   kill: defineFault({
@@ -272,6 +278,30 @@ export const faultCatalog = {
     example: { ms: 500 },
     describe: (fault) => `changes reach global indexes ${fault.ms} ms later`,
   }),
+  "pause-replication": defineFault({
+    ...replicationFault,
+    title: "Paused replication",
+    description: "Stops the replication of global tables to and from a region. The region keeps serving requests.",
+    impact: "With eventual consistency, the replicas diverge. With strong consistency, writes and strongly " +
+      "consistent reads fail in the region.",
+    parameters: replicationScope,
+    example: { target: "us-west-2" },
+    describe: (fault) => `${describeReplication(fault)} is paused`,
+    identify: (fault) => [otherSide(fault), fault.table],
+  }),
+  "replication-lag": defineFault({
+    ...replicationFault,
+    title: "Replication lag",
+    description: "Delays the replication of global tables to and from a region.",
+    impact: "Reads miss recent writes of other regions, and conflicting writes become more likely.",
+    parameters: {
+      ...replicationScope,
+      ms: { ...duration, required: true, label: "Lag (ms)", help: "The added lag.", suggested: 5_000 },
+    },
+    example: { target: "us-west-2", ms: 5_000 },
+    describe: (fault) => `${describeReplication(fault)} takes ${fault.ms} ms longer`,
+    identify: (fault) => [otherSide(fault), fault.table],
+  }),
 };
 
 export type CatalogEntry = FaultDefinition & { readonly name: string; readonly legacyName?: string };
@@ -283,6 +313,12 @@ export const catalogEntries: readonly CatalogEntry[] =
 /** Returns the entry that has this standard or legacy name. */
 export function findCatalogEntry(name: unknown): CatalogEntry | undefined {
   return catalogEntries.find((entry) => name === entry.name || name === (entry.legacyName ?? entry.name));
+}
+
+function describeReplication({ target: region, from: other, table }: Partial<Record<string, unknown>>): string {
+  const [one = "all regions", two] = [region, other].filter((name) => name !== undefined);
+  const sides = two !== undefined ? `between ${one} and ${two}` : `to and from ${one}`;
+  return `the replication of ${table ?? "global tables"} ${sides}`;
 }
 
 function otherSide(fault: { readonly from?: string }): string | undefined {

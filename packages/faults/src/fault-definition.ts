@@ -37,7 +37,7 @@ export type ParameterTable = Readonly<Record<string, Parameter>>;
 
 export interface FaultDefinition<Values = never, Declared extends ParameterTable = ParameterTable> {
   readonly title: string;
-  readonly category: "Processes" | "Network" | "Disks" | "Clocks" | "Requests";
+  readonly category: "Processes" | "Network" | "Disks" | "Clocks" | "Requests" | "Replication";
   /** What the fault does, in full sentences. */
   readonly description: string;
   /** What an application observes, in full sentences. */

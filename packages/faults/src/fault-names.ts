@@ -16,7 +16,12 @@ export function isEligible(kind: FaultKind, processKind: string): boolean {
 
 /** Returns whether the fault lies between its target and other processes. */
 export function isNetworkFault(kind: FaultKind): boolean {
-  return "from" in definitionOf(kind).parameters;
+  return "from" in definitionOf(kind).parameters && !isReplicationFault(kind);
+}
+
+/** Returns whether the fault's target and other side are regions. The routers of all regions get such a fault. */
+export function isReplicationFault(kind: FaultKind): boolean {
+  return definitionOf(kind).category === "Replication";
 }
 
 /** Returns the fault's id. It omits the intensity, so the same fault with another intensity replaces the first. */

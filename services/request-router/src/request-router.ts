@@ -18,6 +18,7 @@ import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { ReadMode } from "@azimuth/operator/read-mode.ts";
 import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { RecordDetail } from "@azimuth/operator/request-record.ts";
+import type { RegionLinks } from "@azimuth/regions/region-links.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
 import type { SpanRecorder } from "@azimuth/tracing/recording/span-recorder.ts";
 import type { Envelopes } from "@azimuth/iam/kms/data-keys.ts";
@@ -63,6 +64,8 @@ export interface RequestRouterDeps extends Pick<TransfersDeps, "runImport"> {
   readonly faults?: ActiveFaults;
   /** The functions that event source mappings can invoke, if any. */
   readonly functions?: FunctionInvoker;
+  /** The links to the routers of other regions. Absent: the cluster has one region. */
+  readonly regionLinks?: RegionLinks | undefined;
 }
 
 export interface RequestRouterConfig {

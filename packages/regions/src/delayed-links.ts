@@ -14,6 +14,8 @@ export interface WireRequest {
   readonly from: string;
   readonly service: string;
   readonly body: Uint8Array;
+  /** The only router that may get the request, by its name inside its region. That region may be the sender's. */
+  readonly router?: string | undefined;
 }
 
 export type WireResponse =
@@ -62,13 +64,14 @@ export class DelayedLinks implements RegionLinks {
     this.#handlerByService.set(service, handler);
   }
 
-  request(region: string, service: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
+  request(region: string, service: string, body: Uint8Array, timeoutMs: number, router?: string): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       const fail = (message: string): void => reject(new RegionLinkError(`${service} in ${region}: ${message}`));
-      if (region === this.local || !this.regions.includes(region)) return fail("there is no link to this region");
+      const isLinked = this.regions.includes(region) && (region !== this.local || router !== undefined);
+      if (!isLinked) return fail("there is no link to this region");
       if (body.length > regionBodyBytesMax) return fail(`the request exceeds ${regionBodyBytesMax} bytes`);
       const timeout = this.#deps.clock.after(timeoutMs, () => fail(`no response within ${timeoutMs} ms`));
-      this.#exchange(region, { from: this.local, service, body }, timeoutMs).then((response) => {
+      this.#exchange(region, { from: this.local, service, body, router }, timeoutMs).then((response) => {
         if (response.kind === "dropped") return;
         timeout.cancel();
         if (response.kind === "failed") fail(response.message);
@@ -85,7 +88,7 @@ export class DelayedLinks implements RegionLinks {
   }
 
   async #exchange(region: string, request: WireRequest, timeoutMs: number): Promise<WireResponse> {
-    const oneWayMs = this.#roundTrips(this.local, region) / 2;
+    const oneWayMs = region === this.local ? 0 : this.#roundTrips(this.local, region) / 2;
     if (!await this.#passes(region, "out", oneWayMs)) return dropped;
     const response = await this.#deps.wire.send(region, request, timeoutMs);
     return await this.#passes(region, "in", oneWayMs) ? response : dropped;

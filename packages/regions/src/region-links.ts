@@ -11,9 +11,10 @@ export interface RegionLinks {
   readonly regions: readonly string[];
   /**
    * Sends a request to any live router of another region. Rejects with a `RegionLinkError` on a timeout or a failure;
-   * the request may have been handled all the same.
+   * the request may have been handled all the same. With `router`, only the router of that name gets the request, and
+   * the region may be the local one.
    */
-  request(region: string, service: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
+  request(region: string, service: string, body: Uint8Array, timeoutMs: number, router?: string): Promise<Uint8Array>;
   /** Registers the one handler of a service. */
   serve(service: string, handler: RegionHandler): void;
 }

@@ -2,6 +2,7 @@
 // the control plane assigned. It is plain JSON-able data and part of the cluster map, the control plane's record of
 // tables, partitions and nodes.
 import type { KeyType } from "./attribute-value.ts";
+import type { GlobalTable } from "./global-table.ts";
 import type { ScalableTarget } from "./scaling.ts";
 
 export interface KeyAttribute {
@@ -253,6 +254,8 @@ export interface TableDefinition {
   readonly kinesis?: readonly KinesisDestination[];
   /** The former name of a deleted table whose partitions are kept for its streams. */
   readonly formerName?: string;
+  /** Present while the table is a replica or a witness of a global table. */
+  readonly global?: GlobalTable;
 }
 
 /** While a table is being restored, most operations other than DescribeTable do not find it. */

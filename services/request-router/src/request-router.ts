@@ -13,6 +13,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
+import { createGlobalTables } from "@azimuth/global-tables/global-tables.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { ReadMode } from "@azimuth/operator/read-mode.ts";
@@ -143,6 +144,8 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     ...createAwsServices({ ...shared, metrics, functions, series, recorder, readers, importErrors: transfers }),
     ...access.services,
   ];
+  const { regionLinks } = deps;
+  const globalTables = regionLinks && createGlobalTables({ ...shared, metrics, faults, regionLinks });
   const serviceDeps = { awsServices, authenticate, log, gate: access.serviceGate };
   const restPaths = awsServices.flatMap((service) => service.restPaths ?? []);
   const handle = createPipeline({
@@ -159,6 +162,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
 
   const services: readonly Lifecycle[] = [
     clock, ...connectionServices, admission, series, reads, readers, transfers, ...awsServices,
+    ...globalTables?.parts ?? [],
   ];
 
   return {

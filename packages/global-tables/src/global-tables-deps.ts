@@ -1,0 +1,32 @@
+// The dependencies that a router gives to all parts of its global tables.
+import type { TableCatalog } from "@azimuth/cluster/client/table-catalog.ts";
+import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
+import type { Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import type { SyncMap } from "@azimuth/cluster/map/map-sync.ts";
+import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { Metrics } from "@azimuth/foundation/metrics.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+import type { RegionLinks } from "@azimuth/regions/region-links.ts";
+
+export interface GlobalTablesDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+  readonly metrics: Metrics;
+  readonly faults?: ActiveFaults | undefined;
+  readonly regionLinks: RegionLinks;
+  readonly follower: MapFollower;
+  readonly catalog: TableCatalog;
+  readonly controlClient: ControlClient;
+  /** The dispatcher below admission control: its requests are not metered or throttled in the router. */
+  readonly dispatcher: Dispatcher;
+  readonly syncMap: SyncMap;
+  refreshMap(done: () => void): void;
+  /** The router's name. */
+  readonly router: string;
+  readonly region: string;
+  readonly accountId: string;
+}

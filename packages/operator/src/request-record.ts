@@ -7,6 +7,7 @@
 //   GET  /requests?after=17&brief=true        → BriefRequests: the same without keys and bodies, for statistics
 //   POST /requests?detail=full&forMs=60000    records whole requests and responses for that long (a minute by default,
 //                                               an hour at most), then returns to the router's configured detail
+import type { WriteVersions } from "@azimuth/model/item-version.ts";
 
 /** "off" records nothing, "outline" everything but the request and response bodies, and "full" those as well. */
 export const recordDetails = ["off", "outline", "full"] as const;
@@ -53,6 +54,16 @@ export interface RequestRecord {
   readonly output?: string;
   /** The LastEvaluatedKey or NextToken and the Count of a page whose body was omitted, as JSON. */
   readonly pageEnd?: string;
+  /** The router's region, in a cluster with several regions. */
+  readonly region?: string;
+  /** The writes to global tables that are known to have been applied, also if the request failed afterwards. */
+  readonly versions?: readonly VersionedWrite[];
+}
+
+export interface VersionedWrite extends WriteVersions {
+  readonly table: string;
+  /** The item's key, in the form of RequestRecord.keys. */
+  readonly key: string;
 }
 
 export interface RecordedRequests {

@@ -8,13 +8,13 @@ import type { Random } from "@azimuth/foundation/random.ts";
 import { planRegion, zoneNames } from "@azimuth/model/topology.ts";
 import { streamOperations } from "@azimuth/operations/registry.ts";
 import type { WorkloadTime } from "@azimuth/workloads/workload.ts";
-import { drainMicrotasks } from "./drain-microtasks.ts";
+import { EventLoop } from "./event-loop.ts";
 import { startOperator, type Operator } from "./operator.ts";
-import { Region } from "./region.ts";
+import { Region, type RegionDeps } from "./region.ts";
 import { fromRest, restRequest } from "./rest-request.ts";
 import { SimulatedFunctions } from "./simulated-functions.ts";
 import { SimulatedNetwork } from "./simulated-network.ts";
-import { ProcessClock, VirtualTime } from "./virtual-time.ts";
+import { ProcessClock, type VirtualTime } from "./virtual-time.ts";
 import type { ProcessSettings } from "./world-options.ts";
 
 export interface WorldOptions extends ProcessSettings {
@@ -28,12 +28,12 @@ export interface WorldOptions extends ProcessSettings {
   readonly onUnexpected?: (source: string, error: unknown) => void;
   /** Receives one line for each notable event. */
   readonly trace?: (line: string) => void;
+  /** Makes this cluster one region among several (regions/multi-region-world.ts). */
+  readonly region?: { readonly name: string; readonly loop: EventLoop } & Required<Pick<RegionDeps, "linksOf">>;
 }
 
-const eventsPerInspection = 1000;
-
 export class World implements WorkloadTime {
-  readonly time = new VirtualTime();
+  readonly time: VirtualTime;
   readonly network: SimulatedNetwork;
   readonly random: Random;
   readonly functions: SimulatedFunctions;
@@ -41,21 +41,23 @@ export class World implements WorkloadTime {
   readonly nodes: Region["nodes"];
   readonly routers: Region["routers"];
   readonly deaths: Region["deaths"];
-  /** The first broken invariant in any process. Once it is set, the run has failed. */
-  failure: Error | undefined;
   readonly #options: WorldOptions;
   readonly #region: Region;
-  #inspectAt = 0;
+  readonly #loop: EventLoop;
 
   constructor(options: WorldOptions) {
     this.#options = options;
+    this.#loop = options.region?.loop ?? new EventLoop();
+    this.#loop.inspectWith(() => this.#inspect());
+    this.time = this.#loop.time;
     this.random = options.random;
     this.network = new SimulatedNetwork(this.time, options.random.split("network"));
     this.functions = new SimulatedFunctions(this.time, options.random.split("functions"));
     const { time, random, network, functions } = this;
-    const topology = planRegion("us-east-1", { ...options, zones: zoneNames(options.zones) });
+    const topology = planRegion(options.region?.name ?? "us-east-1", { ...options, zones: zoneNames(options.zones) });
     this.#region = new Region({
       time, random, network, functions,
+      ...(options.region === undefined ? {} : { linksOf: options.region.linksOf }),
       newClock: (name) => this.#processClock(name),
       newLogger: (name) => this.#logger(name),
       note: (name, event) => this.note(name, event),
@@ -64,6 +66,15 @@ export class World implements WorkloadTime {
     this.nodes = this.#region.nodes;
     this.routers = this.#region.routers;
     this.deaths = this.#region.deaths;
+  }
+
+  /** The first broken invariant in any process. Once it is set, the run has failed. */
+  get failure(): Error | undefined {
+    return this.#loop.failure;
+  }
+
+  set failure(failure: Error | undefined) {
+    this.#loop.failure = failure;
   }
 
   get foundersInService(): readonly string[] {
@@ -224,30 +235,16 @@ export class World implements WorkloadTime {
   }
 
   /** Runs everything up to and including virtual time `until`. Stops early when the run has failed. */
-  async advance(until: number): Promise<void> {
-    for (;;) {
-      const next = this.time.nextAt();
-      if (next === undefined || next > until || this.failure !== undefined) break;
-      do this.time.step();
-      while (this.time.nextAt() === next && this.failure === undefined);
-      this.#maybeInspect();
-      await drainMicrotasks();
-    }
-    await drainMicrotasks();
-    if (this.failure !== undefined) throw this.failure;
-    this.time.at(until, () => {});
-    while ((this.time.nextAt() ?? Infinity) <= until) this.time.step();
+  advance(until: number): Promise<void> {
+    return this.#loop.advance(until);
   }
 
-  #maybeInspect(): void {
-    const { inspect } = this.#options;
-    if (inspect === undefined || this.failure !== undefined || this.time.events < this.#inspectAt) return;
-    this.#inspectAt = this.time.events + eventsPerInspection;
+  #inspect(): void {
     try {
-      inspect(this);
+      this.#options.inspect?.(this);
     } catch (error) {
       this.note("world", `is broken: ${(error as Error).message}`);
-      this.failure = error as Error;
+      this.failure ??= error as Error;
     }
   }
 
@@ -267,7 +264,8 @@ export class World implements WorkloadTime {
 
   /** Writes a line to the trace. */
   note(name: string, what: string): void {
-    this.#options.trace?.(`${this.time.now().toFixed(3)} ${name} ${what}`);
+    const { trace, region } = this.#options;
+    trace?.(`${this.time.now().toFixed(3)} ${region === undefined ? "" : `${region.name}/`}${name} ${what}`);
   }
 
   #logger(name: string): Logger {

@@ -99,7 +99,7 @@ export class DrillFaults {
         return this.#holds.hold(`${name} ${fault.kind}`, set(by), set(0));
       }
       default:
-        return this.#deliver(name, { id: nameOf(fault), fault, restMs: null } as DeliveredFault);
+        return this.deliver(name, { id: nameOf(fault), fault, restMs: null } as DeliveredFault);
     }
   }
 
@@ -132,7 +132,8 @@ export class DrillFaults {
     return waitMs;
   }
 
-  #deliver(name: string, delivered: DeliveredFault): Undo {
+  /** Delivers a fault to one process, which injects it itself. */
+  deliver(name: string, delivered: DeliveredFault): Undo {
     const change = (faults: readonly DeliveredFault[]): void => {
       this.#delivered.set(name, faults);
       this.#world.setFaults(name, faults);

@@ -11,6 +11,7 @@ import type { Member } from "@azimuth/foundation/members.ts";
 import { createSilentMetrics } from "@azimuth/foundation/metrics.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { RegionTopology } from "@azimuth/model/topology.ts";
+import type { RegionLinks } from "@azimuth/regions/region-links.ts";
 import { createRequestRouter, type RequestRouter } from "@azimuth/request-router/request-router.ts";
 import { createLogStore } from "@azimuth/storage/create-log-store.ts";
 import type { DiskSpace } from "@azimuth/storage/disk.ts";
@@ -37,6 +38,14 @@ export interface RegionDeps {
   newLogger(process: string): Logger;
   /** Writes a line to the trace. */
   note(process: string, event: string): void;
+  /** Returns a router's links to the other regions. It is absent if there are none. */
+  readonly linksOf?: (router: RouterParts) => RegionLinks;
+}
+
+export interface RouterParts {
+  readonly clock: ProcessClock;
+  readonly random: Random;
+  readonly faults: ActiveFaults | undefined;
 }
 
 const restartDelayMs = 1000;
@@ -71,6 +80,7 @@ export interface RouterMachine {
     readonly clock: ProcessClock;
     readonly router: RequestRouter;
     readonly faults: ActiveFaults | undefined;
+    readonly regionLinks: RegionLinks | undefined;
   } | undefined;
 }
 
@@ -203,8 +213,10 @@ export class Region {
     const clock = this.#deps.newClock(name);
     const random = this.#deps.random.split(`${name}/${this.#deps.time.now()}`);
     const faults = this.#faultsOf(name, clock);
+    const regionLinks = this.#deps.linksOf?.({ clock, random: random.split("region-links"), faults });
     const router = createRequestRouter(
       {
+        ...(regionLinks === undefined ? {} : { regionLinks }),
         ...(faults === undefined ? {} : { faults }),
         clock,
         random,
@@ -229,7 +241,7 @@ export class Region {
         ...(this.#settings.reads === undefined ? {} : { reads: this.#settings.reads }),
       },
     );
-    machine.life = { clock, router, faults };
+    machine.life = { clock, router, faults, regionLinks };
     clock.run(() => router.start());
   }
 

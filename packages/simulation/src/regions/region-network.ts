@@ -8,7 +8,7 @@ import { DelayedLinks, type WireRequest, type WireResponse } from "@azimuth/regi
 import type { RegionLinks } from "@azimuth/regions/region-links.ts";
 import { defaultRoundTrips, type RoundTrips } from "@azimuth/regions/round-trips.ts";
 import type { RouterParts } from "../world/region.ts";
-import type { ProcessClock, VirtualTime } from "../world/virtual-time.ts";
+import type { VirtualTime } from "../world/virtual-time.ts";
 
 export interface WireConditions {
   /** The mean of the exponential delay that is added to each message. */
@@ -24,8 +24,8 @@ export interface WireConditions {
 export const calmWire: WireConditions =
   { jitterMeanMs: 0.5, slowProbability: 0, slowMeanMs: 0, requestLossProbability: 0, responseLossProbability: 0 };
 
-interface Endpoint {
-  readonly clock: ProcessClock;
+interface Endpoint extends RouterParts {
+  readonly region: string;
   readonly links: DelayedLinks;
 }
 
@@ -53,16 +53,18 @@ export class RegionNetwork {
   }
 
   /** Returns the links of one router, from its start to its crash. */
-  attach(local: string, { clock, random, faults }: RouterParts): RegionLinks {
-    const send = (region: string, request: WireRequest): Promise<WireResponse> =>
-      new Promise((resolve) => this.#send(region, request, (response) => clock.run(() => resolve(response))));
+  attach(local: string, router: RouterParts): RegionLinks {
+    const { clock, random, faults } = router;
+    const send = (region: string, request: WireRequest): Promise<WireResponse> => new Promise((resolve) =>
+      this.#send(endpoint, region, request, (response) => clock.run(() => resolve(response))));
     const links = new DelayedLinks(
       { clock, random, faults, wire: { send } }, { local, regions: this.#regions, roundTrips: this.#roundTrips });
-    this.#endpointsByRegion.set(local, [...this.#runningIn(local), { clock, links }]);
+    const endpoint: Endpoint = { ...router, region: local, links };
+    this.#endpointsByRegion.set(local, [...this.#runningIn(local), endpoint]);
     return links;
   }
 
-  #send(region: string, sent: WireRequest, respond: (response: WireResponse) => void): void {
+  #send(sender: Endpoint, region: string, sent: WireRequest, respond: (response: WireResponse) => void): void {
     const request = { ...sent, body: Buffer.from(sent.body) };
     const sendBack = (response: WireResponse): void => void this.#time.after(this.#delay(), () => respond(response));
     const lose = (): void => {
@@ -70,12 +72,14 @@ export class RegionNetwork {
     };
     if (this.#happens(this.conditions.requestLossProbability)) return lose();
     this.#time.after(this.#delay(), () => {
-      const running = this.#runningIn(region);
+      const running = this.#runningIn(region).filter(({ name }) => name === (request.router ?? name));
       if (running.length === 0) return sendBack({ kind: "failed", message: "connection refused" });
-      const { clock, links } = this.#random.pick(running);
-      clock.run(() => {
+      const receiver = this.#random.pick(running);
+      if (isCut(sender, receiver)) return;
+      receiver.clock.run(() => {
         this.watch?.(region, request);
-        void links.receive(request).then((response) => {
+        void receiver.links.receive(request).then((response) => {
+          if (isCut(receiver, sender)) return;
           if (this.#happens(this.conditions.responseLossProbability)) {
             probe("a response to another region was lost after its request was handled");
             return lose();
@@ -100,4 +104,9 @@ export class RegionNetwork {
     const meanMs = this.#happens(slowProbability) ? slowMeanMs : jitterMeanMs;
     return meanMs === 0 ? 0 : -Math.log(1 - this.#random.next()) * meanMs;
   }
+}
+
+/** Returns whether a network partition inside a region separates two of its routers. */
+function isCut(from: Endpoint, to: Endpoint): boolean {
+  return from.region === to.region && from.network.isCut(from.name, to.name);
 }

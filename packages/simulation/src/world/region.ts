@@ -43,6 +43,9 @@ export interface RegionDeps {
 }
 
 export interface RouterParts {
+  readonly name: string;
+  /** The network inside the router's region. */
+  readonly network: SimulatedNetwork;
   readonly clock: ProcessClock;
   readonly random: Random;
   readonly faults: ActiveFaults | undefined;
@@ -213,7 +216,8 @@ export class Region {
     const clock = this.#deps.newClock(name);
     const random = this.#deps.random.split(`${name}/${this.#deps.time.now()}`);
     const faults = this.#faultsOf(name, clock);
-    const regionLinks = this.#deps.linksOf?.({ clock, random: random.split("region-links"), faults });
+    const { linksOf, network } = this.#deps;
+    const regionLinks = linksOf?.({ name, network, clock, random: random.split("region-links"), faults });
     const router = createRequestRouter(
       {
         ...(regionLinks === undefined ? {} : { regionLinks }),

@@ -171,6 +171,10 @@ export class SimulatedNetwork {
     });
   }
 
+  isCut(from: Address, to: Address): boolean {
+    return this.#direction(from, to).cut;
+  }
+
   heal(from: Address, to: Address): void {
     this.#direction(from, to).cut = false;
   }

@@ -649,7 +649,7 @@ components:
       properties:
         kind:
           enum: [kill, pause, stop, restart, cut, delay, loss, slow-disk, full-disk, failed-sync, clock-jump,
-            clock-drift, responses, stale-reads, index-lag, pause-replication, replication-lag]
+            clock-drift, responses, endpoint, stale-reads, index-lag, pause-replication, replication-lag]
         target: { type: string, description: 'A process, a zone, or "leader of TABLE".' }
         forMs: { type: number, description: The time after which the fault ends by itself. }
         from: { type: string, description: The other side of a network fault. }
@@ -657,14 +657,19 @@ components:
         ms: { type: number, description: "The delay, offset or lag." }
         jitterMs: { type: number }
         percent: { type: number }
+        rampUpMs: { type: number, description: The time over which the strength rises from zero. }
+        rampDownMs: { type: number, description: The time over which the strength falls to zero. }
         effect:
-          description: What happens to a request that a `responses` fault selects. The members below select requests.
-          enum: [late, InternalServerError, ThrottlingException, ProvisionedThroughputExceededException, partial, lost]
+          description: What happens to a request that a `responses` or `endpoint` fault selects. The members below select requests.
+          enum: [late, InternalServerError, ThrottlingException, ProvisionedThroughputExceededException, partial, lost,
+            silent, no-new-connections, unavailable, reset]
         operation: { type: string }
         table: { type: string }
         key: { type: string, description: "The partition key's value: a string, a number in digits, or base64." }
         sortKey: { type: string }
         keyPrefix: { type: string, description: A prefix of the partition key's value. }
+        caller: { type: string, description: "An access key ID, or the name or ARN of an IAM user or role." }
+        shareOf: { enum: [requests, keys], description: What `percent` is a share of. }
         nth: { type: integer, minimum: 1, description: "Selects only the nth matching call from now; 1 is the next." }
         times: { type: integer, minimum: 1, description: "Selects this many calls, from the first or the nth." }
         attempts: { type: integer, minimum: 1, description: Affects this many attempts of each selected call. }

@@ -15,6 +15,8 @@ export interface HttpResponse {
   readonly replicas?: string | undefined;
   /** Additional headers, as alternating names and values. */
   readonly headers?: readonly string[];
+  /** With the status 0: the response of which a part is sent before the connection is reset. */
+  readonly truncated?: HttpResponse;
 }
 
 /** Exceptions that spell the member `Message`; all others have `message`. */

@@ -1,5 +1,6 @@
 // The request as the router receives it: an HTTP request with its URL split into path and query. The HTTP server's
 // requests are converted here; the simulator, which uses no HTTP, builds them itself.
+import type { RequestConnection } from "@azimuth/http/exchange.ts";
 import type { Target } from "./http-response.ts";
 
 export interface HttpRequest {
@@ -18,6 +19,7 @@ export interface HttpRequest {
   readonly remote: string;
   /** Whether the request arrived over TLS. */
   readonly isEncrypted: boolean;
+  readonly connection?: RequestConnection | undefined;
 }
 
 /** The parts of an HTTP request that the pipeline needs. */
@@ -26,6 +28,8 @@ export interface RouterRequest extends Pick<HttpRequest, "target" | "method" | "
   /** The client's IP address; absent in the simulator. */
   readonly remote?: string;
   readonly isEncrypted?: boolean;
+  /** Absent in the simulator. */
+  readonly connection?: RequestConnection | undefined;
   /** The ID of the VPC endpoint at which the request arrived; absent for the public endpoint. */
   readonly vpcEndpoint?: string;
   readonly path: string;
@@ -34,11 +38,11 @@ export interface RouterRequest extends Pick<HttpRequest, "target" | "method" | "
 }
 
 export function routerRequest(request: HttpRequest, vpcEndpoint?: string): RouterRequest {
-  const { requestId: id, target, url, method, headers, repeated, body, remote, isEncrypted } = request;
+  const { requestId: id, target, url, method, headers, repeated, body, remote, isEncrypted, connection } = request;
   const mark = url.indexOf("?");
   const path = mark < 0 ? url : url.slice(0, mark);
   const query = mark < 0 ? "" : url.slice(mark + 1);
-  return { id, target, method, path, query, headers, repeated, body, remote, isEncrypted, vpcEndpoint };
+  return { id, target, method, path, query, headers, repeated, body, remote, isEncrypted, vpcEndpoint, connection };
 }
 
 /** Converts a request that is not for DynamoDB. */

@@ -4,6 +4,7 @@
 // All faults are healed before the drill ends: after the last fault, when it is stopped, and after an exception.
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { rampOf } from "@azimuth/faults/ramp.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { commandText, type RunningProgram } from "@azimuth/operator/programs/program.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -56,7 +57,8 @@ const itemOperation = /Items?$|^(Query|Scan|GetRecords|SearchVectors)$|Execute/;
 
 /** Seeds a probabilistic fault, unless it has a seed. `position` is the fault's index in the drill. */
 export function withSeed(fault: FaultSpec, seed: number, position: number): FaultSpec {
-  const isRandom = fault.kind === "answers" && fault.percent !== undefined && fault.seed === undefined;
+  const isRandom = (fault.kind === "answers" || fault.kind === "endpoint") && fault.seed === undefined &&
+    (fault.percent !== undefined || rampOf(fault) !== undefined);
   return isRandom ? { ...fault, seed: (seed + position * randomSeeds) % (seedMax + 1) } : fault;
 }
 
@@ -217,7 +219,8 @@ class DrillRun {
   async #inject(spec: FaultSpec): Promise<void> {
     const { clock } = this.#deps;
     const { forMs = 0, ...fault } = spec;
-    const isSingle = fault.kind === "answers" && (fault.nth ?? fault.times) !== undefined;
+    const isSingle = (fault.kind === "answers" || fault.kind === "endpoint") &&
+      (fault.nth ?? fault.times) !== undefined;
     const span = isSingle ? ` (if it comes within ${durationText(forMs)})` : ` for ${durationText(forMs)}`;
     const description = `${describeFault(fault)}${forMs === 0 ? "" : span}`;
     const began = clock.wallNow();

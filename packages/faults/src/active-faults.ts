@@ -3,7 +3,9 @@
 // inject faults (transport, files, clock, router) look up those of their kind. While there are none, `anyActive` is
 // false, and a hot path needs no other check.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import { definitionOf } from "./fault-names.ts";
 import type { Fault, FaultKind } from "./fault.ts";
+import { rampLevel, rampOf } from "./ramp.ts";
 
 /** A fault as the host agent delivers it to an affected process. */
 export interface DeliveredFault<Kind extends FaultKind = FaultKind> {
@@ -13,6 +15,8 @@ export interface DeliveredFault<Kind extends FaultKind = FaultKind> {
   readonly peers?: readonly string[];
   /** The start time on the agent's clock. It distinguishes a fault from an earlier one with the same id. */
   readonly since?: number;
+  /** The planned end on the same clock. A fault that ramps down needs it, as one that ramps up needs `since`. */
+  readonly until?: number;
   /** The remaining duration, or null if it lasts until the agent removes it. */
   readonly restMs: number | null;
 }
@@ -42,8 +46,13 @@ export class ActiveFaults {
     this.#replace(faults);
   }
 
-  /** Returns the faults of one kind, in the order of delivery. */
+  /** Returns the faults of one kind, in the order of delivery, each with the strength that its ramp gives it now. */
   of<Kind extends FaultKind>(kind: Kind): readonly DeliveredFault<Kind>[] {
+    return this.anyActive ? this.atFullStrength(kind).map((active) => atTime(active, this.#clock.wallNow())) : none;
+  }
+
+  /** Returns the faults of one kind as they were delivered. */
+  atFullStrength<Kind extends FaultKind>(kind: Kind): readonly DeliveredFault<Kind>[] {
     const isOfKind = (active: DeliveredFault): active is DeliveredFault<Kind> & DeliveredFault =>
       active.fault.kind === kind;
     return this.anyActive ? this.#faults.filter(isOfKind) : none;
@@ -62,4 +71,13 @@ export class ActiveFaults {
     this.#faults = faults.length > 0 ? faults : none;
     for (const listener of this.#listeners) listener();
   }
+}
+
+/** Returns the fault with the strength that it has at the wall-clock time `now`. */
+export function atTime<Kind extends FaultKind>(active: DeliveredFault<Kind>, now: number): DeliveredFault<Kind> {
+  const fault: Fault = active.fault;
+  const ramp = rampOf(fault);
+  if (ramp === undefined) return active;
+  const strength = definitionOf(fault.kind).atLevel?.(fault, rampLevel(ramp, active, now));
+  return { ...active, fault: { ...active.fault, ...strength } };
 }

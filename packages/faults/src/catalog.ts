@@ -4,7 +4,7 @@
 // To add a kind, add an entry here and read it with `faults.of(kind)` where it takes effect. The host agent (the
 // supervisor of a machine's processes) and the simulator deliver every fault with `injectedBy: "target"` to the
 // eligible processes without knowing its kind.
-import { describeResponseFault } from "./describe-response-fault.ts";
+import { describeEndpointFault, describeResponseFault, identifySelection } from "./describe-response-fault.ts";
 import { defineFault, type FaultDefinition } from "./fault-definition.ts";
 
 /** The longest delay of a timer, nearly 25 days. */
@@ -22,6 +22,51 @@ const target = { ...targetField, required: true } as const;
 const optionalTarget = { ...targetField, default: "all eligible processes" } as const;
 const from = {
   type: "target", label: "Other side", help: "The process or zone on the other side.", default: "all other processes",
+} as const;
+
+const rampTime = { ...duration, default: 0, advanced: true } as const;
+/** The parameters of a kind that has `atLevel`. */
+const ramp = {
+  rampUpMs: { ...rampTime, label: "Ramp up (ms)", help: "The strength rises from zero over this time at the start." },
+  rampDownMs: { ...rampTime, label: "Ramp down (ms)", help: "The strength falls to zero over this time at the end." },
+} as const;
+
+const requestShare = {
+  ...percentage, label: "Requests (%)", help: "The share of matching requests to select.", default: 100,
+} as const;
+const requestSelection = {
+  operation: { ...filter, label: "Operation", help: "Match only this operation, such as PutItem." },
+  table: { ...filter, label: "Table", help: "Match only requests for this table." },
+  key: {
+    ...filter, label: "Partition key",
+    help: "Match only this partition key value: a string, a number in digits, or binary in base64.",
+  },
+  sortKey: { ...filter, label: "Sort key", help: "Match only this sort key value." },
+  keyPrefix: { ...filter, label: "Key prefix", help: "Match only partition keys with this prefix." },
+  caller: {
+    ...filter, label: "Caller",
+    help: "Match only this caller: an access key ID, or the name or ARN of an IAM user or role.",
+  },
+  shareOf: {
+    type: "choice", label: "Share of", help: "What `percent` is a share of.", default: "requests", advanced: true,
+    choices: [
+      { name: "requests", help: "Each request is selected at random, so a retry may succeed." },
+      { name: "keys", help: "The same partition keys are always selected, so a retry fails too." },
+    ],
+  },
+  nth: {
+    ...count, label: "Nth call",
+    help: "Select only the nth matching call, counted from 1. An SDK's retries belong to their call.",
+  },
+  times: { ...count, label: "Number of calls", help: "Select this many calls, from the first or the nth." },
+  attempts: {
+    ...count, label: "Attempts per call", help: "Affect this many attempts of each selected call.",
+    default: "1 with nth or times",
+  },
+  seed: {
+    ...count, min: 0, max: seedMax, label: "Seed",
+    help: "Make the selection by percent repeatable for the same sequence of requests.",
+  },
 } as const;
 
 const inNodes = { eligible: ["storage-node"], injectedBy: "target", defaultForMs: tenMinutesMs } as const;
@@ -101,8 +146,10 @@ export const faultCatalog = {
         ...duration, label: "Jitter (ms)", help: "The most by which a delay varies, up or down.", default: 0,
         advanced: true,
       },
+      ...ramp,
     },
     example: { target: "az-1", ms: 50 },
+    atLevel: ({ ms, jitterMs = 0 }, level) => ({ ms: ms * level, jitterMs: jitterMs * level }),
     describe(fault) {
       const jitter = fault.jitterMs === undefined ? "" : ` (± ${fault.jitterMs})`;
       return `messages between ${fault.target} and ${fault.from ?? "the others"} take ${fault.ms} ms${jitter} longer`;
@@ -118,8 +165,10 @@ export const faultCatalog = {
     parameters: {
       target, from,
       percent: { ...percentage, required: true, label: "Loss (%)", help: "The share of packets lost.", suggested: 10 },
+      ...ramp,
     },
     example: { target: "az-1", percent: 5 },
+    atLevel: ({ percent }, level) => ({ percent: percent * level }),
     describe: (fault) =>
       `between ${fault.target} and ${fault.from ?? "the others"} ${fault.percent} % of the packets are lost`,
     identify: (fault) => [otherSide(fault)],
@@ -132,8 +181,10 @@ export const faultCatalog = {
     impact: "Writes are slower when two of a partition's three replicas are affected.",
     parameters: {
       target, ms: { ...duration, required: true, label: "Delay (ms)", help: "The delay of each sync.", suggested: 50 },
+      ...ramp,
     },
     example: { target: "az-1", ms: 100 },
+    atLevel: ({ ms }, level) => ({ ms: ms * level }),
     describe: (fault) => `each write to the disk of ${fault.target} takes ${fault.ms} ms longer`,
   }),
   "full-disk": defineFault({
@@ -216,41 +267,48 @@ export const faultCatalog = {
           { name: "lost", help: "The request is executed, and the connection breaks before the response." },
         ],
       },
-      percent: {
-        ...percentage, label: "Requests (%)", help: "The share of matching requests to select.", default: 100,
-        suggested: 20,
-      },
+      percent: { ...requestShare, suggested: 20 },
       ms: { ...duration, label: "Delay if late (ms)", help: "The delay of a late response.", suggested: 500 },
-      operation: { ...filter, label: "Operation", help: "Match only this operation, such as PutItem." },
-      table: { ...filter, label: "Table", help: "Match only requests for this table." },
-      key: {
-        ...filter, label: "Partition key",
-        help: "Match only this partition key value: a string, a number in digits, or binary in base64.",
-      },
-      sortKey: { ...filter, label: "Sort key", help: "Match only this sort key value." },
-      keyPrefix: { ...filter, label: "Key prefix", help: "Match only partition keys with this prefix." },
-      nth: {
-        ...count, label: "Nth call",
-        help: "Select only the nth matching call, counted from 1. An SDK's retries belong to their call.",
-      },
-      times: { ...count, label: "Number of calls", help: "Select this many calls, from the first or the nth." },
-      attempts: {
-        ...count, label: "Attempts per call", help: "Affect this many attempts of each selected call.",
-        default: "1 with nth or times",
-      },
-      seed: {
-        ...count, min: 0, max: seedMax, label: "Seed",
-        help: "Make the selection by percent repeatable for the same sequence of requests.",
-      },
+      ...requestSelection, ...ramp,
     },
     example: { effect: "lost", operation: "UpdateItem", percent: 20 },
     describe: (fault) => describeResponseFault(fault.disturbance, fault),
-    identify: ({ disturbance: effect, operation, table, key, sortKey, keyPrefix, nth }) => [
-      effect, operation, table, key && `key ${key}`, sortKey && `sort key ${sortKey}`, keyPrefix,
-      nth === undefined ? undefined : `nth ${nth}`,
-    ],
+    identify: (fault) => [fault.disturbance, ...identifySelection(fault)],
+    atLevel: ({ disturbance: effect, percent, ms = 0 }, level) =>
+      (effect === "late" && percent === undefined ? { ms: ms * level } : { percent: (percent ?? 100) * level }),
     check: ({ disturbance: effect, ms }) =>
       (effect === "late" && ms === undefined ? 'Late responses need "ms", the delay.' : undefined),
+  }),
+  endpoint: defineFault({
+    ...inRouters,
+    title: "Endpoint failure",
+    category: "Requests",
+    description: "Makes the endpoint silent, unreachable or unavailable for applications. The console keeps working.",
+    impact: "The selected requests hang, lose their connection, or fail with HTTP 503.",
+    parameters: {
+      target: optionalTarget,
+      effect: {
+        type: "choice", required: true, label: "Effect", help: "What happens to a selected request.",
+        choices: [
+          { name: "silent", help: "The request is accepted, changes nothing, and never gets a response." },
+          {
+            name: "no-new-connections",
+            help: "A new connection is closed at its first request, which changes nothing. Open ones keep working.",
+          },
+          { name: "unavailable", help: "The request fails with HTTP 503 and changes nothing." },
+          { name: "reset", help: "The request is executed, and the connection is reset halfway through the response." },
+        ],
+      },
+      percent: requestShare,
+      ...requestSelection, ...ramp,
+    },
+    example: { effect: "silent" },
+    describe: (fault) => describeEndpointFault(fault.effect, fault),
+    identify: (fault) => [fault.effect, ...identifySelection(fault)],
+    atLevel: ({ percent = 100 }, level) => ({ percent: percent * level }),
+    check: ({ effect, operation, table, key, sortKey, keyPrefix, shareOf }) =>
+      (effect === "no-new-connections" && ((operation ?? table ?? key ?? sortKey ?? keyPrefix) || shareOf === "keys")
+        ? "New connections cannot be selected by operation, table or key." : undefined),
   }),
   "stale-reads": defineFault({
     ...inRouters,
@@ -274,8 +332,10 @@ export const faultCatalog = {
         ...duration, required: true, label: "Lag (ms)", suggested: 2_000,
         help: "The added lag. A write can wait up to twice as long.",
       },
+      ...ramp,
     },
     example: { ms: 500 },
+    atLevel: ({ ms }, level) => ({ ms: ms * level }),
     describe: (fault) => `changes reach global indexes ${fault.ms} ms later`,
   }),
   "pause-replication": defineFault({
@@ -297,8 +357,10 @@ export const faultCatalog = {
     parameters: {
       ...replicationScope,
       ms: { ...duration, required: true, label: "Lag (ms)", help: "The added lag.", suggested: 5_000 },
+      ...ramp,
     },
     example: { target: "us-west-2", ms: 5_000 },
+    atLevel: ({ ms }, level) => ({ ms: ms * level }),
     describe: (fault) => `${describeReplication(fault)} takes ${fault.ms} ms longer`,
     identify: (fault) => [otherSide(fault), fault.table],
   }),

@@ -59,6 +59,8 @@ export interface FaultDefinition<Values = never, Declared extends ParameterTable
   describe(fault: Values): string;
   /** Returns the words, besides kind and target, that distinguish faults which can be active together. */
   identify?(fault: Values): readonly (string | undefined)[];
+  /** Returns the parameters that are the fault's strength, at a fraction of it. Ramps need this (ramp.ts). */
+  atLevel?(fault: Values, level: number): Readonly<Record<string, number | undefined>>;
   /** Returns an error message if the parameters are valid one by one but not together. */
   check?(fault: Values): string | undefined;
 }

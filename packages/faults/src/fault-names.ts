@@ -3,6 +3,7 @@
 import { findCatalogEntry } from "./catalog.ts";
 import type { FaultDefinition } from "./fault-definition.ts";
 import type { CurrentFault, Fault, FaultKind } from "./fault.ts";
+import { describeRamp } from "./ramp.ts";
 
 export function definitionOf(kind: FaultKind): FaultDefinition<Fault> & { readonly name: string } {
   return findCatalogEntry(kind) as ReturnType<typeof definitionOf>;
@@ -41,7 +42,7 @@ export function standardNameOf(fault: Fault): string {
 
 /** Returns one sentence without its full stop, such as "az-2 is cut off from az-1". */
 export function describeFault(fault: Fault): string {
-  return definitionOf(fault.kind).describe(fault);
+  return `${definitionOf(fault.kind).describe(fault)}${describeRamp(fault)}`;
 }
 
 /** Merges the lists of several host agents (one supervisor per machine). One fault can affect processes of each. */

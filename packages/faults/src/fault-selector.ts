@@ -1,32 +1,43 @@
-// Decides which of the requests that match a `responses` fault are affected. Calls are counted by their SDK invocation
-// id (the header amz-sdk-invocation-id), so a retry is another attempt of the same call and not another call. With a
-// seed, the same sequence of requests gets the same decisions. Each router counts on its own.
-import type { DeliveredFault } from "./active-faults.ts";
+// Decides which of the requests that match a `responses` or `endpoint` fault are affected. Calls are counted by their
+// SDK invocation id (the header amz-sdk-invocation-id), so a retry is another attempt of the same call and not another
+// call. With a seed, the same sequence of requests gets the same decisions. Each router counts on its own.
+//
+// A share of keys is the same in all routers, and a larger share contains a smaller one, so during a ramp keys join
+// and leave one by one.
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
+import type { DeliveredFault } from "./active-faults.ts";
+import type { Selection } from "./describe-response-fault.ts";
+
+/** The inputs of the selection by share. */
+export interface Share {
+  /** The fault's current share, which a ramp changes. */
+  readonly percent: number | undefined;
+  /** The request is selected if any of these keys is. Without keys it is selected at random. */
+  readonly partitionKeys: readonly string[];
+}
 
 /** The number of recent calls whose attempts are counted. */
 const callsMax = 10_000;
 
 export class FaultSelector {
-  /** "answers" is the legacy name of the kind `responses`. */
-  readonly #fault: DeliveredFault<"answers">["fault"];
+  readonly #fault: Selection;
   readonly #random: Random;
   readonly #callByInvocation = new Map<string, { readonly isChosen: boolean; attempts: number }>();
   #calls = 0;
   #chosen = 0;
 
   /** Uses `random` if the fault has no seed. */
-  constructor(fault: DeliveredFault<"answers">["fault"], random: Random) {
+  constructor(fault: DeliveredFault<"answers" | "endpoint">["fault"], random: Random) {
     this.#fault = fault;
     this.#random = fault.seed === undefined ? random : createSeededRandom(fault.seed);
   }
 
   /** Must be called once for each request that matches the fault. */
-  selects(invocation: string | undefined): boolean {
+  selects(invocation: string | undefined, share: Share = { percent: this.#fault.percent, partitionKeys: [] }): boolean {
     const { nth, times, attempts } = this.#fault;
-    if (nth === undefined && times === undefined && attempts === undefined) return this.#isSampled();
+    if (nth === undefined && times === undefined && attempts === undefined) return this.#isSampled(share);
     const known = invocation === undefined ? undefined : this.#callByInvocation.get(invocation);
-    const call = known ?? { isChosen: this.#choosesNextCall(), attempts: 0 };
+    const call = known ?? { isChosen: this.#choosesNextCall(share), attempts: 0 };
     if (known === undefined && invocation !== undefined) {
       this.#callByInvocation.set(invocation, call);
       const [oldest = ""] = this.#callByInvocation.keys();
@@ -35,14 +46,15 @@ export class FaultSelector {
     return call.isChosen && ++call.attempts <= (attempts ?? 1);
   }
 
-  #choosesNextCall(): boolean {
+  #choosesNextCall(share: Share): boolean {
     const { nth, times = nth === undefined ? Infinity : 1 } = this.#fault;
-    if (++this.#calls < (nth ?? 1) || this.#chosen >= times || !this.#isSampled()) return false;
+    if (++this.#calls < (nth ?? 1) || this.#chosen >= times || !this.#isSampled(share)) return false;
     this.#chosen++;
     return true;
   }
 
-  #isSampled(): boolean {
-    return this.#random.next() * 100 < (this.#fault.percent ?? 100);
+  #isSampled({ percent = 100, partitionKeys }: Share): boolean {
+    if (partitionKeys.length === 0) return this.#random.next() * 100 < percent;
+    return partitionKeys.some((key) => createSeededRandom(`${this.#fault.seed ?? 0} ${key}`).next() * 100 < percent);
   }
 }

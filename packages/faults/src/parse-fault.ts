@@ -3,6 +3,7 @@
 import { catalogEntries, durationMsMax, findCatalogEntry, seedMax } from "./catalog.ts";
 import type { ParameterType } from "./fault-definition.ts";
 import type { FaultInput, FaultSpec } from "./fault.ts";
+import type { Ramp } from "./ramp.ts";
 
 export type ParsedFault =
   | { readonly kind: "valid"; readonly spec: FaultSpec }
@@ -41,6 +42,8 @@ export function parseFault(value: unknown): ParsedFault {
   if (conflict !== undefined) return invalid(conflict);
   if (forMs === undefined) return { kind: "valid", spec: spec as unknown as FaultSpec };
   if (parseValue(duration, forMs) === undefined) return invalid(`"forMs" must be ${describeType(duration)}.`);
+  const { rampUpMs = 0, rampDownMs = 0 } = spec as Ramp;
+  if (rampUpMs + rampDownMs > (forMs as number)) return invalid("The ramps together are longer than the fault.");
   return { kind: "valid", spec: { ...spec, forMs } as FaultSpec };
 }
 

@@ -9,7 +9,9 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import { STATUS_CODES } from "@azimuth/foundation/real-http.ts";
 import { DirectWriter, readDirectly } from "@azimuth/foundation/real-sockets.ts";
 import type { HttpLimits } from "./http-limits.ts";
-import { Exchange, type RawResponse, type ReceivedRequest, type ExchangeConnection } from "./exchange.ts";
+import {
+  Exchange, firstHalfOf, type ExchangeConnection, type OnClosed, type RawResponse, type ReceivedRequest,
+} from "./exchange.ts";
 import { beginsHttp2, Http2Connection } from "./http2-connection.ts";
 import type { Malformed, RequestHead } from "./request-head.ts";
 import { RequestParser, type RequestEvents } from "./request-parser.ts";
@@ -59,6 +61,8 @@ export class Connection implements ExchangeConnection, RequestEvents {
   /** The connection that took over, if the client speaks HTTP/2. */
   #http2: Http2Connection | undefined;
   #isClosing = false;
+  /** The listeners of the requests that are held without a response. */
+  #held: OnClosed[] | undefined;
   /** When data was last sent or received. */
   #activeAt: number;
   /** When the current request began or, before the first one, when the connection opened. */
@@ -91,18 +95,44 @@ export class Connection implements ExchangeConnection, RequestEvents {
   }
 
   destroy(): void {
+    this.#releaseHeld(false);
     this.#socket.destroy();
+  }
+
+  hold(onClosed: OnClosed): void {
+    if (this.isGone) onClosed(true);
+    else (this.#held ??= []).push(onClosed);
+  }
+
+  #releaseHeld(isByClient: boolean): void {
+    for (const onClosed of this.#held?.splice(0) ?? []) onClosed(isByClient);
+  }
+
+  /** Sends nothing while other requests are in flight, because the part could be mistaken for one of theirs. */
+  sendPart(response: RawResponse): void {
+    if (this.#inFlight > 1) return;
+    const { status, reason, fields } = response;
+    this.#socket.write(`HTTP/1.1 ${status} ${reason}\r\n${fields}${this.#owner.lastLines.keeping}`, "latin1");
+    this.#socket.write(firstHalfOf(response));
+  }
+
+  /** Node cannot reset a TLS socket, which is closed instead. */
+  reset(): void {
+    this.#releaseHeld(false);
+    if (this.isEncrypted || this.isGone) this.#socket.destroy();
+    else this.#socket.resetAndDestroy();
   }
 
   /** Closes the connection as soon as the requests in flight have their responses. */
   drain(): void {
     if (this.#http2 !== undefined) this.#http2.close();
-    else if (this.isIdle) this.destroy();
+    else if (this.isIdle || this.#held !== undefined) this.destroy();
   }
 
   /** Closes the connection if it has timed out. The times compared with `now` can be one check interval too early. */
   check(now: number): void {
     if (this.#http2 !== undefined) return this.#http2.check(now);
+    if (this.#held !== undefined && !this.#isClosing) return;
     const { headersTimeoutMs, requestTimeoutMs, keepAliveMs, stalledMs, lingerMs, timeoutCheckMs } = this.#owner.limits;
     const quietMs = now - this.#activeAt - timeoutCheckMs;
     const requestMs = now - this.#requestAt - timeoutCheckMs;
@@ -168,10 +198,10 @@ export class Connection implements ExchangeConnection, RequestEvents {
     }
     // Only now is it certain that the socket will not be handed over to TLS or HTTP/2.
     if (!this.#hasServed) readDirectly(this.#socket, (chunk) => this.#onData(Buffer.from(chunk)));
+    const exchange = new Exchange(this, head, !this.#hasServed);
     this.#hasServed = true;
     this.#inFlight++;
     this.#owner.requestsInFlight++;
-    const exchange = new Exchange(this, head);
     this.#exchanges.push(exchange);
     this.#arriving = exchange;
     const expected = head.headers["expect"];
@@ -302,6 +332,7 @@ export class Connection implements ExchangeConnection, RequestEvents {
   }
 
   #closed(): void {
+    this.#releaseHeld(true);
     this.#parser.stop();
     this.#reduceInFlight(this.#inFlight);
     this.#exchanges.length = 0;

@@ -23,10 +23,24 @@ export interface ExchangeConnection {
   /** Called when an exchange has its response. */
   responded(): void;
   destroy(): void;
+  hold(onClosed: OnClosed): void;
+  sendPart(response: RawResponse): void;
+  reset(): void;
+}
+
+/** `isByClient` is false if the server closed the connection. */
+export type OnClosed = (isByClient: boolean) => void;
+
+/** What fault injection needs to know of the connection on which a request arrived. */
+export interface RequestConnection {
+  /** Whether the connection has had no earlier request. */
+  readonly isFirstRequest: boolean;
+  /** Exempts a request that will get no response from the server's timeouts, and reports when it is gone. */
+  hold(onClosed: OnClosed): void;
 }
 
 /** A complete request and the means to respond to it, for any version of HTTP. */
-export interface ReceivedRequest {
+export interface ReceivedRequest extends RequestConnection {
   readonly head: Pick<RequestHead, "method" | "url" | "headers" | "repeated">;
   readonly remote: string;
   /** Whether the request arrived over TLS. */
@@ -37,6 +51,10 @@ export interface ReceivedRequest {
   respond(response: RawResponse): void;
   /** Closes the connection without a response. */
   abort(): void;
+  /** Sends the head of a response and half of its body. `reset` must follow. */
+  sendPart(response: RawResponse): void;
+  /** Closes the connection with a TCP reset, or resets the HTTP/2 stream. */
+  reset(): void;
 }
 
 const nothing = Buffer.alloc(0);
@@ -44,6 +62,7 @@ const nothing = Buffer.alloc(0);
 export class Exchange implements ReceivedRequest {
   readonly #connection: ExchangeConnection;
   readonly head: RequestHead;
+  readonly isFirstRequest: boolean;
   #chunks: Buffer[] = [];
   bodyBytes = 0;
   /** The response, set once. It is sent after those of earlier requests. */
@@ -51,9 +70,10 @@ export class Exchange implements ReceivedRequest {
   /** Whether the client is waiting for 100 Continue. */
   awaitsContinue = false;
 
-  constructor(connection: ExchangeConnection, head: RequestHead) {
+  constructor(connection: ExchangeConnection, head: RequestHead, isFirstRequest: boolean) {
     this.#connection = connection;
     this.head = head;
+    this.isFirstRequest = isFirstRequest;
   }
 
   get remote(): string {
@@ -90,4 +110,20 @@ export class Exchange implements ReceivedRequest {
   abort(): void {
     this.#connection.destroy();
   }
+
+  hold(onClosed: OnClosed): void {
+    this.#connection.hold(onClosed);
+  }
+
+  sendPart(response: RawResponse): void {
+    this.#connection.sendPart(response);
+  }
+
+  reset(): void {
+    this.#connection.reset();
+  }
+}
+
+export function firstHalfOf({ body, bodyBytes }: RawResponse): Buffer {
+  return Buffer.from(body).subarray(0, Math.floor(bodyBytes / 2));
 }

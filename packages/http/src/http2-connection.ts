@@ -3,7 +3,7 @@
 import { createServer, type IncomingHttpHeaders, type ServerHttp2Session, type ServerHttp2Stream } from "node:http2";
 import type { Socket } from "node:net";
 import type { HttpLimits } from "./http-limits.ts";
-import type { RawResponse, ReceivedRequest } from "./exchange.ts";
+import { firstHalfOf, type OnClosed, type RawResponse, type ReceivedRequest } from "./exchange.ts";
 
 /** The part of the server that an HTTP/2 connection uses; see ConnectionOwner. */
 export interface Http2Owner {
@@ -30,7 +30,8 @@ export class Http2Connection {
   readonly #session: ServerHttp2Session;
   /** The exchanges whose requests are being received, with their start times. */
   readonly #arriving = new Map<Http2Exchange, number>();
-  #inFlight = 0;
+  /** The exchanges whose streams are open. */
+  readonly #open = new Set<Http2Exchange>();
   #hasServed = false;
   /** When data last arrived, or a stream last opened or closed. */
   #activeAt: number;
@@ -59,7 +60,7 @@ export class Http2Connection {
   }
 
   get isIdle(): boolean {
-    return this.#inFlight === 0;
+    return this.#open.size === 0;
   }
 
   /** Closes the connection if it has timed out. */
@@ -68,7 +69,8 @@ export class Http2Connection {
     const isLate = [...this.#arriving.values()].some((since) => now - since >= requestTimeoutMs);
     const quietMs = now - this.#activeAt;
     const idleMs = this.#hasServed ? keepAliveMs : headersTimeoutMs;
-    if (isLate || (!this.isIdle && quietMs >= stalledMs)) this.#socket.destroy();
+    const isStalled = quietMs >= stalledMs && [...this.#open].some(({ onClosed }) => onClosed === undefined);
+    if (isLate || isStalled) this.#socket.destroy();
     else if (this.isIdle && now - (this.#closingAt ?? Infinity) >= lingerMs) this.#socket.destroy();
     else if (this.isIdle && quietMs >= idleMs) this.close();
   }
@@ -77,12 +79,13 @@ export class Http2Connection {
   close(): void {
     this.#closingAt ??= this.#owner.now;
     this.#session.close();
+    for (const exchange of this.#open) if (exchange.onClosed !== undefined) exchange.reset();
   }
 
   #onStream(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
     const owner = this.#owner;
-    const exchange = new Http2Exchange(stream, headers, this.#socket);
-    this.#inFlight++;
+    const exchange = new Http2Exchange(stream, headers, this.#socket, !this.#hasServed);
+    this.#open.add(exchange);
     this.#hasServed = true;
     owner.requestsInFlight++;
     this.#arriving.set(exchange, owner.now);
@@ -103,7 +106,8 @@ export class Http2Connection {
     stream.on("close", () => {
       this.#arriving.delete(exchange);
       this.#activeAt = owner.now;
-      this.#inFlight--;
+      this.#open.delete(exchange);
+      exchange.onClosed?.(true);
       owner.requestsInFlight--;
     });
   }
@@ -121,9 +125,13 @@ class Http2Exchange implements ReceivedRequest {
   #chunks: Buffer[] = [];
   #bytes = 0;
   hasResponded = false;
+  readonly isFirstRequest: boolean;
+  /** The listener, while the request is held without a response. */
+  onClosed: OnClosed | undefined;
 
-  constructor(stream: ServerHttp2Stream, received: IncomingHttpHeaders, socket: Socket) {
+  constructor(stream: ServerHttp2Stream, received: IncomingHttpHeaders, socket: Socket, isFirstRequest: boolean) {
     this.#stream = stream;
+    this.isFirstRequest = isFirstRequest;
     this.remote = socket.remoteAddress ?? "";
     this.isEncrypted = "encrypted" in socket;
     const { ":method": method = "", ":path": url = "/", ":authority": authority } = received;
@@ -153,6 +161,16 @@ class Http2Exchange implements ReceivedRequest {
   }
 
   respond({ status, fields, body }: Pick<RawResponse, "status" | "fields" | "body">): void {
+    this.#sendHead(status, fields);
+    this.#stream.end(this.head.method === "HEAD" ? "" : body);
+  }
+
+  sendPart(response: RawResponse): void {
+    this.#sendHead(response.status, response.fields);
+    this.#stream.write(firstHalfOf(response));
+  }
+
+  #sendHead(status: number, fields: string): void {
     this.hasResponded = true;
     const headers: Record<string, string | number> = { ":status": status };
     for (const line of fields.split("\r\n")) {
@@ -160,7 +178,18 @@ class Http2Exchange implements ReceivedRequest {
       if (colon > 0) headers[line.slice(0, colon).toLowerCase()] = line.slice(colon + 2);
     }
     this.#stream.respond(headers);
-    this.#stream.end(this.head.method === "HEAD" ? "" : body);
+  }
+
+  hold(onClosed: OnClosed): void {
+    if (this.isGone) onClosed(true);
+    else this.onClosed = onClosed;
+  }
+
+  reset(): void {
+    this.onClosed?.(false);
+    this.onClosed = undefined;
+    // `close` would end the body first, and so complete the response.
+    this.#stream.destroy(new Error("reset"));
   }
 
   abort(): void {

@@ -6,6 +6,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { collectStatus } from "@azimuth/operator/collect-status.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
+import { controlAgent } from "@azimuth/operator/request-record.ts";
 import { sendSigned } from "@azimuth/operator/signed-client.ts";
 import type { Credentials } from "./local-files.ts";
 import type { LocalCluster } from "./local-plan.ts";
@@ -115,6 +116,7 @@ async function servesRequests(
   const credentials = rootKey ?? { accessKeyId: "any", secretAccessKey: "any" };
   const result = await sendSigned(fetchJson, { endpoint, region, credentials }, {
     operation: "ListTables", input: {}, invocationId: randomUUID(), now: Date.now(), timeoutMs: requestMs,
+    userAgent: controlAgent,
   });
   return result.kind === "ok";
 }

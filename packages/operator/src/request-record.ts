@@ -15,6 +15,22 @@ export type RecordDetail = (typeof recordDetails)[number];
 
 /** The user agent with which the control API resets, saves and restores data. Response faults never select it. */
 export const controlAgent = "azimuth-control";
+/** The user agent of the requests that the console sends for its pages. */
+export const consoleAgent = "azimuth-console";
+/** The name with which a verdict's own reads follow "azimuth-drill" in their user agent. */
+export const checkerName = "judge";
+/** The user agents of Azimuth's own tools. They are not applications, and endpoint faults never select them. */
+export const ownAgents: readonly string[] = [consoleAgent, controlAgent, `azimuth-drill ${checkerName}`];
+
+/** The `error` of a request that an endpoint fault ended without a response. Such a request has changed nothing. */
+export const connectionErrors = {
+  /** The request needed a new connection. */
+  refused: "ConnectionRefused",
+  /** The client closed the connection while it waited for the response. */
+  gaveUp: "ClientDisconnected",
+  /** The client was still waiting when the router closed the connection. */
+  stillWaiting: "NoResponse",
+} as const;
 
 export interface RequestRecord {
   /** The sequence number since the router's start, in order of completion. */
@@ -41,7 +57,7 @@ export interface RequestRecord {
   readonly ended: number;
   /** The HTTP status; 0 if no response was sent, because the client was gone or a fault broke the connection. */
   readonly status: number;
-  /** DynamoDB's name of the error, such as ConditionalCheckFailedException. */
+  /** DynamoDB's name of the error, such as ConditionalCheckFailedException, or one of `connectionErrors`. */
   readonly error: string | null;
   /** The replicas that served the request, as in the header x-azimuth-replica. */
   readonly replicas: string;
@@ -84,7 +100,7 @@ export interface RecordedRequests {
 
 export interface PendingRequest {
   readonly requestId: string;
-  /** Whether the request has been executed, and a fault holds back its response. */
+  /** Whether the request will change nothing more, and a fault holds back its response. */
   readonly isDelayed: boolean;
 }
 

@@ -52,6 +52,7 @@ test("each fault of the catalog affects simulated processes, and ends", { timeou
     { kind: "failed-sync", target: "node-1" }, { kind: "full-disk", target: "node-1" },
     { kind: "clock-jump", target: "node-2", ms: 2_000 }, { kind: "clock-drift", target: "node-2", percent: 5 },
     { kind: "answers", disturbance: "lost", percent: 20 }, { kind: "stale-reads" }, { kind: "index-lag", ms: 100 },
+    { kind: "endpoint", effect: "silent", percent: 50, rampUpMs: 200 },
   ];
   const steps = specs.map((fault, at) => ({ atMs: at * 600, fault: { ...fault, forMs: 500 } }));
   const { result } = await runSimulation({ seed: "7", loadMs: 9_000, scenario: "calm", steps });

@@ -9,7 +9,7 @@ import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
 import { classifyResponse, sendSigned, type Service, type SignedRequest } from "@azimuth/operator/signed-client.ts";
-import { consoleAgent } from "./traffic-line.ts";
+import { consoleAgent } from "@azimuth/operator/request-record.ts";
 
 export interface AccessDeps {
   readonly clock: Clock;

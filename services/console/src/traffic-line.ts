@@ -7,9 +7,8 @@
 import { estimateClockOffset } from "@azimuth/drills/traffic/router-clock.ts";
 import { isFailure } from "@azimuth/drills/verdict/calls.ts";
 import type { TimeBucket } from "@azimuth/drills/verdict/time-buckets.ts";
-import { checkerName } from "@azimuth/drills/verdict/read-back.ts";
 import { percentileOf } from "@azimuth/drills/verdict/percentile.ts";
-import { controlAgent, type BriefRequests, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import { ownAgents, type BriefRequests, type RequestRecord } from "@azimuth/operator/request-record.ts";
 
 /** The statistics of one second, including the maximum latency. */
 export interface TrafficSecond extends TimeBucket {
@@ -24,9 +23,6 @@ export interface TrafficSum {
   readonly longestMs: number | null;
 }
 
-/** The user agent of the console's own requests. */
-export const consoleAgent = "azimuth-console";
-const notApplications = [consoleAgent, controlAgent, `azimuth-drill ${checkerName}`];
 
 const secondMs = 1_000;
 export const secondsShown = 180;
@@ -179,7 +175,7 @@ export class TrafficLine {
 }
 
 function isApplication(client: string): boolean {
-  return !notApplications.some((agent) => client.includes(agent));
+  return !ownAgents.some((agent) => client.includes(agent));
 }
 
 function addDuration(second: Second, ms: number): void {

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
-import { consoleAgent, secondsShown, TrafficLine } from "../src/traffic-line.ts";
+import { consoleAgent } from "@azimuth/operator/request-record.ts";
+import { secondsShown, TrafficLine } from "../src/traffic-line.ts";
 
 function request(number: number, ended: number, more: Partial<RequestRecord> = {}): RequestRecord {
   return {

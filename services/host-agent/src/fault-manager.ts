@@ -8,6 +8,7 @@
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { CurrentFault, Fault, FaultKind } from "@azimuth/faults/fault.ts";
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
+import { rampOf } from "@azimuth/faults/ramp.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -127,7 +128,9 @@ export class FaultManager {
       if (injection === undefined || fault.kind in stateAfter) return [];
       const restMs = endsAt === null ? null : Math.max(0, endsAt - now);
       const peers = injection.peers === undefined ? {} : { peers: injection.peers };
-      return [{ id, fault, restMs, ...peers, ...(fault.kind === "answers" ? { since } : {}) } as DeliveredFault];
+      const isTimed = fault.kind === "answers" || fault.kind === "endpoint" || rampOf(fault) !== undefined;
+      const end = "rampDownMs" in fault && restMs !== null ? { until: this.#deps.clock.wallNow() + restMs } : {};
+      return [{ id, fault, restMs, ...peers, ...(isTimed ? { since } : {}), ...end } as DeliveredFault];
     });
   }
 

@@ -56,24 +56,27 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
     const recorded = (response: HttpResponse, ended: number): HttpResponse => {
       const sent = dropIfLost(response, requestState);
       deps.recorder?.record(request, requestState, sent, ended);
-      if (requestState.admitted !== undefined) deps.gate?.completed(request, requestState.admitted, response);
+      const { admitted } = requestState;
+      if (admitted !== undefined && response.status !== 0) deps.gate?.completed(request, admitted, response);
       return sent;
     };
     try {
       const body = await runWithPermit(deps, request, requestState, answeredBy);
-      if (requestState.faultEffect !== null) await delayResponse(deps, requestState);
+      if (requestState.faultEffect !== null) await delayResponse(deps, request, requestState);
       const ended = deps.stopwatch.now();
       deps.metrics.succeeded(operationName, ended - requestState.began, requestState);
       if (deps.log.isDebugging)
         deps.log.debug("request succeeded", { requestId: request.id, operation: operationName });
       return recorded({ status: 200, body, replicas: nameReplicas(answeredBy) }, ended);
     } catch (thrown) {
-      const error = clientErrorOf(thrown, deps.log, { requestId: request.id, operation: operationName });
-      if (requestState.faultEffect !== null) await delayResponse(deps, requestState);
+      const own = clientErrorOf(thrown, deps.log, { requestId: request.id, operation: operationName });
+      const error = deps.responseFaults?.injectUnplanned(request, requestState) ?? own;
+      if (requestState.faultEffect !== null) await delayResponse(deps, request, requestState);
       nameThrottledResources(error, deps.parseContext);
-      requestState.error = error.type;
+      requestState.error ??= error.type;
       requestState.errorMessage = error.message;
-      deps.metrics.failed(operationName, error, requestState);
+      // A request that an endpoint fault ends without a response has not reached DynamoDB, its metrics or CloudTrail.
+      if (error.status !== 0) deps.metrics.failed(operationName, error, requestState);
       const fields = { requestId: request.id, operation: operationName, error: error.type };
       if (error.status >= 500) deps.log.warn("request failed", { ...fields, reason: error.message });
       else if (deps.log.isDebugging) deps.log.debug("request rejected", fields);
@@ -82,9 +85,11 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
   };
 }
 
-function delayResponse({ responseFaults }: PipelineDeps, requestState: RequestState): Promise<void> | undefined {
+function delayResponse(
+  { responseFaults }: PipelineDeps, request: RouterRequest, requestState: RequestState,
+): Promise<void> | undefined {
   const span = requestState.faultEffect === "late" ? requestState.segment?.root.child("injected delay") : undefined;
-  const delayed = responseFaults?.delay(requestState);
+  const delayed = responseFaults?.delay(request, requestState);
   return span === undefined ? delayed : delayed?.then(() => span.end());
 }
 

@@ -47,7 +47,7 @@ export class ScriptedNodes {
   afterRange: () => void = () => {};
   resultOf: (command: WriteCommand | PointReadCommand) => ScriptedResult = () => "done";
   readonly #random: Random;
-  readonly #pipeline;
+  readonly pipeline;
   #ledger: LedgerRecord | undefined;
   #waiting: (() => void)[] = [];
   #now = 0;
@@ -75,7 +75,7 @@ export class ScriptedNodes {
         this.#later(callback);
       },
     };
-    this.#pipeline = createPipeline({
+    this.pipeline = createPipeline({
       clock, stopwatch: clock, random, dispatcher, log: silentLogger, metrics: { succeeded() {}, failed() {} },
       authenticate: () => ({ accessKeyId: "AKIA" }),
       catalog: { find: (name: string) => definitions.find((each) => each.name === name), prepare: async () => {}, wasDeleted: () => false },
@@ -86,7 +86,7 @@ export class ScriptedNodes {
   }
 
   async call(operation: string, document: object, headers: Record<string, string> = {}): Promise<Reply> {
-    const response = await this.#pipeline({
+    const response = await this.pipeline({
       id: "r", path: "/", query: "", method: "POST", headers, body: Buffer.from(JSON.stringify(document)),
       target: { api: "DynamoDB", operation },
     } as unknown as RouterRequest);

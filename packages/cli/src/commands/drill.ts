@@ -1,5 +1,6 @@
 // Declares `azimuth drill list`, `drill run` and `drill new`.
 import { seedMax } from "@azimuth/faults/catalog.ts";
+import { UsageError } from "../command-error.ts";
 import { defineCommand, type FlagValues, type ParentCommand } from "../parser/definition.ts";
 import { jsonFlag, parseProgram, parseWhere, parseWholeNumber, whereFlags } from "./common.ts";
 
@@ -14,6 +15,7 @@ export const drillFlags = {
   setup: { value: "COMMAND", description: "A shell command that creates the application's tables" },
   "may-exit": { description: "Allow the application to exit before the drill ends" },
   seed: { value: "N", description: "The seed that makes random faults repeatable" },
+  "time-scale": { value: "FACTOR", description: "Multiply the times and durations of the steps, such as by 0.1" },
   reports: { value: "DIR", description: "The folder for the HTML, JSON and JUnit reports (default: drill-reports)" },
 } as const;
 
@@ -67,5 +69,12 @@ export function parseDrillFlags(flags: FlagValues<typeof drillFlags>) {
   return {
     reports: flags.reports, setup: flags.setup, mayExit: flags["may-exit"],
     seed: flags.seed === undefined ? undefined : parseWholeNumber("seed", flags.seed, 0, seedMax),
+    ...(flags["time-scale"] === undefined ? {} : { timeScale: parseTimeScale(flags["time-scale"]) }),
   };
+}
+
+function parseTimeScale(text: string): number {
+  const factor = Number(text);
+  if (factor > 0 && Number.isFinite(factor)) return factor;
+  throw new UsageError(`--time-scale must be a number above 0, such as 0.1, not ${text}`);
 }

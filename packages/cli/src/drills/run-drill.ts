@@ -6,16 +6,18 @@ import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { depsOfCluster, depsOfConsole, type OutsideDeps } from "@azimuth/drills/cluster-deps.ts";
-import type { Drill } from "@azimuth/drills/drill.ts";
+import { lastEndMs, type Drill } from "@azimuth/drills/drill.ts";
 import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
 import type { TimedEvent } from "@azimuth/drills/drill-events.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
+import { drillMsMax } from "@azimuth/drills/file/drill-file.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import { verdictJson } from "@azimuth/drills/legacy-names.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import { reportJunit } from "@azimuth/drills/report/report-junit.ts";
 import { verdictText } from "@azimuth/drills/report/report-text.ts";
 import { startDrill, type RunningDrill } from "@azimuth/drills/run-drill.ts";
+import { scaleTime } from "@azimuth/drills/time-scale.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { applicationEnvironment } from "@azimuth/operator/programs/application-environment.ts";
 import { startRealProgram } from "@azimuth/operator/programs/real-program.ts";
@@ -41,6 +43,8 @@ export interface RunDrill {
   readonly setup: string | undefined;
   readonly seed: number | undefined;
   readonly mayExit: boolean | undefined;
+  /** The factor for the times and durations of the steps. */
+  readonly timeScale?: number;
   readonly where: Where;
 }
 
@@ -52,7 +56,7 @@ const agentTimeoutMs = 6_000;
 /** Returns the exit code. */
 export async function runDrill(context: CommandContext, command: RunDrill): Promise<number> {
   const { invocation, print } = context;
-  const drill = withFlags(findDrill(invocation.folder, command.file), command);
+  const drill = withFlags(withTimeScale(findDrill(invocation.folder, command.file), command), command);
   const opened = await openDeps(context, command);
   const deps = withCommands(opened.deps, drill, context);
   let publishing: Promise<void> | undefined;
@@ -129,6 +133,15 @@ function writeReports(folder: string, verdict: DrillVerdict): string {
   writeFileSync(join(folder, `${name}.json`), `${JSON.stringify(verdictJson(verdict), undefined, 2)}\n`);
   writeFileSync(join(folder, `${name}.xml`), reportJunit(verdict));
   return page;
+}
+
+function withTimeScale(drill: Drill, { timeScale }: RunDrill): Drill {
+  if (timeScale === undefined) return drill;
+  const scaled = scaleTime(drill, timeScale);
+  const totalMs = scaled.steadyMs + lastEndMs(scaled.steps) + scaled.recoveryMs;
+  if (totalMs <= drillMsMax) return scaled;
+  throw new CommandError(
+    `With --time-scale ${timeScale} the drill lasts ${durationText(totalMs)}; the limit is an hour.`);
 }
 
 /** The command line's application replaces the workload of the file. */

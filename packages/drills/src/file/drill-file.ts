@@ -20,7 +20,7 @@ const steadyMsDefault = 5_000;
 const recoveryMsDefault = 10_000;
 const durationExample = "a duration like 500ms, 10s or 2min";
 /** The longest drill. A longer one records more requests than can be checked. */
-const drillMsMax = 3_600_000;
+export const drillMsMax = 3_600_000;
 const perSecondMax = 2_000;
 
 export function readDrillFile(text: string): DrillFile {
@@ -112,9 +112,13 @@ function readStep(fields: Fields): DrillStep {
   const atMs = fields.read("at", durationExample, parseDuration);
   const forMs = fields.read("for", durationExample, parseDuration);
   const kind = fields.require("fault", "the kind of a fault, such as kill", readText);
-  const others = fields.names().filter((name) => !["at", "for", "fault"].includes(name));
+  const others = fields.names().filter((name) => !["at", "for", "fault", "rampUp", "rampDown"].includes(name));
   const details = Object.fromEntries(others.map((name) => [name, fields.value(name)]));
-  const parsed = parseFault({ ...details, kind, ...(forMs === undefined ? {} : { forMs }) });
+  const ramps = withoutUndefined({
+    rampUpMs: fields.read("rampUp", durationExample, parseDuration),
+    rampDownMs: fields.read("rampDown", durationExample, parseDuration),
+  });
+  const parsed = parseFault({ ...details, ...ramps, kind, ...(forMs === undefined ? {} : { forMs }) });
   if (parsed.kind === "invalid") throw fields.error("fault", withoutFullStop(parsed.message));
   if (forMs === undefined && kind !== "restart" && kind !== "failed-sync") {
     throw fields.error("fault", `say how long the fault "${kind}" lasts, such as "for: 10s"`);

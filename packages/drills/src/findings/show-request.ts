@@ -1,8 +1,8 @@
 // Formats requests, times and item keys for the messages of findings.
 import { durationText } from "../file/duration.ts";
-import { injectedEffect } from "../legacy-names.ts";
 import { shortened, visible } from "@azimuth/operator/data/item.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { wasResponseLost, wasStoppedAtEndpoint } from "../traffic/injected-effects.ts";
 import type { ShownRequest } from "./finding.ts";
 
 const keyValueLengthMax = 120;
@@ -19,7 +19,8 @@ export function showOtherCall(request: RequestRecord): ShownRequest {
 
 function endOf(request: RequestRecord): string {
   const { status, error } = request;
-  if (injectedEffect(request) === "lost") return `${error ?? "applied"}, response lost`;
+  if (wasResponseLost(request)) return `${error ?? "applied"}, response lost`;
+  if (wasStoppedAtEndpoint(request)) return `${error}, not applied`;
   if (status === 0) return "client disconnected before the response";
   return error ?? (status === 200 ? "succeeded" : `HTTP ${status}`);
 }

@@ -5,7 +5,7 @@ import { encodeItemFromJson } from "@azimuth/model/item-codec.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { PointReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
-import { injectedEffect } from "../legacy-names.ts";
+import { wasResponseLost } from "./injected-effects.ts";
 import type { ItemImage } from "./single-copy.ts";
 import { writeItem } from "./single-copy.ts";
 import type { ItemPart, ParsedRequest } from "./parsed-request.ts";
@@ -93,7 +93,7 @@ function historyOf(accesses: readonly ItemRead[], isUntracked: boolean): ItemHis
 export function happened({ part, request }: ItemRead): Happened {
   const { status, error } = request;
   if (part.isUnprocessed) return "maybe";
-  if (status === 200 || (injectedEffect(request) === "lost" && error === null)) return "yes";
+  if (status === 200 || (wasResponseLost(request) && error === null)) return "yes";
   return status >= 500 || status === 0 ? "maybe" : "no";
 }
 

@@ -7,6 +7,7 @@ import type { Plan, RouterOperation } from "@azimuth/operations/plan.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import { isTableArn } from "@azimuth/operations/request/table-name.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { wasStoppedAtEndpoint } from "./injected-effects.ts";
 
 /** The part of a request that concerns one item. */
 export interface ItemPart {
@@ -41,10 +42,10 @@ export class RequestReader {
     this.#tableById = new Map([...tables.values()].map((table) => [table.tableId, table]));
   }
 
-  /** Returns undefined for table operations, invalid requests, and requests whose body was not recorded. */
+  /** Returns undefined for table operations, rejected requests, and requests whose body was not recorded. */
   read(request: RequestRecord): ParsedRequest | undefined {
     const operation = routerOperations.get(request.operation);
-    if (operation === undefined || request.input === undefined) return undefined;
+    if (operation === undefined || request.input === undefined || wasStoppedAtEndpoint(request)) return undefined;
     if (request.status === 400 && !conditionErrors.has(request.error ?? "")) return undefined;
     try {
       const plan = this.#parse(operation, JSON.parse(request.input));

@@ -3,6 +3,7 @@
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { callsOf, type Call } from "../verdict/calls.ts";
+import { wasStoppedAtEndpoint } from "./injected-effects.ts";
 import { writeHistories, type ItemHistory } from "./item-histories.ts";
 import { withoutRepetitions } from "./repetitions.ts";
 import { RequestReader, type ParsedRequest } from "./parsed-request.ts";
@@ -32,7 +33,7 @@ export function readTraffic(
     return read === undefined ? [] : [[record, read] as const];
   }));
   const unread = records.filter((record) => writing.test(record.operation) && !parsed.has(record) &&
-    (record.status === 200 || record.status === 0 || record.status >= 500));
+    !wasStoppedAtEndpoint(record) && (record.status === 200 || record.status === 0 || record.status >= 500));
   const expiring = [...tables.values()].filter(({ timeToLive }) => timeToLive !== undefined);
   const untrackedTables = new Set([...unread.flatMap((record) => record.tables), ...expiring.map(({ name }) => name)]);
   const requests = withoutRepetitions([...parsed.values()]);

@@ -1,6 +1,6 @@
 // Computes the verdict of a drill from its traffic: call statistics, findings (detected application bugs), database
 // guarantees (such as linearizability) and the drill's assertions.
-import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ApplicationResult } from "../application.ts";
 import type { Drill } from "../drill.ts";
 import type { DrillDeps } from "../drill-deps.ts";
@@ -20,7 +20,7 @@ import type { TrafficReader } from "../traffic-reader.ts";
 import { callsOf, type Call } from "./calls.ts";
 import { checkAssertion, resultOf, checkExit, type Evidence, type AssertionResult } from "./assertions.ts";
 import { countTouched } from "./fault-effects.ts";
-import { describeTables, checkerName, isOfApplication, readWrittenItems } from "./read-back.ts";
+import { describeTables, isOfApplication, readWrittenItems } from "./read-back.ts";
 import { computeTimeline } from "./time-buckets.ts";
 import { durationText } from "../file/duration.ts";
 import { describeOverload } from "./overload.ts";

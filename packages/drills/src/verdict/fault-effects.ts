@@ -27,8 +27,9 @@ export function countTouched({ spec, processes, began, until }: LoggedFault, evi
 function touches(fault: Fault, request: RequestRecord, { tables }: EffectEvidence): boolean {
   const { operation, input = "" } = request;
   switch (fault.kind) {
-    case "answers":
-      return injectedEffect(request) === injectedEffect(fault) && (fault.operation ?? operation) === operation &&
+    case "answers": case "endpoint":
+      return injectedEffect(request) === (fault.kind === "endpoint" ? fault.effect : injectedEffect(fault)) &&
+        (fault.operation ?? operation) === operation &&
         (fault.table === undefined || request.tables.includes(fault.table)) &&
         (!namesKeys(fault) || hasKey(fault, request, tables));
     case "stale-reads":

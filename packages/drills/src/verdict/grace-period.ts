@@ -2,14 +2,14 @@
 // items, and skip the last seconds of the traffic. A drill has its recovery phase for that. A test may last only
 // milliseconds, so its recording of the traffic (observation.ts) is extended when one of these detectors would
 // otherwise have no evidence.
-import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 import { continueWithinMs, findIgnoredPages } from "../findings/ignored-page.ts";
 import { findLeftUnprocessed } from "../findings/left-unprocessed.ts";
 import { findRetriesFailingOwnCondition } from "../findings/retry-failed-own-condition.ts";
 import { ServiceClient } from "../load/service-client.ts";
 import { readTraffic } from "../traffic/traffic.ts";
-import { checkerName, describeTables } from "./read-back.ts";
+import { describeTables } from "./read-back.ts";
 
 /** The longest time that a detector gives an application, with a margin for the difference between clocks. */
 export const gracePeriodMs = continueWithinMs + 100;

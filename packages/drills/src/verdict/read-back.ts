@@ -4,12 +4,9 @@
 // verdict notes those that never succeed.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import { controlAgent, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import { checkerName, controlAgent, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ServiceClient } from "../load/service-client.ts";
 import { defineTables, type TableDescription } from "../traffic/table-definitions.ts";
-
-/** The name in the user agent of these requests. */
-export const checkerName = "judge";
 
 /** Returns false for the requests of a verdict's checks, and of a reset or a snapshot. */
 export function isOfApplication({ client }: RequestRecord): boolean {

@@ -3,9 +3,10 @@
 // is delivered to the simulated process, which injects it with the same code as a real one. The tables of a drill's
 // load do not exist here, so the leader of an unknown table is the node that leads most partitions.
 import type { DrillStep } from "@azimuth/drills/drill.ts";
-import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
+import { atTime, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { isEligible, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
+import type { FaultPeriod } from "@azimuth/faults/ramp.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { World } from "../world/world.ts";
 import { Holds, type Undo } from "./holds.ts";
@@ -61,7 +62,9 @@ export class DrillFaults {
     if (this.#stopped || names.length === 0) return undefined;
     this.counts.set(fault.kind, (this.counts.get(fault.kind) ?? 0) + 1);
     this.#world.note("drill", `begins ${standardNameOf(fault)}: ${names.join(" ")}`);
-    const undos = names.map((name) => this.#begin(fault, name, names));
+    const since = this.#world.wallNow();
+    const period = { since, ...(forMs === undefined ? {} : { until: since + forMs }) };
+    const undos = names.map((name) => this.#begin(fault, name, names, period));
     const end = (): void => {
       if (!this.#active.delete(end)) return;
       this.#world.note("drill", `ends ${standardNameOf(fault)}`);
@@ -74,7 +77,7 @@ export class DrillFaults {
     return { names, end };
   }
 
-  #begin(fault: Fault, name: string, affected: readonly string[]): Undo {
+  #begin(fault: Fault, name: string, affected: readonly string[], period: FaultPeriod): Undo {
     const world = this.#world;
     switch (fault.kind) {
       case "kill": case "stop": case "restart":
@@ -83,7 +86,7 @@ export class DrillFaults {
         return this.#holds.hold(`${name} paused`, () => world.pause(name), () => world.resume(name));
       case "cut": case "delay": case "loss": {
         const peers = this.#processesOf(fault.from).filter((peer) => !affected.includes(peer));
-        const undos = peers.flatMap((peer) => this.#degradeLink(fault, name, peer));
+        const undos = peers.flatMap((peer) => this.#degradeLink(fault, name, peer, period));
         return () => undos.forEach((undo) => undo());
       }
       case "failed-sync":
@@ -99,7 +102,7 @@ export class DrillFaults {
         return this.#holds.hold(`${name} ${fault.kind}`, set(by), set(0));
       }
       default:
-        return this.deliver(name, { id: nameOf(fault), fault, restMs: null } as DeliveredFault);
+        return this.deliver(name, { id: nameOf(fault), fault, restMs: null, ...period } as DeliveredFault);
     }
   }
 
@@ -110,18 +113,19 @@ export class DrillFaults {
     else world.crashRouter(name);
   }
 
-  #degradeLink(fault: NetworkFault, name: string, peer: string): readonly Undo[] {
+  #degradeLink(fault: NetworkFault, name: string, peer: string, period: FaultPeriod): readonly Undo[] {
     const { network } = this.#world;
     const isOneWay = fault.kind === "cut" && fault.oneWay === true;
     const directions = isOneWay ? [[name, peer]] as const : [[name, peer], [peer, name]] as const;
     return directions.map(([from, to]) => {
-      if (fault.kind !== "cut") return network.slow(from, to, () => this.#extraMs(fault));
+      if (fault.kind !== "cut") return network.slow(from, to, () => this.#extraMs(fault, period));
       return this.#holds.hold(`${from} → ${to} cut`, () => network.cut(from, to), () => network.heal(from, to));
     });
   }
 
   /** Returns the extra delay of one message. */
-  #extraMs(fault: Exclude<NetworkFault, { readonly kind: "cut" }>): number {
+  #extraMs(full: Exclude<NetworkFault, { readonly kind: "cut" }>, period: FaultPeriod): number {
+    const { fault } = atTime<"delay" | "loss">({ id: "", fault: full, restMs: null, ...period }, this.#world.wallNow());
     if (fault.kind === "delay") {
       return Math.max(0, fault.ms + (2 * this.#random.next() - 1) * (fault.jitterMs ?? 0));
     }

@@ -51,13 +51,15 @@ function servedBy({ replicas }: LoggedRequest): string {
 
 function describeOutcome({ request, spans, faults, staleRead }: Findings): DescribedWait | undefined {
   const { router, error, status, fault: faultEffect, outcome } = request;
-  const injected = faults.at(["answers"], [router]);
+  const injected = faults.at(["answers", "endpoint"], [router]);
   const plain = (kind: CauseKind, text: string): DescribedWait => ({ kind, text, faults: [] });
   if (faultEffect !== null && faultEffect !== "late") {
-    const text = faultEffect === "lost"
+    const text = faultEffect === "lost" || faultEffect === "reset"
       ? `${error === null ? "was executed" : `failed with ${error}`}, but ${router} dropped its response`
       : faultEffect === "partial" ? `had some of its items returned unprocessed by ${router}`
-      : `was rejected by ${router} with ${faultEffect} and changed nothing`;
+      : faultEffect === "silent" ? `got no response from ${router} and changed nothing`
+      : faultEffect === "no-new-connections" ? `had its new connection closed by ${router} and changed nothing`
+      : `was rejected by ${router} with ${error ?? faultEffect} and changed nothing`;
     return { kind: "injected", text: injected.length > 0 ? text : `${text} (injected fault)`, faults: injected };
   }
   if (status === 0) return plain("error", "ended after its client had disconnected");

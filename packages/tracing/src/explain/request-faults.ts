@@ -30,6 +30,7 @@ export class RequestFaults {
       if (since > request.ended || (until ?? Infinity) + lastsMs < request.began) return false;
       // A response fault (legacy name "answers") affects only some requests, and the router records which.
       if (fault.kind === "answers" && fault.disturbance.replace("partly", "partial") !== request.fault) return false;
+      if (fault.kind === "endpoint" && fault.effect !== request.fault) return false;
       return involved.has(process) && (peers === undefined || peers.some((peer) => involved.has(peer)));
     });
   }

@@ -31,9 +31,11 @@ export interface RequestState {
   faultEffect: string | null;
   /** The fault selected for this request. It also applies if the request is planned again. */
   fault: DeliveredFault<"answers">["fault"] | undefined;
+  /** The id of the `endpoint` fault that holds the request without a response. */
+  heldBy: string | undefined;
   /** Whether the active faults have counted this request. */
   isCounted: boolean;
-  /** Whether the request has been executed, and a fault holds back its response. */
+  /** Whether the request will change nothing more, and a fault holds back its response. */
   isDelayed: boolean;
 }
 
@@ -41,7 +43,7 @@ export function createRequestState(began: number): RequestState {
   return {
     began, accessKeyId: "", mentioned: [], planned: [], plan: undefined, returned: undefined, retries: 0,
     isRecognised: false, error: null, faultEffect: null, fault: undefined, isCounted: false, admitted: undefined,
-    isDelayed: false, errorMessage: undefined, segment: undefined,
+    isDelayed: false, errorMessage: undefined, segment: undefined, heldBy: undefined,
   };
 }
 

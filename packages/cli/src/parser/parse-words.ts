@@ -85,7 +85,7 @@ function explain(set: CommandSet, command: CommandDefinition, error: CommanderEr
   const hint = suggestionIn(error) ?? `See \`azimuth ${command.name} --help\``;
   if (owners.length === 0) return `Unknown option ${flag}. ${hint}`;
   return owners.length > ownersShownMax ? `${command.name} has no option ${flag}. ${hint}`
-    : `${flag} is an option of ${owners.join(" and ")}, not of ${command.name}`;
+    : `${flag} is an option of ${owners.join(", ").replace(/, ([^,]+)$/, " and $1")}, not of ${command.name}`;
 }
 
 function unknownCommand(set: CommandSet, { path, flags }: SplitWords): UsageError {

@@ -93,6 +93,7 @@ paths:
         "200": { $ref: "#/components/responses/Faults" }
         "400": { $ref: "#/components/responses/Invalid" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "409": { $ref: "#/components/responses/Conflict" }
         "502": { $ref: "#/components/responses/AgentFailed" }
   /api/heal:
     post:
@@ -565,6 +566,12 @@ components:
             properties:
               faults: { type: array, items: { $ref: "#/components/schemas/ActiveFault" } }
               problems: { $ref: "#/components/schemas/Strings" }
+              damage:
+                description: What `wipe` or `corrupt` did to each node.
+                type: array
+                items:
+                  type: object
+                  properties: { name: { type: string }, isDamaged: { type: boolean }, sentence: { type: string } }
     Processes:
       description: The state of the target's processes.
       content:
@@ -648,8 +655,8 @@ components:
       required: [kind]
       properties:
         kind:
-          enum: [kill, pause, stop, restart, cut, delay, loss, slow-disk, full-disk, failed-sync, clock-jump,
-            clock-drift, responses, endpoint, stale-reads, index-lag, pause-replication, replication-lag]
+          enum: [kill, pause, stop, restart, cut, delay, loss, slow-disk, full-disk, failed-sync, wipe, corrupt,
+            clock-jump, clock-drift, responses, endpoint, stale-reads, index-lag, pause-replication, replication-lag]
         target: { type: string, description: 'A process, a zone, or "leader of TABLE".' }
         forMs: { type: number, description: The time after which the fault ends by itself. }
         from: { type: string, description: The other side of a network fault. }
@@ -663,6 +670,7 @@ components:
           description: What happens to a request that a `responses` or `endpoint` fault selects. The members below select requests.
           enum: [late, InternalServerError, ThrottlingException, ProvisionedThroughputExceededException, partial, lost,
             silent, no-new-connections, unavailable, reset]
+        part: { enum: [value, log, database], description: What a `corrupt` fault damages. }
         operation: { type: string }
         table: { type: string }
         key: { type: string, description: "The partition key's value: a string, a number in digits, or base64." }

@@ -18,7 +18,8 @@ export function faultsPage(): string {
     table(["Kind", "Fault", "Applies to", "Default duration"], catalogEntries.map((entry) => [
       `[${code(entry.name)}](#${entry.name})`, entry.title,
       entry.eligible === "any" ? "any process" : entry.eligible.map((kind) => processNames[kind]).join(", "),
-      entry.defaultForMs === null ? "until healed" : durationText(entry.defaultForMs),
+      entry.defaultForMs === null ? "until healed"
+        : entry.defaultForMs === 0 ? "none" : durationText(entry.defaultForMs),
     ])),
     ...[...Map.groupBy(catalogEntries, ({ category }) => category)]
       .flatMap(([category, entries]) => [`## ${category}`, ...entries.flatMap(sectionOf)]),

@@ -84,7 +84,7 @@ export class Observation {
     return (this.#polls.faults = this.#polls.faults.then(() => this.#faults.poll()));
   }
 
-  /** Notes a restart that has just ended. The host agents, which inject faults, do not list it as an active fault. */
+  /** Notes a restart, wipe or corruption that has just ended. The host agents do not list it as an active fault. */
   noteRestart(spec: Fault, processes: readonly string[], began: number): void {
     const ended = this.#deps.clock.wallNow();
     this.#faults.add({ fault: describeFault(spec), spec, processes, began, ended, until: ended });

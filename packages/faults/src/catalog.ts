@@ -81,6 +81,10 @@ const replicationScope = {
   from: { ...from, help: "The region on the other side.", default: "all other regions" },
   table: { type: "string", label: "Table", help: "Affect only this global table.", default: "all" },
 } as const;
+const onNodeData = {
+  category: "Disks", eligible: ["storage-node"], injectedBy: "host-agent", defaultForMs: 0,
+} as const;
+const anyItem = { ...filter, default: "a random one" } as const;
 
 export const faultCatalog = {
   kill: defineFault({
@@ -206,6 +210,49 @@ export const faultCatalog = {
     parameters: { target },
     example: { target: "node-1" },
     describe: (fault) => `the next write to the disk of ${fault.target} fails`,
+  }),
+  wipe: defineFault({
+    ...onNodeData,
+    title: "Lost disk",
+    description: "Kills the node and deletes its data. The node returns empty, at once or after the given duration, " +
+      "and its replicas are rebuilt from the others.",
+    impact: "The same as for a crash. A partition that loses two of its three replicas is lost permanently.",
+    confirmation: "Delete all data of TARGET? This cannot be undone.",
+    parameters: { target },
+    example: { target: "az-2" },
+    describe: (fault) => `${fault.target} loses its data`,
+  }),
+  corrupt: defineFault({
+    ...onNodeData,
+    title: "Data corruption",
+    description: "Damages one stored value, or one byte of a file. The damaged replicas are replaced when a " +
+      "checksum or a scrub finds the damage; healing does not undo it.",
+    impact: "A damaged file is never served. A changed value is served by its replica until the next scrub.",
+    parameters: {
+      target,
+      part: {
+        type: "choice", label: "Part", help: "What to damage.", default: "value",
+        choices: [
+          { name: "value", help: "One attribute of an item changes, beneath valid checksums." },
+          { name: "log", help: "The node is restarted with one inverted byte in a segment of its log." },
+          { name: "database", help: "The node is restarted with one inverted byte in a RocksDB file." },
+        ],
+      },
+      table: { ...anyItem, label: "Table", help: "Change an item of this table." },
+      key: {
+        ...anyItem, label: "Partition key",
+        help: "Change an item with this partition key value: a string, a number in digits, or binary in base64.",
+      },
+      sortKey: { ...anyItem, label: "Sort key", help: "Change the item with this sort key value." },
+    },
+    example: { target: "node-2" },
+    describe: ({ target: place, part = "value" }) =>
+      `${{ value: "a stored value", log: "the log", database: "a RocksDB file" }[part]} of ${place} is corrupted`,
+    identify: (fault) => [fault.part],
+    check({ part = "value", table, key, sortKey }) {
+      if (part !== "value" && (table ?? key ?? sortKey) !== undefined) return `The ${part} has no "table" or "key".`;
+      return sortKey !== undefined && key === undefined ? '"sortKey" needs "key".' : undefined;
+    },
   }),
   "clock-jump": defineFault({
     ...inNodesAndRouters,

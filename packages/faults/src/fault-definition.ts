@@ -49,8 +49,10 @@ export interface FaultDefinition<Values = never, Declared extends ParameterTable
    * own I/O.
    */
   readonly injectedBy: "host-agent" | "target";
-  /** The duration when `forMs` is omitted. Null means until a user ends (heals) the fault. */
+  /** The duration when `forMs` is omitted. Null means until a user ends (heals) the fault, and 0 no time. */
   readonly defaultForMs: number | null;
+  /** The question that a person must answer before the fault is injected. TARGET stands for its target. */
+  readonly confirmation?: string;
   /** The parameters by name, `target` included. */
   readonly parameters: Declared;
   /** A valid set of parameters, by their standard names. */

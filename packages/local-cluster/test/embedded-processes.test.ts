@@ -20,7 +20,7 @@ function world(context: TestContext) {
     let host: ProcessHost | undefined;
     const exits: ProcessExit[] = [];
     const logFile = join(folder, name);
-    const handle = createEmbeddedProcesses(clock, (_spec, given) => (host = given))
+    const handle = createEmbeddedProcesses(clock, (_spec, given) => (host = given), () => "")
       .start({ name, zone: null, kind: "test", command: "", arguments: [], logFile }, (exit) => exits.push(exit));
     context.after(() => void handle.signal("SIGKILL"));
     clock.advance(0);

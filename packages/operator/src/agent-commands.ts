@@ -45,6 +45,14 @@ export interface HealReport {
   readonly processes: readonly ActedReport[];
 }
 
+/** The effect of `wipe` or `corrupt` on one node. */
+export interface DamageResult {
+  readonly name: string;
+  readonly isDamaged: boolean;
+  /** One sentence that says what was damaged, or why nothing was. */
+  readonly sentence: string;
+}
+
 export interface ProcessesReply {
   readonly agent: string;
   readonly run: string;

@@ -4,7 +4,7 @@
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { definitionOf, isEligible, isNetworkFault, mergeFaults } from "@azimuth/faults/fault-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
-import type { ActedReport, AgentRequest } from "./agent-commands.ts";
+import type { ActedReport, AgentRequest, DamageResult } from "./agent-commands.ts";
 import { askAgents } from "./ask-agents.ts";
 import type { ClusterStatus } from "./cluster-status.ts";
 import type { Sources } from "./collect-status.ts";
@@ -22,6 +22,8 @@ export interface FaultsReply {
   readonly faults: readonly CurrentFault[];
   /** One message for each agent that was unreachable or returned an error. */
   readonly problems: readonly string[];
+  /** After `wipe` and `corrupt`, what happened to each node. */
+  readonly damage?: readonly DamageResult[];
 }
 
 /** The response to a request to heal faults. */
@@ -48,8 +50,15 @@ export async function sendFault(deps: FaultDeps, sources: FaultSources, value: u
   const request = { method: "POST", path: "/faults", body: spec } as const;
   const { replies, problems } = await askAgents(deps.fetchJson, sources, request);
   if (replies.length === 0 && problems.length === 0) return failure(404, unknownTarget(spec.target, sources));
-  const reply: FaultsReply = { faults: mergeFaults(replies.map(faultsIn)), problems };
-  return { status: problems.length > 0 ? 502 : 200, body: reply };
+  const results = replies.flatMap((reply) => listAt(reply, "damage") as readonly DamageResult[]);
+  const damage = results.filter(({ isDamaged }) => isDamaged);
+  const failures = results.filter(({ isDamaged }) => !isDamaged).map(({ sentence }) => sentence);
+  if (damage.length === 0 && failures.length > 0) return failure(409, [...failures, ...problems].join(" "));
+  // A value needs to be changed on only one of the target's nodes, but a wipe must reach them all.
+  const all = spec.kind === "wipe" ? [...problems, ...failures] : problems;
+  const faults = mergeFaults(replies.map(faultsIn));
+  const reply: FaultsReply = { faults, problems: all, ...(damage.length > 0 && { damage }) };
+  return { status: all.length > 0 ? 502 : 200, body: reply };
 }
 
 export async function listFaults(deps: Pick<FaultDeps, "fetchJson">, sources: FaultSources): Promise<HttpReply> {
@@ -102,7 +111,8 @@ async function resolveTargets(
   };
   // The agents also have processes that are neither node nor router.
   if (definitionOf(spec.kind).eligible === "any" && !targetsLeader) return spec;
-  const targeted = processesIn(target);
+  // Each node knows whether it leads the partition of a chosen item.
+  const targeted = spec.kind === "corrupt" && spec.key !== undefined && targetsLeader ? places : processesIn(target);
   if (targeted.length === 0) return unknownTarget(target, sources);
   const affected = targeted.filter(({ kind }) => isEligible(spec.kind, kind)).map(({ name }) => name);
   if (affected.length === 0) {

@@ -27,6 +27,7 @@ export function faultForm(picture, { kinds, chosen, target, choose, close }) {
     .map(([name, parameter]) => field(parameter.label, inputOf(picture, kind, { name, parameter, target })));
   const advanced = fields(true);
   const isEndless = kind.defaultForMs === null;
+  const isBrief = kind.defaultForMs === 0;
   const onsubmit = (/** @type {any} */ event) => {
     close();
     submit(event, kind);
@@ -39,9 +40,10 @@ export function faultForm(picture, { kinds, chosen, target, choose, close }) {
         ...kinds.filter(({ category }) => category === label).map(({ name, title }) =>
           element("option", { value: name, selected: name === chosen }, title)))))),
     ...fields(undefined),
-    field("Duration", element("select", { key: isEndless ? "endless" : "timed", name: "seconds" },
-      ...durations.filter(([seconds]) => seconds > 0 || isEndless).map(([value, label]) =>
-        element("option", { value: String(value), selected: value === 30 }, label)))),
+    field("Duration", element("select", { key: isBrief ? "brief" : isEndless ? "endless" : "timed", name: "seconds" },
+      isBrief ? element("option", { value: "0", selected: true }, "none") : null,
+      ...durations.filter(([seconds]) => chosen !== "corrupt" && (seconds > 0 || isEndless)).map(([value, label]) =>
+        element("option", { value: String(value), selected: value === 30 && !isBrief }, label)))),
     element("button", { key: "submit", class: "primary", type: "submit" }, "Inject fault"),
     element("p", { key: "description", class: "quiet whole-row" }, kind.description),
     advanced.length === 0 ? null
@@ -96,6 +98,7 @@ function submit(event, kind) {
     fault[name] = "min" in parameter ? Number(fields[name]) : parameter.type === "boolean" ? true : fields[name];
   }
   if (fields.seconds !== "0") fault.forMs = Number(fields.seconds) * 1000;
+  if (kind.confirmation !== undefined && !confirm(kind.confirmation.replace("TARGET", () => `${fault.target}`))) return;
   void act("faults", fault, kind.title);
 }
 

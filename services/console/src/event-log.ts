@@ -72,7 +72,7 @@ const eventsMax = 2_000;
 const faultsMax = 1_000;
 const snapshotsMax = 40;
 /** The faults that cause a failover. */
-const failoverFaults: readonly FaultKind[] = ["kill", "pause", "stop", "cut", "failed-sync"];
+const failoverFaults: readonly FaultKind[] = ["kill", "pause", "stop", "cut", "failed-sync", "wipe"];
 /** How long after the failover traffic still counts towards the incident. */
 const trafficAfterMs = 3_000;
 /** The states of a process that is down. "silent" is not one, because a starting process does not respond yet. */
@@ -154,7 +154,7 @@ export class EventLog {
       .find((seen) => seen.fault.id === id && seen.fault.since >= since && seen.fault.since < ended);
     if (known === undefined) {
       const seen = this.#begin({ ...rest, until: ended }, ended);
-      if (fault.kind !== "restart") this.#noteEnd(seen.fault, ended);
+      if (fault.kind !== "restart" && fault.kind !== "corrupt") this.#noteEnd(seen.fault, ended);
     } else if (known.ended === null) {
       this.#end(known, ended);
     } else {

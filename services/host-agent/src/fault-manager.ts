@@ -50,7 +50,7 @@ const endedFaultsMax = 1_000;
 
 /** The state in which a process fault keeps its process. */
 const stateAfter: { readonly [Kind in FaultKind]?: ProcessState } =
-  { kill: "killed", pause: "paused", stop: "stopped" };
+  { kill: "killed", pause: "paused", stop: "stopped", wipe: "killed" };
 
 export class FaultManager {
   readonly #deps: FaultManagerDeps;
@@ -111,7 +111,7 @@ export class FaultManager {
     return this.#ended;
   }
 
-  /** Remembers a fault that ends now. A restart is never active, and appears only here. */
+  /** Remembers a fault that ends now. A restart or a corruption is never active, and appears only here. */
   remember({ fault, processes, since }: Pick<EndedFault, "fault" | "processes" | "since">): void {
     const ended = this.#deps.clock.wallNow();
     this.#ended.push({ id: nameOf(fault), fault, processes, since, ended });

@@ -21,10 +21,11 @@ import type { Fault } from "@azimuth/faults/fault.ts";
 import { nameOf } from "@azimuth/faults/fault-names.ts";
 import {
   isNames, isNetworkAction, isProcessAction, isTarget, missingTarget,
-  type ActedReport, type AgentReport, type HealReport, type ProcessAction, type ProcessesReply,
+  type ActedReport, type AgentReport, type DamageResult, type HealReport, type ProcessAction, type ProcessesReply,
 } from "@azimuth/operator/agent-commands.ts";
 import { failure, type FetchJson, type HttpHandler, type HttpReply, type HttpRequest } from "@azimuth/operator/http.ts";
 import type { Manifest } from "./agent-arguments.ts";
+import { damageNode, type DataFault } from "./disk-faults.ts";
 import { FaultManager, deliveredFaultsMax } from "./fault-manager.ts";
 import type { ProcessSpec } from "./processes.ts";
 import { readFaultRequest, type FaultRequest } from "./read-fault-request.ts";
@@ -171,10 +172,31 @@ class Agent implements HostAgent {
     const read = readFaultRequest(body, this.list().map(({ name, zone }) =>
       ({ name, zone, hasAdminServer: this.#adminOf.get(name) !== undefined })));
     if (read.kind === "rejected") return read.reply;
-    const rejection = await this.#inject(read.request);
-    if (rejection !== undefined) return rejection;
-    const id = nameOf(read.request.fault);
-    return { status: 200, body: { faults: this.#manager.list().filter((fault) => fault.id === id) } };
+    const { fault } = read.request;
+    const active = () => this.#manager.list().filter(({ id }) => id === nameOf(fault));
+    if (fault.kind === "wipe" || fault.kind === "corrupt") {
+      const damage = await this.#damage(fault, read.request);
+      return { status: 200, body: { faults: active(), damage } };
+    }
+    return await this.#inject(read.request) ?? { status: 200, body: { faults: active() } };
+  }
+
+  async #damage(fault: DataFault, request: FaultRequest): Promise<readonly DamageResult[]> {
+    const since = this.#deps.clock.wallNow();
+    const deps = {
+      ...this.#deps, supervisor: this.#supervisor,
+      adminAddressOf: (name: string) => this.#adminAddressOf(name), revive: (name: string) => this.#revive(name),
+    };
+    const results = await Promise.all(request.names.map((name) => damageNode(deps, name, fault)));
+    const names = results.filter(({ isDamaged }) => isDamaged).map(({ name }) => name);
+    if (names.length === 0) return results;
+    if (fault.kind === "corrupt") {
+      this.#manager.remember({ fault, processes: names, since });
+    } else {
+      await this.#manager.begin({ ...request, names, forMs: request.forMs || null }, since);
+      if (request.forMs === 0) await this.#manager.end(nameOf(fault));
+    }
+    return results;
   }
 
   async #inject(request: FaultRequest): Promise<HttpReply | undefined> {

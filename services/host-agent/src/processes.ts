@@ -41,9 +41,14 @@ export interface ProcessHandle {
   signal(signal: Signal): boolean;
 }
 
+/** The part of a storage node's data that a fault destroys or damages. */
+export type DiskDamage = "everything" | "log" | "database";
+
 export interface Processes {
   /** False on Windows, which has no SIGSTOP and SIGCONT. */
   readonly canPause: boolean;
   /** Starts a process. `exited` is called exactly once, and never before `start` has returned. */
   start(spec: ProcessSpec, exited: (exit: ProcessExit) => void): ProcessHandle;
+  /** Damages the data of a storage node that is down, and says how. Throws an Error that says why it could not. */
+  damageDisk(spec: ProcessSpec, damage: DiskDamage): string;
 }

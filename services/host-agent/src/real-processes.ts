@@ -8,6 +8,7 @@ import { dirname } from "node:path";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { outputTailBytesMax, lastErrorLineIn } from "./last-stderr-line.ts";
 import type { ProcessExit, Processes, ProcessHandle, ProcessSpec } from "./processes.ts";
+import { damageDirectory } from "./real-node-disk.ts";
 
 /** How long to wait for stderr to close after an exit. A child of the process may hold the pipe open. */
 const stderrCloseMs = 200;
@@ -19,7 +20,7 @@ interface Child {
 }
 
 export function createRealProcesses(): Processes {
-  return { canPause: process.platform !== "win32", start };
+  return { canPause: process.platform !== "win32", start, damageDisk: damageDirectory };
 }
 
 function start(spec: ProcessSpec, exited: (exit: ProcessExit) => void): ProcessHandle {

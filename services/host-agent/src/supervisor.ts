@@ -40,6 +40,8 @@ export interface Supervisor {
   resume(name: string): Promise<void>;
   stop(name: string): Promise<void>;
   restart(name: string): Promise<void>;
+  /** Kills or stops the process, and runs `work` before any other command can start it again. */
+  whileDown<Result>(name: string, ending: "kill" | "stop", work: (spec: ProcessSpec) => Result): Promise<Result>;
   /** Adds a process in the state "stopped", or replaces the spec with which a known one is next started. */
   adopt(spec: ProcessSpec): void;
   /** Stops the process and forgets it. */
@@ -58,7 +60,7 @@ interface Entry {
   /** The state that the next exit leads to, set by the command that causes it. */
   endsAs: "exited" | "killed" | "stopped";
   waiters: (() => void)[];
-  queue: Promise<void>;
+  queue: Promise<unknown>;
   restartTimer: Timer | undefined;
   /** The number of consecutive early crashes after the first one, which is the exponent of the backoff. */
   failures: number;
@@ -94,7 +96,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
   };
 
   /** Runs commands on one process in the order they came. */
-  const enqueue = (name: string, command: (entry: Entry) => Promise<void>): Promise<void> => {
+  const enqueue = <Result>(name: string, command: (entry: Entry) => Promise<Result>): Promise<Result> => {
     const entry = entryOf(name);
     const result = entry.queue.then(() => command(entry));
     entry.queue = result.catch(() => undefined);
@@ -180,6 +182,12 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     restart: (name) => enqueue(name, async (entry) => {
       await stop(entry);
       await launch(entry);
+    }),
+    whileDown: (name, ending, work) => enqueue(name, async (entry) => {
+      await (ending === "kill" ? kill(entry) : stop(entry));
+      // The automatic restart of a crashed process has just been cancelled.
+      if (entry.state === "exited") setState(entry, "killed");
+      return work(entry.spec);
     }),
     adopt,
     dismiss: (name) => enqueue(name, async (entry) => {

@@ -26,6 +26,7 @@ export function createFakeProcesses(): FakeProcesses {
   };
   return {
     signals, started, environments, deaf, end, canPause: true,
+    damageDisk: ({ name }, damage) => `${damage} is damaged while ${alive.has(name) ? "running" : "down"}`,
     start(spec, exited) {
       started.push(spec.name);
       environments.set(spec.name, spec.environment ?? {});

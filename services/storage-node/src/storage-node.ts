@@ -62,6 +62,7 @@ import {
 import { requestSplit, type SplitResponse, type SplitRequest } from "./split-request.ts";
 import { createControl, type Control } from "./control.ts";
 import { createControlMembership, type ControlMembership } from "./control-membership.ts";
+import { corruptValue, type CorruptFault, type CorruptResult } from "./scrub/corrupt-value.ts";
 import { createDiskGuard, spaceTopic, type DiskGuard } from "./disk-guard.ts";
 import { obtainNodeNumber } from "./founding.ts";
 import { heatOf, type NodeHeat } from "./heat.ts";
@@ -145,6 +146,8 @@ export interface StorageNode {
   noteArchiveEncrypted(done: (failure: string | undefined) => void): void;
   /** Returns the replica counts of every node, according to this node's map. */
   copies(): readonly NodeCopies[];
+  /** Changes one stored value on this node only, as an injected fault. */
+  corrupt(fault: CorruptFault, done: (result: CorruptResult) => void): void;
   /** Transfers leaderships to other nodes where possible, and ignores instructions meanwhile. */
   drain(done: () => void): void;
   stop(done: () => void): void;
@@ -549,6 +552,14 @@ class NodeProcess implements StorageNode {
 
   copies(): readonly NodeCopies[] {
     return copiesOfNodes(this.#follower);
+  }
+
+  corrupt(fault: CorruptFault, done: (result: CorruptResult) => void): void {
+    const { engine, clock, random } = this.#deps;
+    const partitions = [...this.#partitions()]
+      .filter(({ descriptor }) => this.#opened?.host.status(descriptor.partition)?.initialised === true);
+    const tables = [...this.#follower.tables()];
+    corruptValue({ engine, random: random.split(`corrupt/${clock.now()}`), partitions, tables }, fault, done);
   }
 
   drain(done: () => void): void {

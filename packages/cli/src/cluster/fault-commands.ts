@@ -9,7 +9,8 @@ import type { Where } from "../where.ts";
 import { connect, errorOf, type ClusterClient, type Response } from "./cluster-client.ts";
 
 export type FaultCommand =
-  | { readonly kind: "inject"; readonly specs: readonly FaultSpec[]; readonly where: Where }
+  /** `question` must be answered with yes, if there is a terminal to ask it at. */
+  | { readonly kind: "inject"; readonly specs: readonly FaultSpec[]; readonly question?: string; readonly where: Where }
   | { readonly kind: "list-faults"; readonly json: boolean; readonly where: Where }
   | { readonly kind: "heal-all"; readonly where: Where };
 
@@ -20,7 +21,12 @@ interface Outcome {
 }
 
 export async function runFaultCommand(context: CommandContext, command: FaultCommand): Promise<void> {
-  const { text, isFailure } = await execute(connect(context, command.where), command, context.now);
+  const cluster = connect(context, command.where);
+  if (command.kind === "inject" && command.question !== undefined && context.ask !== undefined) {
+    const reply = await context.ask(`${command.question} [y/N] `);
+    if (!/^y(es)?$/i.test(reply.trim())) throw new CommandError("Nothing was changed.");
+  }
+  const { text, isFailure } = await execute(cluster, command, context.now);
   if (isFailure) throw new CommandError(text);
   context.print(`${text}\n`);
 }
@@ -33,7 +39,8 @@ async function execute(cluster: ClusterClient, command: FaultCommand, now: () =>
       for (const spec of command.specs) {
         const response = await cluster.injectFault(spec);
         // A fault that ends immediately is not listed in the response.
-        outcomes.push(outcomeOf(response, linesOf(response), `${describeFault(spec)}.`));
+        const lines = [...textsAt(response.body, "damage", "sentence"), ...linesOf(response)];
+        outcomes.push(outcomeOf(response, lines, `${describeFault(spec)}.`));
       }
       return { text: outcomes.map(({ text }) => text).join("\n"), isFailure: outcomes.some((one) => one.isFailure) };
     }

@@ -80,7 +80,8 @@ export async function runOnCluster(context: CommandContext, command: ProcessComm
 function faultCommand(entry: CatalogEntry, prefix: string): CommandDefinition<ProcessCommand | FaultCommand> {
   const { name, legacyName, title, description, impact, defaultForMs, parameters: { target } } = entry;
   const [first = "", ...rest] = description.split(/(?<=\.) /);
-  const forDefault = defaultForMs === null ? "until it is healed" : durationText(defaultForMs);
+  const forDefault = defaultForMs === null ? "until it is healed"
+    : defaultForMs === 0 ? "at once" : durationText(defaultForMs);
   const everywhere = target?.required ? "" : ` (default: ${target?.default})`;
   return {
     name: `${prefix}${name}`,
@@ -94,11 +95,12 @@ function faultCommand(entry: CatalogEntry, prefix: string): CommandDefinition<Pr
     flags: {
       ...Object.fromEntries(flagParameters(entry).map(([key, parameter]) => [kebabCase(key), flagOf(parameter)])),
       for: { value: "DURATION", description: `End the fault after this time, such as 30s (default: ${forDefault})` },
+      ...(entry.confirmation && { yes: { short: "y", description: "Do not ask for confirmation at a terminal" } }),
       ...whereFlags,
     },
     examples: [
       [faultExample(entry, prefix), title],
-      [`${faultExample(entry, prefix)} --for 30s`, "The same for 30 seconds"],
+      ...name === "corrupt" ? [] : [[`${faultExample(entry, prefix)} --for 30s`, "The same for 30 seconds"] as const],
     ],
     parse: ({ flags, args }) => parseInjection(entry, flags, joinLeaders(args)),
     run: runOnCluster,
@@ -153,7 +155,8 @@ function parseInjection(
     if (parsed.kind === "invalid") throw new UsageError(withFlagNames(entry, parsed.message));
     return parsed.spec;
   });
-  return { kind: "inject", specs, where: parseWhere(common) };
+  const question = flags["yes"] === true ? undefined : entry.confirmation?.replace("TARGET", () => targets.join(", "));
+  return { kind: "inject", specs, ...(question && { question }), where: parseWhere(common) };
 }
 
 /** Replaces the JSON members that a message of `parseFault` quotes with their flags. */

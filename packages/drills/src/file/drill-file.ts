@@ -120,7 +120,7 @@ function readStep(fields: Fields): DrillStep {
   });
   const parsed = parseFault({ ...details, ...ramps, kind, ...(forMs === undefined ? {} : { forMs }) });
   if (parsed.kind === "invalid") throw fields.error("fault", withoutFullStop(parsed.message));
-  if (forMs === undefined && kind !== "restart" && kind !== "failed-sync") {
+  if (forMs === undefined && !["restart", "failed-sync", "wipe", "corrupt"].includes(kind)) {
     throw fields.error("fault", `say how long the fault "${kind}" lasts, such as "for: 10s"`);
   }
   return { atMs, fault: parsed.spec };

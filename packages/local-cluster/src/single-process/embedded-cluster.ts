@@ -58,7 +58,7 @@ export async function runEmbeddedCluster(directory: string, cluster: LocalCluste
   try {
     const agent = await startAgent({
       log, scope, clock: clockWithin(scope, clock), fetchJson: calls.fetchJson,
-      processes: createEmbeddedProcesses(clock, createServiceRunner(storage, calls)),
+      processes: createEmbeddedProcesses(clock, createServiceRunner(storage, calls), storage.damageDisk),
       readManifest() {
         const latest = readLocalCluster(directory) ?? cluster;
         storage.keepOnly(latest.nodes.map((node) => node.name));

@@ -15,9 +15,12 @@ import { EmbeddedScope } from "./embedded-scope.ts";
 /** Starts the service of a spec on a host. */
 export type RunService = (spec: ProcessSpec, host: ProcessHost) => void;
 
-export function createEmbeddedProcesses(clock: Clock, runService: RunService): Processes {
+export function createEmbeddedProcesses(
+  clock: Clock, runService: RunService, damageDisk: Processes["damageDisk"],
+): Processes {
   return {
     canPause: true,
+    damageDisk,
     start(spec, exited) {
       try {
         return startEmbedded({ clock, runService }, spec, exited);

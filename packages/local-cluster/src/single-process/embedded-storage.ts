@@ -3,6 +3,8 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
+import type { Processes } from "@azimuth/host-agent/processes.ts";
+import { damageDirectory } from "@azimuth/host-agent/real-node-disk.ts";
 import { openRealStorage, type NodeStorage, type StorageOptions } from "@azimuth/storage-node/process/real-storage.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import { withFileFaults } from "@azimuth/storage/faulty-disk.ts";
@@ -19,6 +21,7 @@ export interface EmbeddedStorage {
   ): void;
   /** Discards the in-memory disks of all other nodes. It is called when cluster.json has changed. */
   keepOnly(names: readonly string[]): void;
+  readonly damageDisk: Processes["damageDisk"];
 }
 
 /** `clock` must not belong to a node's scope, because a database is closed after its node has ended. */
@@ -30,6 +33,7 @@ export function createDirectoryStorage(clock: Clock): EmbeddedStorage {
       openFiles: (fileOptions) => filesWithin(scope, createRealFiles(fileOptions)),
     }, (storage) => scope.run(() => done(storage))),
     keepOnly: () => undefined,
+    damageDisk: damageDirectory,
   };
 }
 
@@ -81,6 +85,11 @@ export function createMemoryStorage(clock: Clock): EmbeddedStorage {
     },
     keepOnly(names) {
       for (const name of disksByName.keys()) if (!names.includes(name)) disksByName.delete(name);
+    },
+    damageDisk({ name }, damage) {
+      if (damage !== "everything") throw new Error("its data is in memory, and has no files to corrupt");
+      disksByName.delete(name);
+      return "its data is deleted";
     },
   };
 }

@@ -2,7 +2,7 @@
 // tolerate them, so that one good replica of everything always remains; until then they wait. Other faults could delay
 // that indefinitely, so after a while they are suspended until the cluster is fully replicated.
 import type { Random } from "@azimuth/foundation/random.ts";
-import { scanFrames } from "@azimuth/storage/log-format.ts";
+import { damageLog } from "./disk-damage.ts";
 import type { FaultKind } from "./fault-plan.ts";
 import { isFullyReplicated } from "../checks/health.ts";
 import type { Undo } from "./holds.ts";
@@ -72,7 +72,7 @@ export class Attrition {
       const [name] = random.pick(nodes);
       const start = keepDown(name);
       if (kind === "lose-disk") world.loseDisk(name);
-      if (kind === "lose-disk" || this.#damageLog(name)) {
+      if (kind === "lose-disk" || damageLog(world, name, random)) {
         this.#pending = undefined;
         this.#isDamaged = true;
         return injected(kind, name, start);
@@ -81,29 +81,6 @@ export class Attrition {
     }
     if (world.time.now() - since >= waitMsMax) this.#pending = undefined;
     else world.time.after(pollPeriodMs, () => this.#maybeDestroy());
-  }
-
-  /**
-   * Flips a byte that was synced. It spares the very last append (a record and perhaps the header of its file),
-   * because recovery cannot tell whether that was ever synced. Returns false when the log has nothing else.
-   */
-  #damageLog(name: string): boolean {
-    const { world, random } = this.#parts;
-    const disk = world.nodes.get(name)?.disk;
-    if (disk === undefined) return false;
-    const files = disk.names().filter((file) => file.startsWith("log-0")).map((file) => {
-      const bytes = disk.content(file) ?? new Uint8Array(0);
-      const frames = scanFrames(bytes, 0).items.filter(({ kind }) => kind === "frame");
-      const lastAppendAt = frames.length > 1 ? frames.at(-1)?.offset : 0;
-      return { file, bytes: bytes.length, frames: frames.length, lastAppendAt };
-    });
-    while (files.length > 0 && files.at(-1)?.frames === 0) files.pop();
-    if (files.length === 0) return false;
-    const chosen = random.pick(files);
-    const bytes = chosen === files.at(-1) ? (chosen.lastAppendAt ?? 0) : chosen.bytes;
-    if (bytes === 0) return false;
-    world.flipLogByte(name, chosen.file, random.integer(bytes));
-    return true;
   }
 
   #isReplicated(): boolean {

@@ -9,6 +9,7 @@ import { isEligible, nameOf, standardNameOf } from "@azimuth/faults/fault-names.
 import type { FaultPeriod } from "@azimuth/faults/ramp.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { World } from "../world/world.ts";
+import { damageDatabase, damageLog, damageValue } from "./disk-damage.ts";
 import { Holds, type Undo } from "./holds.ts";
 
 type NetworkFault = Extract<Fault, { readonly kind: "cut" | "delay" | "loss" }>;
@@ -72,7 +73,8 @@ export class DrillFaults {
       ended?.();
     };
     this.#active.add(end);
-    if (fault.kind === "restart") time.after(restartMs, end);
+    const isBrief = fault.kind === "restart" || fault.kind === "corrupt" || (fault.kind === "wipe" && !forMs);
+    if (isBrief) time.after(restartMs, end);
     else if (forMs !== undefined) time.after(forMs, end);
     return { names, end };
   }
@@ -82,6 +84,8 @@ export class DrillFaults {
     switch (fault.kind) {
       case "kill": case "stop": case "restart":
         return this.#holds.hold(`${name} down`, () => this.#setPower(name, "off"), () => this.#setPower(name, "on"));
+      case "wipe": case "corrupt":
+        return this.#damage(fault, name);
       case "pause":
         return this.#holds.hold(`${name} paused`, () => world.pause(name), () => world.resume(name));
       case "cut": case "delay": case "loss": {
@@ -104,6 +108,19 @@ export class DrillFaults {
       default:
         return this.deliver(name, { id: nameOf(fault), fault, restMs: null, ...period } as DeliveredFault);
     }
+  }
+
+  #damage(fault: Extract<Fault, { readonly kind: "wipe" | "corrupt" }>, name: string): Undo {
+    const world = this.#world;
+    if (fault.kind === "corrupt" && (fault.part ?? "value") === "value") {
+      damageValue(world, name, fault, () => {});
+      return () => {};
+    }
+    const start = this.#holds.hold(`${name} down`, () => world.crashNode(name), () => world.startNode(name));
+    if (fault.kind === "wipe") world.loseDisk(name);
+    else if (fault.part === "log") damageLog(world, name, this.#random);
+    else damageDatabase(world, name);
+    return start;
   }
 
   #setPower(name: string, to: "on" | "off"): void {

@@ -10,9 +10,9 @@ import type { Trace, TraceFault } from "../trace-types.ts";
 const aftermathMs = 2000;
 
 const pastByKind: { readonly [Kind in FaultKind]?: string } =
-  { kill: "was killed", pause: "was paused", stop: "was stopped", restart: "was restarted" };
+  { kill: "was killed", pause: "was paused", stop: "was stopped", restart: "was restarted", wipe: "was wiped" };
 /** The kinds of fault that make a process unreachable. */
-export const outages: readonly FaultKind[] = ["kill", "pause", "stop", "restart", "failed-sync", "cut"];
+export const outages: readonly FaultKind[] = ["kill", "pause", "stop", "restart", "failed-sync", "cut", "wipe"];
 
 export class RequestFaults {
   readonly #periods: readonly FaultPeriod[];

@@ -5,7 +5,9 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
 import { processActions } from "@azimuth/operator/agent-commands.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
-import { endFaults, sendFault, tablesLedIn, type FaultDeps, type FaultSources } from "@azimuth/operator/send-fault.ts";
+import {
+  endFaults, sendFault, tablesLedIn, type FaultDeps, type FaultSources, type FaultsReply,
+} from "@azimuth/operator/send-fault.ts";
 import { awaitLeaders } from "./await-cluster.ts";
 import { ControlError } from "./control-error.ts";
 import type { Observations } from "./observations.ts";
@@ -35,7 +37,15 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
     const spec = observations.all.at(-1)?.seeded(parsed.spec) ?? parsed.spec;
     const tables = tablesLedIn(spec);
     if (tables.length > 0) await awaitLeaders(deps, tables);
-    return observed(spec.kind === "restart" ? spec.target : undefined, () => sendFault(deps, sources, spec));
+    return observed(spec.kind === "restart" ? spec.target : undefined, async () => {
+      const began = clock.wallNow();
+      const reply = await sendFault(deps, sources, spec);
+      const { faults, damage = [] } = reply.body as FaultsReply;
+      const names = damage.map(({ name }) => name);
+      const hasEnded = names.length > 0 && faults.length === 0;
+      if (hasEnded) for (const each of observations.all) each.noteRestart(spec, names, began);
+      return reply;
+    });
   };
   const act = (action: string): Route => async (body) => {
     if (action === "heal") checkHeal(body);

@@ -8,6 +8,7 @@ import { openEncryptedArchive } from "@azimuth/archive/real-buckets.ts";
 import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { faultsRoute } from "@azimuth/faults/faults-route.ts";
 import { createFaultyClock } from "@azimuth/faults/faulty-clock.ts";
+import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import type { AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import type { PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
@@ -21,6 +22,7 @@ import { withDiskFaults } from "@azimuth/storage/faulty-disk.ts";
 import { NodeTracer } from "@azimuth/tracing/recording/node-tracer.ts";
 import { createRealSpanRecorder } from "@azimuth/tracing/recording/real-span-recorder.ts";
 import { parseNodeArguments } from "../arguments.ts";
+import type { CorruptResult } from "../scrub/corrupt-value.ts";
 import { nodeRequestIn, unreadableNodeAction, type NodeResponse } from "../node-request.ts";
 import { splitRequestIn, unreadableSplit, type SplitResponse } from "../split-request.ts";
 import { createNodeMetrics } from "../node-metrics.ts";
@@ -124,6 +126,13 @@ function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: Pro
       new Promise<{ status: number; json: unknown }>((resolve) => {
         node.drain(() => resolve({ status: 200, json: { drained: true } }));
       }),
+    "POST /corrupt": async ({ readJson }: AdminRequest) => {
+      const parsed = parseFault(await readJson());
+      const fault = parsed.kind === "valid" ? parsed.spec : undefined;
+      if (fault?.kind !== "corrupt") return { status: 400, json: { error: "the body must be a `corrupt` fault" } };
+      const result = await new Promise<CorruptResult>((resolve) => node.corrupt(fault, resolve));
+      return { status: "error" in result ? 409 : 200, json: result };
+    },
     "GET /nodes": () => ({ status: 200, json: { nodes: node.copies() } }),
     "POST /nodes": ({ query }: AdminRequest) =>
       new Promise<NodeResponse>((resolve) => {

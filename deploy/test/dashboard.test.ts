@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { createPrometheusMetrics } from "@azimuth/foundation/metrics.ts";
-import { createLazyMetrics } from "@azimuth/operator/agent-metrics.ts";
+import { createLazyMetrics } from "@azimuth/operator/hosting/agent-metrics.ts";
 import { createRouterMetrics } from "@azimuth/request-router/metrics/router-metrics.ts";
 import { root } from "./compose-file.ts";
 

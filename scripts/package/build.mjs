@@ -24,6 +24,7 @@ const programs = {
   "storage-node": "services/storage-node/src/main.ts",
   "request-router": "services/request-router/src/main.ts",
   "function-thread": "packages/aws-services/src/lambda/functions/real-function-thread.ts",
+  gateway: "services/request-router/src/gateway/main.ts",
   console: "services/console/src/main.ts",
   "single-process": "packages/local-cluster/src/single-process/main.ts",
   "keep-cluster": "packages/cli/src/keep-cluster.ts",

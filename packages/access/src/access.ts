@@ -2,11 +2,13 @@
 // DynamoDB and for the other services, the audit trail behind both, and the services that manage them (IAM, STS,
 // CloudTrail, KMS).
 import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
+import type { Lifecycle } from "@azimuth/aws-protocol/lifecycle.ts";
 import type { ServiceGate } from "@azimuth/aws-protocol/service-request.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Envelopes } from "@azimuth/iam/kms/data-keys.ts";
 import { awsApis } from "@azimuth/model/aws-apis.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
+import type { RegionLinks } from "@azimuth/regions/region-links.ts";
 import type { AuthenticatorDeps } from "./authentication/authenticate.ts";
 import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
 import { createKms } from "./kms/kms-service.ts";
@@ -14,6 +16,7 @@ import { withTableKeys } from "./kms/table-keys.ts";
 import { createCloudTrail } from "./trail/cloudtrail.ts";
 import { dynamoDbAudit } from "./trail/dynamodb-audit.ts";
 import { TrailWriter } from "./trail/trail-writer.ts";
+import { createAccountReplication, rejectChangeOfCopy } from "./account/account-replication.ts";
 import { AccountStore, type AccountStoreDeps } from "./account/account-store.ts";
 import { createIam, createSts } from "./iam/iam-and-sts.ts";
 import { Authorizer } from "./authorization/authorizer.ts";
@@ -36,6 +39,8 @@ export interface AccessDeps extends AccountStoreDeps, StrictDeps {
   /** The event history that all routers share. If undefined, each router keeps its own in memory. */
   readonly history?: ObjectStore | undefined;
   readonly envelopes?: Envelopes;
+  /** The links over which the regions share the first one's credentials. Absent: each keeps its own. */
+  readonly accountLinks?: RegionLinks | undefined;
 }
 
 export interface Access {
@@ -43,12 +48,13 @@ export interface Access {
   readonly gate: Gate;
   readonly serviceGate: ServiceGate;
   readonly services: readonly AwsService[];
+  readonly replication: Lifecycle;
 }
 
 const dynamoDb = { api: awsApis.dynamoDb, audit: dynamoDbAudit };
 
 export function createAccess(deps: AccessDeps): Access {
-  const { clock, follower, region, accountId, isEnforced } = deps;
+  const { clock, follower, region, accountId, isEnforced, accountLinks } = deps;
   const random = deps.random.split("access");
   const accountStore = new AccountStore({ ...deps, random });
   const authorizer = new Authorizer(region);
@@ -59,8 +65,11 @@ export function createAccess(deps: AccessDeps): Access {
     ({ request, accessKeyId, identity: identity ?? accountStore.copy.root, now });
   const parts = { ...deps, random, accountStore, authorizer, tables, senderOf };
   const trail = new TrailWriter(parts);
-  const noteKeyUse = createKeyUsage(parts);
+  const [firstRegion = region] = accountLinks?.regions ?? [];
+  // The next copy from the first region would undo a use that a further region has recorded.
+  const noteKeyUse = firstRegion === region ? createKeyUsage(parts) : () => undefined;
   return {
+    replication: accountLinks === undefined ? {} : createAccountReplication(parts, accountLinks),
     authentication: {
       findKey(accessKeyId, token) {
         const { keys } = accountStore.copy;
@@ -81,6 +90,7 @@ export function createAccess(deps: AccessDeps): Access {
       senderOf,
       authorize(sender, call) {
         if (isEnforced) for (const need of servicePermissions(call, tables)) authorizer.require(sender, need);
+        if (firstRegion !== region) rejectChangeOfCopy(call, firstRegion);
       },
       completed(sender, call, result) {
         noteKeyUse(sender, call.service.api.signingName);

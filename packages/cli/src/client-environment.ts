@@ -1,13 +1,15 @@
 // Builds the output of `azimuth env`, which points AWS tools at the local cluster. Settings for the real AWS (a
 // profile, a session, a proxy) would take precedence over an endpoint and a key, so the shell script clears them.
 // Services that the cluster does not provide keep their AWS endpoints, unless `allServices` is set.
-import { endpointVariables } from "@azimuth/operator/endpoint-variables.ts";
+import { endpointVariables, regionVariables } from "@azimuth/operator/endpoint-variables.ts";
 import { conflictingVariables } from "@azimuth/operator/programs/application-environment.ts";
+import type { RegionEndpoint } from "@azimuth/operator/regions/region-sources.ts";
 import type { Credentials } from "@azimuth/local-cluster/local-files.ts";
 
 export interface ClientCluster {
   readonly endpoint: string;
   readonly region: string;
+  readonly regions?: readonly RegionEndpoint[] | undefined;
   /** The access key; undefined if authentication is off, in which case AWS tools still need some key to sign with. */
   readonly credentials: Credentials | undefined;
 }
@@ -18,7 +20,7 @@ export interface EnvironmentOptions {
 
 /** Returns the variables to set, by name. */
 export function clientVariables(
-  { endpoint, region, credentials }: ClientCluster, { allServices = false }: EnvironmentOptions = {},
+  { endpoint, region, regions, credentials }: ClientCluster, { allServices = false }: EnvironmentOptions = {},
 ): Readonly<Record<string, string>> {
   return {
     ...endpointVariables(endpoint),
@@ -27,6 +29,7 @@ export function clientVariables(
     AWS_SECRET_ACCESS_KEY: credentials?.secretAccessKey ?? "any",
     AWS_REGION: region,
     AWS_DEFAULT_REGION: region,
+    ...regionVariables(regions),
   };
 }
 

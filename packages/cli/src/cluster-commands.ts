@@ -4,6 +4,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { authorityFile } from "@azimuth/foundation/tls/real-certificates.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
+import { allNodesOf } from "@azimuth/operator/regions/region-sources.ts";
 import { clientEnvironment, clientVariables } from "./client-environment.ts";
 import { CommandError } from "./command-error.ts";
 import { jsonText, type CommandContext } from "./context.ts";
@@ -103,7 +104,9 @@ function startedText(
   },
 ): string {
   const mode = `${cluster.singleProcess ? ", in one process" : ""}${cluster.inMemory ? ", in memory" : ""}`;
-  const lines = [`Azimuth is running: ${cluster.nodes.length} storage nodes in 3 zones${mode} (${seconds} s).`];
+  const size = cluster.regions === undefined ? `${cluster.nodes.length} storage nodes in 3 zones`
+    : `${allNodesOf(cluster).length} storage nodes in ${cluster.regions.length} regions of 3 zones`;
+  const lines = [`Azimuth is running: ${size}${mode} (${seconds} s).`];
   const checkPort = (what: string, given: number | undefined, preferred: number, actual: number): void => {
     if (given === undefined && actual !== preferred) lines.push(`Port ${preferred} is taken, so ${what} uses another.`);
   };
@@ -116,9 +119,11 @@ function startedText(
 }
 
 function summaryJson({ cluster, credentials, alreadyRan }: StartedCluster, directory: string): object {
-  const { endpoint, region, console } = cluster;
+  const { endpoint, region, regions, console } = cluster;
   const endpoints = [endpoint, ...otherEndpointsOf(cluster.ports)];
-  return { endpoint, endpoints, region, console, credentials: credentials ?? null, directory, wasRunning: alreadyRan };
+  return {
+    endpoint, endpoints, region, regions, console, credentials: credentials ?? null, directory, wasRunning: alreadyRan,
+  };
 }
 
 function summaryText(
@@ -142,12 +147,14 @@ function summaryText(
   const openPorts = cluster.tls?.isStrict === true ? ""
     : "  admin ports accept calls from this machine without a certificate, including calls that stop nodes\n" +
       "              or read the root key; to require one, stop the cluster and start it with --strict-tls\n";
-  const others = otherEndpointsOf(cluster.ports).map((url) => `\n              ${url}`);
+  const [first, ...further] = (cluster.regions ?? []).map(({ name, endpoint }) => `${endpoint}   only ${name}`);
+  const others = [first ?? [], otherEndpointsOf(cluster.ports), further].flat().map((url) => `\n              ${url}`);
+  const served = first === undefined ? `region ${cluster.region}` : "all regions, by the region in the signature";
   for (const [id, port] of Object.entries(savedOptions(cluster).vpcEndpoints ?? {})) {
     others.push(`\n              http://${localHost}:${port}   ${id}`);
   }
   return `
-  endpoint    ${cluster.endpoint}   region ${cluster.region}${others.join("")}
+  endpoint    ${cluster.endpoint}   ${served}${others.join("")}
   console     ${cluster.console}${login}
 ${keys}${encrypted}  for HTTPS   ${trusted}
 ${openPorts}

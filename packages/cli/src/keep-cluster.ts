@@ -72,10 +72,7 @@ async function execute(verb: string, value: unknown): Promise<unknown> {
   }
   if (verb === "faults") return listAt(done(await listFaults({ fetchJson }, sources)), "faults");
   if (verb === "heal" && value === undefined) return void done(await endFaults({ fetchJson }, sources));
-  const members = [...cluster.nodes, ...cluster.routers];
-  const { agents } = cluster;
-  const options = { agents, members, action: verb, target: value, timeoutMs: actMs };
-  return void done(await actOnProcesses(fetchJson, options));
+  return void done(await actOnProcesses(fetchJson, { ...sources, action: verb, target: value }));
 }
 
 async function explore(request: SearchRequest): Promise<unknown> {

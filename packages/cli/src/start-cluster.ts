@@ -5,7 +5,7 @@ import type { CurrentFault, FaultInput } from "@azimuth/faults/fault.ts";
 import { controlClient } from "./library/control-client.ts";
 import { activeFault, dataMethods, requestFaultMethods } from "./library/control-methods.ts";
 import type { DataMethods, RequestFaultMethods } from "./library/control-types.ts";
-import { startKeptCluster } from "./library/keeper.ts";
+import { clientOptionsByRegion, startKeptCluster } from "./library/keeper.ts";
 
 /** The options of `azimuth start`, in camel case. */
 export interface StartClusterOptions {
@@ -21,6 +21,10 @@ export interface StartClusterOptions {
   readonly routers?: number;
   /** The AWS region in ARNs; us-east-1 by default. */
   readonly region?: string;
+  /** Several regions for global tables, such as `["us-east-1", "us-west-2"]`. A directory remembers them. */
+  readonly regions?: string | readonly string[];
+  /** The round-trip time in milliseconds between all regions, or as in "us-east-1:us-west-2=60"; AWS's by default. */
+  readonly regionRtt?: number | string;
   /** Set to false to accept every request without checking its signature. */
   readonly auth?: boolean;
   /**
@@ -174,18 +178,23 @@ export interface Verdict {
   }[];
 }
 
+/** The options for `new DynamoDBClient(…)`. */
+export interface ClientOptions {
+  readonly endpoint: string;
+  readonly region: string;
+  readonly credentials: ClusterCredentials;
+}
+
 export interface Cluster extends DataMethods, RequestFaultMethods {
-  /** The URL of the DynamoDB endpoint: `http://127.0.0.1:port`. */
+  /** The URL of the DynamoDB endpoint: `http://127.0.0.1:port`. It serves every region, by the request's signature. */
   readonly endpoint: string;
   readonly region: string;
   /** The root access key. With `auth: false` any other key works too. */
   readonly credentials: ClusterCredentials;
   /** The options for `new DynamoDBClient(cluster.clientOptions)`. */
-  readonly clientOptions: {
-    readonly endpoint: string;
-    readonly region: string;
-    readonly credentials: ClusterCredentials;
-  };
+  readonly clientOptions: ClientOptions;
+  /** The client options of each region, with its own endpoint: `new DynamoDBClient(cluster.regions["us-west-2"])`. */
+  readonly regions: Readonly<Record<string, ClientOptions>>;
   /** The URL of the web console. */
   readonly console: string;
   /** The URL of the control API, which the console serves. */
@@ -194,7 +203,7 @@ export interface Cluster extends DataMethods, RequestFaultMethods {
   readonly directory: string;
   /**
    * Kills the target, as a power loss would. A target is a zone (az-1 to az-3), a node (node-1), a router (router-1),
-   * or the node that leads a table ("leader of Orders").
+   * the node that leads a table ("leader of Orders"), a region (us-west-2), or a part of one (us-west-2/az-1).
    */
   kill(target: string): Promise<void>;
   /** Restarts the target, whatever state it is in. */
@@ -242,7 +251,7 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<C
   const stop = (): Promise<void> => (stopped ??= keeper.end());
   return {
     endpoint, region, credentials, console: controlUrl, controlUrl, directory,
-    clientOptions: { endpoint, region, credentials },
+    clientOptions: { endpoint, region, credentials }, regions: clientOptionsByRegion(facts),
     kill: inject("kill"), restart: inject("restart"), pause: inject("pause"), resume: act("resume"),
     cut: (target, options) => fault({ ...options, kind: "cut", target }),
     delay: (target, ms, options) => fault({ ...options, kind: "delay", target, ms }),

@@ -101,8 +101,9 @@ function depsBy(outside: OutsideDeps, api: ClusterApi): AdminDeps {
 async function untilRunning(clock: Clock, { status }: Pick<ClusterApi, "status">): Promise<readonly string[]> {
   const giveUpAt = clock.now() + startMsMax;
   for (;;) {
-    const { nodes = [], routers = [] } = await status();
-    const missing = [...nodes, ...routers].filter(({ state }) => state !== "running");
+    const { nodes = [], routers = [], regions = [] } = await status();
+    const missing = [...nodes, ...regions.slice(1).flatMap((region) => region.nodes), ...routers]
+      .filter(({ state }) => state !== "running");
     if (missing.length === 0) return [];
     if (clock.now() >= giveUpAt) return missing.map(({ name, state }) => `${name} has not restarted: it is ${state}.`);
     await sleep(clock, pollMs);

@@ -14,10 +14,10 @@ import { isOfAnotherUser } from "./tls/real-caller.ts";
 import { acceptMembers, isFromMember, lacksCertificate } from "./tls/real-ports.ts";
 import type { PortTls } from "./tls/tls-flags.ts";
 
-/** The response of a route: JSON, or text that is sent unchanged. */
+/** The response of a route: JSON, or text or bytes that are sent unchanged. */
 export type AdminResponse =
   | { readonly status: number; readonly json: unknown }
-  | { readonly status: number; readonly text: string; readonly contentType: string };
+  | { readonly status: number; readonly text: string | Uint8Array; readonly contentType: string };
 
 export interface AdminRequest {
   readonly query: URLSearchParams;
@@ -25,6 +25,8 @@ export interface AdminRequest {
   readonly mayKnowSecrets: () => Promise<boolean>;
   /** Reads the JSON body, which is undefined if empty. An invalid body ends the route with an error response. */
   readonly readJson: () => Promise<unknown>;
+  /** Reads the body as it is. It is absent in a call that has no connection. */
+  readonly readBytes?: (bytesMax: number) => Promise<Uint8Array>;
 }
 
 /** The routes, keyed by "GET /path" or "POST /path". */
@@ -79,7 +81,10 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
       const { socket } = request;
       const mayKnowSecrets = async (): Promise<boolean> => isFromMember(request)
         || (isOnThisMachine(socket.remoteAddress, { host, origin }) && !(await isOfAnotherUser(socket)));
-      return route({ query: new URLSearchParams(search), mayKnowSecrets, readJson: () => readJson(request) });
+      return route({
+        query: new URLSearchParams(search), mayKnowSecrets, readJson: () => readJson(request),
+        readBytes: (bytesMax) => readBytes(request, bytesMax),
+      });
     };
     whenRunning(scope).then(respond)
       .catch((error: unknown): AdminResponse => {
@@ -113,17 +118,22 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
   return server;
 }
 
-async function readJson(request: IncomingMessage): Promise<unknown> {
+async function readBytes(request: IncomingMessage, bytesMax: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     length += chunk.length;
-    if (length > bodyBytesMax) throw new RouteError(413, `the document is longer than ${bodyBytesMax} bytes`);
+    if (length > bytesMax) throw new RouteError(413, `the document is longer than ${bytesMax} bytes`);
     chunks.push(chunk);
   }
-  if (length === 0) return undefined;
+  return Buffer.concat(chunks);
+}
+
+async function readJson(request: IncomingMessage): Promise<unknown> {
+  const body = await readBytes(request, bodyBytesMax);
+  if (body.length === 0) return undefined;
   try {
-    return JSON.parse(Buffer.concat(chunks).toString("utf8"));
+    return JSON.parse(body.toString("utf8"));
   } catch {
     throw new RouteError(400, "the document is not JSON");
   }

@@ -91,8 +91,13 @@ async function checkReadiness(fetchJson: FetchJson, cluster: LocalCluster): Prom
   if (!(await servesRequests(fetchJson, cluster, credentials))) {
     return { kind: "waiting", for: "the control plane to respond" };
   }
+  for (const { name: region, endpoint } of cluster.regions?.slice(1) ?? []) {
+    const isServing = await servesRequests(fetchJson, { endpoint, region }, credentials);
+    if (!isServing) return { kind: "waiting", for: `the region ${region} to respond` };
+  }
   const status = await statusOf(fetchJson, cluster);
-  const { partitions, others } = status;
+  const { others, regions = [status] } = status;
+  const partitions = regions.flatMap((region) => region.partitions);
   const leaderless = partitions.filter(({ leader }) => leader === null).length;
   if (leaderless > 0) return { kind: "waiting", for: `a leader of ${leaderless} of ${partitions.length} partitions` };
   const consoleHealth = await fetchJson(`${cluster.console}/health`, { timeoutMs: queryTimeoutMs, isPublic: true });
@@ -111,7 +116,8 @@ async function rootCredentials(fetchJson: FetchJson, router: string): Promise<Cr
 
 /** Sends ListTables, which the leader of the control plane serves only after it has confirmed its leadership. */
 async function servesRequests(
-  fetchJson: FetchJson, { endpoint, region }: LocalCluster, rootKey: Credentials | undefined,
+  fetchJson: FetchJson, { endpoint, region }: Pick<LocalCluster, "endpoint" | "region">,
+  rootKey: Credentials | undefined,
 ): Promise<boolean> {
   const credentials = rootKey ?? { accessKeyId: "any", secretAccessKey: "any" };
   const result = await sendSigned(fetchJson, { endpoint, region, credentials }, {
@@ -121,21 +127,21 @@ async function servesRequests(
   return result.kind === "ok";
 }
 
-function statusOf(fetchJson: FetchJson, { cluster, nodes, routers, agents }: LocalCluster): Promise<ClusterStatus> {
-  return collectStatus(fetchJson, { cluster, nodes, routers, agents, timeoutMs: statusMs }, Date.now());
+function statusOf(fetchJson: FetchJson, cluster: LocalCluster): Promise<ClusterStatus> {
+  return collectStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, Date.now());
 }
 
 /**
  * Returns a fingerprint that changes whenever a starting cluster makes progress. Replaying a log is progress. Ordinary
  * writes are not: the routers write heartbeats, which would keep a start that cannot succeed waiting forever.
  */
-export function progressOf({ nodes, routers, partitions }: ClusterStatus): string {
-  return JSON.stringify([
+export function progressOf(status: ClusterStatus): string {
+  return JSON.stringify((status.regions ?? [status]).map(({ nodes, routers, partitions }) => [
     [...nodes, ...routers].map(({ state, since, revision }) => [state, since, revision]),
     partitions.map(({ group, leader, replicas }) => [
       group, leader, replicas.map(({ applied, lastIndex }) => (lastIndex - applied > backlogMin ? applied : null)),
     ]),
-  ]);
+  ]));
 }
 
 function silentNodes({ nodes }: ClusterStatus): readonly string[] {

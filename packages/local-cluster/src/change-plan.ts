@@ -46,8 +46,9 @@ function planned(cluster: LocalCluster, nodes: readonly Member[], nodePorts: rea
   const ports = { ...cluster.ports, nodes: nodePorts };
   const membersOf = (kind: string): string =>
     kind === "console" ? formatMembers(nodes) : membersFlag(nodes, (index) => localAddress(nodePorts[index]?.grpc));
-  const processes = cluster.processes.map((process): ProcessSpec =>
-    ({ ...process, arguments: withFlags(process.arguments, { "--members": membersOf(process.kind) }) }));
+  const isElsewhere = ({ region = cluster.region }: ProcessSpec): boolean => region !== cluster.region;
+  const processes = cluster.processes.map((process): ProcessSpec => (isElsewhere(process)
+    ? process : { ...process, arguments: withFlags(process.arguments, { "--members": membersOf(process.kind) }) }));
   return { ...cluster, nodes, ports, nodesPerZone: nodesPerZoneOf(nodes), heldPorts: allPorts(ports), processes };
 }
 

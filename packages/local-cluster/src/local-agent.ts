@@ -4,12 +4,13 @@ import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { join, parse } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import type { ProcessAction, ProcessesReply } from "@azimuth/operator/agent-commands.ts";
+import type { AgentReport, ProcessAction, ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { compileCache, processEnvironment, programArguments } from "./installation.ts";
 import { agentName, readLocalCluster, tlsFolder, writePid } from "./local-files.ts";
 import { tlsFlag, type LocalCluster } from "./local-plan.ts";
+import { regionAgentName } from "./region-plan.ts";
 
 const queryTimeoutMs = 1_000;
 const actionTimeoutMs = 30_000;
@@ -38,6 +39,20 @@ export async function agentReport(fetchJson: FetchJson, cluster: LocalCluster): 
     if (result.reason === "ECONNREFUSED" || performance.now() > deadline) return undefined;
     await wait(pollMs);
   }
+}
+
+/** Returns the processes of all agents that respond, each with the cluster as seen from its agent, for `askAgent`. */
+export async function allProcesses(
+  fetchJson: FetchJson, cluster: LocalCluster,
+): Promise<readonly (AgentReport & { readonly owner: LocalCluster })[]> {
+  const main = (await agentReport(fetchJson, cluster))?.processes ?? [];
+  const further = await Promise.all((cluster.regionAgents ?? []).map(async ({ region, listen }) => {
+    const owner = { ...cluster, agents: [listen] };
+    const isRunning = main.some(({ name, state }) => name === regionAgentName(region) && state === "running");
+    const report = isRunning ? await agentReport(fetchJson, owner) : undefined;
+    return (report?.processes ?? []).map((process) => ({ ...process, owner }));
+  }));
+  return [...main.map((process) => ({ ...process, owner: cluster })), ...further.flat()];
 }
 
 /** Sends a command to the agent. Returns an error message, or undefined on success. */

@@ -20,13 +20,14 @@ import { lockDirectory } from "./directory-lock.ts";
 import { keyFileOf, nodeFolders, rejectEncryptionInMemory, settleKeyOfStart } from "./local-key.ts";
 import { root } from "./installation.ts";
 import { killOrphans } from "./orphans.ts";
-import { agentReport, askAgent, fetchJsonOf, spawnAgent } from "./local-agent.ts";
+import { agentReport, allProcesses, askAgent, fetchJsonOf, spawnAgent } from "./local-agent.ts";
 import {
   agentName, forgetInMemoryData, makeDirectory, readLocalCluster, tlsFolder, writeCredentials, writeLocalCluster,
   type Credentials,
 } from "./local-files.ts";
 import { localTopology, planLocalCluster, type LocalCluster } from "./local-plan.ts";
 import { choosePorts } from "./local-ports.ts";
+import { checkRegionsOfStart, furtherRegionsOf, withFirstRegion } from "./region-plan.ts";
 import { savedOptions, withRememberedOptions } from "./saved-options.ts";
 import { ClusterError, lowSpaceWarning, explainFileError, ProcessEnded, StartLogs } from "./start-failure.ts";
 
@@ -95,6 +96,7 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
       else if (options.keyFile !== undefined) rejectEncryptionInMemory(last);
       settleKeyOfStart(options);
       rejectAccountChange(options, last);
+      checkRegionsOfStart(directory, options, last);
       if (last === undefined || report === undefined) return await startAfresh(options, last);
       const nodes = report.processes.filter(({ kind }) => kind === "storage-node");
       const repaired = nodes.every(({ state }) => state === "exited") ? undefined
@@ -137,7 +139,10 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
       "before others can reach the cluster, run `azimuth replace-root-key`.");
   }
   const variables = parseFlags(inheritedFlags, [], process.env);
-  const merged = withRememberedOptions(options, last);
+  const merged = withRememberedOptions(withFirstRegion(options), last);
+  if (options.regions !== undefined && last !== undefined && last.inMemory !== true && last.region !== merged.region) {
+    options.notify?.(`The data of ${last.region} in this directory becomes the first region, ${merged.region}.`);
+  }
   const isStrict = variables["strict-tls"] !== "" || merged.strictTls === true;
   const strictSignatures = variables["strict-signatures"] || merged.strictSignatures;
   const inherited = { certificate: variables["tls-cert"], hasLogin: variables.login !== "" };
@@ -155,7 +160,7 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
   for (let tries = 1; ; tries++) {
     const { ports, release } = await choosePorts({
       endpoint: options.port, console: options.consolePort, nodes: nodes.length, routers: routers.length,
-      last: last?.ports, anyFree: options.freePorts === true,
+      last: last?.ports, anyFree: options.freePorts === true, furtherRegions: furtherRegionsOf(merged),
       more: Object.values(options.vpcEndpoints ?? {}).map(Number),
     });
     try {
@@ -191,7 +196,7 @@ async function launch(cluster: LocalCluster, options: StartOptions): Promise<Ser
   const { directory } = options;
   writeLocalCluster(directory, cluster);
   ensureAuthority(tlsFolder(directory));
-  const logs = new StartLogs(directory, [agentName, ...cluster.processes.map(({ name }) => name)]);
+  const logs = new StartLogs(directory, [agentName, ...processNamesOf(cluster)]);
   const embedded = await options.embed?.(cluster).catch(({ message }: Error) => {
     throw new ProcessEnded("The agent did not start", logs.path(agentName), message);
   });
@@ -199,7 +204,7 @@ async function launch(cluster: LocalCluster, options: StartOptions): Promise<Ser
   const fetchJson = embedded?.fetchJson ?? fetchJsonOf(directory);
   return untilServed(fetchJson, cluster, options, async () => {
     if (agent?.ended === true) throw logs.failure(agentName, "see below");
-    const processes = (await agentReport(fetchJson, cluster))?.processes ?? [];
+    const processes = await allProcesses(fetchJson, cluster);
     // The agent restarts a crashed process, which would fail in the same way.
     const exited = processes.find(({ state, starts }) => state === "exited" || starts > 1);
     if (exited === undefined) return;
@@ -216,21 +221,21 @@ async function launch(cluster: LocalCluster, options: StartOptions): Promise<Ser
 async function repairRunning(
   fetchJson: FetchJson, options: StartOptions, cluster: LocalCluster,
 ): Promise<StartedCluster | undefined> {
-  const logs = new StartLogs(options.directory, cluster.processes.map(({ name }) => name));
+  const logs = new StartLogs(options.directory, processNamesOf(cluster));
   const repaired = new Set<string>();
   const began = performance.now();
   const repair = async (isServed: boolean): Promise<void> => {
     const keepsFaults = isServed || performance.now() - began < faultGraceMs;
-    for (const { name, kind, state, lastExit, cutFrom } of (await agentReport(fetchJson, cluster))?.processes ?? []) {
+    for (const { name, kind, state, lastExit, cutFrom, owner } of await allProcesses(fetchJson, cluster)) {
       if (!keepsFaults && cutFrom.length > 0) {
         repaired.add(name);
-        await askAgent(fetchJson, cluster, "heal", name);
+        await askAgent(fetchJson, owner, "heal", name);
       }
       const isNeeded = state === "exited" || (kind === "request-router" && !isServed) || !keepsFaults;
       if (state === "running" || !isNeeded) continue;
       if (state === "exited" && repaired.has(name)) throw logs.failure(name, lastExit ?? "");
       repaired.add(name);
-      await askAgent(fetchJson, cluster, state === "paused" ? "resume" : "start", name);
+      await askAgent(fetchJson, owner, state === "paused" ? "resume" : "start", name);
     }
   };
   try {
@@ -241,6 +246,10 @@ async function repairRunning(
     if (error instanceof ProcessEnded && error.lostPort) return undefined;
     throw error;
   }
+}
+
+function processNamesOf({ processes, regionAgents = [] }: LocalCluster): readonly string[] {
+  return [...processes, ...regionAgents.flatMap((agent) => agent.processes)].map(({ name }) => name);
 }
 
 type Service = Pick<StartedCluster, "credentials" | "silent">;

@@ -5,7 +5,8 @@ import {
 } from "node:fs";
 import { join, resolve } from "node:path";
 import { keepToOwner, makeFolders } from "@azimuth/foundation/real-folders.ts";
-import { archiveFolder, type LocalCluster } from "./local-plan.ts";
+import { regionNamesOf } from "@azimuth/operator/regions/region-sources.ts";
+import { archiveFolder, archivePath, type LocalCluster } from "./local-plan.ts";
 
 export interface Credentials {
   readonly accessKeyId: string;
@@ -50,8 +51,10 @@ export function makeDirectory(directory: string): void {
 
 export function writeLocalCluster(directory: string, cluster: LocalCluster): void {
   makeFolders(join(directory, "logs"));
-  makeFolders(join(directory, archiveFolder));
-  keepToOwner(join(directory, archiveFolder));
+  for (const region of ["", ...regionNamesOf(cluster).slice(1)]) {
+    makeFolders(archivePath(directory, region));
+    keepToOwner(archivePath(directory, region));
+  }
   const temporary = `${clusterFile(directory)}.new`;
   writeFileSync(temporary, `${JSON.stringify(cluster, undefined, 2)}\n`);
   renameSync(temporary, clusterFile(directory));
@@ -90,9 +93,14 @@ export function forgetPids(directory: string): void {
   rmSync(join(directory, "pids"), { recursive: true, force: true });
 }
 
+/** Returns the folders of the further regions of the last start. */
+export function regionFolders(directory: string): readonly string[] {
+  return regionNamesOf(readLocalCluster(directory) ?? {}).slice(1).map((region) => join(directory, region));
+}
+
 /** Deletes what is left on disk of the data of an in-memory cluster that has stopped. */
 export function forgetInMemoryData(directory: string): void {
-  for (const path of [join(directory, archiveFolder), credentialsFile(directory)]) {
+  for (const path of [join(directory, archiveFolder), credentialsFile(directory), ...regionFolders(directory)]) {
     rmSync(path, { recursive: true, force: true });
   }
 }
@@ -108,6 +116,7 @@ export function deleteLocalCluster(directory: string): readonly string[] {
   const isOurs = (name: string): boolean =>
     /^((cluster\.json|key-reference)(\.new)?|credentials|tls(\.new-\w+)?|pids|logs|archive|node-\d+|lock-\d+)$/
       .test(name);
+  for (const folder of regionFolders(directory)) rmSync(folder, { recursive: true, force: true });
   for (const name of readdirSync(directory).filter(isOurs)) rmSync(join(directory, name), { recursive: true });
   const ignoring = join(directory, ".gitignore");
   if (existsSync(ignoring) && readFileSync(ignoring, "utf8") === ignoreAll) rmSync(ignoring);

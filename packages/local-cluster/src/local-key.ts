@@ -6,6 +6,7 @@ import {
   KeyProblem, makeClusterKey, readClusterKey, referredFile, replaceFile,
 } from "@azimuth/storage/encryption/real-cluster-key.ts";
 import { hasDataKey, readDataKey } from "@azimuth/storage/encryption/real-data-key.ts";
+import { regionFolders } from "./local-files.ts";
 import { keyReference, type LocalCluster } from "./local-plan.ts";
 import { ClusterError } from "./start-failure.ts";
 
@@ -68,7 +69,8 @@ export function settleKey({ directory, keyFile, notify }: KeySpec): void {
 
 /** Returns the data folders of all nodes, including those that removed nodes left behind. */
 export function nodeFolders(directory: string): readonly string[] {
-  return readdirSync(directory).filter((name) => /^node-\d+$/.test(name)).map((name) => join(directory, name));
+  return [directory, ...regionFolders(directory).filter((folder) => existsSync(folder))].flatMap((folder) =>
+    readdirSync(folder).filter((name) => /^node-\d+$/.test(name)).map((name) => join(folder, name)));
 }
 
 function hasKey(directory: string): boolean {

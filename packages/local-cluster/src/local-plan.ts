@@ -5,10 +5,14 @@ import { join } from "node:path";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
 import type { ProcessSpec } from "@azimuth/host-agent/processes.ts";
 import { defaultZones, nodesPerZoneOf, planRegion, type RegionTopology } from "@azimuth/model/topology.ts";
-import type { Member } from "@azimuth/operator/members.ts";
+import { formatMembers, type Member } from "@azimuth/operator/members.ts";
 import { clusterOptions, optionDefaults, type ClusterOptions } from "@azimuth/operator/options.ts";
+import type { RegionalMembers, RegionEndpoint } from "@azimuth/operator/regions/region-sources.ts";
 import { processEnvironment, programArguments } from "./installation.ts";
-import { membersOf, serviceSpecs, type Deployment, type ServiceSpec } from "./process-specs.ts";
+import {
+  consoleSpec, gatewaySpec, membersOf, serviceSpecs, type Deployment, type ServiceSpec,
+} from "./process-specs.ts";
+import { furtherTopology, regionAgentName } from "./region-plan.ts";
 
 export const localHost = "127.0.0.1";
 const everyHost = "0.0.0.0";
@@ -23,7 +27,13 @@ export interface RouterPorts {
   readonly http: number;
 }
 
+/** The ports of a region after the first. */
+export interface RegionPorts extends Pick<LocalPorts, "endpoint" | "agent" | "routerHttp" | "nodes"> {
+  readonly region: string;
+}
+
 export interface LocalPorts {
+  /** The usual endpoint: the first router's, or the gateway's if there are several regions. */
   readonly endpoint: number;
   readonly console: number;
   readonly agent: number;
@@ -32,6 +42,9 @@ export interface LocalPorts {
   readonly moreRouters?: readonly RouterPorts[];
   /** One pair for each node. */
   readonly nodes: readonly { readonly grpc: number; readonly http: number }[];
+  /** The first router's endpoint, and the ports of the further regions, if there are several regions. */
+  readonly firstRegion?: number;
+  readonly furtherRegions?: readonly RegionPorts[];
 }
 
 export interface PlanInput {
@@ -61,7 +74,7 @@ export interface Inherited {
 }
 
 /** The contents of cluster.json. */
-export interface LocalCluster {
+export interface LocalCluster extends RegionalMembers {
   readonly version: 1;
   readonly cluster: string;
   /** Identifies this start. An agent that reports another value belongs to another cluster. */
@@ -82,13 +95,19 @@ export interface LocalCluster {
   readonly endpoint: string;
   readonly console: string;
   readonly routerHttp: string;
+  /** The agent that supervises `processes`, and then those of `regionAgents`. */
   readonly agents: readonly string[];
-  /** The nodes and routers, with the addresses of their admin APIs. */
-  readonly nodes: readonly Member[];
-  readonly routers: readonly Member[];
   readonly ports: LocalPorts;
   /** All ports of the cluster, which the agent reserves while a process is down. */
   readonly heldPorts: readonly number[];
+  readonly processes: readonly ProcessSpec[];
+  /** The further regions that have a process of their own, in which an agent runs their services. */
+  readonly regionAgents?: readonly RegionAgent[];
+}
+
+export interface RegionAgent {
+  readonly region: string;
+  readonly listen: string;
   readonly processes: readonly ProcessSpec[];
 }
 
@@ -106,6 +125,24 @@ export function planLocalCluster(input: PlanInput): LocalCluster {
   const { ports, topology, options } = input;
   const deployment = deploymentOf(input);
   const specs = serviceSpecs(deployment);
+  const further = (ports.furtherRegions ?? []).map((own) => ({ ...own, specs: furtherSpecs(input, own) }));
+  const furtherServices = further.flatMap((region) => region.specs);
+  const regions = regionEndpointsOf(input);
+  const regionAgents = isSingleProcess(options) ? [] : further.map(({ region, agent, specs: own }): RegionAgent => (
+    { region, listen: localAddress(agent), processes: own.map((spec) => processOf(input, spec, true)) }));
+  const members = {
+    agents: [localAddress(ports.agent), ...regionAgents.map(({ listen }) => listen)],
+    nodes: membersOf(specs.filter(isNode)),
+    routers: membersOf([...specs, ...furtherServices].filter((spec) => !isNode(spec))),
+    ...(regions && { regions, furtherNodes: membersOf(furtherServices.filter(isNode)) }),
+  };
+  const listen = `${options.shared ? everyHost : localHost}:${ports.console}`;
+  const services = [
+    ...specs.map((spec) => ({ ...spec, ...(regions && { region: topology.name }) })),
+    ...(isSingleProcess(options) ? furtherServices : []),
+    ...(regions === undefined ? [] : [gatewaySpec(endpointAddress(options, ports.endpoint), regions)]),
+    consoleSpec({ ...members, listen, cluster: input.cluster, plan: join(input.directory, "cluster.json") }),
+  ];
   const received = clusterOptions.filter(({ name, processes }) =>
     processes.length > 0 && deployment.options[name] !== undefined);
   return {
@@ -125,12 +162,14 @@ export function planLocalCluster(input: PlanInput): LocalCluster {
     endpoint: `http://${localAddress(ports.endpoint)}`,
     console: `http://${localAddress(ports.console)}`,
     routerHttp: localAddress(ports.routerHttp),
-    agents: [deployment.console.agent],
-    nodes: membersOf(specs.filter(({ kind }) => kind === "storage-node")),
-    routers: membersOf(specs.filter(({ kind }) => kind === "request-router")),
+    ...members,
     ports,
     heldPorts: allPorts(ports),
-    processes: specs.map((spec) => processOf(input, spec)),
+    processes: [
+      ...services.map((spec) => processOf(input, spec, isSingleProcess(options))),
+      ...regionAgents.map(({ region }) => regionProcess(input, region)),
+    ],
+    ...(regionAgents.length > 0 && { regionAgents }),
   };
 }
 
@@ -151,11 +190,16 @@ export function allPorts(ports: LocalPorts): readonly number[] {
   return [
     ports.console, ports.agent, ...routerPortsOf(ports).flatMap(({ endpoint, http }) => [endpoint, http]),
     ...ports.nodes.flatMap(({ grpc, http }) => [grpc, http]),
+    ...(ports.furtherRegions === undefined ? [] : [ports.endpoint]),
+    ...(ports.furtherRegions ?? []).flatMap(({ endpoint, agent, routerHttp, nodes }) =>
+      [endpoint, agent, routerHttp, ...nodes.flatMap(({ grpc, http }) => [grpc, http])]),
   ];
 }
 
-export function routerPortsOf({ endpoint, routerHttp, moreRouters = [] }: LocalPorts): readonly RouterPorts[] {
-  return [{ endpoint, http: routerHttp }, ...moreRouters];
+/** Returns the ports of the first region's routers. */
+export function routerPortsOf(ports: Omit<LocalPorts, "console">): readonly RouterPorts[] {
+  const { endpoint, firstRegion, routerHttp, moreRouters = [] } = ports;
+  return [{ endpoint: firstRegion ?? endpoint, http: routerHttp }, ...moreRouters];
 }
 
 /** Returns the URLs of all routers but the first. */
@@ -167,12 +211,53 @@ export function tlsFlag(tls: PortTls | undefined): readonly string[] {
   return tls?.folder === undefined ? [] : [tls.isStrict ? "--strict-tls" : "--tls", tls.folder];
 }
 
-function deploymentOf({ cluster, run, topology, options, ports, directory }: PlanInput): Deployment {
+/** Returns the folder in which a region keeps its backups without `--archive`. `region` is "" for the first. */
+export function archivePath(directory: string, region = ""): string {
+  return join(directory, region, archiveFolder);
+}
+
+function isNode({ kind }: ServiceSpec): boolean {
+  return kind === "storage-node";
+}
+
+function endpointAddress({ shared }: ClusterOptions, port = 0): string {
+  return `${shared ? everyHost : "localhost"}:${port}`;
+}
+
+function regionEndpointsOf({ topology, ports }: PlanInput): readonly RegionEndpoint[] | undefined {
+  return ports.furtherRegions && [{ region: topology.name, endpoint: ports.firstRegion }, ...ports.furtherRegions]
+    .map(({ region: name, endpoint }) => ({ name, endpoint: `http://${localAddress(endpoint)}` }));
+}
+
+/** Returns the flags by which routers find those of the other regions. */
+function regionArguments({ topology, ports }: PlanInput): readonly string[] {
+  if (ports.furtherRegions === undefined) return [];
+  const regions = [
+    { topology, ports }, ...ports.furtherRegions.map((own) => ({ topology: furtherTopology(own.region), ports: own })),
+  ];
+  const routers = regions.flatMap((region) => region.topology.routers.map(({ name }, index) =>
+    ({ name, zone: null, http: localAddress(routerPortsOf(region.ports)[index]?.http) })));
+  return [
+    "--all-regions", regions.map((region) => region.topology.name).join(","), "--all-routers", formatMembers(routers),
+    "--gateway-port", String(ports.endpoint),
+  ];
+}
+
+function furtherSpecs(input: PlanInput, ports: RegionPorts): readonly ServiceSpec[] {
+  return serviceSpecs(deploymentOf(input, ports)).map((spec) => ({ ...spec, region: ports.region }));
+}
+
+/** Returns the deployment of the first region, or of a `further` one. */
+function deploymentOf(input: PlanInput, further?: RegionPorts): Deployment {
+  const { cluster, run, directory } = input;
+  const [topology, ports] = further ? [furtherTopology(further.region), further] : [input.topology, input.ports];
+  const options = further ? { ...input.options, vpcEndpoints: undefined } : input.options;
   // One partition is enough where all nodes share a machine: more cost more per write, and a hot one is split. Where
   // limits are enforced, the nodes derive the number from the table's capacity.
   const partitionsPerTable = options.partitionsPerTable ?? (options.capacity === "enforce" ? undefined : 1);
+  const archive = archivePath(directory, further?.region);
   const defaultArchive = options.archive !== undefined ? []
-    : ["--bucket", `${defaultArchiveBucket}=${join(directory, archiveFolder)}`, "--archive", defaultArchiveBucket];
+    : ["--bucket", `${defaultArchiveBucket}=${archive}`, "--archive", defaultArchiveBucket];
   const routerPorts = routerPortsOf(ports);
   return {
     cluster, instance: run, topology,
@@ -182,20 +267,17 @@ function deploymentOf({ cluster, run, topology, options, ports, directory }: Pla
       data: join(directory, topology.nodes[index]?.name ?? ""),
     }),
     locateRouter: (index) => ({
-      listen: `${options.shared ? everyHost : "localhost"}:${routerPorts[index]?.endpoint ?? 0}`,
+      listen: endpointAddress(options, routerPorts[index]?.endpoint),
       http: localAddress(routerPorts[index]?.http),
     }),
     storageArguments: ["--key-reference", keyReference(directory), ...defaultArchive],
-    console: {
-      listen: `${options.shared ? everyHost : localHost}:${ports.console}`, agent: localAddress(ports.agent),
-      plan: join(directory, "cluster.json"),
-    },
+    routerArguments: regionArguments(input),
   };
 }
 
-function processOf(input: PlanInput, spec: ServiceSpec): ProcessSpec {
-  const { node, sources, tls, directory, options, restart = "on-crash" } = input;
-  const program = isSingleProcess(options) ? [] : programArguments(spec.kind, sources);
+function processOf(input: PlanInput, spec: ServiceSpec, isEmbedded: boolean): ProcessSpec {
+  const { node, sources, tls, directory, restart = "on-crash" } = input;
+  const program = isEmbedded ? [] : programArguments(spec.kind, sources);
   return {
     ...spec,
     command: node,
@@ -204,5 +286,17 @@ function processOf(input: PlanInput, spec: ServiceSpec): ProcessSpec {
     logFile: join(directory, "logs", `${spec.name}.log`),
     pidFile: join(directory, "pids", `${spec.name}.pid`),
     restart,
+  };
+}
+
+/** Returns the process of a further region. It is in no region itself, so that it can restart a killed one. */
+function regionProcess({ node, sources, directory, restart = "on-crash" }: PlanInput, region: string): ProcessSpec {
+  const name = regionAgentName(region);
+  const words = ["--manifest", join(directory, "cluster.json"), "--region", region];
+  return {
+    name, zone: null, kind: "host-agent", command: node, restart, environment: processEnvironment,
+    arguments: [...programArguments("single-process", sources), ...words],
+    logFile: join(directory, "logs", `${name}.log`),
+    pidFile: join(directory, "pids", `${name}.pid`),
   };
 }

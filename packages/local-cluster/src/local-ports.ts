@@ -9,7 +9,8 @@ import { randomInt } from "node:crypto";
 import type { Socket } from "node:dgram";
 import { connect, createServer } from "node:net";
 import { bindTwin } from "@azimuth/host-agent/twin-ports.ts";
-import { localHost, type LocalPorts, type RouterPorts } from "./local-plan.ts";
+import { defaultZones } from "@azimuth/model/topology.ts";
+import { localHost, type LocalPorts, type RegionPorts, type RouterPorts } from "./local-plan.ts";
 
 export interface RequestedPorts {
   readonly endpoint: number | undefined;
@@ -19,6 +20,8 @@ export interface RequestedPorts {
   readonly nodes: number;
   /** The number of routers; 1 by default. */
   readonly routers?: number | undefined;
+  /** The regions after the first. */
+  readonly furtherRegions?: readonly string[];
   /** The ports of the last start; kept where they are free. */
   readonly last: LocalPorts | undefined;
   /** Skips the well-known ports, for tests that run several clusters. */
@@ -43,7 +46,8 @@ export async function choosePorts(requested: RequestedPorts): Promise<ChosenPort
   const chooser = createChooser(requested.anyFree === true);
   try {
     for (const port of requested.more ?? []) await chooser.reserve(port);
-    return { ports: await chooseAll(requested, chooser), release: chooser.release };
+    const ports = await chooseAll(requested, chooser);
+    return { ports: { ...ports, ...await chooseRegionPorts(requested, ports, chooser) }, release: chooser.release };
   } catch (error) {
     chooser.release();
     throw error;
@@ -76,6 +80,30 @@ async function chooseAll(
     moreRouters.push({ endpoint: await chooser.choose(before?.endpoint, ports.endpoint + 1 + index), http });
   }
   return { ...ports, nodes, ...(moreRouters.length === 0 ? {} : { moreRouters }) };
+}
+
+/** The regions' own endpoints follow the usual one and those of further routers: 8001, 8002 and so on. */
+async function chooseRegionPorts(
+  { furtherRegions: names = [], routers = 1, last }: RequestedPorts, ports: LocalPorts, { choose }: Chooser,
+): Promise<Pick<LocalPorts, "firstRegion" | "furtherRegions">> {
+  if (names.length === 0) return {};
+  const kept = last?.endpoint === ports.endpoint ? last : undefined;
+  const firstRegion = await choose(kept?.firstRegion, ports.endpoint + routers);
+  const furtherRegions: RegionPorts[] = [];
+  for (const [index, region] of names.entries()) {
+    const before = kept?.furtherRegions?.find((each) => each.region === region);
+    const known = 7500 + 10 * index;
+    const nodes: { grpc: number; http: number }[] = [];
+    for (const node of defaultZones.keys()) {
+      const grpc = await choose(before?.nodes[node]?.grpc, known + 2 + node);
+      nodes.push({ grpc, http: await choose(before?.nodes[node]?.http, known + 5 + node) });
+    }
+    furtherRegions.push({
+      region, nodes, endpoint: await choose(before?.endpoint, ports.endpoint + routers + 1 + index),
+      agent: await choose(before?.agent, known), routerHttp: await choose(before?.routerHttp, known + 1),
+    });
+  }
+  return { firstRegion, furtherRegions };
 }
 
 /** Chooses the ports of one additional node. */

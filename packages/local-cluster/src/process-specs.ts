@@ -4,6 +4,9 @@ import type { PlacedProcess, RegionTopology } from "@azimuth/model/topology.ts";
 import { formatMembers, type Member } from "@azimuth/operator/members.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import { optionArguments } from "@azimuth/operator/options/process-options.ts";
+import {
+  formatRegionEndpoints, type RegionalMembers, type RegionEndpoint,
+} from "@azimuth/operator/regions/region-sources.ts";
 
 /** Where a storage node listens and stores its data. Addresses are host:port. */
 export interface NodeLocation {
@@ -29,26 +32,37 @@ export interface Deployment {
   locateRouter(index: number): RouterLocation;
   /** Additional arguments that tell nodes and routers where the encryption key and the archive of backups are. */
   readonly storageArguments: readonly string[];
-  readonly console: { readonly listen: string; readonly agent: string; readonly plan: string };
+  /** Additional arguments that tell routers of the other regions. */
+  readonly routerArguments?: readonly string[];
+}
+
+export interface ConsoleSettings extends RegionalMembers {
+  readonly cluster: string;
+  readonly listen: string;
+  readonly agents: readonly string[];
+  readonly plan: string;
 }
 
 export interface ServiceSpec {
   readonly name: string;
   /** The zone whose failure takes the process down; null if there is none. */
   readonly zone: string | null;
-  readonly kind: "storage-node" | "request-router" | "console";
-  /** The address of its admin API. The console has none. */
+  /** The region whose failure takes the process down, in a cluster with several. */
+  readonly region?: string;
+  readonly kind: "storage-node" | "request-router" | "console" | "gateway";
+  /** The address of its admin API. The console and the gateway have none. */
   readonly admin?: string;
   readonly arguments: readonly string[];
 }
 
+/** Returns the nodes and routers of one region. */
 export function serviceSpecs(deployment: Deployment): readonly ServiceSpec[] {
   const { topology, locateNode } = deployment;
   const members = membersFlag(topology.nodes, (index) => locateNode(index).grpc);
   const shared = ["--cluster", deployment.cluster, "--instance", deployment.instance, "--members", members];
   const nodes = topology.nodes.map((node, index) => nodeSpec(deployment, node, index, shared));
   const routers = topology.routers.map((router, index) => routerSpec(deployment, router, index, shared));
-  return [...nodes, ...routers, consoleSpec(deployment, membersOf(nodes), membersOf(routers))];
+  return [...nodes, ...routers];
 }
 
 /** Formats the value of `--members`, from which nodes and routers learn the gRPC addresses of all nodes. */
@@ -85,17 +99,25 @@ function routerSpec(
     arguments: [
       "--name", name, "--zone", zone, "--listen", listen, "--http", http, ...shared,
       ...optionArguments("request-router", options), ...deployment.storageArguments,
+      ...deployment.routerArguments ?? [],
     ],
   };
 }
 
-function consoleSpec(deployment: Deployment, nodes: readonly Member[], routers: readonly Member[]): ServiceSpec {
-  const { listen, agent, plan } = deployment.console;
+export function consoleSpec(settings: ConsoleSettings): ServiceSpec {
+  const { listen, cluster, nodes, routers, agents, plan, regions, furtherNodes = [] } = settings;
   return {
     name: "console", zone: null, kind: "console",
     arguments: [
-      "--listen", listen, "--cluster", deployment.cluster, "--members", formatMembers(nodes),
-      "--routers", formatMembers(routers), "--agents", agent, "--plan", plan,
+      "--listen", listen, "--cluster", cluster, "--members", formatMembers(nodes),
+      "--routers", formatMembers(routers), "--agents", agents.join(","), "--plan", plan,
+      ...(regions === undefined ? []
+        : ["--region-endpoints", formatRegionEndpoints(regions), "--further-members", formatMembers(furtherNodes)]),
     ],
   };
+}
+
+export function gatewaySpec(listen: string, regions: readonly RegionEndpoint[]): ServiceSpec {
+  const words = ["--listen", listen, "--to", formatRegionEndpoints(regions)];
+  return { name: "gateway", zone: null, kind: "gateway", arguments: words };
 }

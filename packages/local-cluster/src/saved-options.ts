@@ -4,15 +4,17 @@
 import { clusterOptions, type ClusterOptions } from "@azimuth/operator/options.ts";
 import { flagsOf } from "@azimuth/operator/options/declaration.ts";
 import { parseRows } from "@azimuth/operator/options/parse-options.ts";
+import { membersIn, regionNamesOf } from "@azimuth/operator/regions/region-sources.ts";
 import { defaultArchiveBucket, type LocalCluster } from "./local-plan.ts";
 
 /** Returns all options of the last start except `keyFile`, which local-key.ts stores. */
 export function savedOptions(cluster: LocalCluster): ClusterOptions {
-  const { ports, nodesPerZone, routers, region, auth, shared, tls, strictSignatures } = cluster;
+  const { ports, nodesPerZone, region, auth, shared, tls, strictSignatures } = cluster;
   const { singleProcess, inMemory } = cluster;
   return {
     ...(cluster.options ?? optionsInArguments(cluster)),
-    port: ports.endpoint, consolePort: ports.console, nodesPerZone, routers: routers.length,
+    port: ports.endpoint, consolePort: ports.console, nodesPerZone, routers: membersIn(cluster).routers.length,
+    ...(cluster.regions && { regions: regionNamesOf(cluster).join(",") }),
     region, auth, shared, strictTls: tls?.isStrict, strictSignatures, singleProcess, inMemory,
   };
 }

@@ -2,11 +2,13 @@
 // kill, restart, pause, resume, cut (a network partition) or heal. The reply has the state of each process instead of a
 // list of faults. The host agent turns stop, kill, restart, pause and cut into the fault of that name and injects it
 // like any other, so `faults` lists them and `heal` ends them.
+import { isRegionName } from "@azimuth/regions/region-names.ts";
 import { isNetworkAction, isProcessAction, isTarget, missingTarget, type ActedReport } from "./agent-commands.ts";
 import { askAgents } from "./ask-agents.ts";
+import { canonicalPlace, networkSides, processesIn, type Side } from "./regions/fault-targets.ts";
 import { failure, type FetchJson, type HttpReply } from "./http.ts";
 import { listAt } from "./json-fields.ts";
-import type { Member } from "./members.ts";
+import type { RegionalMembers } from "./regions/region-sources.ts";
 
 export interface ActionReply {
   readonly target: string;
@@ -15,38 +17,39 @@ export interface ActionReply {
   readonly problems: readonly string[];
 }
 
-export interface ActionOptions {
+export interface ActionOptions extends RegionalMembers {
   readonly agents: readonly string[];
   readonly action: string;
   readonly target: unknown;
-  /** The other side of a cut or heal: a node, a router or a zone. The default is all other processes. */
+  /** The other side of a cut or heal: a node, a router, a zone or a region. The default is all other processes. */
   readonly from?: unknown;
-  /** The nodes and routers. */
-  readonly members: readonly Member[];
   /** The request timeout. It must exceed the agent's timeout for a graceful shutdown. */
   readonly timeoutMs: number;
 }
 
 /** Returns 200 if every agent succeeded, 404 for an unknown target, or 502 if an agent failed. */
 export async function actOnProcesses(fetchJson: FetchJson, options: ActionOptions): Promise<HttpReply> {
-  const { action, target } = options;
+  const { action } = options;
   if (!isProcessAction(action) && !isNetworkAction(action)) return failure(404, `There is no action ${action}.`);
-  if (!isTarget(target)) return missingTarget;
-  const from = isNetworkAction(action) ? othersThan(target, options) : undefined;
-  if (from?.length === 0) return failure(404, `No process outside ${target} is named ${String(options.from)}.`);
-  // `from` lists the processes on the other side; `place` is the name that the user gave for that side.
-  const place = action === "cut" && options.from !== undefined ? { place: options.from } : {};
-  const body = { target, ...place, ...(action === "heal" && options.from === undefined ? {} : { from }) };
+  if (!isTarget(options.target)) return missingTarget;
+  const target = canonicalPlace(options, options.target);
+  const from = options.from === undefined ? undefined : canonicalPlace(options, String(options.from));
+  const sideOf = (place: string | undefined): Side => ({ place, processes: processesIn(options, place) });
+  const hasSides = action === "cut" || (action === "heal" && from !== undefined);
+  if (hasSides && sideOf(target).processes.length === 0) return unknown(target);
+  const sides = hasSides ? networkSides(options, sideOf(target), sideOf(from)) : undefined;
+  if (typeof sides === "string") return failure(404, sides);
+  // The agent's `from` lists the other side; `place` is the name that the user gave for that side.
+  const place = action === "cut" && from !== undefined ? { place: from } : {};
+  const only = sides !== undefined && isRegionName(target) ? { processes: sides.processes } : {};
+  const body = { target, ...place, ...only, ...(sides && { from: sides.peers }) };
   const { replies, problems } = await askAgents(fetchJson, options, { method: "POST", path: `/${action}`, body });
   const processes = replies.flatMap((reply) => listAt(reply, "processes") as readonly ActedReport[]);
-  if (processes.length === 0 && problems.length === 0) return failure(404, `No node and no zone is named ${target}.`);
+  if (processes.length === 0 && problems.length === 0) return unknown(target);
   const reply: ActionReply = { target, processes, problems };
   return { status: problems.length > 0 ? 502 : 200, body: reply };
 }
 
-/** Returns the names of the processes on the other side of a cut. */
-function othersThan(target: string, { members, from }: ActionOptions): readonly string[] {
-  const isIn = (place: unknown, { name, zone }: Member): boolean => name === place || zone === place;
-  return members.filter((member) => !isIn(target, member) && (from === undefined || isIn(from, member)))
-    .map(({ name }) => name);
+function unknown(target: string): HttpReply {
+  return failure(404, `No node and no zone is named ${target}.`);
 }

@@ -3,6 +3,7 @@
 import type { FetchJson } from "./http.ts";
 import { listAt, numberAt, stringAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
+import { membersIn } from "./regions/region-sources.ts";
 
 export interface Usage {
   readUnits: number;
@@ -88,9 +89,10 @@ function addCounts(left: Usage["over"], right: Usage["over"]): Usage["over"] {
   return sums;
 }
 
-export async function collectCapacity(
-  fetchJson: FetchJson, { routers, nodes, timeoutMs }: CapacitySources,
-): Promise<CapacityReport> {
+/** Collects the report of the first region. */
+export async function collectCapacity(fetchJson: FetchJson, sources: CapacitySources): Promise<CapacityReport> {
+  const { timeoutMs } = sources;
+  const { nodes, routers } = membersIn(sources);
   const problems: string[] = [];
   const askAll = async (members: readonly Member[], path: string): Promise<readonly unknown[]> => {
     const replies = await Promise.all(members.map(async ({ name, http }) => {

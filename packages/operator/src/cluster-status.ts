@@ -2,6 +2,7 @@
 // --json`. collect-status.ts builds it from the reports of the processes and their host agents (each machine's
 // supervisor).
 import type { ReplicaStatus } from "@azimuth/replication/host-api.ts";
+import type { ReplicationBacklog } from "./replication-report.ts";
 
 /** The process states of the host agent, and two more that an agent cannot detect. */
 export type NodeState =
@@ -96,6 +97,7 @@ export interface ClusterStatus {
   readonly endpoint: string | null;
   readonly zones: readonly ZoneView[];
   readonly nodes: readonly NodeView[];
+  /** The routers of all regions. The zones, nodes, tables and partitions are those of the first region. */
   readonly routers: readonly RouterView[];
   /** The agents' other processes, such as the console. */
   readonly others: readonly ProcessView[];
@@ -103,4 +105,30 @@ export interface ClusterStatus {
   readonly partitions: readonly PartitionView[];
   /** Messages about unreachable agents and nearly full disks. */
   readonly problems: readonly string[];
+  /** All regions, the first region first, and the links between them. Absent in a cluster of one region. */
+  readonly regions?: readonly RegionView[];
+  readonly links?: readonly LinkView[];
+}
+
+/** The status of one region's processes and data. */
+export type RegionDetails = Pick<ClusterStatus, "zones" | "nodes" | "routers" | "tables" | "partitions">;
+
+export interface RegionView extends RegionDetails {
+  readonly name: string;
+  /** The URL of the region's own port. */
+  readonly endpoint: string;
+  /** The changes of its eventually consistent global tables that other regions have not acknowledged. */
+  readonly backlogs: readonly ReplicationBacklog[];
+  /** "down" means that it cannot serve requests. "cut off" means that it can, but reaches no other region. */
+  readonly state: "up" | "degraded" | "cut off" | "down";
+}
+
+export interface LinkView {
+  readonly regions: readonly [string, string];
+  /** "impaired" means that a fault slows it down or affects its replication. "down" means that a region is down. */
+  readonly state: "up" | "impaired" | "cut" | "down";
+  /** The round-trip time without faults; null if no router of either region responds. */
+  readonly roundTripMs: number | null;
+  /** The descriptions of the faults that affect it. */
+  readonly faults: readonly string[];
 }

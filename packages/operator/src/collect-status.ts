@@ -6,16 +6,16 @@ import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { AgentReport } from "./agent-commands.ts";
 import type { FetchJson } from "./http.ts";
 import type {
-  ClusterStatus, NodeState, NodeView, PartitionView, ProcessView, ReplicaView, RouterView, ZoneView,
+  ClusterStatus, NodeState, NodeView, PartitionView, ProcessView, RegionDetails, ReplicaView, RouterView, ZoneView,
 } from "./cluster-status.ts";
 import { findCuts, type Cuts, type PeerReport } from "./find-cuts.ts";
 import { listAt, numberAt, stringAt, textsAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
+import { allNodesOf, membersIn, type RegionalMembers } from "./regions/region-sources.ts";
+import { collectBacklogs, regionViews } from "./regions/region-status.ts";
 
-export interface Sources {
+export interface Sources extends RegionalMembers {
   readonly cluster: string;
-  readonly nodes: readonly Member[];
-  readonly routers: readonly Member[];
   /** host:port of each host agent. */
   readonly agents: readonly string[];
   readonly timeoutMs: number;
@@ -37,31 +37,52 @@ interface AgentReports {
 
 export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: number): Promise<ClusterStatus> {
   const agentsQuery = askAgents(fetchJson, sources);
+  // The list of nodes can change while the processes are queried.
+  const listed = { ...sources };
   const askAll = (members: readonly Member[]): Promise<readonly StatusResponse[]> => Promise.all(members.map((member) =>
     Promise.race([fetchStatus(fetchJson, member, sources.timeoutMs), whenPaused(member, agentsQuery)])));
   const [agents, nodeResponses, routerResponses] = await Promise.all([
-    agentsQuery, askAll(sources.nodes), askAll(sources.routers),
+    agentsQuery, askAll(allNodesOf(listed)), askAll(sources.routers),
   ]);
-  const peerReports = (responses: readonly StatusResponse[], isRouter: boolean): readonly PeerReport[] =>
-    responses.flatMap((response) => peerReport(response, isRouter, agents.reports, at));
-  const cuts = findCuts([...peerReports(nodeResponses, false), ...peerReports(routerResponses, true)]);
-  const view = (response: StatusResponse, kind: string): ProcessView =>
-    processView(response, kind, { report: agents.reports.get(response.member.name), cuts });
-  const partitions = partitionViews(nodeResponses, cuts);
-  const nodes = nodeResponses.map((response) => nodeView(response, view(response, "storage-node"), partitions));
-  const routers = routerResponses.map((response) => routerView(response, view(response, "request-router")));
-  const known = new Set([...nodes, ...routers].map(({ name }) => name));
+  const regionOf = (region: string | undefined) => {
+    const members = membersIn(listed, region);
+    const nodes = nodeResponses.filter(({ member }) => members.nodes.includes(member));
+    const routers = routerResponses.filter(({ member }) => members.routers.includes(member));
+    return { details: regionDetails({ nodes, routers }, agents, at), routers };
+  };
+  const regions = sources.regions && await Promise.all(sources.regions.map(async (region) => {
+    const { details, routers } = regionOf(region.name);
+    const backlogs = await collectBacklogs(fetchJson, routers);
+    return { ...region, ...details, backlogs, routerBodies: routers.map(({ body }) => body) };
+  }));
+  const first = regions?.[0] ?? regionOf(undefined).details;
+  const routers = regions?.flatMap((region) => region.routers) ?? first.routers;
+  const known = new Set([...nodeResponses, ...routerResponses].map(({ member }) => member.name));
   const others = [...agents.reports.values()].filter(({ name }) => !known.has(name)).map(otherView);
+  const gateway = routerResponses.map(({ body }) => stringAt(body, "gateway")).find((url) => url !== null);
   return {
     at,
     cluster: sources.cluster,
-    endpoint: routers.find(({ endpoint }) => endpoint !== null)?.endpoint ?? null,
-    zones: zoneViews(nodes),
-    nodes, routers, others,
-    tables: tableNames(routerResponses),
-    partitions,
+    endpoint: gateway ?? routers.find(({ endpoint }) => endpoint !== null)?.endpoint ?? null,
+    zones: first.zones, nodes: first.nodes, routers, others, tables: first.tables, partitions: first.partitions,
     problems: [...agents.problems, ...nodeResponses.flatMap(diskWarning)],
+    ...(regions && regionViews(regions)),
   };
+}
+
+/** Combines the responses of one region's processes. */
+function regionDetails(
+  responses: Readonly<Record<"nodes" | "routers", readonly StatusResponse[]>>, { reports }: AgentReports, at: number,
+): RegionDetails {
+  const peerReports = (some: readonly StatusResponse[], isRouter: boolean): readonly PeerReport[] =>
+    some.flatMap((response) => peerReport(response, isRouter, reports, at));
+  const cuts = findCuts([...peerReports(responses.nodes, false), ...peerReports(responses.routers, true)]);
+  const view = (response: StatusResponse, kind: string): ProcessView =>
+    processView(response, kind, { report: reports.get(response.member.name), cuts });
+  const partitions = partitionViews(responses.nodes, cuts);
+  const nodes = responses.nodes.map((response) => nodeView(response, view(response, "storage-node"), partitions));
+  const routers = responses.routers.map((response) => routerView(response, view(response, "request-router")));
+  return { zones: zoneViews(nodes), nodes, routers, tables: tableNames(responses.routers), partitions };
 }
 
 /** Returns a warning if a node is low on disk space (services/storage-node, disk-guard.ts). */

@@ -9,6 +9,7 @@ import { enforcements } from "@azimuth/capacity/enforcement.ts";
 import { partitionUnitsIn } from "@azimuth/capacity/partition-units.ts";
 import { functionSecondsMax, targetsIn } from "@azimuth/consumers/functions/function-flags.ts";
 import { FlagError, timerMsMax } from "@azimuth/foundation/flags.ts";
+import { checkRegions, regionsIn } from "@azimuth/regions/region-names.ts";
 import { rowOf, type OptionDeclaration, type OptionRow, type ValueOf } from "./options/declaration.ts";
 import { readModes } from "./read-mode.ts";
 import { vpcEndpointsIn } from "./options/vpc-endpoints.ts";
@@ -38,6 +39,10 @@ const declarations = {
   region: {
     type: "string", placeholder: "REGION", default: "us-east-1", group: "common", processes: routers, remembered: true,
     help: "AWS region in ARNs",
+  },
+  regions: {
+    type: "string", placeholder: "LIST", validate: validateRegions, group: "common", remembered: true,
+    help: "Run several regions for global tables, such as us-east-1,us-east-2,us-west-2",
   },
   auth: {
     type: "boolean", default: true, group: "common", processes: routers,
@@ -106,6 +111,10 @@ const declarations = {
   timeLimitMs: {
     type: "integer", placeholder: "MS", min: 100, max: 600_000, default: 5000, processes: routers,
     help: "Timeout of a request in the router, including its internal retries",
+  },
+  regionRtt: {
+    type: "string", placeholder: "MS", defaultText: "as on AWS", processes: routers,
+    help: "Round-trip time between all regions, or between two as in us-east-1:us-west-2=60; several can be listed",
   },
 
   partitionsPerTable: {
@@ -202,4 +211,9 @@ export const optionDefaults = Object.fromEntries(
 
 function validateS3Endpoint(text: string): void {
   if (!isS3Endpoint(text)) throw new FlagError(wrongEndpoint(text));
+}
+
+function validateRegions(text: string): void {
+  const problem = checkRegions(regionsIn(text));
+  if (problem !== undefined) throw new FlagError(`--regions: ${problem}`);
 }

@@ -2,21 +2,26 @@
 // agent knows only its own processes, so this file resolves the affected processes, the other side of a network fault,
 // and the node that leads a table.
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
-import { definitionOf, isEligible, isNetworkFault, mergeFaults } from "@azimuth/faults/fault-names.ts";
+import {
+  definitionOf, isEligible, isNetworkFault, isReplicationFault, mergeFaults,
+} from "@azimuth/faults/fault-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
+import { isRegionName } from "@azimuth/regions/region-names.ts";
 import type { ActedReport, AgentRequest, DamageResult } from "./agent-commands.ts";
 import { askAgents } from "./ask-agents.ts";
 import type { ClusterStatus } from "./cluster-status.ts";
 import type { Sources } from "./collect-status.ts";
+import { canonicalPlace, networkSides, processesIn, type Side } from "./regions/fault-targets.ts";
 import { failure, type FetchJson, type HttpReply } from "./http.ts";
 import { listAt } from "./json-fields.ts";
+import { regionNamesOf } from "./regions/region-sources.ts";
 
 export interface FaultDeps {
   readonly fetchJson: FetchJson;
   readonly status: () => Promise<ClusterStatus>;
 }
 
-export type FaultSources = Pick<Sources, "agents" | "nodes" | "routers"> & { readonly timeoutMs: number };
+export type FaultSources = Omit<Sources, "cluster">;
 
 export interface FaultsReply {
   readonly faults: readonly CurrentFault[];
@@ -32,12 +37,6 @@ export interface HealedReply extends FaultsReply {
   readonly processes: readonly ActedReport[];
 }
 
-interface ClusterProcess {
-  readonly name: string;
-  readonly zone: string | null;
-  readonly kind: "storage-node" | "request-router";
-}
-
 const pluralByKind: Readonly<Record<string, string>> = { "storage-node": "storage nodes", "request-router": "routers" };
 const leaderPattern = /^leader of (.+)$/;
 
@@ -45,7 +44,7 @@ const leaderPattern = /^leader of (.+)$/;
 export async function sendFault(deps: FaultDeps, sources: FaultSources, value: unknown): Promise<HttpReply> {
   const parsed = parseFault(value);
   if (parsed.kind === "invalid") return failure(400, parsed.message);
-  const spec = await resolveTargets(deps, sources, parsed.spec);
+  const spec = await resolveTargets(deps, sources, withCanonicalPlaces(sources, parsed.spec));
   if (typeof spec === "string") return failure(404, spec);
   const request = { method: "POST", path: "/faults", body: spec } as const;
   const { replies, problems } = await askAgents(deps.fetchJson, sources, request);
@@ -95,35 +94,49 @@ function faultsIn(reply: unknown): readonly CurrentFault[] {
 async function resolveTargets(
   { status }: FaultDeps, sources: FaultSources, spec: FaultSpec,
 ): Promise<AgentRequest | string> {
-  const places = [
-    ...sources.nodes.map(({ name, zone }): ClusterProcess => ({ name, zone, kind: "storage-node" })),
-    ...sources.routers.map(({ name, zone }): ClusterProcess => ({ name, zone, kind: "request-router" })),
-  ];
   const { target } = spec;
   const from = "from" in spec ? spec.from : undefined;
+  if (isReplicationFault(spec.kind)) return resolveReplicationFault(sources, spec, [target, from]);
   const targetsLeader = tablesLedIn(spec).length > 0;
   const known = targetsLeader ? await status() : undefined;
-  const processesIn = (place: string | undefined): readonly ClusterProcess[] => {
-    if (place === undefined) return places;
-    const [, table] = leaderPattern.exec(place) ?? [];
-    const name = table === undefined ? undefined : leaderOf(table, known as ClusterStatus);
-    return places.filter((one) => (table === undefined ? one.name === place || one.zone === place : one.name === name));
+  const sideOf = (place: string | undefined): Side => {
+    const [, table] = leaderPattern.exec(place ?? "") ?? [];
+    if (table === undefined) return { place, processes: processesIn(sources, place) };
+    const leader = leaderOf(table, known as ClusterStatus);
+    return { place, processes: leader === undefined ? [] : processesIn(sources, leader) };
   };
   // The agents also have processes that are neither node nor router.
-  if (definitionOf(spec.kind).eligible === "any" && !targetsLeader) return spec;
+  if (definitionOf(spec.kind).eligible === "any" && !targetsLeader && !isRegionName(target ?? "")) return spec;
   // Each node knows whether it leads the partition of a chosen item.
-  const targeted = spec.kind === "corrupt" && spec.key !== undefined && targetsLeader ? places : processesIn(target);
+  const isForAnyLeader = spec.kind === "corrupt" && spec.key !== undefined && targetsLeader;
+  const targeted = isForAnyLeader ? processesIn(sources, regionNamesOf(sources)[0]) : sideOf(target).processes;
   if (targeted.length === 0) return unknownTarget(target, sources);
-  const affected = targeted.filter(({ kind }) => isEligible(spec.kind, kind)).map(({ name }) => name);
+  const affected = targeted.filter(({ kind }) => isEligible(spec.kind, kind));
   if (affected.length === 0) {
     const isProcess = targeted.some(({ name }) => name === target);
     const words = [definitionOf(spec.kind).eligible].flat().map((kind) => pluralByKind[kind]).join(" and ");
     return `${spec.kind} applies to ${words}, and ${target} ${isProcess ? "is" : "has"} none.`;
   }
-  if (!isNetworkFault(spec.kind)) return { ...spec, processes: affected };
-  const peers = processesIn(from).map(({ name }) => name).filter((name) => !affected.includes(name));
-  if (peers.length === 0) return `No process outside ${target} is named ${from}.`;
-  return { ...spec, processes: affected, peers };
+  if (!isNetworkFault(spec.kind)) return { ...spec, processes: affected.map(({ name }) => name) };
+  const sides = networkSides(sources, { place: target, processes: affected }, sideOf(from));
+  return typeof sides === "string" ? sides : { ...spec, ...sides };
+}
+
+/** The routers of all regions get a replication fault, because both ends of a link act on it. */
+function resolveReplicationFault(
+  sources: FaultSources, spec: FaultSpec, [target, from]: readonly (string | undefined)[],
+): AgentRequest | string {
+  const regions = regionNamesOf(sources);
+  if (regions.length === 0) return `${spec.kind} needs a cluster with several regions: start one with --regions.`;
+  const unknown = [target, from].find((place) => place !== undefined && !regions.includes(place));
+  if (unknown !== undefined) return `There is no region ${unknown}; there are ${regions.join(", ")}.`;
+  if (target !== undefined && target === from) return `The other side must be a region other than ${target}.`;
+  return { ...spec, processes: sources.routers.map(({ name }) => name) };
+}
+
+function withCanonicalPlaces(sources: FaultSources, spec: FaultSpec): FaultSpec {
+  return Object.fromEntries(Object.entries(spec).map(([name, value]) =>
+    [name, name === "target" || name === "from" ? canonicalPlace(sources, value as string) : value])) as FaultSpec;
 }
 
 /** Returns the node that leads most of a table's partitions. */
@@ -133,11 +146,13 @@ function leaderOf(table: string, { partitions }: ClusterStatus): string | undefi
   return counts.toSorted((left, right) => right.count - left.count || (left.name < right.name ? -1 : 1))[0]?.name;
 }
 
-function unknownTarget(place: string | undefined, { nodes, routers }: FaultSources): string {
+function unknownTarget(place: string | undefined, sources: FaultSources): string {
   const [, table] = leaderPattern.exec(place ?? "") ?? [];
   if (table !== undefined) return `There is no table ${table}, or none of its partitions has a leader now.`;
-  const members = [...nodes, ...routers];
+  const members = processesIn(sources);
   const zones = new Set(members.flatMap(({ zone }) => zone ?? []));
   const names = [...zones, ...members.map(({ name }) => name)].join(", ");
-  return `There is no node, router or zone ${place}; there are ${names}.`;
+  const regions = regionNamesOf(sources);
+  return regions.length === 0 ? `There is no node, router or zone ${place}; there are ${names}.`
+    : `There is no region, zone, node or router ${place}; there are ${regions.join(", ")}, ${names}.`;
 }

@@ -10,6 +10,11 @@ export function isRegionName(text: string): boolean {
   return regionPattern.test(text);
 }
 
+/** Splits the value of `--regions`. */
+export function regionsIn(text: string): readonly string[] {
+  return text.split(",").map((name) => name.trim());
+}
+
 /** Returns an error message if the list is not valid as the regions of a cluster. */
 export function checkRegions(regions: readonly string[]): string | undefined {
   const malformed = regions.find((region) => !isRegionName(region));
@@ -29,4 +34,9 @@ export function splitQualifiedName(text: string): { readonly region: string | un
   const slash = text.indexOf("/");
   const region = text.slice(0, Math.max(0, slash));
   return isRegionName(region) ? { region, name: text.slice(slash + 1) } : { region: undefined, name: text };
+}
+
+/** Returns the region of a process or zone. It is empty if `regions` is, as in a cluster of one region. */
+export function regionOf(regions: readonly string[], name: string): string {
+  return splitQualifiedName(name).region ?? regions[0] ?? "";
 }

@@ -2,6 +2,7 @@
 // these faults, whatever their target, so sender and receiver reach the same result. A fault applies in both directions
 // between its target region and the other side.
 import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
+import type { Fault } from "@azimuth/faults/fault.ts";
 
 /** The replication of one table between two regions, in either direction. */
 export interface ReplicationPath {
@@ -23,6 +24,12 @@ export function isReplicationPaused(faults: ActiveFaults | undefined, path: Repl
 export function replicationLagMs(faults: ActiveFaults | undefined, path: ReplicationPath): number {
   const lags = faults?.of("replication-lag").filter(({ fault }) => covers(fault, path)) ?? [];
   return Math.max(0, ...lags.map(({ fault }) => fault.ms));
+}
+
+/** Returns the faults that affect the replication of any table between two regions. */
+export function replicationFaultsBetween(faults: ActiveFaults, regions: ReplicationPath["regions"]): readonly Fault[] {
+  return [...faults.of("pause-replication"), ...faults.of("replication-lag")].map(({ fault }) => fault)
+    .filter((fault) => covers(fault, { regions, table: fault.table ?? "" }));
 }
 
 function covers({ target, from, table }: ReplicationScope, path: ReplicationPath): boolean {

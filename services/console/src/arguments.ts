@@ -3,6 +3,8 @@
 //   --agents 127.0.0.1:7300,…        members and routers are given by their --http addresses
 //   --plan data/cluster.json         a local cluster's plan: its nodes, which can change, replace the members
 //   --endpoint-port 8000             where the routers listen for clients, if they advertise another port
+//   --region-endpoints us-east-1=http://127.0.0.1:8001,…   with several regions: each one's own endpoint
+//   --further-members us-west-2/node-1=us-west-2/az-1=…    and the nodes of those after the first
 // Nothing is opened here, so code that writes such a command line can check it with this parser.
 import { maybeNumber, parseFlags, parseListen } from "@azimuth/foundation/flags.ts";
 import { loginFlags, loginIn, type LoginOptions } from "@azimuth/foundation/tls/real-login.ts";
@@ -11,6 +13,7 @@ import {
 } from "@azimuth/foundation/tls/tls-flags.ts";
 import type { Sources } from "@azimuth/operator/collect-status.ts";
 import { parseMembers } from "@azimuth/operator/members.ts";
+import { parseRegionEndpoints } from "@azimuth/operator/regions/region-sources.ts";
 
 export interface ConsoleArguments {
   /** host:port. */
@@ -30,6 +33,8 @@ export const consoleFlags = {
   routers: { kind: "text" },
   agents: { kind: "text" },
   "endpoint-port": { kind: "text" },
+  "region-endpoints": { kind: "text" },
+  "further-members": { kind: "text" },
   ...loginFlags, ...portTlsFlags, ...certificateFlags,
   plan: { kind: "text", default: "" },
 } as const;
@@ -43,7 +48,11 @@ export function parseConsoleArguments(
   const agents = addresses.split(",").map((agent) => agent.trim()).filter((agent) => agent !== "");
   parseListen("listen", listen);
   for (const agent of agents) parseListen("agents", agent);
-  const sources = { cluster, nodes: parseMembers(members), routers: parseMembers(routers), agents };
+  const regions = parseRegionEndpoints(flags["region-endpoints"]);
+  const sources = {
+    cluster, nodes: parseMembers(members), routers: parseMembers(routers), agents,
+    ...(regions.length > 0 && { regions, furtherNodes: parseMembers(flags["further-members"]) }),
+  };
   return {
     listen, sources, plan: plan === "" ? undefined : plan,
     endpointPort: maybeNumber("endpoint-port", flags["endpoint-port"], 1, 65_535),

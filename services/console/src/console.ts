@@ -86,9 +86,9 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): Console
 
   const watch = new ClusterWatch({ ...deps, status, drill: () => drills.view }, config);
   if (deps.background !== undefined) watch.start(deps.background.log, deps.background.signal);
-  const { agents, routers, actionTimeoutMs } = config;
+  const { agents, routers, regions, furtherNodes, actionTimeoutMs } = config;
   const faultSources: FaultSources = {
-    agents, routers, timeoutMs: actionTimeoutMs,
+    agents, routers, regions, furtherNodes, timeoutMs: actionTimeoutMs,
     get nodes() {
       return config.nodes;
     },

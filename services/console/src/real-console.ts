@@ -11,7 +11,7 @@ import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { publicCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import { type Login, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
-import { createLazyMetrics } from "@azimuth/operator/agent-metrics.ts";
+import { createLazyMetrics } from "@azimuth/operator/hosting/agent-metrics.ts";
 import type { ProcessHost } from "@azimuth/operator/hosting/process-host.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts";

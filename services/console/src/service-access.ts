@@ -41,13 +41,15 @@ export class ServiceAccess {
     if (this.#endpoint === "") return "No router is running.";
     const credentials = await this.#readCredentials(status);
     if (typeof credentials === "string") return credentials;
-    const region = status.routers.find((router) => router.region !== null)?.region ?? "us-east-1";
+    const region = status.regions?.[0]?.name ??
+      status.routers.find((router) => router.region !== null)?.region ?? "us-east-1";
     const endpoint = (): string => this.#endpoint;
     return { get endpoint() { return endpoint(); }, region, credentials };
   }
 
-  /** Switches to another router when the current one is no longer running. */
-  follow({ routers }: ClusterStatus): void {
+  /** Switches to another router when the current one is no longer running. With several regions it uses the gateway. */
+  follow({ routers, regions, endpoint: gateway }: ClusterStatus): void {
+    if (regions !== undefined) return void (this.#endpoint = gateway ?? this.#endpoint);
     const endpoints = routers.flatMap(({ name, state, endpoint }) => {
       const member = this.#routers.find((router) => router.name === name);
       if (state !== "running" || endpoint === null || member === undefined) return [];

@@ -7,7 +7,7 @@
 // for the console's timeline.
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { CurrentFault, Fault, FaultKind } from "@azimuth/faults/fault.ts";
-import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
+import { describeFault, isReplicationFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import { rampOf } from "@azimuth/faults/ramp.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
@@ -149,7 +149,7 @@ export class FaultManager {
     let hasChanged = false;
     for (const { fault, injections } of this.#entries.values()) {
       const injection = injections.get(name);
-      if (injection === undefined || fault.kind in stateAfter) continue;
+      if (injection === undefined || fault.kind in stateAfter || isReplicationFault(fault.kind)) continue;
       const isConcerned = from === undefined || injection.peers?.some((peer) => from.includes(peer)) === true;
       if (!isConcerned) continue;
       hasChanged = true;
@@ -160,6 +160,17 @@ export class FaultManager {
     this.#forgetEnded();
     await this.#deps.notify(name);
     return hasChanged;
+  }
+
+  /**
+   * Ends the replication faults of a region, or only those towards `from`. The routers of all regions have them, so
+   * `heal` of one process leaves them. Returns false if there were none.
+   */
+  async healReplication(region: string, from: readonly string[] | undefined): Promise<boolean> {
+    const ending = [...this.#entries].filter(([, { fault }]) => isReplicationFault(fault.kind) &&
+      fault.target === region && (from === undefined || ("from" in fault && from.includes(fault.from ?? ""))));
+    await Promise.all(ending.map(([id]) => this.end(id)));
+    return ending.length > 0;
   }
 
   /** Removes a process that the agent no longer supervises from all faults. */

@@ -6,7 +6,8 @@
 //   GET  /processes                                  → { agent, run, processes: AgentReport[] }
 //   POST /start|stop|kill|restart|pause|resume       { target: process or zone } → { target, processes: ActedReport[] }
 //   POST /cut                                        { target, from: [process], place? } → the same; blocks traffic in
-//                                                    both directions. `place` is the user's name for `from`
+//                                                    both directions. `place` is the user's name for `from`.
+//                                                    `processes` narrows the target, for a cut between regions
 //   POST /heal                                       { target, from? } → the same; ends the target's faults, or
 //                                                    only the network faults between it and `from`
 //                                                    { id } ends one fault
@@ -215,15 +216,17 @@ class Agent implements HostAgent {
   }
 
   async #act(action: ProcessAction | "cut" | "heal", { body }: HttpRequest): Promise<HttpReply> {
-    const { target, from, place } = (body ?? {}) as Readonly<Record<string, unknown>>;
+    const { target, from, place, processes: only } = (body ?? {}) as Readonly<Record<string, unknown>>;
     if (!isTarget(target)) return missingTarget;
     if (from === undefined ? action === "cut" : !isNames(from)) return failure(400, '"from" must be a list of names.');
     const peers = from as readonly string[] | undefined;
     // A process without an admin API has no peers from which it could be cut off.
-    const names = this.#supervisor.resolve(target).filter((name) => isProcessAction(action) || this.#adminOf.get(name));
+    const names = this.#supervisor.resolve(target).filter((name) => isProcessAction(action) || this.#adminOf.get(name))
+      .filter((name) => !isNames(only) || only.includes(name));
+    const hadReplicationFault = action === "heal" && await this.#manager.healReplication(target, peers);
     if (names.length === 0) return failure(404, `No process and no zone here is named ${target}.`);
     const before = new Map(this.list().map((report) => [report.name, report]));
-    const healed = new Set<string>();
+    const healed = new Set<string>(hadReplicationFault ? names : []);
     if (action === "heal") {
       await Promise.all(names.map(async (name) => (await this.#manager.heal(name, peers)) && healed.add(name)));
     } else if (action === "start" || action === "resume") {

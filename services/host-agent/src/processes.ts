@@ -7,6 +7,8 @@ export interface ProcessSpec {
   readonly name: string;
   /** The zone whose failure takes the process down; null if there is none. */
   readonly zone: string | null;
+  /** The region whose failure takes the process down, in a cluster with several. */
+  readonly region?: string;
   /** The kind of process, such as "storage-node", which determines the shutdown order. */
   readonly kind: string;
   readonly command: string;

@@ -3,7 +3,7 @@
 import type { ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
 import type { Login } from "@azimuth/foundation/tls/real-login.ts";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
-import { createLazyMetrics } from "@azimuth/operator/agent-metrics.ts";
+import { createLazyMetrics } from "@azimuth/operator/hosting/agent-metrics.ts";
 import type { HttpHandler } from "@azimuth/operator/http.ts";
 import { startHttpServer } from "@azimuth/operator/http-server.ts";
 import type { Manifest } from "./agent-arguments.ts";
@@ -25,7 +25,7 @@ export interface RealAgentConfig {
   readonly login?: Login | undefined;
 }
 
-const shutdownOrder = ["balancer", "request-router", "storage-node"];
+const shutdownOrder = ["balancer", "gateway", "request-router", "storage-node"];
 const restartDelayMs = 1_000;
 
 /** Rejects if the agent cannot listen. `ended` is called after the response to POST /shutdown has been sent. */

@@ -32,7 +32,7 @@ export interface Supervisor {
   report(name: string): ProcessReport;
   /** Returns whether the process exists, even if it is paused. */
   isRunning(name: string): boolean;
-  /** Returns the names of the processes that a target denotes: one process, or all of a zone. */
+  /** Returns the names of the processes that a target denotes: one process, or all of a zone or region. */
   resolve(target: string): readonly string[];
   start(name: string): Promise<void>;
   kill(name: string): Promise<void>;
@@ -173,7 +173,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     isRunning: (name) => entryOf(name).handle !== undefined,
     resolve: (target) =>
       [...entries.values()].map(({ spec }) => spec)
-        .filter((spec) => spec.name === target || spec.zone === target).map((spec) => spec.name),
+        .filter((spec) => [spec.name, spec.zone, spec.region].includes(target)).map((spec) => spec.name),
     start: (name) => enqueue(name, launch),
     kill: (name) => kill(entryOf(name)),
     pause: (name) => enqueue(name, pause),

@@ -18,6 +18,7 @@ import { optionFlags, processOptionsIn } from "@azimuth/operator/options/process
 import type { RecordDetail } from "@azimuth/operator/request-record.ts";
 import { namesIn, networkOf } from "@azimuth/rpc/network-route.ts";
 import { keyFlags, keySettingsIn, type KeySettings } from "@azimuth/storage/encryption/key-flags.ts";
+import { regionFlags, regionSettingsIn, type RegionSettings } from "./regions/region-flags.ts";
 import type { RequestRouterConfig } from "./request-router.ts";
 
 export interface RouterArguments {
@@ -47,6 +48,8 @@ export interface RouterArguments {
   readonly key: KeySettings;
   /** The functions that event source mappings can invoke. */
   readonly functions: FunctionSettings;
+  /** The other regions, if the cluster has any. */
+  readonly regions: RegionSettings | undefined;
   readonly config: RequestRouterConfig;
 }
 
@@ -71,6 +74,7 @@ export const routerFlags = {
   ...keyFlags,
   ...tlsFlags,
   ...functionFlags,
+  ...regionFlags,
 } as const;
 
 export function parseRouterArguments(
@@ -97,6 +101,7 @@ export function parseRouterArguments(
     buckets: bucketSettingsIn(flags),
     key: keySettingsIn(flags),
     functions: functionSettingsIn(flags),
+    regions: regionSettingsIn(flags, options),
     config: {
       ...options,
       name: flags.name,

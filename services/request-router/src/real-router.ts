@@ -21,6 +21,7 @@ import { parseRouterArguments, type RouterArguments } from "./arguments.ts";
 import { createRealFunctions } from "@azimuth/aws-services/lambda/functions/real-functions.ts";
 import { createHttpServer, type HttpServer } from "./http-server.ts";
 import { recordRoutes } from "./record/record-routes.ts";
+import { gatewayOf, openRegions } from "./regions/real-regions.ts";
 import { createRequestRouter, type RequestRouter } from "./request-router.ts";
 import { routerRequest, withoutUrl } from "@azimuth/aws-protocol/router-request.ts";
 
@@ -56,12 +57,15 @@ function start(host: RouterHost): void {
   const environment = (): Readonly<Record<string, string>> => functionEnvironment(router, args);
   const functions = createRealFunctions(args.functions, { log, environment, scope });
   const hosts = [listen.host, new URL(args.endpoint).hostname.replace(/^\[|\]$/g, "")];
-  const ownHosts = args.hasStrictSignatures ? ownHostsOf({ ...args, ...listen, names: publicNames(hosts) }) : undefined;
+  const ownHosts = !args.hasStrictSignatures ? undefined
+    : ownHostsOf({ ...args, ...listen, names: publicNames(hosts), gatewayPort: args.regions?.gatewayPort });
+  const regions = openRegions({ clock, random, faults, scope, tlsFolder: tls.folder }, args.regions);
   const buckets = { ...args.buckets, scope };
   const isComplete = (): boolean => router.map().isArchiveEncrypted === true;
   const router: RequestRouter = createRequestRouter(
     {
       clock, random, log, metrics, transport, faults, functions,
+      regionLinks: regions.links, accountLinks: regions.links,
       spans: createRealSpanRecorder(host, { name, zone, kind: "request-router", log }),
       buckets: openRealBuckets(buckets),
       archive: openEncryptedArchive(buckets, clusterKey, { random, isComplete }),
@@ -84,18 +88,20 @@ function start(host: RouterHost): void {
     unanswered: (requestId) => router.recorder.unanswered(requestId),
     isRestPath: (path) => router.isRestPath(path),
     handleOther(request, respond, fail) {
-      const response = router.handleOther({ ...withoutUrl(request), vpcEndpoint });
+      const response = router.handleOther({ ...withoutUrl(regions.asSent(request)), vpcEndpoint });
       void response?.then(respond, fail);
       return response !== undefined;
     },
-    handle: (request, respond, fail) => void router.handle(routerRequest(request, vpcEndpoint)).then(respond, fail),
+    handle: (request, respond, fail) =>
+      void router.handle(routerRequest(regions.asSent(request), vpcEndpoint)).then(respond, fail),
   });
   const servers = [serve(listen.port), ...Array.from(args.vpcEndpoints, ([id, port]) => serve(+port, id))];
   host.onStop(createShutdown(router, servers, () => host.exit(0)));
-  const status = (): unknown => ({ ...routerStatus(router, args), peers: transport.peers() });
+  const status = (): unknown => ({ ...routerStatus(router, args), ...regions.status(), peers: transport.peers() });
   const routes = {
     ...adminRoutes(router, metrics, status),
     ...recordRoutes(router.recorder),
+    ...regions.routes(() => router.isReady()),
     "POST /network": networkRoute(transport),
     "POST /faults": faultsRoute(faults),
   };
@@ -149,10 +155,10 @@ function adminRoutes(router: RequestRouter, metrics: PrometheusMetrics, status: 
 }
 
 /** Returns the variables that point the AWS SDK in a function at this cluster, as Lambda does for its region. */
-function functionEnvironment(router: RequestRouter, { endpoint, config }: RouterArguments) {
+function functionEnvironment(router: RequestRouter, { endpoint, config, regions }: RouterArguments) {
   const [root] = router.map().credentials;
   return {
-    ...endpointVariables(endpoint), AWS_REGION: config.region, AWS_DEFAULT_REGION: config.region,
+    ...endpointVariables(gatewayOf(regions) ?? endpoint), AWS_REGION: config.region, AWS_DEFAULT_REGION: config.region,
     AWS_ACCESS_KEY_ID: root?.accessKeyId ?? "any", AWS_SECRET_ACCESS_KEY: root?.secretAccessKey ?? "any",
   };
 }

@@ -67,6 +67,8 @@ export interface RequestRouterDeps extends Pick<TransfersDeps, "runImport"> {
   readonly functions?: FunctionInvoker;
   /** The links to the routers of other regions. Absent: the cluster has one region. */
   readonly regionLinks?: RegionLinks | undefined;
+  /** The links over which the regions share the first one's credentials. Absent: each keeps its own. */
+  readonly accountLinks?: RegionLinks | undefined;
 }
 
 export interface RequestRouterConfig {
@@ -161,7 +163,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
   });
 
   const services: readonly Lifecycle[] = [
-    clock, ...connectionServices, admission, series, reads, readers, transfers, ...awsServices,
+    clock, ...connectionServices, admission, series, reads, readers, transfers, ...awsServices, access.replication,
     ...globalTables?.parts ?? [],
   ];
 

@@ -15,6 +15,12 @@ import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 export type OwnHosts = ReadonlyMap<string | undefined, ReadonlySet<string>>;
 
 /**
+ * The header of a request that came through the gateway of a cluster with several regions, and the key of the gateway's
+ * Host values. The router has verified it by now.
+ */
+export const forwardedHeader = "x-azimuth-forwarded";
+
+/**
  * Throws a DynamoDbException to reject the request. A returned promise rejects with one, or resolves when the request
  * should be verified again.
  */
@@ -34,7 +40,8 @@ export function createStrictCheck({ clock, steadyClock }: StrictDeps, ownHosts: 
   const began = steadyClock.now();
   return ({ headers, vpcEndpoint }, claim) => {
     const host = (isSigned("host", claim) ? headers["host"] : headers[":authority"]) ?? "";
-    if (ownHosts.get(vpcEndpoint)?.has(host.toLowerCase()) !== true) {
+    const entrance = headers[forwardedHeader] === undefined ? vpcEndpoint : forwardedHeader;
+    if (ownHosts.get(entrance)?.has(host.toLowerCase()) !== true) {
       throw invalid(`The request is signed for the host '${host}', which is not an address of this endpoint. ` +
         "AZIMUTH_ENDPOINT gives a router another one.");
     }
@@ -72,15 +79,17 @@ interface Ports {
   /** The URL by which clients reach that port, perhaps through a proxy. */
   readonly endpoint: string;
   readonly vpcEndpoints: ReadonlyMap<string, string>;
+  readonly gatewayPort?: number | undefined;
 }
 
-export function ownHostsOf({ names, port, endpoint, vpcEndpoints }: Ports): OwnHosts {
+export function ownHostsOf({ names, port, endpoint, vpcEndpoints, gatewayPort }: Ports): OwnHosts {
   // Clients omit a scheme's default port.
   const at = (each: number): readonly string[] => names.map((host) => formatAddress({ host, port: each }).toLowerCase())
     .flatMap((address) => [address, address.replace(/:(80|443)$/, "")]);
   return new Map<string | undefined, ReadonlySet<string>>([
     [undefined, new Set([...at(port), new URL(endpoint).host])],
     ...Array.from(vpcEndpoints, ([id, each]) => [id, new Set(at(Number(each)))] as const),
+    ...(gatewayPort === undefined ? [] : [[forwardedHeader, new Set(at(gatewayPort))] as const]),
   ]);
 }
 

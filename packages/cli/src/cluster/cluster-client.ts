@@ -89,8 +89,8 @@ function localClient({ invocation, now }: CommandContext, fetchJson: FetchJson, 
   if (cluster === undefined) {
     throw new CommandError(`No local cluster was started here: run \`${start}\`, or use --console for a remote one.`);
   }
-  const { nodes, routers, agents } = cluster;
-  const sources: Sources = { cluster: cluster.cluster, nodes, routers, agents, timeoutMs: statusTimeoutMs };
+  const { nodes, agents } = cluster;
+  const sources: Sources = { ...cluster, timeoutMs: statusTimeoutMs };
   const actionSources = { ...sources, timeoutMs: actionTimeoutMs };
   const nodeSources = { nodes, healthTimeoutMs: statusTimeoutMs, timeoutMs: actionTimeoutMs };
   const whenRunning = async <Result>(call: () => Promise<Result>): Promise<Result> => {
@@ -107,9 +107,8 @@ function localClient({ invocation, now }: CommandContext, fetchJson: FetchJson, 
     capacity: () => whenRunning(() => collectCapacity(fetchJson, sources)),
     heat: (table, minutes) => whenRunning(async () =>
       heatMap(await collectHeat(fetchJson, sources, table), { now: now(), rowsMax: heatRowsMax, minutes })),
-    act: ({ action, from }, target) => whenRunning(() => actOnProcesses(fetchJson, {
-      agents, members: [...nodes, ...routers], action, target, from, timeoutMs: actionTimeoutMs,
-    })),
+    act: ({ action, from }, target) =>
+      whenRunning(() => actOnProcesses(fetchJson, { ...actionSources, action, target, from })),
     split: (partition, at) => whenRunning(() => splitPartition(fetchJson, { ...nodeSources, partition, at })),
     injectFault: (spec) => whenRunning(() => sendFault({ fetchJson, status }, actionSources, spec)),
     listFaults: () => whenRunning(() => listFaults({ fetchJson }, sources)),

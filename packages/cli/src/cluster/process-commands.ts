@@ -26,7 +26,9 @@ async function actOn(cluster: ClusterClient, command: ProcessCommand, target: st
   const response = await cluster.act(command, target);
   const processes = listAt(response.body, "processes");
   const problems = textsAt(response.body, "problems", "").join(" ");
-  if (response.status === 404) throw new CommandError(await unknownTarget(cluster, command, target));
+  if (response.status === 404) {
+    throw new CommandError(await unknownTarget(cluster, command, target) ?? errorOf(response));
+  }
   if (processes.length === 0) throw new CommandError(problems || errorOf(response));
   const isStart = command.action === "start" || command.action === "restart";
   const unresponsive = isStart ? await untilResponding(cluster, processes) : [];
@@ -44,16 +46,20 @@ async function actOn(cluster: ClusterClient, command: ProcessCommand, target: st
 async function untilResponding(cluster: ClusterClient, processes: readonly unknown[]): Promise<readonly string[]> {
   const started = processes.map((process) => stringAt(process, "name"));
   for (let polls = 0; ; polls++) {
-    const { nodes, routers } = await cluster.status();
-    const silent = [...nodes, ...routers].filter(({ name, state }) => state === "silent" && started.includes(name));
+    const status = await cluster.status();
+    const silent = (status.regions ?? [status]).flatMap(({ nodes, routers }) => [...nodes, ...routers])
+      .filter(({ name, state }) => state === "silent" && started.includes(name));
     if (silent.length === 0 || polls === pollsMax) return silent.map(({ name }) => name);
     await wait(pollMs);
   }
 }
 
-async function unknownTarget(cluster: ClusterClient, { from }: ProcessCommand, target: string): Promise<string> {
+/** Returns undefined if both sides exist, so that the cluster's own message is the better one. */
+async function unknownTarget(cluster: ClusterClient, { from }: ProcessCommand, target: string) {
   const known = await cluster.status();
-  const names = [...known.zones, ...known.nodes, ...known.routers, ...known.others].map(({ name }) => name);
+  const inRegions = (known.regions ?? [known]).flatMap(({ zones, nodes, routers }) => [...zones, ...nodes, ...routers]);
+  const names = [...known.regions ?? [], ...inRegions, ...known.others].map(({ name }) => name);
+  if (known.regions !== undefined && names.includes(target) && names.includes(from ?? "")) return undefined;
   const there = `there are ${names.join(", ")}`;
   if (!names.includes(target)) return `There is no node or zone ${target}; ${there}.`;
   if (from === undefined) return `${target} cannot be cut off: it has no connections to nodes or routers.`;

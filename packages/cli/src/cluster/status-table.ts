@@ -6,6 +6,7 @@ import type {
 } from "@azimuth/operator/cluster-status.ts";
 import { styled, type Style } from "../terminal/style.ts";
 import { textTable } from "../text-table.ts";
+import { regionTables } from "./region-tables.ts";
 
 export interface TableOptions {
   readonly colour: boolean;
@@ -14,13 +15,18 @@ export interface TableOptions {
 }
 
 export function statusTable(status: ClusterStatus, options: TableOptions): string {
+  const { regions = [] } = status;
+  const nodes = regions.length === 0 ? status.nodes : regions.flatMap((region) => region.nodes);
+  const zones = regions.length === 0 ? status.zones : regions.flatMap((region) => region.zones);
   const sections = [
     `${status.cluster}${status.endpoint === null ? "" : `   ${status.endpoint}`}`,
-    nodeTable(status, options),
+    ...regionTables(status, options.colour),
+    nodeTable(nodes, options),
     processTable([...status.routers, ...status.others], options),
+    regions.length === 0 ? "" : `The tables and partitions of ${regions[0]?.name}:`,
     sizeTable(status.partitions),
     partitionTable(status.partitions, options),
-    problemLines(status),
+    problemLines({ ...status, zones, nodes }),
     ...status.problems,
   ];
   return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
@@ -42,7 +48,7 @@ function isCutOff({ state, cutOffFrom }: ProcessView): boolean {
   return state === "running" && cutOffFrom.length > 0;
 }
 
-function nodeTable({ nodes }: ClusterStatus, options: TableOptions): string {
+function nodeTable(nodes: readonly NodeView[], options: TableOptions): string {
   const rows = nodes.toSorted((left, right) => ((left.zone ?? "") < (right.zone ?? "") ? -1 : 1)).map((node) => [
     node.zone ?? "-", node.name, nodeText(node, options), age(node.since, options.now), String(node.pid ?? "-"),
     node.state === "running" ? String(node.replicas) : "-", node.state === "running" ? String(node.leading) : "-",

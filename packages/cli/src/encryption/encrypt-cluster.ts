@@ -24,6 +24,9 @@ export function encryptCluster(deps: LocalDeps, keyFile: string | undefined): Pr
   const { directory, fetchJson, print } = deps;
   return withPlan(deps, async (cluster) => {
     rejectEncryptionInMemory(cluster);
+    if (cluster.regions !== undefined) {
+      throw new CommandError("A cluster with several regions cannot be converted: start a new one with --key-file.");
+    }
     if ((keyFile ?? keyFileOf(directory)) === undefined) {
       throw new CommandError("encrypt needs a key file, which is created if it is missing: --key-file ~/azimuth.key");
     }

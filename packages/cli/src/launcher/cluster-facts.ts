@@ -15,6 +15,6 @@ export function clusterFacts(
   const isWaived = ["1", "true"].includes(environment["AZIMUTH_NO_LOGIN"] ?? "");
   const isGenerated = !isWaived && (cluster.tls?.isStrict === true || cluster.shared === true);
   const login = environment["AZIMUTH_LOGIN"] || (isGenerated ? makeLogin(tlsFolder(directory)) : undefined);
-  const { endpoint, console: controlUrl, region } = cluster;
-  return { endpoint, controlUrl, region, credentials, directory, login };
+  const { endpoint, console: controlUrl, region, regions } = cluster;
+  return { endpoint, controlUrl, region, credentials, directory, login, ...(regions && { regions }) };
 }

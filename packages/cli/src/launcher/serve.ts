@@ -35,14 +35,14 @@ export async function serve(context: CommandContext, { launch, ignoreStdin }: Se
 }
 
 function announce({ print, warn, environment }: CommandContext, cluster: LaunchedCluster, launch: LaunchRequest): void {
-  const { endpoint, controlUrl, region, credentials, login } = cluster;
+  const { endpoint, controlUrl, region, regions, credentials, login } = cluster;
   if (launch.options.auth === false) {
     warn("AUTHENTICATION IS OFF: any credentials work, and anyone who reaches the port has full access.");
   }
   if (login !== undefined && login !== environment["AZIMUTH_LOGIN"]) {
     warn(`The console and the control API ask for the login ${login}; AZIMUTH_LOGIN sets another.`);
   }
-  print(`${JSON.stringify({ endpoint, controlUrl, region, credentials, pid: process.pid })}\n`);
+  print(`${JSON.stringify({ endpoint, controlUrl, region, regions, credentials, pid: process.pid })}\n`);
 }
 
 /** Returns a function that stops reading. */

@@ -21,6 +21,8 @@ export interface ClusterFacts extends ControlAddress {
   readonly region: string;
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
   readonly directory: string;
+  /** Each region with its own endpoint, if there are several. */
+  readonly regions?: readonly { readonly name: string; readonly endpoint: string }[] | undefined;
 }
 
 interface Waiting {
@@ -39,6 +41,13 @@ export async function startKeptCluster(options: object): Promise<{ keeper: Keepe
     await keeper.end().catch(() => undefined);
     throw error;
   }
+}
+
+/** Returns the options of an SDK client for each region. Each has its own credentials, because the SDK changes them. */
+export function clientOptionsByRegion(facts: Pick<ClusterFacts, "endpoint" | "region" | "credentials" | "regions">) {
+  const { endpoint, region, credentials, regions = [{ name: region, endpoint }] } = facts;
+  return Object.fromEntries(regions.map(({ name, endpoint: own }) =>
+    [name, { endpoint: own, region: name, credentials: { ...credentials } }]));
 }
 
 /** Starts a keeper. `onEvent` receives the messages that are not responses. */

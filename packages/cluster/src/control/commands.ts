@@ -65,6 +65,8 @@ export interface ChangeAccountCommand {
   readonly version: number;
   /** The entries to write. An empty text deletes its entry. */
   readonly changes: readonly AccountEntry[];
+  /** The root access keys that replace all others. Only a further region sends them, as a copy of the first's. */
+  readonly credentials?: readonly CredentialRecord[];
 }
 
 /** Initializes an empty control plane: the cluster id, the record of group 0 and the first credential. */

@@ -13,7 +13,8 @@ import type { FetchJson } from "@azimuth/operator/http.ts";
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
 import { fetchJsonOf } from "../local-agent.ts";
 import { agentName, readLocalCluster } from "../local-files.ts";
-import type { LocalCluster } from "../local-plan.ts";
+import type { LocalCluster, RegionAgent } from "../local-plan.ts";
+import { regionAgentName } from "../region-plan.ts";
 import { DirectCalls } from "./direct-calls.ts";
 import { createEmbeddedProcesses } from "./embedded-processes.ts";
 import { EmbeddedScope } from "./embedded-scope.ts";
@@ -31,11 +32,17 @@ export interface EmbeddedCluster {
   kill(): Promise<void>;
 }
 
-/** Resolves when the agent listens and has started the services. Rejects if its port is taken. */
-export async function runEmbeddedCluster(directory: string, cluster: LocalCluster): Promise<EmbeddedCluster> {
+/**
+ * Resolves when the agent listens and has started the services. Rejects if its port is taken. With `further`, it runs
+ * only that region of the cluster.
+ */
+export async function runEmbeddedCluster(
+  directory: string, cluster: LocalCluster, further?: RegionAgent,
+): Promise<EmbeddedCluster> {
   const clock = createRealClock();
-  const output = createFileOutput(join(directory, "logs", `${agentName}.log`));
-  const name = `agent-${cluster.cluster}`;
+  const name = further ? regionAgentName(further.region) : `agent-${cluster.cluster}`;
+  const output = createFileOutput(join(directory, "logs", `${further ? name : agentName}.log`));
+  const manifestOf = (plan: LocalCluster) => (further ? { run: plan.run, processes: further.processes } : plan);
   const onUnexpected = createErrorCounter(createSilentMetrics(), name);
   const log = createLineLogger(clock, output.write, { process: name }, { onUnexpected });
   const scope = new EmbeddedScope((error) => log.unexpected("agent", error));
@@ -54,18 +61,19 @@ export async function runEmbeddedCluster(directory: string, cluster: LocalCluste
   };
   const calls = new DirectCalls(clock, fetchJsonOf(directory));
   const storage = cluster.inMemory === true ? createMemoryStorage(clock) : createDirectoryStorage(clock);
-  const listen = cluster.agents[0] ?? "";
+  const listen = further?.listen ?? cluster.agents[0] ?? "";
   try {
     const agent = await startAgent({
       log, scope, clock: clockWithin(scope, clock), fetchJson: calls.fetchJson,
       processes: createEmbeddedProcesses(clock, createServiceRunner(storage, calls), storage.damageDisk),
       readManifest() {
-        const latest = readLocalCluster(directory) ?? cluster;
-        storage.keepOnly(latest.nodes.map((node) => node.name));
+        const latest = manifestOf(readLocalCluster(directory) ?? cluster);
+        storage.keepOnly(latest.processes.map((process) => process.name));
         return latest;
       },
     }, {
-      name: cluster.cluster, listen, manifest: cluster, stopLimitMs: defaultStopLimitMs, tls: cluster.tls,
+      name: further?.region ?? cluster.cluster, listen, manifest: manifestOf(cluster), stopLimitMs: defaultStopLimitMs,
+      tls: cluster.tls,
     }, () => void end());
     calls.add(listen, {
       scope, log, handle: (method, url, body) => agent.handler({ method, path: url.pathname, headers: {}, body }),

@@ -7,6 +7,7 @@ import { createPrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import { createFileOutput } from "@azimuth/foundation/real-log-output.ts";
 import type { MemberHost, ProcessHost } from "@azimuth/operator/hosting/process-host.ts";
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
+import { runGateway } from "@azimuth/request-router/gateway/real-gateway.ts";
 import { runRouter } from "@azimuth/request-router/real-router.ts";
 import { createMemoryStreams, type MemoryStreams } from "@azimuth/rpc/memory-streams.ts";
 import { createStreamTransport } from "@azimuth/rpc/stream-transport.ts";
@@ -25,6 +26,8 @@ export function createServiceRunner(storage: EmbeddedStorage, calls: DirectCalls
     } else if (kind === "request-router") {
       // A rejected promise does not show whose it is, so the cluster reports all of them (embedded-cluster.ts).
       runRouter({ ...member, onUnhandledRejection: () => undefined });
+    } else if (kind === "gateway") {
+      runGateway(host);
     } else {
       void runConsole({ ...host, openClient: () => calls.clientWithin(host.scope) });
     }

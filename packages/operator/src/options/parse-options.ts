@@ -1,6 +1,7 @@
 // Validates start options, which arrive as the flags of `azimuth start` or as the argument of `startCluster`. Invalid
 // input throws a FlagError of one sentence. The result holds only the options that were given.
 import { FlagError } from "@azimuth/foundation/flags.ts";
+import { regionsIn } from "@azimuth/regions/region-names.ts";
 import { clusterOptions, type ClusterOption, type ClusterOptions } from "../options.ts";
 import { flagsOf, kebabCase } from "./declaration.ts";
 
@@ -13,12 +14,15 @@ export type FlagInput = Readonly<Record<string, string | boolean | readonly (str
 /** Parses the flags of a start. Names that are not flags of a start option are ignored. */
 export function parseClusterOptions(flags: FlagInput): ClusterOptions {
   const options = parseRows(clusterOptions, flags);
-  const { accountId, archive, auth, buckets = {}, s3Endpoint, strictSignatures } = options;
+  const { accountId, archive, auth, buckets = {}, region, regions, s3Endpoint, strictSignatures } = options;
   if (accountId !== undefined && !/^\d{12}$/.test(accountId)) {
     throw new FlagError(`--account-id must be twelve digits, not ${accountId}`);
   }
   if (archive !== undefined && s3Endpoint === undefined && !Object.hasOwn(buckets, archive)) {
     throw new FlagError(`--archive is the name of a bucket: give its folder, too, as in --bucket ${archive}=DIR`);
+  }
+  if (regions !== undefined && region !== undefined && region !== regionsIn(regions)[0]) {
+    throw conflict("region", "regions");
   }
   if (strictSignatures === true && auth === false) throw conflict("strict-signatures", "no-auth");
   if (options.inMemory === true && options.keyFile !== undefined) {

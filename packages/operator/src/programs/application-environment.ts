@@ -1,13 +1,15 @@
 // Builds the environment for an application that Azimuth starts itself, so that its AWS SDK uses the cluster. Profiles
 // and sessions for the real AWS would take precedence over these variables, so they are removed.
 import type { Credentials } from "@azimuth/auth/sign-request.ts";
-import { endpointVariables } from "../endpoint-variables.ts";
+import { endpointVariables, regionVariables } from "../endpoint-variables.ts";
+import type { RegionEndpoint } from "../regions/region-sources.ts";
 import type { Environment } from "./program.ts";
 
 export interface ApplicationTarget {
   readonly endpoint: string;
   readonly region: string;
   readonly credentials: Credentials;
+  readonly regions?: readonly RegionEndpoint[] | undefined;
 }
 
 /** These variables would send an SDK to the real AWS, or sign with another identity. */
@@ -17,7 +19,7 @@ export const conflictingVariables: readonly string[] = [
 ];
 
 export function applicationEnvironment(
-  inherited: Environment, { endpoint, region, credentials }: ApplicationTarget,
+  inherited: Environment, { endpoint, region, credentials, regions }: ApplicationTarget,
 ): Environment {
   const host = new URL(endpoint).hostname;
   const withHost = (name: string): string => [host, inherited[name]].filter(Boolean).join(",");
@@ -26,6 +28,7 @@ export function applicationEnvironment(
     PYTHONUNBUFFERED: "1",
     ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !conflictingVariables.includes(name))),
     ...endpointVariables(endpoint),
+    ...regionVariables(regions),
     AWS_ACCESS_KEY_ID: credentials.accessKeyId,
     AWS_SECRET_ACCESS_KEY: credentials.secretAccessKey,
     AWS_REGION: region,

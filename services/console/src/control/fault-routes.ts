@@ -4,6 +4,7 @@ import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
 import { processActions } from "@azimuth/operator/agent-commands.ts";
+import { canonicalPlace, processesIn } from "@azimuth/operator/regions/fault-targets.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
 import {
   endFaults, sendFault, tablesLedIn, type FaultDeps, type FaultSources, type FaultsReply,
@@ -22,12 +23,11 @@ type Route = (body: unknown) => Promise<HttpReply>;
 
 export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readonly<Record<string, Route>> {
   const { clock, fetchJson, observations } = deps;
-  const members = () => [...sources.nodes, ...sources.routers];
   const observed = (restarted: unknown, change: () => Promise<HttpReply>) => observations.around(async () => {
     const began = clock.wallNow();
     const reply = await change();
     if (reply.status !== 200 || typeof restarted !== "string") return reply;
-    const names = members().filter(({ name, zone }) => [name, zone].includes(restarted)).map(({ name }) => name);
+    const names = processesIn(sources, canonicalPlace(sources, restarted)).map(({ name }) => name);
     for (const each of observations.all) each.noteRestart({ kind: "restart", target: restarted }, names, began);
     return reply;
   });
@@ -52,7 +52,7 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
     const { target, from, id } = (body ?? {}) as Readonly<Record<string, unknown>>;
     return observed(action === "restart" ? target : undefined, () => (action === "heal" && target === undefined
       ? endFaults(deps, sources, id)
-      : actOnProcesses(fetchJson, { ...sources, members: members(), action, target, from })));
+      : actOnProcesses(fetchJson, { ...sources, action, target, from })));
   };
   return {
     "/api/faults": inject,

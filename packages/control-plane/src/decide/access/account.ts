@@ -6,15 +6,16 @@ import { accountVersionId, accountVersionOf } from "@azimuth/cluster/map/cluster
 import type { ControlEffect } from "../../state/control-records.ts";
 import type { ControlState } from "../../state/control-state.ts";
 import { refused, type ControlDecision } from "../decision.ts";
+import { putCredential } from "./credential.ts";
 
 /** The limit on the characters of all records together. */
 const accountSizeMax = 4 << 20;
 
 export function decideChangeAccount(
-  { account }: ControlState, { version, changes }: ChangeAccountCommand,
+  { account, credentials: stored }: ControlState, { version, changes, credentials }: ChangeAccountCommand,
 ): ControlDecision {
   const current = accountVersionOf(account);
-  if (version !== current || changes.length === 0) {
+  if (version !== current || (changes.length === 0 && credentials === undefined)) {
     return { effects: [], outcome: { accountVersion: current, ignored: version !== current } };
   }
   const growth = changes.reduce((sum, { id, text }) => sum + text.length - (account.get(id)?.text.length ?? 0), 0);
@@ -23,5 +24,10 @@ export function decideChangeAccount(
   }
   const effects = [...changes, { id: accountVersionId, text: String(current + 1) }].map((value): ControlEffect =>
     ({ record: "account", id: value.id, ...(value.text === "" ? { kind: "delete" } : { kind: "put", value }) }));
+  if (credentials !== undefined) {
+    const removed = [...stored.keys()].filter((id) => credentials.every(({ accessKeyId }) => accessKeyId !== id));
+    effects.push(...removed.map((id): ControlEffect => ({ kind: "delete", record: "credential", id })));
+    effects.push(...credentials.map(putCredential));
+  }
   return { effects, outcome: { accountVersion: current + 1 } };
 }

@@ -2,7 +2,7 @@
 // each was started, and the agent's own resource usage. The metrics library is loaded on the first scrape, so that it
 // does not delay the start of the agent's processes.
 import type { PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
-import type { ProcessReport } from "./agent-commands.ts";
+import type { ProcessReport } from "../agent-commands.ts";
 
 export interface ExposedMetrics {
   expose(): Promise<string>;

@@ -1,0 +1,59 @@
+// Derives the state of each region, and of the links between them, from what the processes report.
+import type { ClusterStatus, LinkView, RegionDetails, RegionView } from "../cluster-status.ts";
+import type { FetchJson } from "../http.ts";
+import { listAt } from "../json-fields.ts";
+import type { Member } from "../members.ts";
+import type { ReplicationBacklog } from "../replication-report.ts";
+
+/** One entry of `links` in a router's GET /status. */
+export interface LinkReport {
+  readonly region: string;
+  readonly roundTripMs: number;
+  readonly isCut: boolean;
+  readonly faults: readonly string[];
+}
+
+export interface RegionResponses extends Omit<RegionView, "state"> {
+  /** The bodies of the GET /status of those of its routers that responded. */
+  readonly routerBodies: readonly unknown[];
+}
+
+const backlogTimeoutMs = 1_500;
+
+/** Asks one of a region's routers for the backlogs, if its status shows a global table. */
+export async function collectBacklogs(
+  fetchJson: FetchJson, routers: readonly { readonly member: Member; readonly body: unknown }[],
+): Promise<readonly ReplicationBacklog[]> {
+  const router = routers.find(({ body }) => listAt(body, "tables").some((table) => "global" in (table as object)));
+  if (router === undefined) return [];
+  const reply = await fetchJson(`http://${router.member.http}/replication`, { timeoutMs: backlogTimeoutMs });
+  return reply.kind === "reply" ? listAt(reply.body, "backlogs") as readonly ReplicationBacklog[] : [];
+}
+
+export function regionViews(responses: readonly RegionResponses[]): Required<Pick<ClusterStatus, "regions" | "links">> {
+  const links = responses.flatMap((one, at) => responses.slice(at + 1).map((other) => linkView(one, other)));
+  const regions = responses.map(({ routerBodies: _, ...region }): RegionView => {
+    const own = links.filter((link) => link.regions.includes(region.name));
+    const isCutOff = own.some(({ state }) => state === "cut") && own.every(({ state }) => /cut|down/.test(state));
+    const isWhole = [...region.nodes, ...region.routers]
+      .every(({ state, cutOffFrom }) => state === "running" && cutOffFrom.length === 0);
+    return { ...region, state: isDown(region) ? "down" : isCutOff ? "cut off" : isWhole ? "up" : "degraded" };
+  });
+  return { regions, links };
+}
+
+function isDown({ routers, partitions }: RegionDetails): boolean {
+  return routers.every(({ state }) => state !== "running") || !partitions.some(({ quorum }) => quorum);
+}
+
+function linkView(one: RegionResponses, other: RegionResponses): LinkView {
+  const reportsOf = ({ routerBodies }: RegionResponses, peer: string): readonly LinkReport[] =>
+    routerBodies.flatMap((body) => listAt(body, "links") as LinkReport[]).filter(({ region }) => region === peer);
+  const ends = [reportsOf(one, other.name), reportsOf(other, one.name)];
+  const faults = [...new Set(ends.flat().flatMap((report) => report.faults))];
+  const isCut = ends.some((reports) => reports.length > 0 && reports.every((report) => report.isCut));
+  return {
+    regions: [one.name, other.name], faults, roundTripMs: ends.flat()[0]?.roundTripMs ?? null,
+    state: isDown(one) || isDown(other) ? "down" : isCut ? "cut" : faults.length > 0 ? "impaired" : "up",
+  };
+}

@@ -4,6 +4,7 @@ import { FlagError, oneOf, parseWords, wholeNumber } from "@azimuth/foundation/f
 import type { CorpusEntry } from "@azimuth/simulation/corpus.ts";
 import { workloadNames } from "@azimuth/simulation/random-options.ts";
 import { scenarios } from "@azimuth/simulation/faults/fault-plan.ts";
+import { regionScenarios } from "@azimuth/simulation/regions/region-options.ts";
 
 const defaultLoadMs = 60_000;
 
@@ -21,6 +22,7 @@ export const usage = `npm run sim: the whole cluster under deterministic simulat
 With one seed or many:
   --until MS        virtual time under load, ${defaultLoadMs} unless given; the seed's load is spread over it
   --scenario NAME   the faults to choose from: ${Object.keys(scenarios).join(", ")}
+                    or global tables in three regions: ${Object.keys(regionScenarios).join(", ")}
   --drill FILE      the faults of a built-in or custom drill instead of random ones: --drill slow-disk
   --workloads a,b   instead of those that the seed selects: ${workloadNames.join(", ")}
   --stop-at MS      ends the load at this virtual time; the run up to there is the same (with less --until it is not)
@@ -145,10 +147,14 @@ function rejectIneffectiveFlags(flags: Flags): void {
 function requestOf(flags: Flags): RunRequest {
   const stopAt = flags["stop-at"];
   const usual = flags.drill === undefined ? "swarm" : "calm";
+  const scenario = oneOf("scenario", flags.scenario ?? usual, Object.keys({ ...scenarios, ...regionScenarios }));
+  if (scenario in regionScenarios && flags.workloads !== undefined) {
+    throw new FlagError(`--scenario ${scenario} has its own workloads, so --workloads has no effect`);
+  }
   return {
     loadMs: flags.until === undefined ? defaultLoadMs : wholeNumber("until", flags.until, 1, loadMsMax),
     stopAtMs: stopAt === undefined ? undefined : wholeNumber("stop-at", stopAt, 1, loadMsMax),
-    scenario: oneOf("scenario", flags.scenario ?? usual, Object.keys(scenarios)),
+    scenario,
     workloads: flags.workloads === undefined ? undefined : namesIn(flags.workloads),
     ...(flags.drill === undefined ? {} : { drill: flags.drill }),
   };

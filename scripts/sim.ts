@@ -17,6 +17,8 @@ import { FlagError } from "@azimuth/foundation/flags.ts";
 import { formatCoverage } from "@azimuth/simulation/checks/coverage.ts";
 import { parseCorpus } from "@azimuth/simulation/corpus.ts";
 import { scenarios } from "@azimuth/simulation/faults/fault-plan.ts";
+import { expectedInRegions } from "@azimuth/simulation/regions/region-coverage.ts";
+import { regionScenarios } from "@azimuth/simulation/regions/region-options.ts";
 import {
   runSimulation, type SimulationOptions, type SimulationResult, type SimulationRun,
 } from "@azimuth/simulation/run-simulation.ts";
@@ -237,8 +239,9 @@ async function many(jobs: readonly Job[], words: ManyArguments): Promise<boolean
   );
   if (failed.length > 0) process.stdout.write(`failed seeds: ${failed.join(" ")}\n`);
   if (!coverage) return failed.length === 0;
-  const kinds = new Set(jobs.flatMap(({ scenario }) => scenarios[scenario] ?? []));
-  const { text, isComplete } = formatCoverage({ probes, faults }, [...kinds], done);
+  const inRegions = words.request.scenario in regionScenarios ? expectedInRegions(words.request.scenario) : undefined;
+  const kinds = inRegions?.faults ?? new Set(jobs.flatMap(({ scenario }) => scenarios[scenario] ?? []));
+  const { text, isComplete } = formatCoverage({ probes, faults }, [...kinds], done, inRegions?.probes);
   process.stdout.write(text);
   return failed.length === 0 && isComplete;
 }

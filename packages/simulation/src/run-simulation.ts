@@ -6,10 +6,12 @@ import type { DrillStep } from "@azimuth/drills/drill.ts";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 import { setBuggifyDecider } from "@azimuth/foundation/buggify.ts";
 import { setProbeSink } from "@azimuth/foundation/probe.ts";
-import { explainAsText, explainVerdictAsText } from "@azimuth/history/explain-text.ts";
 import type { HistoryEvent } from "@azimuth/history/history.ts";
-import { HistoryRecorder, type OpenOperation } from "@azimuth/history/recorder.ts";
-import { anomaliesMax, type Anomaly, type Verdict } from "@azimuth/history/verdict.ts";
+import type { Anomaly } from "@azimuth/history/verdict.ts";
+import { Findings, type FindingsSummary } from "./findings.ts";
+import { heal } from "./faults/heal.ts";
+import { regionScenarios, type RegionOptions } from "./regions/region-options.ts";
+import { RegionRun } from "./regions/region-run.ts";
 import { checkCopies, waitForCopies } from "./checks/final-checks.ts";
 import { createWorkload, randomOptions, type RandomOptions } from "./random-options.ts";
 import { Splits } from "./faults/splits.ts";
@@ -21,10 +23,10 @@ import { createBuggify } from "./faults/seeded-buggify.ts";
 import type { Operator } from "./world/operator.ts";
 import { checkConvergence } from "./faults/convergence.ts";
 import { SimulatedClient } from "./world/simulated-client.ts";
-import { Trace } from "./world/trace.ts";
 import { within } from "./checks/within.ts";
 import { archivedItems } from "./checks/archived-items.ts";
 import type { Workload, WorkloadContext } from "@azimuth/workloads/workload.ts";
+import type { VirtualTime } from "./world/virtual-time.ts";
 import { World } from "./world/world.ts";
 
 export interface SimulationOptions {
@@ -33,7 +35,7 @@ export interface SimulationOptions {
   readonly loadMs: number;
   /** Ends the load at this virtual time. Unlike a smaller `loadMs`, it leaves the run unchanged until then. */
   readonly stopAtMs?: number | undefined;
-  /** The scenario, which decides the kinds of faults; see fault-plan.ts. */
+  /** The scenario, which decides the kinds of faults; see fault-plan.ts and regions/region-options.ts. */
   readonly scenario: string;
   /** The faults to inject at fixed times instead of random ones. The scenario is then "calm". */
   readonly steps?: readonly DrillStep[] | undefined;
@@ -42,23 +44,15 @@ export interface SimulationOptions {
   readonly trace?: ((line: string) => void) | undefined;
 }
 
-export interface SimulationResult {
+export interface SimulationResult extends FindingsSummary {
   readonly seed: string;
-  readonly verdict: "ok" | "violated";
-  readonly violations: readonly string[];
-  /** The checkers whose result was inconclusive. */
-  readonly undecided: readonly string[];
-  readonly options: RandomOptions;
+  readonly options: RandomOptions | RegionOptions;
   readonly virtualMs: number;
   readonly events: number;
   readonly calls: number;
   readonly faults: Readonly<Record<string, number>>;
   /** How often each rare state was reached (checks/coverage.ts). */
   readonly probes: Readonly<Record<string, number>>;
-  /** The trace around the first counterexample. */
-  readonly linesAround: readonly string[];
-  /** The last lines of the trace. */
-  readonly lastLines: readonly string[];
   /** The state of every replica, if the run was aborted. */
   readonly state: readonly string[];
 }
@@ -72,7 +66,6 @@ export interface SimulationRun {
 const setUpLimitMs = 60_000;
 const generousDeadlineMs = 5000;
 const livenessLimitMs = 90_000;
-const linesKept = 60;
 
 interface Load {
   readonly workload: Workload;
@@ -80,19 +73,25 @@ interface Load {
 }
 
 export async function runSimulation(options: SimulationOptions): Promise<SimulationRun> {
-  const run = new Run(options);
-  setProbeSink((name) => run.probes.set(name, (run.probes.get(name) ?? 0) + 1));
+  const findings: Findings = new Findings(() => run.time.now(), options.trace);
+  const run = options.scenario in regionScenarios ? new RegionRun(options, findings) : new Run(options, findings);
+  const probes = new Map<string, number>();
+  setProbeSink((name) => probes.set(name, (probes.get(name) ?? 0) + 1));
   setBuggifyDecider(run.buggify);
   try {
     await run.execute();
   } catch (error) {
-    run.violated((error as Error).stack ?? String(error));
+    findings.violated((error as Error).stack ?? String(error));
     run.describe();
   } finally {
     setProbeSink(undefined);
     setBuggifyDecider(undefined);
   }
-  return run.outcome();
+  const result: SimulationResult = {
+    seed: options.seed, ...findings.summary(), ...run.outcome(),
+    virtualMs: run.time.now(), events: run.time.events, probes: Object.fromEntries(probes),
+  };
+  return { result, historyByWorkload: findings.historyByWorkload, anomaliesByWorkload: findings.anomaliesByWorkload };
 }
 
 /** Returns the workloads that a seed chooses. */
@@ -101,16 +100,12 @@ export function drawnWorkloads(seed: string, scenario: string): readonly string[
 }
 
 class Run {
-  readonly probes = new Map<string, number>();
+  readonly time: VirtualTime;
   readonly buggify: (site: string) => boolean;
   readonly #options: SimulationOptions;
   readonly #generated: RandomOptions;
   readonly #random: Random;
-  readonly #violations: string[] = [];
-  readonly #undecided: string[] = [];
-  readonly #anomaliesByWorkload = new Map<string, Anomaly[]>();
-  readonly #trace: Trace;
-  #linesAround: readonly string[] = [];
+  readonly #findings: Findings;
   #state: readonly string[] = [];
   readonly #clients: SimulatedClient[] = [];
   readonly #loads: Load[];
@@ -119,14 +114,15 @@ class Run {
   #nemesis: Nemesis | undefined;
   #stopped = false;
 
-  constructor(options: SimulationOptions) {
+  constructor(options: SimulationOptions, findings: Findings) {
     this.#options = options;
-    this.#trace = new Trace(options.trace);
+    this.#findings = findings;
     this.#random = createSeededRandom(options.seed);
     // The labels of random streams seed them: renaming one would change the run of every seed.
     this.#generated = randomOptions(this.#random.split("options"), options);
     this.buggify = createBuggify(this.#random.split("mischief"), this.#generated.buggifyShare);
     this.#world = this.#createWorld();
+    this.time = this.#world.time;
     this.#drillFaults = new DrillFaults(this.#world, this.#random.split("wished-faults"));
     this.#loads = this.#generated.workloads.map((name) => {
       const workload = createWorkload(name);
@@ -159,7 +155,7 @@ class Run {
     splits.stop();
     setBuggifyDecider(undefined);
     const zoneLeftDown = this.#zoneToLeaveDown(nemesis, operator);
-    this.#heal(zoneLeftDown);
+    heal(world, zoneLeftDown);
     this.#stopped = true;
     await within(world, livenessLimitMs, running, "clients got no responses after a quorum was healed");
     const checked = Promise.all(this.#loads.map(({ workload, context }) => workload.check(context)));
@@ -173,25 +169,13 @@ class Run {
     await this.#checkConvergence(operator, zoneLeftDown > 0);
   }
 
-  outcome(): SimulationRun {
-    const result: SimulationResult = {
-      seed: this.#options.seed,
-      verdict: this.#violations.length === 0 ? "ok" : "violated",
-      violations: this.#violations,
-      undecided: this.#undecided,
+  outcome(): Pick<SimulationResult, "options" | "calls" | "faults" | "state"> {
+    return {
       options: this.#generated,
-      virtualMs: this.#world.time.now(),
-      events: this.#world.time.events,
       calls: this.#clients.reduce((sum, client) => sum + client.calls, 0),
       faults: Object.fromEntries([...this.#nemesis?.counts ?? [], ...this.#drillFaults.counts]),
-      probes: Object.fromEntries(this.probes),
-      linesAround: this.#linesAround,
-      lastLines: this.#trace.last(linesKept),
       state: this.#state,
     };
-    const historyByWorkload = new Map(this.#loads.map(({ workload, context }) =>
-      [workload.name, context.history.events] as const));
-    return { result, historyByWorkload, anomaliesByWorkload: this.#anomaliesByWorkload };
   }
 
   /** Records the state of the cluster when the run is aborted. */
@@ -200,39 +184,7 @@ class Run {
   }
 
   violated(what: string): void {
-    this.#violations.push(what);
-    this.#note(`VIOLATED ${what}`);
-  }
-
-  #reportVerdict(name: string, history: HistoryRecorder, verdict: Verdict): void {
-    if (verdict.verdict === "unknown") this.#undecided.push(`${name}: ${verdict.explanation}`);
-    if (verdict.verdict !== "violated") return;
-    for (const anomaly of verdict.anomalies) this.#keepAnomaly(name, history, anomaly);
-    this.violated(`${name}: ${explainVerdictAsText(verdict)}`);
-  }
-
-  /** Records a violation that a workload found, with a diagram of the operations involved. */
-  #addViolation(
-    name: string, history: HistoryRecorder, what: string, shownBy: readonly (OpenOperation | undefined)[],
-  ): void {
-    const ids = new Set(shownBy.map((open) => open?.index));
-    const operations = ids.size === 0 ? [] : history.operations().filter(({ id }) => ids.has(id));
-    const kept = this.#anomaliesByWorkload.get(name)?.length ?? 0;
-    const culprit = operations.at(-1);
-    if (culprit === undefined || kept === anomaliesMax) return this.violated(`${name}: ${what}`);
-    const { key } = culprit;
-    const isOfOneKey = key !== undefined && operations.every((operation) => operation.key === key);
-    const of = isOfOneKey ? { key } : {};
-    const anomaly: Anomaly = { kind: name, ...of, explanation: `${what}.`, operations, culprit };
-    this.#keepAnomaly(name, history, anomaly);
-    this.violated(`${name}: ${what}\n${explainAsText({ ...anomaly, explanation: "" })}`);
-  }
-
-  #keepAnomaly(name: string, history: HistoryRecorder, anomaly: Anomaly): void {
-    const kept = this.#anomaliesByWorkload.get(name) ?? [];
-    this.#anomaliesByWorkload.set(name, kept);
-    kept.push(anomaly);
-    if (this.#linesAround.length === 0) this.#linesAround = this.#trace.around(anomaly, history.events);
+    this.#findings.violated(what);
   }
 
   async #checkConvergence(operator: Operator, zoneIsDown: boolean): Promise<void> {
@@ -266,20 +218,14 @@ class Run {
       new SimulatedClient(world, random.split(`client-${number}`), `${workload.name}-${number}`, (number % 3) + 1));
     this.#clients.push(...clients);
     const thinking = random.split("think");
-    const isTraced = this.#options.trace !== undefined;
-    const history: HistoryRecorder = new HistoryRecorder(
-      () => world.time.now(), isTraced ? (event) => this.#trace.addOperation(event) : undefined,
-    );
     return {
       time: world,
       random: random.split("load"),
       clients,
-      history,
+      ...this.#findings.addWorkload(workload.name),
       isStopped: () => this.#stopped,
       serveFunction: (name, handler) => world.functions.serve(name, handler),
       think: () => world.sleep(-Math.log(1 - thinking.next()) * this.#generated.thinkMeanMs),
-      violated: (what, ...shownBy) => this.#addViolation(workload.name, history, what, shownBy),
-      reportVerdict: (verdict) => this.#reportVerdict(workload.name, history, verdict),
       itemsAt: (table, timestamp) => archivedItems(world.archive, table, timestamp),
     };
   }
@@ -295,7 +241,7 @@ class Run {
       acceptsFaults: this.#options.steps !== undefined,
       syncLatencyMs: exponential(syncMeanMs),
       ...(engineMeanMs === 0 ? {} : { engineLatencyMs: exponential(engineMeanMs) }),
-      trace: (line) => this.#note(line),
+      trace: (line) => this.#findings.note(line),
       inspect: (world) => invariants.inspect(world),
     });
   }
@@ -304,29 +250,5 @@ class Run {
     const { zoneLeftDown } = this.#generated;
     const isReplicated = zoneLeftDown !== 0 && !nemesis.isDamaged && isFullyReplicated(this.#world, operator);
     return isReplicated && canDoWithout(operator, `az-${zoneLeftDown}`) ? zoneLeftDown : 0;
-  }
-
-  /** Ends all faults, except that one zone may stay down. */
-  #heal(zoneLeftDown: number): void {
-    const world = this.#world;
-    world.note("nemesis", `heals all${zoneLeftDown === 0 ? "" : ` but az-${zoneLeftDown}, which stays down`}`);
-    world.network.healAll();
-    world.functions.isHealthy = true;
-    for (const [name, { disk, engineDisk, member }] of world.nodes) {
-      disk.setFull(false);
-      engineDisk.setFull(false);
-      disk.stallUntil(0);
-      world.resume(name);
-      if (member.zone === `az-${zoneLeftDown}`) world.removeNode(name);
-      else world.startNode(name);
-    }
-    for (const name of world.routers.keys()) {
-      world.resume(name);
-      world.startRouter(name);
-    }
-  }
-
-  #note(line: string): void {
-    this.#trace.add(this.#world.time.now(), line);
   }
 }

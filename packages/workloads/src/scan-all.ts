@@ -4,12 +4,12 @@ import { callUntilKnown, type WorkloadContext } from "./workload.ts";
 
 export type Attributes = Readonly<Record<string, { readonly S?: string; readonly N?: string }>>;
 
-export async function scanAll(context: WorkloadContext, request: object): Promise<readonly Attributes[]> {
+export async function scanAll(context: WorkloadContext, request: object, pageSize = 7): Promise<readonly Attributes[]> {
   const found: Attributes[] = [];
   let start: object | undefined;
   do {
     const more = start === undefined ? {} : { ExclusiveStartKey: start };
-    const page = await callUntilKnown(context, "Scan", { ...request, Limit: 7, ...more });
+    const page = await callUntilKnown(context, "Scan", { ...request, Limit: pageSize, ...more });
     found.push(...(page["Items"] as Attributes[]));
     start = page["LastEvaluatedKey"] as object | undefined;
   } while (start !== undefined);

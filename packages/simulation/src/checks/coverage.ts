@@ -61,8 +61,9 @@ export function formatCoverage(
   /** The kinds of faults that the seeds chose from. */
   kinds: readonly string[],
   seeds: number,
+  expected = expectedProbes,
 ): { readonly text: string; readonly isComplete: boolean } {
-  const states = formatTable(counts.probes, expectedProbes);
+  const states = formatTable(counts.probes, expected);
   const injected = formatTable(counts.faults, kinds);
   const missing = [...states.missing, ...injected.missing];
   const verdict = missing.length === 0 ? "every one was reached" : `never reached: ${missing.join("; ")}`;

@@ -2,7 +2,7 @@
 // process or zone in it, or a plain name in the first region. Faults inside a region are injected by its `DrillFaults`.
 // Faults between regions are delivered to routers, as the host agents deliver them to real ones.
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
-import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { isNetworkFault, isReplicationFault, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -29,7 +29,8 @@ export class RegionFaults {
   }
 
   /** Injects a fault now, and calls `ended` when it ends. Returns undefined if no process is eligible. */
-  inject({ forMs, ...fault }: FaultSpec, ended?: () => void): InjectedFault | undefined {
+  inject(fault: FaultSpec, ended?: () => void): InjectedFault | undefined {
+    const { forMs } = fault;
     const parts = this.#begin(fault);
     if (parts.length === 0) return undefined;
     const end = (): void => {
@@ -51,7 +52,7 @@ export class RegionFaults {
     return this.#sites[0]?.faults.placeNow(target) ?? target;
   }
 
-  #begin(fault: Fault): readonly InjectedFault[] {
+  #begin(fault: FaultSpec): readonly InjectedFault[] {
     const { target } = fault;
     if (isReplicationFault(fault.kind)) return this.#sites.map((site) => this.#deliver(site, fault));
     if (target === undefined) return this.#sites.flatMap((site) => this.#injectInside(site, fault));
@@ -65,17 +66,19 @@ export class RegionFaults {
       return [this.#deliver(site, fault, peers)];
     }
     const inside = { ...fault, target: name, ...(from === undefined ? {} : { from: splitQualifiedName(from).name }) };
-    return this.#injectInside(site, inside as Fault);
+    return this.#injectInside(site, inside as FaultSpec);
   }
 
-  #injectInside(site: Site, fault: Fault): readonly InjectedFault[] {
+  #injectInside(site: Site, fault: FaultSpec): readonly InjectedFault[] {
     const injected = site.faults.inject(fault);
     return injected === undefined ? [] : [{ ...injected, names: this.#qualified(site, injected.names) }];
   }
 
-  #deliver(site: Site, fault: Fault, peers?: readonly string[]): InjectedFault {
+  #deliver(site: Site, { forMs, ...fault }: FaultSpec, peers?: readonly string[]): InjectedFault {
     const { world, faults } = site;
-    const delivered = { id: nameOf(fault), fault, restMs: null, ...(peers && { peers }) } as DeliveredFault;
+    const since = world.wallNow();
+    const period = { since, ...(forMs === undefined ? {} : { until: since + forMs }) };
+    const delivered = { id: nameOf(fault), fault, restMs: null, ...period, ...(peers && { peers }) } as DeliveredFault;
     const routers = [...world.routers.keys()];
     world.note("drill", `begins ${standardNameOf(fault)}`);
     const undos = routers.map((router) => faults.deliver(router, delivered));

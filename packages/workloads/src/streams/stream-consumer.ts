@@ -21,6 +21,7 @@ interface Options {
   readonly limit: () => number;
   /** Receives each inconsistency. */
   readonly violated: (what: string) => void;
+  readonly onRecord?: (record: CopiedRecord) => void;
 }
 
 /** A consumer of a stream with the view type NEW_AND_OLD_IMAGES. */
@@ -100,6 +101,7 @@ export class StreamConsumer {
     if (page === undefined) return false;
     for (const record of page["Records"] as readonly CopiedRecord[]) {
       this.#copy.take(record);
+      this.#options.onRecord?.(record);
       shard.checkpoint = record.dynamodb.SequenceNumber;
     }
     shard.isFinished = shard.iterator === undefined;

@@ -1,0 +1,32 @@
+// The states and faults that a batch of runs with several regions should reach (checks/coverage.ts). Without them the
+// checks would pass for lack of anything to check.
+import { regionFaultKinds } from "./region-nemesis.ts";
+import { regionScenarios, zoneFaultKinds } from "./region-options.ts";
+
+const inBothModes = [
+  "a read returned a write of another region",
+  "a replica split",
+  "a response to another region was lost after its request was handled",
+  "the other regions were available during an outage",
+  "the regions were compared again after the tombstones' lifetime",
+];
+
+const withEventualConsistency = [
+  "a deletion conflicted with a write in another region",
+  "a partition of a new replica split during a backfill",
+  "a partition of a source replica split during a backfill",
+  "a replica was added under load",
+  "a replica was removed under load",
+  "a transaction wrote to a global table",
+  "an expired item was deleted",
+  "the earlier of two conflicting writes had the greater version",
+  "two regions acknowledged conflicting writes",
+];
+
+const withStrongConsistency = ["a write to a strongly consistent table lost a conflict"];
+
+export function expectedInRegions(scenario: string): { probes: readonly string[]; faults: readonly string[] } {
+  const ofModes = (regionScenarios[scenario] ?? [])
+    .flatMap((mode) => (mode === "mrec" ? withEventualConsistency : withStrongConsistency));
+  return { probes: [...new Set([...inBothModes, ...ofModes])], faults: [...zoneFaultKinds, ...regionFaultKinds] };
+}

@@ -763,6 +763,9 @@ components:
         latency: { type: string, examples: [p99 2s] }
         outage: { type: string, examples: [3s] }
         recovery: { type: string, examples: [5s] }
+        amplification: { type: number, description: The most by which retries multiply the requests., examples: [3] }
+        timeout: { type: string, description: The longest wait for a silent endpoint., examples: [5s] }
+        backlog: { type: string, description: The longest time with a raised call rate after the faults., examples: [10s] }
         query: { type: string, description: A PartiQL statement that must return `rows`. }
         rows: { type: array }
     FindingType:
@@ -807,6 +810,16 @@ components:
                 type: object
                 required: [table, ms]
                 properties: { table: { type: string }, ms: { type: number } }
+        resilience:
+          description: The application's retries, timeouts and backlog. The guide to drills describes the members.
+          type: object
+          required: [retries, timedOut, stillWaiting, refusedConnections, backlog]
+          properties:
+            retries: { type: [object, "null"], properties: { factor: { type: number } } }
+            timedOut: { type: [object, "null"], properties: { requests: { type: integer }, longestMs: { type: number } } }
+            stillWaiting: { type: [object, "null"], properties: { requests: { type: integer }, longestMs: { type: number } } }
+            refusedConnections: { type: integer }
+            backlog: { type: [object, "null"], properties: { ms: { type: number }, hasDelayedRecovery: { type: boolean } } }
         faults:
           type: array
           items:

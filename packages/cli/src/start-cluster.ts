@@ -152,6 +152,10 @@ export interface Verdict {
   readonly retried: number;
   /** The longest time during which a table received requests and served none. */
   readonly longestOutageMs: number;
+  /** The factor by which retries multiplied the requests during the faults; null if no request failed. */
+  readonly retryAmplification: number | null;
+  /** The longest wait for a silent endpoint, whether or not the client gave up; null if there was none. */
+  readonly longestUnansweredMs: number | null;
   /** The faults that were active, each with the number of requests that it affected (`touched`). */
   readonly faults: readonly { readonly fault: string; readonly touched: number | null }[];
   /** The bugs that certainly occurred and changed data. */

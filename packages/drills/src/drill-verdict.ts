@@ -4,6 +4,7 @@ import type { ApplicationResult } from "./application.ts";
 import type { Drill } from "./drill.ts";
 import type { TimedEvent } from "./drill-events.ts";
 import type { Finding } from "./findings/finding.ts";
+import type { Resilience } from "./resilience/resilience.ts";
 import type { AssertionResult } from "./verdict/assertions.ts";
 import type { Guarantee } from "./guarantees/guarantee.ts";
 import type { DrillTimes } from "./verdict/drill-times.ts";
@@ -32,6 +33,8 @@ export interface DrillVerdict {
   readonly times: DrillTimes;
   readonly faults: readonly InjectedFault[];
   readonly stats: CallStats;
+  /** The application's retries, timeouts and backlog. */
+  readonly resilience: Resilience;
   /** Bugs of the application that certainly happened and changed data. */
   readonly findings: readonly Finding[];
   /** Findings that only look suspicious. */

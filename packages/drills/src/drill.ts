@@ -9,7 +9,7 @@ export interface Drill {
   /** A description for readers, in a sentence or two. */
   readonly description: string;
   /** A built-in load; undefined if the traffic comes from the user's application. */
-  readonly load: { readonly name: string; readonly perSecond: number } | undefined;
+  readonly load: { readonly name: string; readonly perSecond: number; readonly timeoutMs?: number } | undefined;
   /** A shell command that runs before the load or the application. */
   readonly setup?: string | undefined;
   /** The application, which the drill starts and stops. A drill has either this or `load`. */
@@ -46,10 +46,17 @@ export type Assertion =
   | { readonly kind: "recovery"; readonly msMax: number }
   /** The detectors report at most this many certain findings, or warnings. */
   | { readonly kind: "findings" | "warnings"; readonly max: number }
+  | ResilienceAssertion
   /** A PartiQL statement must return these rows. */
   | { readonly kind: "query"; readonly statement: string; readonly rows: readonly unknown[] }
   /** A shell command must exit with 0. */
   | { readonly kind: "command"; readonly command: string };
+
+export type ResilienceAssertion =
+  /** Retries multiply the requests during the faults by at most this factor. */
+  | { readonly kind: "amplification"; readonly factorMax: number }
+  /** The limit on the wait for a silent endpoint, or on the time after the last fault with a raised call rate. */
+  | { readonly kind: "timeout" | "backlog"; readonly msMax: number };
 
 /** Returns when the last fault ends, counted from the end of the steady state. Restarts count as instant. */
 export function lastEndMs(steps: readonly DrillStep[]): number {

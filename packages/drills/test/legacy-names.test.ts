@@ -11,6 +11,7 @@ import { detectFindings } from "../src/findings/detect-findings.ts";
 import { checkGuarantees } from "../src/guarantees/check-guarantees.ts";
 import { builtInDrillAliases, verdictJson } from "../src/legacy-names.ts";
 import { resultOf } from "../src/verdict/assertions.ts";
+import { measureResilience } from "../src/resilience/resilience.ts";
 import { computeCallStats } from "../src/verdict/call-stats.ts";
 import { callsOf } from "../src/verdict/calls.ts";
 import { computeTimeline } from "../src/verdict/time-buckets.ts";
@@ -57,6 +58,7 @@ test("the JSON report has the old members, with their old values, beside the cur
     version: 1, seed: 1, application: null, outcome: "failed", why: null, times, faults: [], notes: ["A note."],
     drill: parse("name: x\nassertions: [findings: 0, errors: 1%]\nignore: [type: retry failed its own condition]\n" +
       "steps: [{ fault: answers, disturbance: lost, for: 1s }]"),
+    resilience: measureResilience(calls, times, computeCallStats(calls, times)),
     stats: computeCallStats(calls, times), timeline: computeTimeline(calls, times),
     findings: found.filter(({ level }) => level === "error"), warnings: found.filter(({ level }) => level === "warning"),
     guarantees: checkGuarantees([traffic(requests)], 0), assertions: [resultOf("no findings", false, "1 found")],

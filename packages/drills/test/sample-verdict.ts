@@ -3,6 +3,7 @@ import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { DrillVerdict } from "../src/drill-verdict.ts";
 import { addExamples } from "../src/findings/add-examples.ts";
 import { detectFindings } from "../src/findings/detect-findings.ts";
+import { measureResilience } from "../src/resilience/resilience.ts";
 import { computeCallStats } from "../src/verdict/call-stats.ts";
 import { callsOf } from "../src/verdict/calls.ts";
 import { computeTimeline } from "../src/verdict/time-buckets.ts";
@@ -23,6 +24,7 @@ export function verdictOf(requests: readonly RequestRecord[]): DrillVerdict {
   const [calls, seen] = [callsOf(requests), traffic(requests)];
   const times = { began: start, faultsBegan: start + 500, faultsEnded: start + 2_500, ended: start + 4_000 };
   const findings = addExamples(detectFindings(seen), [seen]);
+  const stats = computeCallStats(calls, times);
   return {
     version: 1, seed: 4711, outcome: "failed", why: null, times, findings,
     warnings: [], application: null, faults: [], guarantees: [], events: [], notes: [],
@@ -31,6 +33,6 @@ export function verdictOf(requests: readonly RequestRecord[]): DrillVerdict {
       { name: "no findings", result: "failed", actual: `${findings.length} found` },
     ],
     drill: { name: "test", description: "", load: undefined, steadyMs: 0, recoveryMs: 0, steps: [], assertions: [] },
-    stats: computeCallStats(calls, times), timeline: computeTimeline(calls, times),
+    stats, resilience: measureResilience(calls, times, stats), timeline: computeTimeline(calls, times),
   };
 }

@@ -3,6 +3,7 @@ import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import { groupFindings } from "@azimuth/drills/findings/group-findings.ts";
 import { recoveryText, timesText } from "@azimuth/drills/report/report-wording.ts";
+import { resilienceText } from "@azimuth/drills/resilience/resilience.ts";
 
 /** One sentence of the summary. */
 export interface Finding {
@@ -37,6 +38,7 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
       return finding("plain", `${table} was unavailable for ${durationText(ms)}${when}.`);
     }),
     ...recoveryText(verdict).map((sentence) => finding(recoveryMs === null ? "bad" : "plain", sentence)),
+    ...resilienceText(verdict.resilience).map((sentence) => finding("plain", sentence)),
     ...groups.slice(0, groupsShown)
       .map(({ title, members: [{ level, message: sentence }, ...more] }) => (level === "error"
       ? finding("bad", `${title}, ${timesText(more.length + 1)}: ${sentence}`)

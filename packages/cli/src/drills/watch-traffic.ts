@@ -70,11 +70,15 @@ function readOptions({ seed, ignore = [] }: VerdictOptions): Pick<Drill, "seed" 
 
 function summaryOf(verdict: DrillVerdict): Verdict {
   const { outcome, why, seed, stats, faults, findings, warnings, guarantees } = verdict;
+  const { retries, timedOut, stillWaiting } = verdict.resilience;
+  const waitsMs = [timedOut, stillWaiting].flatMap((waits) => waits?.longestMs ?? []);
   const finding = ({ type, table, key, attributes, message, fix }: DrillFinding): Finding =>
     withLegacyFindingNames({ type, table, key, attributes, message, fix });
   return {
     outcome, why, seed, calls: stats.calls, failed: stats.failed, retried: stats.retried,
     longestOutageMs: stats.outages[0]?.ms ?? 0,
+    retryAmplification: retries?.factor ?? null,
+    longestUnansweredMs: waitsMs.length === 0 ? null : Math.max(...waitsMs),
     faults: faults.map(({ fault, touched }) => ({ fault, touched })),
     findings: findings.map(finding), warnings: warnings.map(finding),
     guarantees: guarantees.map(({ name, result, message }) => ({ name, result, message })),

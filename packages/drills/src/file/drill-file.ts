@@ -96,7 +96,7 @@ function withoutUndefined<Values extends object>(values: Values): Partial<Values
 }
 
 function readLoad(fields: Fields): Drill["load"] {
-  const [name = "", ...more] = fields.names();
+  const [name = "", ...more] = fields.names().filter((each) => each !== "timeout");
   if (!(loadNames as readonly string[]).includes(name) || more.length > 0) {
     throw fields.error(name, `load is one of ${loadNames.join(", ")} with its rate, such as "shop: 20"`);
   }
@@ -104,7 +104,8 @@ function readLoad(fields: Fields): Drill["load"] {
     const amount = readAmount(value);
     return amount === undefined || amount === 0 || amount > perSecondMax ? undefined : amount;
   });
-  return { name, perSecond };
+  const timeoutMs = fields.read("timeout", durationExample, (value) => parseDuration(value) || undefined);
+  return { name, perSecond, ...withoutUndefined({ timeoutMs }) };
 }
 
 /** `- { at: 0s, fault: kill, target: az-2, for: 10s }` */
@@ -137,6 +138,13 @@ const assertionReaders: Readonly<Record<string, (fields: Fields) => Assertion>> 
   },
   outage: (fields) => ({ kind: "outage", msMax: fields.require("outage", durationExample, parseDuration) }),
   recovery: (fields) => ({ kind: "recovery", msMax: fields.require("recovery", durationExample, parseDuration) }),
+  amplification: (fields) => ({
+    kind: "amplification",
+    factorMax: fields.require("amplification", "a factor of at least 1, such as 3", (value) =>
+      ((readAmount(value) ?? 0) >= 1 ? readAmount(value) : undefined)),
+  }),
+  timeout: (fields) => ({ kind: "timeout", msMax: fields.require("timeout", durationExample, parseDuration) }),
+  backlog: (fields) => ({ kind: "backlog", msMax: fields.require("backlog", durationExample, parseDuration) }),
   findings: (fields) => ({ kind: "findings", max: fields.require("findings", "a number, such as 0", readAmount) }),
   warnings: (fields) => ({ kind: "warnings", max: fields.require("warnings", "a number, such as 0", readAmount) }),
   query: (fields) => {

@@ -1,6 +1,7 @@
 // Runs a built-in load as several clients. The load is open-loop: actions begin at a fixed rate, even while earlier
 // ones wait. Otherwise a stall of the database would look like one slow request.
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import type { Drill } from "../drill.ts";
 import { Ending, sleep } from "../sleep.ts";
 import { createBankLoad } from "./bank.ts";
 import { createCounterLoad } from "./counter.ts";
@@ -25,14 +26,13 @@ const customers = 8;
 const pendingMax = 500;
 
 export async function startLoad(
-  deps: ServiceDeps, service: Service, options: { readonly name: string; readonly perSecond: number },
-  seed: number,
+  deps: ServiceDeps, service: Service, options: NonNullable<Drill["load"]>, seed: number,
 ): Promise<RunningLoad> {
   // The seed decides what the load does. Ids and idempotency tokens must be new in every drill.
   const random = { ...createSeededRandom(seed), bytes: (length: number) => deps.random.bytes(length) };
   const load = createByName[options.name as LoadName]({ ...deps, random });
   const clients = Array.from({ length: customers }, (_, at) =>
-    new ServiceClient(deps, service, `${options.name}-${at + 1}`));
+    new ServiceClient(deps, service, `${options.name}-${at + 1}`, options.timeoutMs));
   const auditor = new ServiceClient(deps, service, `${options.name}-auditor`);
   await load.setUp(auditor);
   const ending = new Ending();

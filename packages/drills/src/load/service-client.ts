@@ -35,12 +35,14 @@ const retryPauseMs = 1_000;
 export class ServiceClient {
   readonly #deps: ServiceDeps;
   readonly #service: Service;
+  readonly #timeoutMs: number;
   readonly name: string;
 
   /** `name` is part of the user agent, by which the routers' request logs tell clients apart. */
-  constructor(deps: ServiceDeps, service: Service, name: string) {
+  constructor(deps: ServiceDeps, service: Service, name: string, timeoutMs = attemptTimeoutMs) {
     this.#deps = deps;
     this.#service = service;
+    this.#timeoutMs = timeoutMs;
     this.name = name;
   }
 
@@ -75,7 +77,7 @@ export class ServiceClient {
     const result = await sendSigned(fetchJson, this.#service, {
       operation, input, invocationId: invocation, userAgent: `azimuth-drill ${this.name}`,
       headers: { "amz-sdk-request": `attempt=${attempt}; max=${attemptsMax}` },
-      now: clock.wallNow(), timeoutMs: attemptTimeoutMs,
+      now: clock.wallNow(), timeoutMs: this.#timeoutMs,
     });
     if (result.kind === "unreachable") return { kind: "failed", reason: result.reason };
     if (result.kind === "ok") return { kind: "ok", body: result.body as Readonly<Record<string, unknown>> };

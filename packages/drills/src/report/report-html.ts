@@ -4,6 +4,7 @@
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
 import { groupFindings, type FindingGroup } from "../findings/group-findings.ts";
+import { resilienceText, resilienceTitle } from "../resilience/resilience.ts";
 import type { Latency } from "../verdict/call-stats.ts";
 import { escaped } from "./escape.ts";
 import { findingGroupHtml } from "./finding-html.ts";
@@ -32,6 +33,7 @@ ${durationText(times.ended - times.began)}, ${escaped(load)}, seed ${seed}</p>
 ${summaryPart(verdict, findings, warnings)}
 ${findingsPart("<h2>Findings</h2>", "finding", findings)}
 ${trafficPart(verdict)}
+${resiliencePart(verdict)}
 ${findingsPart(`<h2>Warnings</h2>\n${warningsNote}`, "warning", warnings)}
 ${resultsPart("Assertions", assertionLines(verdict))}
 ${resultsPart("Database guarantees", guaranteeLines(verdict, true))}
@@ -91,6 +93,11 @@ ${timelineHtml(verdict)}
 <tbody>${(["before", "during", "after"] as const).map((time) => latencyRow(time, stats[time])).join("")}</tbody></table>
 ${listOf(outages.map(({ table, ms, since }) =>
     `${table} was unavailable for ${durationText(ms)}, ${durationText(since - times.began)} after the start.`))}`;
+}
+
+function resiliencePart({ resilience }: DrillVerdict): string {
+  const lines = resilienceText(resilience);
+  return lines.length === 0 ? "" : `<h2>${resilienceTitle}</h2>\n${listOf(lines)}`;
 }
 
 function latencyRow(name: string, { calls, medianMs, p99Ms, longestMs }: Latency): string {

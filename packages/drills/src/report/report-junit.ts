@@ -1,6 +1,7 @@
 // Writes the verdict of a drill in JUnit's XML, which continuous integration shows as tests: one for each assertion of
 // the drill and each guarantee of the database. An untested assertion or fault is a skipped test.
 import type { DrillVerdict } from "../drill-verdict.ts";
+import { resilienceText } from "../resilience/resilience.ts";
 import { junitXml, type JunitCase } from "./junit-xml.ts";
 
 export function reportJunit(verdict: DrillVerdict): string {
@@ -17,8 +18,9 @@ export function reportJunit(verdict: DrillVerdict): string {
       skipped: result === "unknown" ? message : undefined,
     })),
   ];
+  const resilience = resilienceText(verdict.resilience).join(" ");
   return junitXml({
     title: "azimuth drills", name: drill.name, began: times.began, durationMs: times.ended - times.began,
-    properties: { seed }, cases, output: application?.output,
+    properties: { seed, ...(resilience === "" ? {} : { resilience }) }, cases, output: application?.output,
   });
 }

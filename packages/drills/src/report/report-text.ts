@@ -5,6 +5,7 @@ import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
 import { groupFindings } from "../findings/group-findings.ts";
 import type { Finding } from "../findings/finding.ts";
+import { resilienceText, resilienceTitle } from "../resilience/resilience.ts";
 import type { Latency } from "../verdict/call-stats.ts";
 import { recoveryText, timesText, touchedText } from "./report-wording.ts";
 import { painter } from "./terminal-colours.ts";
@@ -41,6 +42,7 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
   const output = typeof application?.exitedAt === "number" ? lastLines(application.output, outputLines) : "";
   const lines = [
     ...section("Application traffic", trafficLines(verdict)),
+    ...section(resilienceTitle, resilienceText(verdict.resilience).map(visible)),
     ...section("Last output of the application", output === "" ? [] : output.split("\n")),
     ...section("Faults", faults.map((each) =>
       `${each.touched === 0 ? `${marks.untested} ` : ""}${each.fault}: ${touchedText(each)}`)),

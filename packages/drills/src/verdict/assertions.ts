@@ -7,6 +7,8 @@ import type { DrillDeps } from "../drill-deps.ts";
 import { durationText } from "../file/duration.ts";
 import type { ServiceClient } from "../load/service-client.ts";
 import { findingTypes, type Finding } from "../findings/finding.ts";
+import { backlogFix, checkResilience } from "../resilience/check-resilience.ts";
+import { backlogText, type Resilience } from "../resilience/resilience.ts";
 import type { Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
 import { plainRow, sameRows } from "./plain-rows.ts";
@@ -24,6 +26,7 @@ export interface AssertionResult {
 
 export interface Evidence {
   readonly stats: CallStats;
+  readonly resilience: Resilience;
   readonly times: DrillTimes;
   readonly calls: readonly Call[];
   readonly hasFaults: boolean;
@@ -67,7 +70,11 @@ export async function checkAssertion(
       return resultOf(name, ms <= assertion.msMax, durationText(ms));
     }
     case "recovery":
-      return checkRecovery(assertion.msMax, evidence);
+      return withBacklog(checkRecovery(assertion.msMax, evidence), evidence.resilience);
+    case "amplification":
+    case "timeout":
+    case "backlog":
+      return checkResilience(assertion, evidence.resilience);
     case "findings":
     case "warnings":
       return checkFindings(assertion.kind, assertion.max, evidence);
@@ -120,6 +127,12 @@ function checkRecovery(msMax: number, { stats, times, hasFaults }: Evidence): As
   if (recoveryMs !== null) return resultOf(name, recoveryMs <= msMax, durationText(recoveryMs));
   return after.calls === 0 ? untested(name, "no call came after the last fault")
     : resultOf(name, false, "not recovered when the drill ended");
+}
+
+/** Adds the cause to a failed recovery, if that is the application's backlog. */
+function withBacklog(recovery: AssertionResult, { backlog }: Resilience): AssertionResult {
+  if (recovery.result !== "failed" || backlog?.hasDelayedRecovery !== true) return recovery;
+  return { ...recovery, actual: `${recovery.actual}; ${backlogText(backlog)}. ${backlogFix}` };
 }
 
 function checkFindings(kind: "findings" | "warnings", max: number, evidence: Evidence): AssertionResult {

@@ -14,6 +14,7 @@ import { detectFindings } from "../findings/detect-findings.ts";
 import { isIgnored } from "../findings/group-findings.ts";
 import { checkGuarantees } from "../guarantees/check-guarantees.ts";
 import { injectedEffect } from "../legacy-names.ts";
+import { measureResilience } from "../resilience/resilience.ts";
 import { segmentsOf, tableReplacements } from "../traffic/segments.ts";
 import { readTraffic, writing, type Traffic } from "../traffic/traffic.ts";
 import type { TrafficReader } from "../traffic-reader.ts";
@@ -64,9 +65,10 @@ export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<D
     (drill.mayExit === true || application.exitedAt < faultsBegan);
   const expectsTraffic = run.faults.length > 0 && !hasFinished && (!run.isOpenEnded || drill.steadyMs > 0);
   const stats = computeCallStats(calls, times, traffic.unserved, expectsTraffic);
+  const resilience = measureResilience(calls, times, stats);
   const skipReason = run.why ?? missingTrafficReason(traffic, stats.calls);
   const { findings, warnings, guarantees, assertions, touched, notes } = skipReason === undefined
-    ? await examine(deps, run, { records, calls, stats, times }) : unexamined;
+    ? await examine(deps, run, { records, calls, stats, resilience, times }) : unexamined;
   const faults = run.faults.map(({ fault, processes, began, ended }, at): InjectedFault =>
     ({ fault, processes, began, ended, touched: touched[at] ?? null }));
   const hasFailedAssertion = assertions.some(({ result }) => result === "failed");
@@ -76,7 +78,7 @@ export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<D
   const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
   return {
     version: 1, drill, seed, outcome: why !== undefined ? "none" : hasFailed ? "failed" : "passed", why: why ?? null,
-    times, faults, stats, findings, warnings, guarantees, assertions, application, events,
+    times, faults, stats, resilience, findings, warnings, guarantees, assertions, application, events,
     timeline: computeTimeline(calls, times),
     notes: [...run.notes, ...limitsOf(traffic), ...notes, ...(overload === undefined ? [] : [overload])],
   };
@@ -91,7 +93,8 @@ const unexamined: Examination = { findings: [], warnings: [], guarantees: [], as
 
 async function examine(
   deps: DrillDeps, { drill, traffic, faults, audit, application }: DrillRecord,
-  { records, ...seen }: Pick<Evidence, "calls" | "stats" | "times"> & { readonly records: readonly RequestRecord[] },
+  { records, ...seen }:
+    Pick<Evidence, "calls" | "stats" | "resilience" | "times"> & { readonly records: readonly RequestRecord[] },
 ): Promise<Examination> {
   const client = new ServiceClient(deps, deps.service, checkerName);
   const until = deps.clock.now() + readBackMsMax;

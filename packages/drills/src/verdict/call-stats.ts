@@ -115,9 +115,14 @@ function longestOutage(table: string, calls: readonly Call[], unserved: readonly
   return longest;
 }
 
+/** Returns the latency above which a call is slow, given the p99 before the faults. */
+export function slowLimitMs(usualMs: number): number {
+  return Math.max(slowMsMin, usualMs * slowFactor);
+}
+
 function recoveryOf(calls: readonly Call[], before: readonly Call[], times: DrillTimes): number | null {
   const usual = percentileOf(before.map(({ began, ended }) => ended - began), 99) ?? 0;
-  const limit = Math.max(slowMsMin, usual * slowFactor);
+  const limit = slowLimitMs(usual);
   const isBad = ({ began, ended, outcome }: Call): boolean => outcome === "failed" || ended - began > limit;
   const isOfFault = ({ began, ended, hasFailure }: Degradation): boolean =>
     hasFailure || began < times.faultsEnded + quietMs || ended - began >= quietMs;

@@ -1,0 +1,22 @@
+# 19 and 20 October 2025, us-east-1. A race in DynamoDB's DNS automation deleted every address of the regional
+# endpoint, and for almost three hours no client could open a connection. Replication of global tables to and from the
+# region lagged. Afterwards, backlogs kept dependent services down for many more hours.
+#
+# Source: https://aws.amazon.com/message/101925/
+#
+# Simplified: one minute of the incident is one second. A new connection is closed, where real clients got a DNS error.
+# That open connections kept working is an assumption. The silent period is an addition, not a part of AWS's account:
+# it ends the open connections, and tests the client's timeouts. docs/guides/incidents.md has the details.
+name: dns-failure-2025
+description: As in October 2025, clients cannot connect. They must time out, survive, and recover despite their backlog.
+load: { shop: 20, timeout: 2s }
+steady: 5s
+steps:
+  # 23:48 the name stops resolving, 02:25 DNS is restored, 02:40 the last cached responses have expired.
+  - { at: 0s, fault: endpoint, effect: no-new-connections, for: 172s, rampDown: 15s }
+  - { at: 20s, fault: endpoint, effect: silent, for: 70s }
+recovery: 10s
+assertions:
+  - timeout: 5s
+  - recovery: 5s
+  - findings: 0

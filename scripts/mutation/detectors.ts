@@ -27,6 +27,7 @@ export interface SeedsOptions {
   readonly until: number;
   /** The relevant workloads. A seed that selects none of them passes without being run. */
   readonly seenBy: readonly string[] | undefined;
+  readonly scenario?: string | undefined;
 }
 
 const testsTimeoutMs = 120_000;
@@ -108,7 +109,7 @@ export async function failingTestOf(
 
 /** Returns the first seed that fails and the number of seeds run, or undefined if all pass. */
 export async function findFailingSeed(copy: string, options: SeedsOptions): Promise<Finding | undefined> {
-  const { from, seeds, until, seenBy } = options;
+  const { from, seeds, until, seenBy, scenario = "swarm" } = options;
   const child = start(copy, [...nodeFlags, "scripts/sim.ts", "--worker"]);
   let seed = from;
   let failure = "";
@@ -122,7 +123,7 @@ export async function findFailingSeed(copy: string, options: SeedsOptions): Prom
       failed = `ran longer than ${seedTimeoutMs / 1000} s`;
       end(child);
     }, seedTimeoutMs);
-    child.stdin?.write(`${JSON.stringify({ seed: String(seed), loadMs: until, scenario: "swarm" })}\n`);
+    child.stdin?.write(`${JSON.stringify({ seed: String(seed), loadMs: until, scenario })}\n`);
   };
   child.stdin?.on("error", () => undefined);
   child.stderr?.setEncoding("utf8").on("data", (text: string) => (failure = `${failure}${text}`.slice(-4000)));

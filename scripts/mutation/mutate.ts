@@ -80,12 +80,18 @@ async function testMutation(copy: string, mutation: Mutation | undefined, words:
 }
 
 async function runDetectors(
-  copy: string, mutation: Mutation | undefined, folders: readonly string[], { by, missed, seeds }: MutateArguments,
+  copy: string, mutation: Mutation | undefined, folders: readonly string[], words: MutateArguments,
 ): Promise<Row> {
+  const { by, missed, seeds, chosen } = words;
   const byTests: Detection = by === "seeds" ? undefined : await findFailingTest(copy, folders) ?? false;
   const wanted = by !== "tests" && !(missed && byTests) && mutation?.outOfSight === undefined;
   if (!wanted) return { mutation, tests: byTests, seeds: undefined };
-  const found = await findFailingSeed(copy, { ...seeds, seenBy: mutation?.seenBy });
+  // The unmodified code runs every scenario that a chosen mutation runs.
+  const scenarios = new Set((mutation === undefined ? chosen : [mutation]).map(({ scenario }) => scenario));
+  let found: Finding | undefined;
+  for (const scenario of scenarios) {
+    found ??= await findFailingSeed(copy, { ...seeds, scenario, seenBy: mutation?.seenBy });
+  }
   return { mutation, tests: byTests, seeds: found ?? false };
 }
 

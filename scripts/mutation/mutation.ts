@@ -12,4 +12,6 @@ export interface Mutation {
   readonly judgedBy?: string;
   /** The workloads that can detect the mutation (default: all). Other seeds are counted but not run. */
   readonly seenBy?: readonly string[];
+  /** The scenario of the seeds (default: swarm). */
+  readonly scenario?: string;
 }

@@ -31,7 +31,11 @@ const probabilityBySite: Readonly<Record<string, number>> = {
   "what was archived is archived again": 0.3,
 };
 
-export const buggifySites: readonly string[] = Object.keys(probabilityBySite);
+const isOfGlobalTables = (site: string): boolean => site.startsWith("global: ");
+
+/** The sites that a single region can reach, and those in the code of global tables. */
+export const buggifySites: readonly string[] = Object.keys(probabilityBySite).filter((site) => !isOfGlobalTables(site));
+export const globalBuggifySites: readonly string[] = Object.keys(probabilityBySite).filter(isOfGlobalTables);
 
 /** Returns the argument for setBuggifyDecider. `activation` is the share of the sites that are active in this run. */
 export function createBuggify(random: Random, activation: number): (site: string) => boolean {

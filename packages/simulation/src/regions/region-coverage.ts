@@ -1,5 +1,6 @@
 // The states and faults that a batch of runs with several regions should reach (checks/coverage.ts). Without them the
 // checks would pass for lack of anything to check.
+import { globalBuggifySites } from "../faults/seeded-buggify.ts";
 import { regionFaultKinds } from "./region-nemesis.ts";
 import { regionScenarios, zoneFaultKinds } from "./region-options.ts";
 
@@ -28,5 +29,8 @@ const withStrongConsistency = ["a write to a strongly consistent table lost a co
 export function expectedInRegions(scenario: string): { probes: readonly string[]; faults: readonly string[] } {
   const ofModes = (regionScenarios[scenario] ?? [])
     .flatMap((mode) => (mode === "mrec" ? withEventualConsistency : withStrongConsistency));
-  return { probes: [...new Set([...inBothModes, ...ofModes])], faults: [...zoneFaultKinds, ...regionFaultKinds] };
+  // A site may belong to either mode, so only the scenario with both must reach them all.
+  const sites = scenario === "regions" ? globalBuggifySites : [];
+  const probes = [...new Set([...inBothModes, ...ofModes, ...sites])];
+  return { probes, faults: [...zoneFaultKinds, ...regionFaultKinds] };
 }

@@ -15,7 +15,7 @@ export async function takeOrders(client, store) {
     counts[await store(command).then(() => "stored", () => "failed")]++;
     counts.waiting--;
   }, 50);
-  setInterval(() => console.log(JSON.stringify(counts)), 1000);
+  setInterval(() => process.stdout.write(`${JSON.stringify(counts)}\n`), 1000);
 }
 
 async function createTable(client) {

@@ -17,6 +17,7 @@ import { partitionStatisticsKey } from "@azimuth/storage/keys/partition-statisti
 import { applyArchiveWork, splitArchive } from "./archiving/apply-archive-work.ts";
 import type { PartitionDeps } from "./deps.ts";
 import { decodeEntry, encodeChange, type IndexWork, type PartitionEntry } from "./entry-codec.ts";
+import { applyGlobalWork, splitGlobalState } from "./global/apply-global-work.ts";
 import type { IndexQueue } from "./indexes/index-queue.ts";
 import type { ReplicaState } from "./replica-state.ts";
 import { childOf, divide, encodePendingChild, maySplit, parentAfter, type Split } from "./splits/split.ts";
@@ -77,7 +78,7 @@ export class EntryApplier {
     const { epoch, tableId } = state.descriptor;
     state.appliedIndex = entry.index;
     if (decoded.epoch !== epoch) return "wrong-epoch";
-    const { split, effects, streamWork, archiveWork } = decoded;
+    const { split, effects, streamWork, archiveWork, globalWork } = decoded;
     if (split !== undefined) return this.#applySplit(entry.index, { ...decoded, split }, batch, config);
     // In a deleted table, entries may only expire old records or mark the remaining changes as archived.
     const isRejected = state.streams.isRetired === true && !decoded.expires && streamWork?.kind !== "trim"
@@ -92,6 +93,7 @@ export class EntryApplier {
     if (streamWork !== undefined) applyStreamWork(state, streamWork, entry.index, effects, batch);
     if (streamWork?.kind === "retire") this.#indexQueue.reset();
     if (archiveWork !== undefined) applyArchiveWork(state, archiveWork, entry, batch);
+    if (globalWork !== undefined) applyGlobalWork(state, globalWork, effects, batch);
     state.vectors?.note(entry.index, effects);
     let { generations } = state.statistics;
     if (decoded.record !== undefined) {
@@ -141,6 +143,7 @@ export class EntryApplier {
     assert(parent.items >= 0 && parent.bytes >= 0, "a split gives away more than there is");
     const time = streamWork?.kind === "divide" ? streamWork.time : 0;
     splitStreams(state, { time, index }, state.descriptor, descriptor, batch);
+    splitGlobalState(state, descriptor, batch);
     state.statistics = parent;
     const { partition } = descriptor;
     batch.push({ kind: "put", key: partitionStatisticsKey(partition), value: encodeStatistics(child) });

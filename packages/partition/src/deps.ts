@@ -25,6 +25,8 @@ export interface PartitionDeps {
   readonly vectors?: VectorDeps;
   /** Returns the table with this id, or the table of the index with this id, from this node's cluster map. */
   findTable(tableOrIndexId: number): TableDefinition | undefined;
+  /** Returns the revision of that map. */
+  mapRevision(): number;
   readonly indexes: IndexDeps;
   readonly transactions: TransactionDeps;
   /** The archive; absent if this node neither archives nor restores. */

@@ -24,9 +24,11 @@
 //
 //   [change stream work (streams/stream-work.ts)]            when extensions & hasStreamWork
 //   [archive work (archiving/archive-work.ts)]    when extensions & hasArchiveWork
+//   [global table work (global/global-work.ts)]   when extensions & hasGlobalWork
 import { assert } from "@azimuth/foundation/assert.ts";
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 import { readArchiveWork, writeArchiveWork, type ArchiveWork } from "./archiving/archive-work.ts";
+import { readGlobalWork, writeGlobalWork, type GlobalWork } from "./global/global-work.ts";
 import type { Split } from "./splits/split.ts";
 import { readStreamWork, writeStreamWork, type StreamWork } from "./streams/stream-work.ts";
 import { readSizes, writeSizes } from "./statistics.ts";
@@ -44,7 +46,8 @@ const knownFlags = hasRecord | isRetry | expires | hasIndexWork | hasLocalDeltas
 /** The extension flags. */
 const hasStreamWork = 1;
 const hasArchiveWork = 2;
-const knownExtensions = hasStreamWork | hasArchiveWork;
+const hasGlobalWork = 4;
+const knownExtensions = hasStreamWork | hasArchiveWork | hasGlobalWork;
 const countBias = 2 ** 31;
 const bytesBias = 2 ** 40;
 
@@ -100,6 +103,7 @@ export interface PartitionEntry {
   readonly split?: Split | undefined;
   readonly streamWork?: StreamWork | undefined;
   readonly archiveWork?: ArchiveWork | undefined;
+  readonly globalWork?: GlobalWork | undefined;
   readonly effects: readonly EntryEffect[];
 }
 
@@ -109,8 +113,9 @@ export function encodeEntry(entry: PartitionEntry): Uint8Array {
     estimate += effect.key.length + 8 + (effect.kind === "put" ? effect.value.length : 0);
   }
   if (entry.record !== undefined) estimate += 32 + entry.record.outcome.length;
-  const { record, indexWork, localDeltas = [], split, streamWork, archiveWork } = entry;
-  const extensions = (streamWork === undefined ? 0 : hasStreamWork) | (archiveWork === undefined ? 0 : hasArchiveWork);
+  const { record, indexWork, localDeltas = [], split, streamWork, archiveWork, globalWork } = entry;
+  const extensions = (streamWork === undefined ? 0 : hasStreamWork) | (archiveWork === undefined ? 0 : hasArchiveWork)
+    | (globalWork === undefined ? 0 : hasGlobalWork);
   if (streamWork?.kind === "change") estimate += 16 + (streamWork.before?.length ?? 0);
   const writer = new ByteWriter(estimate);
   const flags =
@@ -131,6 +136,7 @@ export function encodeEntry(entry: PartitionEntry): Uint8Array {
   if (split !== undefined) writeSplit(writer, split);
   if (streamWork !== undefined) writeStreamWork(writer, streamWork);
   if (archiveWork !== undefined) writeArchiveWork(writer, archiveWork);
+  if (globalWork !== undefined) writeGlobalWork(writer, globalWork);
   writer.varint(entry.effects.length);
   for (const effect of entry.effects) {
     if (effect.kind === "put") writer.uint8(1).bytes(effect.key).bytes(effect.value);
@@ -162,6 +168,7 @@ export function decodeEntry(bytes: Uint8Array): PartitionEntry {
   const split = (flags & hasSplit) === 0 ? undefined : readSplit(reader);
   const streamWork = (extensions & hasStreamWork) === 0 ? undefined : readStreamWork(reader);
   const archiveWork = (extensions & hasArchiveWork) === 0 ? undefined : readArchiveWork(reader);
+  const globalWork = (extensions & hasGlobalWork) === 0 ? undefined : readGlobalWork(reader);
   const count = reader.varint();
   const effects: EntryEffect[] = [];
   for (let i = 0; i < count; i++) {
@@ -173,7 +180,7 @@ export function decodeEntry(bytes: Uint8Array): PartitionEntry {
   assert(reader.remaining === 0, "bytes left over after a partition entry");
   return {
     epoch, generation, expires: (flags & expires) !== 0, itemCountDelta, itemBytesDelta, record, indexWork,
-    localDeltas, split, streamWork, archiveWork, effects,
+    localDeltas, split, streamWork, archiveWork, globalWork, effects,
   };
 }
 

@@ -68,3 +68,12 @@ export const archiveRetryPauseMs = 5000;
 /** Items of a restored table in one log entry. */
 export const restoredItemsPerEntry = 100;
 export const restoredBytesPerEntry = 256 << 10;
+
+/** The changes or items of a global table, and the bytes of them, that are read for another region at a time. */
+export const replicationPageItemsMax = 500;
+export const replicationPageBytes = 1 << 20;
+/** The number of sent changes above which they are removed from the outbox as one range. */
+export const outboxPointDeletesMax = 4 * replicationPageItemsMax;
+/** The least interval between two samples of the outbox's ages, and the number of samples that are kept. */
+export const outboxSampleMs = 5;
+export const outboxSamplesMax = 4096;

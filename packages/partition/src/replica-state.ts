@@ -1,8 +1,8 @@
 // The mutable state of one replica of a partition, shared by its parts: applying entries, writes, reads, indexes,
 // splits, expiry. It holds no logic; partition.ts says which part does what.
 //
-// `descriptor`, `statistics`, `streams` and `archive` are replicated: they follow from the entries applied so far,
-// which may be slightly ahead of what engine reads show (`whenVisible`). `locks`, `watches` and
+// `descriptor`, `statistics`, `streams`, `archive` and `global` are replicated: they follow from the entries applied so
+// far, which may be slightly ahead of what engine reads show (`whenVisible`). `locks`, `watches` and
 // `recordGenerations` are this replica's in-memory view of the same entries. Role, leader and `readyTerm` are as Raft
 // last reported them.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
@@ -10,6 +10,8 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Role } from "@azimuth/raft/types.ts";
 import { ChangeClock, noArchive, type ArchiveState } from "./archiving/archive-state.ts";
 import { rangeVersionOf, type PartitionDescriptor, type RangeVersion } from "./descriptor.ts";
+import { neverGlobal, type GlobalState } from "./global/global-state.ts";
+import { OutboxAges } from "./global/outbox-ages.ts";
 import type { PendingChild } from "./splits/split.ts";
 import { emptyStatistics, type PartitionStatistics } from "./statistics.ts";
 import { noStreams, type StreamState } from "./streams/stream-state.ts";
@@ -24,6 +26,7 @@ export interface StoredMetadata {
   readonly statistics: PartitionStatistics;
   readonly streams: StreamState;
   readonly archive: ArchiveState;
+  readonly global: GlobalState;
   /** The timestamp of the latest change, from which the ChangeClock resumes. */
   readonly changedAt: number;
 }
@@ -36,6 +39,8 @@ export class ReplicaState {
   statistics: PartitionStatistics = emptyStatistics;
   streams: StreamState = noStreams;
   archive: ArchiveState = noArchive;
+  global: GlobalState = neverGlobal;
+  readonly outboxAges: OutboxAges;
   /** Issues monotonic timestamps for changes, which order them in the archive. */
   readonly changeClock = new ChangeClock();
   /** This replica's estimate of the bytes of changes waiting to be archived. */
@@ -81,6 +86,7 @@ export class ReplicaState {
     this.recordGenerations = new RecordGenerations(clock);
     this.locks = new LockTable(clock);
     this.watches = new ReadWatches(clock);
+    this.outboxAges = new OutboxAges(clock);
   }
 
   get leaderNode(): number {
@@ -93,10 +99,11 @@ export class ReplicaState {
   }
 
   /** Adopts the state that the engine now holds. */
-  loaded({ statistics, streams, archive, changedAt }: StoredMetadata): void {
+  loaded({ statistics, streams, archive, global, changedAt }: StoredMetadata): void {
     this.statistics = statistics;
     this.streams = streams;
     this.archive = archive;
+    this.global = global;
     this.changeClock.load(changedAt);
     // The amount waiting to be archived is unknown.
     this.recordedBytes = archive.isOpen ? 1 : 0;

@@ -9,16 +9,22 @@ import { indexMarkRange } from "@azimuth/storage/keys/index-mark-key.ts";
 import { indexQueueRange } from "@azimuth/storage/keys/index-queue-key.ts";
 import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
 import { lockRange } from "@azimuth/storage/keys/lock-key.ts";
+import { globalStateKey, outboxKey, outboxRange, sequenceOfOutboxKey } from "@azimuth/storage/keys/outbox-key.ts";
 import { partitionStatisticsKey } from "@azimuth/storage/keys/partition-statistics-key.ts";
 import { streamRange, streamShardsKey } from "@azimuth/storage/keys/stream-key.ts";
+import { tombstoneRange, versionRange } from "@azimuth/storage/keys/version-key.ts";
 import { decodeArchiveState, noArchive, type ArchiveState } from "./archiving/archive-state.ts";
 import type { PartitionDescriptor } from "./descriptor.ts";
 import { decodeEntry } from "./entry-codec.ts";
+import { decodeGlobalState, neverGlobal, type GlobalState } from "./global/global-state.ts";
 import type { StoredMetadata } from "./replica-state.ts";
 import { decodeStatistics, emptyStatistics } from "./statistics.ts";
 import { decodeStreamState, noStreams } from "./streams/stream-state.ts";
 
-export function rangesOf(descriptor: PartitionDescriptor, generations: readonly number[]): readonly KeyRange[] {
+/** Returns the ranges of a state. Those of a global table are left out only if `global` shows that they are empty. */
+export function rangesOf(
+  descriptor: PartitionDescriptor, generations: readonly number[], global?: GlobalState,
+): readonly KeyRange[] {
   const { partition } = descriptor;
   const statistics = partitionStatisticsKey(partition);
   return [
@@ -28,6 +34,7 @@ export function rangesOf(descriptor: PartitionDescriptor, generations: readonly 
     archiveRange(partition),
     { start: statistics, end: Buffer.concat([statistics, Buffer.of(0)]) },
     ...idempotencyRanges(generations, descriptor),
+    ...(global === neverGlobal ? [] : [...versionRangesOf(descriptor), outboxRange(partition)]),
   ];
 }
 
@@ -44,6 +51,10 @@ export function itemRangesOf(
   ];
 }
 
+export function versionRangesOf({ tableId, firstToken, lastToken }: PartitionDescriptor): readonly KeyRange[] {
+  return [versionRange(tableId, firstToken, lastToken), tombstoneRange(tableId, firstToken, lastToken)];
+}
+
 export function idempotencyRanges(
   generations: readonly number[], { tableId, firstToken, lastToken }: PartitionDescriptor,
 ): readonly KeyRange[] {
@@ -54,16 +65,33 @@ export function idempotencyRanges(
 export function readMetadata(
   reader: EngineReader, { partition }: PartitionDescriptor, done: (metadata: StoredMetadata) => void,
 ): void {
-  const keys = [partitionStatisticsKey(partition), streamShardsKey(partition), archiveStateKey(partition)];
-  reader.get(keys, ([statistics, streams, archived]) => {
+  const keys = [partitionStatisticsKey, streamShardsKey, archiveStateKey, globalStateKey].map((key) => key(partition));
+  reader.get(keys, ([statistics, streams, archived, storedGlobal]) => {
     const archive = archived === undefined ? noArchive : decodeArchiveState(archived);
     const metadata = {
       statistics: statistics === undefined ? emptyStatistics : decodeStatistics(statistics),
       streams: streams === undefined ? noStreams : decodeStreamState(streams),
       archive,
     };
-    if (!archive.isOpen) return done({ ...metadata, changedAt: archive.clock });
-    readClock(reader, partition, archive, (changedAt) => done({ ...metadata, changedAt }));
+    readGlobalState(reader, partition, storedGlobal, (global) => {
+      if (!archive.isOpen) return done({ ...metadata, global, changedAt: archive.clock });
+      readClock(reader, partition, archive, (changedAt) => done({ ...metadata, global, changedAt }));
+    });
+  });
+}
+
+/** Completes a global table's stored state with the changes that were queued after it was written. */
+function readGlobalState(
+  reader: EngineReader, partition: number, stored: Uint8Array | undefined, done: (global: GlobalState) => void,
+): void {
+  if (stored === undefined) return done(neverGlobal);
+  const global = decodeGlobalState(stored);
+  const { end } = outboxRange(partition);
+  const iterator = reader.iterate({ start: outboxKey(partition, global.queued + 1), end, reverse: true });
+  iterator.next(1, ([last]) => {
+    const queued = last === undefined ? global.queued : sequenceOfOutboxKey(last.key);
+    iterator.close();
+    done({ ...global, queued });
   });
 }
 

@@ -12,6 +12,8 @@ import type { WritePath } from "./writes/write-path.ts";
 import type { WriteTask } from "./writes/write-task.ts";
 
 export interface Sweep {
+  /** The keys to scan instead of the items. */
+  readonly range?: { readonly start: Uint8Array; readonly end: Uint8Array };
   /** Returns the task for an item as it was read, or undefined to skip it. Keys are full engine keys. */
   taskOf(key: Uint8Array, value: Uint8Array): WriteTask | undefined;
   /** Receives the outcome of each task that succeeded. */
@@ -23,7 +25,7 @@ export interface Sweep {
 export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: WritePath, sweep: Sweep): void {
   const { tableId, firstToken, lastToken, epoch } = state.descriptor;
   const term = state.readyTerm;
-  const range = partitionRange(tableId, firstToken, lastToken);
+  const range = sweep.range ?? partitionRange(tableId, firstToken, lastToken);
   const isOver = (): boolean => state.readyTerm !== term || state.descriptor.epoch !== epoch;
 
   const next = (start: Uint8Array): void => {

@@ -121,6 +121,7 @@ export class PartitionBench {
   readonly #timers: (() => void)[] = [];
   /** What the node's map says of the table, if it has it; a test may change it. */
   table: TableDefinition | undefined;
+  mapRevision = 1;
   readonly #deferred: (() => void)[] = [];
   readonly #waitingReads: ((result: ReadResult) => void)[] = [];
   proposals: Proposal[] = [];
@@ -174,6 +175,7 @@ export class PartitionBench {
     const findTable = (id: number) => (id === tableId ? this.table : undefined);
     this.deps = {
       clock, log: silentLogger, engine: this.engine, host, findTable, indexes, transactions, changed: () => {},
+      mapRevision: () => this.mapRevision,
       childCreated: (pendingChild: PendingChild) => void this.pendingChildren.push(pendingChild), rangeReplaced: () => {},
       ...(options.capacity === undefined ? {} : { capacity: options.capacity }),
       ...(options.archive === undefined ? {} : { archive: options.archive }),

@@ -63,7 +63,7 @@ export class WholeTable {
       status: () => status,
     } as unknown as ReplicationHost;
     this.#deps = {
-      clock, log: silentLogger, engine, host, findTable: () => table,
+      clock, log: silentLogger, engine, host, mapRevision: () => 1, findTable: () => table,
       indexes: { locate: () => undefined, deliver: () => {} }, transactions: pendingLedger,
       changed() {}, childCreated() {}, rangeReplaced() {},
     };

@@ -9,6 +9,10 @@ import type {
   PointReadCommand, RangeReadCommand, StreamReadCommand, WriteCommand,
 } from "@azimuth/operations/operation.ts";
 import { nodeOperations } from "@azimuth/operations/registry.ts";
+import { isApplyItem } from "@azimuth/operations/replication/item-commands.ts";
+import {
+  isGlobalRead, isUpdateReplication, type GlobalReadCommand, type ReplicationUpdate,
+} from "@azimuth/operations/replication/partition-commands.ts";
 import { isSearch } from "@azimuth/operations/vectors/vector-search.ts";
 import type { IndexWriteCommand } from "@azimuth/partition/indexes/index-writes.ts";
 import { isTransactionRead } from "@azimuth/partition/transactions/transaction-reads.ts";
@@ -23,8 +27,30 @@ export function writeCommandIn({ body, requestToken }: RequestMessage): WriteCom
   expectShape(command.position, { token: "string", key: "bytes" });
   const { length } = requestToken;
   if (length !== requestTokenBytes && length !== 0) throw new MalformedBody("a token of another length");
-  expectKnown(command, "write");
+  if (command.kind === "write" && isApplyItem(command)) {
+    expectShape(command.version, { time: "number", region: "string" });
+    expectShape(command, command.item === null ? { globalId: "string" } : { globalId: "string", item: "bytes" });
+  } else if (command.kind === "write" && isUpdateReplication(command)) {
+    expectShape(command, { globalId: "string", update: "object" });
+    expectUpdate(command.update);
+  } else expectKnown(command, "write");
   return command;
+}
+
+function expectUpdate(update: ReplicationUpdate): void {
+  switch (update.kind) {
+    case "sent":
+      return expectShape(update, { destination: "string", through: "number" });
+    case "copied":
+      expectShape(update, { destination: "string", round: "number" });
+      return expectShape(update, update.next === null ? {} : { next: "bytes" });
+    case "close":
+      return expectShape(update, { time: "number" });
+    case "purge":
+      return expectShape(update, { time: "number", destinations: "list" });
+    default:
+      throw new MalformedBody("this node knows no such update of replication");
+  }
 }
 
 type ReadCommand = PointReadCommand | RangeReadCommand | StreamReadCommand;
@@ -40,8 +66,17 @@ export function readCommandIn({ body }: RequestMessage): ReadCommand {
     }
   } else {
     expectShape(command.position, { token: "string", key: "bytes" });
+    if (command.kind === "point-read" && isGlobalRead(command)) return globalReadIn(command);
   }
   expectKnown(command, command.kind === "range-read" ? "range-read" : "point-read");
+  return command;
+}
+
+function globalReadIn(command: GlobalReadCommand): GlobalReadCommand {
+  expectShape(command, { globalId: "string" });
+  if (!command.consistent) throw new MalformedBody("only the leader serves the reads of replication");
+  if (command.operation === "ReadOutbox") expectShape(command, { after: "number", ageMsMin: "quantity" });
+  if (command.operation === "ScanVersions") expectShape(command, { from: "bytes" });
   return command;
 }
 

@@ -365,6 +365,7 @@ class NodeProcess implements StorageNode {
       logStore,
       node: () => this.#identity.number,
       findTable: (id) => this.#follower.tableOwning(id),
+      mapRevision: () => this.#follower.revision,
       expired: ({ name }) => this.#expired.add(name),
       transactions: recovery,
       archive: this.#archives,

@@ -11,7 +11,7 @@ import type { PartitionDeps } from "../deps.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import type { PartitionReply, ReadRequest, WriteRequest } from "../requests.ts";
 import { isWithin } from "../splits/split.ts";
-import { isCharged, unitsOf } from "./consumption.ts";
+import { isCharged, isThrottleable, unitsOf } from "./consumption.ts";
 
 type Command = WriteCommand | PointReadCommand | RangeReadCommand;
 type Done = (reply: PartitionReply) => void;
@@ -45,7 +45,7 @@ export class Admission {
 
   write({ command, attempt }: WriteRequest<WriteCommand>, done: Done, submit: Submit): void {
     if (this.#state.readyTerm === 0) return submit(done);
-    this.#admit(command, attempt === 0, done, submit);
+    this.#admit(command, attempt === 0 && isThrottleable(command), done, submit);
   }
 
   read({ command }: ReadRequest<PointReadCommand | RangeReadCommand>, done: Done, submit: Submit): void {

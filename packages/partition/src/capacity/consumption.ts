@@ -6,6 +6,7 @@
 // its items: its other steps and its record in the transaction ledger are internal work.
 import type { Outcome, PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import type { PageOutcome } from "@azimuth/operations/queries/range-read.ts";
+import { isGlobalRead } from "@azimuth/operations/replication/partition-commands.ts";
 import { readUnits, type IndexUnits } from "@azimuth/operations/request/capacity.ts";
 import { transactionFactor } from "@azimuth/operations/transactions/transact-reply.ts";
 import { isTransactionRead } from "../transactions/transaction-reads.ts";
@@ -17,10 +18,15 @@ type Charged = Outcome & { readonly units?: number; readonly indexUnits?: IndexU
 /** Returns false for steps that cost a client nothing; they are neither throttled nor counted. */
 export function isCharged(command: AnyCommand): boolean {
   if (command.kind === "write") {
-    return command.operation !== "Ledger"
+    return command.operation !== "Ledger" && command.operation !== "UpdateReplication"
       && (!isTransactionCommand(command) || command.operation === "TransactionPrepare");
   }
-  return !isTransactionRead(command) || command.step === "look";
+  return isTransactionRead(command) ? command.step === "look" : !isGlobalRead(command);
+}
+
+/** Returns false for a write that another region has acknowledged. It consumes capacity, but cannot be refused. */
+export function isThrottleable({ operation }: AnyCommand): boolean {
+  return operation !== "ApplyItem";
 }
 
 /** Returns the units charged to the table or index whose partition executed the command. */

@@ -9,7 +9,7 @@ import { encodeRecord } from "@azimuth/streams/stream-record.ts";
 import type { PartitionDescriptor } from "../descriptor.ts";
 import type { EntryEffect } from "../entry-codec.ts";
 import type { ReplicaState } from "../replica-state.ts";
-import { itemRangesOf } from "../stored-ranges.ts";
+import { itemRangesOf, versionRangesOf } from "../stored-ranges.ts";
 import { changedItem } from "./item-change.ts";
 import {
   divideStreams, encodeStreamState, openShard, withClosed, withOpened, withTrimmed, withView, type StreamState,
@@ -71,6 +71,9 @@ function addRecord(
 /** Deletes the items and all derived data; from now on the partition only serves its streams. */
 function retire(state: ReplicaState, time: number, index: number, batch: WriteOperation[]): void {
   for (const range of itemRangesOf(state.descriptor)) batch.push({ kind: "delete-range", ...range });
+  if (state.global.id !== "") {
+    for (const range of versionRangesOf(state.descriptor)) batch.push({ kind: "delete-range", ...range });
+  }
   state.statistics = { ...state.statistics, items: 0, bytes: 0, queued: 0, localIndexes: [] };
   state.locks.clear();
   state.watches.clear();

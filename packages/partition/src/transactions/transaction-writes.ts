@@ -22,6 +22,7 @@ import { idempotencyKey } from "@azimuth/storage/keys/idempotency-key.ts";
 import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
 import { lockKey } from "@azimuth/storage/keys/lock-key.ts";
 import { errorOutcomeOf } from "../error-outcome.ts";
+import { asGlobalWrite } from "../global/item-versions.ts";
 import type { WriteRequest } from "../requests.ts";
 import { growthOf, writeOperationOf } from "../writes/client-write.ts";
 import { collectionKeyOf, followDecision } from "../writes/item-changes.ts";
@@ -148,7 +149,8 @@ function prepare(
   const operation = writeOperationOf(part);
   try {
     const before = lookup(keys.item);
-    const decision = operation.decide(before, part, { table, now: clock.wallNow() });
+    const decided = operation.decide(before, part, { table, now: clock.wallNow() });
+    const decision = asGlobalWrite(table, part, before, decided);
     if (decision.outcome.refused !== undefined) return nothingToDo(decision.outcome);
     const { outcome } =
       followDecision(table, { key: keys.item, collection: keys.collection, before }, decision, lookup);

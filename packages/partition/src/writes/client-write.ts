@@ -8,6 +8,7 @@ import { nodeOperations } from "@azimuth/operations/registry.ts";
 import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
 import type { PartitionDeps } from "../deps.ts";
 import { errorOutcomeOf } from "../error-outcome.ts";
+import { asGlobalWrite } from "../global/item-versions.ts";
 import type { WriteRequest } from "../requests.ts";
 import { rejectLocked, type LockTable } from "../transactions/transaction-locks.ts";
 import { collectionKeyOf, followDecision } from "./item-changes.ts";
@@ -31,7 +32,8 @@ export function clientWrite(
       try {
         if (locks.inUse) rejectLocked(lookup, key);
         const before = lookup(key);
-        const decision = operation.decide(before, command, { table: current, now: clock.wallNow() });
+        const decided = operation.decide(before, command, { table: current, now: clock.wallNow() });
+        const decision = asGlobalWrite(current, command, before, decided);
         return followDecision(current, { key, collection, before }, decision, lookup);
       } catch (error) {
         return nothingToDo(errorOutcomeOf(error, log));

@@ -10,21 +10,29 @@
 //   confirmed by ReadIndex;
 // - a retry (attempt > 0) looks for the idempotency record of an earlier attempt, and its rejection is recorded too, so
 //   that an earlier attempt still in flight cannot be applied after the response. A first attempt needs no lookup
-//   unless a retry of it was seen before it.
+//   unless a retry of it was seen before it;
+// - while an entry that changes how a global table's writes get their versions is in flight, decide nothing.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, WriteCommand } from "@azimuth/operations/operation.ts";
+import { isApplyItem } from "@azimuth/operations/replication/item-commands.ts";
+import { isUpdateReplication } from "@azimuth/operations/replication/partition-commands.ts";
 import { nodeOfReplica, type ProposalResult } from "@azimuth/replication/host-api.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain } from "@azimuth/rpc/messages.ts";
 import { idempotencyKey } from "@azimuth/storage/keys/idempotency-key.ts";
+import { isKeyOfTable } from "@azimuth/storage/keys/item-key.ts";
 import { isLockKey } from "@azimuth/storage/keys/lock-key.ts";
+import { versionKey } from "@azimuth/storage/keys/version-key.ts";
 import type { ArchiveWork } from "../archiving/archive-work.ts";
 import type { PartitionDeps } from "../deps.ts";
 import { encodeEntry } from "../entry-codec.ts";
+import { isExclusive, type GlobalWork } from "../global/global-work.ts";
+import { arrivingWrite, bypassesJournal, replicationUpdate } from "../global/global-writes.ts";
+import { withNewVersion } from "../global/item-versions.ts";
 import { decideBatchMax, queuedChangesMax, queuedChangesOfRetriesMax, writesInFlightMax } from "../limits.ts";
 import { Overlay } from "./overlay.ts";
 import type { ReplicaState } from "../replica-state.ts";
@@ -90,6 +98,8 @@ class LeaderWritePath implements WritePath {
   #undecided = 0;
   /** The stream that an in-flight entry opens: changes that follow it in the log belong to that stream. */
   #opening: Extract<StreamWork, { readonly kind: "open" }> | undefined;
+  /** The work of an in-flight entry for which all other tasks wait. */
+  #exclusive: GlobalWork | undefined;
   /** The callback of `seal`, while writes are held back for a split. */
   #quiet: (() => void) | undefined;
 
@@ -107,6 +117,12 @@ class LeaderWritePath implements WritePath {
     const isHere = isServing && token >= firstToken && token <= lastToken;
     const table = this.#deps.findTable(command.tableId);
     if (!isHere || table === undefined) return done({ status: "wrong-epoch" });
+    if (isUpdateReplication(command)) {
+      return this.submitTask(replicationUpdate(this.#state, { ...request, command }), done);
+    }
+    if (bypassesJournal(table, this.#state.global, command)) {
+      return done({ status: "unavailable", reason: "the table has become a strongly consistent global table" });
+    }
     // Transaction steps are exempt, because a prepared transaction must be able to end.
     const mayWait = this.#state.readyTerm !== 0 && !isTransactionCommand(command);
     if (mayWait && request.attempt === 0 && statistics.queued >= queuedChangesMax) {
@@ -123,6 +139,7 @@ class LeaderWritePath implements WritePath {
     const { clock } = this.#deps;
     const { locks, recordGenerations } = this.#state;
     const { command } = request;
+    if (isApplyItem(command)) return arrivingWrite(this.#state, { ...request, command }, table);
     if (!isTransactionCommand(command)) return clientWrite(this.#deps, request, table, locks);
     locks.noteUse();
     // The next generation may start before this command is decided.
@@ -169,6 +186,7 @@ class LeaderWritePath implements WritePath {
   }
 
   #hasWork(): boolean {
+    if (this.#exclusive !== undefined) return false;
     return this.isSealed ? this.#queue.some(({ task }) => task.passesSeal) : this.#queue.length > 0;
   }
 
@@ -211,6 +229,7 @@ class LeaderWritePath implements WritePath {
     this.#reading = true;
     this.#overlay.pin();
     const generation = this.#state.recordGenerations.current();
+    const { tableId } = this.#state.descriptor;
     const keys: Uint8Array[] = [];
     const found = new Map<string, Uint8Array | undefined>();
     const addKey = (key: Uint8Array): void => {
@@ -223,6 +242,8 @@ class LeaderWritePath implements WritePath {
       pending.recordKeys = this.#recordKeysOf(pending.task, generation);
       for (const key of pending.task.keys) addKey(key);
       for (const key of pending.recordKeys) addKey(key);
+      if (!this.#needsVersion(pending.task)) continue;
+      for (const key of pending.task.keys) if (isKeyOfTable(key, tableId)) addKey(versionKey(key));
     }
     const decide = (values: readonly (Uint8Array | undefined)[]): void => {
       let position = 0;
@@ -234,6 +255,10 @@ class LeaderWritePath implements WritePath {
     };
     if (keys.length === 0) decide([]);
     else this.#deps.engine.get(keys, decide);
+  }
+
+  #needsVersion(task: WriteTask): boolean {
+    return this.#state.global.consistency === "EVENTUAL" && task.hasVersion !== true;
   }
 
   #recordKeysOf({ requestToken, attempt, token }: WriteTask, generation: number): readonly Uint8Array[] {
@@ -257,6 +282,8 @@ class LeaderWritePath implements WritePath {
     generation: number,
   ): void {
     for (const pending of batch) {
+      // The keys of the remaining tasks are read again afterwards.
+      if (this.#exclusive !== undefined) return void this.#queue.unshift(...batch.slice(batch.indexOf(pending)));
       if (this.#state.readyTerm !== term) pending.done(this.#notLeader());
       else this.#decideOne(pending, found, generation);
     }
@@ -294,7 +321,8 @@ class LeaderWritePath implements WritePath {
       pending.trace?.deciding.end({ deduplicated: true });
       return this.#respondFromRecord(seenIndex, decodeBody<Outcome>(recorded), pending);
     }
-    const decision = task.decide(lookup, table);
+    let decision = task.decide(lookup, table);
+    if (this.#needsVersion(task)) decision = withNewVersion(decision, this.#state, lookup, this.#deps.clock.wallNow());
     const { trace } = pending;
     trace?.deciding.end({ error: decision.outcome.refused?.type });
     if (trace && changedItem(decision.effects, descriptor.tableId)) trace.span.touch({ start: trace.key });
@@ -324,7 +352,7 @@ class LeaderWritePath implements WritePath {
     works: { readonly streamWork: StreamWork | undefined; readonly archiveWork: ArchiveWork | undefined },
   ): void {
     const { requestToken, attempt, token } = pending.task;
-    const { effects, unseen, itemCountDelta, itemBytesDelta, indexWork, localDeltas, outcome } = decision;
+    const { effects, unseen, itemCountDelta, itemBytesDelta, indexWork, localDeltas, globalWork, outcome } = decision;
     const record =
       requestToken.length === 0
         ? undefined
@@ -332,13 +360,15 @@ class LeaderWritePath implements WritePath {
     const { epoch, partition } = this.#state.descriptor;
     const data = encodeEntry({
       epoch, generation, expires: false, itemCountDelta, itemBytesDelta, record, indexWork, localDeltas,
-      streamWork: works.streamWork, archiveWork: works.archiveWork,
+      streamWork: works.streamWork, archiveWork: works.archiveWork, globalWork,
       effects: unseen.length === 0 ? effects : [...effects, ...unseen],
     });
     this.#undecided++;
+    if (isExclusive(globalWork)) this.#exclusive = globalWork;
     const index = this.#deps.host.propose(partition, data, (result) => {
       this.#undecided--;
       if (this.#opening === works.streamWork) this.#opening = undefined;
+      if (globalWork !== undefined && this.#exclusive === globalWork) this.#endExclusive();
       if (index !== 0) this.#settle(index, result);
       pending.done(replyToProposal(result, outcome));
       this.#checkDrained();
@@ -357,6 +387,11 @@ class LeaderWritePath implements WritePath {
       if (attempt > 0) this.#state.retried.note(requestToken, generation);
     }
     this.#overlay.put(index, writes);
+  }
+
+  #endExclusive(): void {
+    this.#exclusive = undefined;
+    if (this.#hasWork()) this.#schedule();
   }
 
   /** Responds to a retry with the outcome of its earlier attempt, once that is applied. */
@@ -419,6 +454,7 @@ class LeaderWritePath implements WritePath {
 
   leadershipLost(): void {
     this.#opening = undefined;
+    if (this.#exclusive !== undefined) this.#endExclusive();
     this.#quiet = undefined;
     this.#overlay.clear();
     this.#state.changeClock.leadershipLost();

@@ -6,6 +6,7 @@ import type { Outcome } from "@azimuth/operations/operation.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ArchiveWork } from "../archiving/archive-work.ts";
 import type { EntryEffect, IndexWork } from "../entry-codec.ts";
+import type { GlobalWork } from "../global/global-work.ts";
 import type { StreamWork } from "../streams/stream-work.ts";
 
 /** Returns the latest decided value of one of the task's keys (full engine keys). */
@@ -32,6 +33,8 @@ export interface WriteTask {
   readonly grows?: Growth | undefined;
   /** Whether the task deletes an expired item, which the stream record shows. */
   readonly isExpiry?: boolean;
+  /** Whether the task stores a change of a global table together with the version that another region gave it. */
+  readonly hasVersion?: boolean;
   /** For a part of a transaction, the commit time. If absent, the change has the time of its decision. */
   readonly committedAt?: number | undefined;
   decide(lookup: Lookup, table: TableDefinition): TaskDecision;
@@ -51,6 +54,7 @@ export interface TaskDecision {
   readonly streamWork?: StreamWork;
   /** The same for the table's archive. */
   readonly archiveWork?: ArchiveWork;
+  readonly globalWork?: GlobalWork;
   readonly outcome: Outcome;
   /** Whether an idempotency record is replicated even if there is nothing else to do. */
   readonly isRecorded?: boolean;
@@ -62,9 +66,9 @@ export function nothingToDo(outcome: Outcome): TaskDecision {
 }
 
 export function isNothing(decision: TaskDecision): boolean {
-  const { effects, unseen, indexWork, streamWork, archiveWork, isRecorded } = decision;
+  const { effects, unseen, indexWork, streamWork, archiveWork, globalWork, isRecorded } = decision;
   return effects.length === 0 && unseen.length === 0 && isRecorded !== true
-    && [indexWork, streamWork, archiveWork].every((work) => work === undefined);
+    && [indexWork, streamWork, archiveWork, globalWork].every((work) => work === undefined);
 }
 
 const noToken = new Uint8Array(0);

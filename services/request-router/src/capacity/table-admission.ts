@@ -18,7 +18,7 @@ import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
-import { globalUnitsOf, isCharged, unitsOf } from "@azimuth/partition/capacity/consumption.ts";
+import { globalUnitsOf, isCharged, isThrottleable, unitsOf } from "@azimuth/partition/capacity/consumption.ts";
 import type { UnitsMeter } from "../metrics/request-meter.ts";
 import { TableUsage } from "./table-usage.ts";
 
@@ -82,7 +82,7 @@ export class TableAdmission {
     const spent = this.#spentBucketKey(table, command.tableId, direction);
     if (spent !== undefined) {
       const refused = throttled(table, spent.owner, direction, tableLimit(table, spent.owner, direction).kind);
-      const isThrottled = mayThrottle && isEnforced(table, this.#deps.enforcement);
+      const isThrottled = mayThrottle && isThrottleable(command) && isEnforced(table, this.#deps.enforcement);
       this.#exceeded(table, refused, isThrottled ? "throttled" : "over");
       if (isThrottled) {
         this.#budgets.refused(spent);

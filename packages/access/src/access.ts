@@ -12,7 +12,7 @@ import type { RegionLinks } from "@azimuth/regions/region-links.ts";
 import type { AuthenticatorDeps } from "./authentication/authenticate.ts";
 import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
 import { createKms } from "./kms/kms-service.ts";
-import { withTableKeys } from "./kms/table-keys.ts";
+import { findTableKey, withTableKeys } from "./kms/table-keys.ts";
 import { createCloudTrail } from "./trail/cloudtrail.ts";
 import { dynamoDbAudit } from "./trail/dynamodb-audit.ts";
 import { TrailWriter } from "./trail/trail-writer.ts";
@@ -48,6 +48,8 @@ export interface Access {
   readonly gate: Gate;
   readonly serviceGate: ServiceGate;
   readonly services: readonly AwsService[];
+  /** Looks up a KMS key for a replica that another region adds (kms/table-keys.ts). */
+  readonly findTableKey: (named: string) => string | undefined;
   readonly replication: Lifecycle;
 }
 
@@ -86,6 +88,7 @@ export function createAccess(deps: AccessDeps): Access {
         if (trail.mayRecord(call)) trail.auditTableCall(senderOf(request, caller), call, response);
       },
     },
+    findTableKey: (named) => findTableKey(parts, named, clock.wallNow()),
     serviceGate: {
       senderOf,
       authorize(sender, call) {

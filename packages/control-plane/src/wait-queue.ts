@@ -2,6 +2,7 @@
 // AWS SDK waiter that polls immediately and finds it CREATING polls again only after twenty seconds. So a command says
 // how long it may wait, and is decided as soon as the table is ready, or when that time is over.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import { isDeletingReplica } from "@azimuth/model/global-table.ts";
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import type { ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import type { ControlState } from "./state/control-state.ts";
@@ -40,9 +41,10 @@ function shouldWait(state: ControlState, command: ControlCommand, outcomeNow: ()
     case "DescribeBackup":
       return state.backups.get(command.id)?.status === "CREATING";
     case "CreateTable":
-      return state.tableByName(command.definition.name)?.status === "DELETING";
+      return isBeingDeleted(state.tableByName(command.definition.name));
     case "DeleteTable":
     case "UpdateTable":
+    case "UpdateReplicas":
     case "UpdateTimeToLive": {
       const table = state.tableByName(command.name);
       // DynamoDB takes minutes to add an index, and clients must be ready for its errors meanwhile.
@@ -59,7 +61,12 @@ function shouldWait(state: ControlState, command: ControlCommand, outcomeNow: ()
 function isChanging(table: TableDefinition | undefined): boolean {
   if (table === undefined || table.filling !== undefined || addedIndex(table)?.vector !== undefined) return false;
   const { status, indexes = [] } = table;
+  if (isBeingDeleted(table)) return true;
   return status !== "ACTIVE" || indexes.some((index) => index.kind === "global" && index.status !== "ACTIVE");
+}
+
+function isBeingDeleted(table: TableDefinition | undefined): boolean {
+  return table?.status === "DELETING" || (table?.global !== undefined && isDeletingReplica(table.global));
 }
 
 /** Returns the index that is being added to a live table. */

@@ -56,7 +56,7 @@ export class FoundedPlane {
     return plan(viewCluster(this.state, observations, defaultAutoadminOptions, 0, this.now)).map((action) => {
       assert.ok(action.kind === "command");
       this.run(action.command);
-      return "event" in action.command ? action.command.event : action.command.operation;
+      return "event" in action.command && action.command.operation !== "GlobalTableEvent" ? action.command.event : action.command.operation;
     });
   }
 }

@@ -25,6 +25,8 @@ export interface GlobalTablesDeps {
   readonly dispatcher: Dispatcher;
   readonly syncMap: SyncMap;
   refreshMap(done: () => void): void;
+  /** Returns the ARN of a KMS key or alias; undefined if the account has no keys. Throws if a table cannot use it. */
+  findTableKey(named: string): string | undefined;
   /** The router's name. */
   readonly router: string;
   readonly region: string;

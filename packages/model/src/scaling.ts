@@ -1,6 +1,10 @@
 // The Application Auto Scaling settings that make the provisioned capacity of a table or global index follow its
 // traffic. They are stored in the table definition.
 
+/** The service-linked role that is reported for every scalable target. */
+export const scalingRole = "role/aws-service-role/dynamodb.application-autoscaling.amazonaws.com/"
+  + "AWSServiceRoleForApplicationAutoScaling_DynamoDBTable";
+
 export interface ScalableTarget {
   /** The index name; absent for the table's own capacity. */
   readonly index?: string;
@@ -37,6 +41,18 @@ export interface ScalingPolicy {
   readonly isInDisabled: boolean;
   /** TargetTrackingScalingPolicyConfiguration as it was given. */
   readonly given: Readonly<Record<string, unknown>>;
+}
+
+/** Returns the predefined metric that a policy tracks. */
+export function metricOf(direction: ScalableTarget["direction"]): string {
+  return `DynamoDB${direction === "read" ? "Read" : "Write"}CapacityUtilization`;
+}
+
+/** Returns why a target value is not allowed. The developer guide says 20 to 90; the API accepts 10 to 90. */
+export function percentProblem(direction: ScalableTarget["direction"], percent: number): string | undefined {
+  if (percent >= 10 && percent <= 90) return undefined;
+  return `For predefined metric type ${metricOf(direction)}, target value must be between '10.0' and '90.0', `
+    + `but was '${Number.isInteger(percent) ? percent.toFixed(1) : percent}'.`;
 }
 
 export function isSameTarget(

@@ -2,6 +2,7 @@
 // packages/operations, which parses the requests, and packages/control-plane, which executes them. All are plain data
 // for MessagePack.
 import type { BackupCommand, BackupOutcome } from "./backup.ts";
+import type { UpdateReplicasCommand } from "./replicas/replica-commands.ts";
 import type { ScalableTarget } from "./scaling.ts";
 import type {
   KeyAttribute, KeyInsights, KinesisDestination, NewIndex, OnDemandMaximum, StreamView, TableDefinition, Throughput,
@@ -174,7 +175,7 @@ export interface InRegion {
 export type TableCommand = MayWait & InRegion & (
   | CreateTableCommand | DeleteTableCommand | DescribeTableCommand | ListTablesCommand | UpdateTableCommand
   | TagResourceCommand | UntagResourceCommand | UpdateTimeToLiveCommand | SetResourcePolicyCommand
-  | SetScalingCommand | SetInsightsCommand | SetKinesisDestinationCommand | BackupCommand
+  | SetScalingCommand | SetInsightsCommand | SetKinesisDestinationCommand | BackupCommand | UpdateReplicasCommand
 );
 
 /** The sum over a table's partitions (one replica of each), as the storage nodes last reported it. */

@@ -240,7 +240,7 @@ export interface TableDefinition {
   readonly timeToLiveChangedAt?: number;
   /** The readable streams, if any, oldest first. Only the last can be enabled. */
   readonly streams?: readonly StreamDefinition[];
-  /** The import or restore that is filling the table, which stays CREATING until it ends. */
+  /** The import, restore or replication that is filling the table, which stays CREATING until it ends. */
   readonly filling?: string;
   /** Absent if the table was never archived. */
   readonly archiving?: TableArchiving;
@@ -256,9 +256,16 @@ export interface TableDefinition {
   readonly formerName?: string;
   /** Present while the table is a replica or a witness of a global table. */
   readonly global?: GlobalTable;
+  /** The id of the strongly consistent global table of which only this table remains. Its other members ask for it. */
+  readonly dissolved?: string;
 }
 
 /** While a table is being restored, most operations other than DescribeTable do not find it. */
 export function isBeingRestored({ status, restored }: TableDefinition): boolean {
   return status === "CREATING" && restored !== undefined;
+}
+
+/** Like a table that is being restored, a replica that is being added is found only by DescribeTable. */
+export function isNewReplica({ status, global }: TableDefinition): boolean {
+  return status === "CREATING" && global !== undefined;
 }

@@ -30,6 +30,8 @@ export interface ParseContext {
   /** The region and account of this cluster, for ARNs. */
   readonly region: string;
   readonly accountId: string;
+  /** The regions in which a table can have replicas. Absent if the cluster has one region. */
+  readonly regions?: readonly string[] | undefined;
   /** All tables that the router knows. */
   tables?(): readonly TableDefinition[];
   /** Milliseconds since 1970. */

@@ -16,6 +16,7 @@ import { deleteItemOnNode, deleteItemOnRouter } from "./items/delete-item.ts";
 import { executeStatementOnRouter } from "./partiql/execute-statement.ts";
 import { executeTransactionOnRouter } from "./partiql/execute-transaction.ts";
 import { getItemOnNode, getItemOnRouter } from "./items/get-item.ts";
+import { replicaAutoScalingOnRouter } from "./replicas/replica-auto-scaling.ts";
 import { globalTablesOnRouter } from "./absent-features/global-tables.ts";
 import { kinesisDestinationsOnRouter } from "./tables/kinesis-destinations.ts";
 import type { NodeOperation } from "./operation.ts";
@@ -91,6 +92,7 @@ const onRouter: readonly RouterOperation[] = [
   updateTimeToLiveOnRouter,
   ...contributorInsightsOnRouter,
   ...globalTablesOnRouter,
+  ...replicaAutoScalingOnRouter,
   ...kinesisDestinationsOnRouter,
   ...resourcePolicyOnRouter,
 ];

@@ -9,10 +9,10 @@ import { routerOperations, streamOperations } from "@azimuth/operations/registry
 import { LocalTables } from "./local-table.ts";
 import { placesByOperation, type Place } from "./sdk-members.ts";
 
-const { context } = new LocalTables();
+const context = { ...new LocalTables().context, regions: ["us-east-1", "us-west-2"] };
 const operations = new Map([...routerOperations, ...streamOperations]);
 const declared = new Map([...placesByOperation(dynamodb), ...placesByOperation(streams)]);
-/** Members for several regions are refused by name, whatever they hold. */
+/** Members for several accounts are refused by name, whatever they hold. */
 const notBuilt = /: not supported by this version of Azimuth$/;
 
 test("all 62 operations of the SDK are answered, and their members are found at any depth", () => {

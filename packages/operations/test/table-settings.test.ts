@@ -88,7 +88,7 @@ const combinations: readonly (readonly [object, string])[] = [
   [{ StreamSpecification: { StreamEnabled: false, StreamViewType: "KEYS_ONLY" } },
     "If stream is being disabled, then UpdateViewType must not be specified"],
   [{ ReplicaUpdates: [], MultiRegionConsistency: "STRONG" },
-    "ReplicaUpdates, MultiRegionConsistency: not supported by this version of Azimuth"],
+    "ReplicaUpdates, MultiRegionConsistency: not supported by a cluster with one region; start Azimuth with --regions"],
   [{ DeletionProtectionEnabled, GlobalSecondaryIndexUpdates: [{ Update: { IndexName: "far", WarmThroughput: {} } }] },
     "WarmThroughput must have at least one of ReadUnitsPerSecond or WriteUnitsPerSecond specified for index: far"],
 ];

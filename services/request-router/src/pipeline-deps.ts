@@ -6,6 +6,7 @@ import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
+import type { GlobalTables } from "@azimuth/global-tables/global-tables.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
 import type { TransferOutcome, TransferRequest } from "@azimuth/operations/transfers/transfer-plan.ts";
 import type { Gate } from "@azimuth/access/authorization/gate.ts";
@@ -41,6 +42,8 @@ export interface PipelineDeps {
   readonly loadShedder: LoadShedder;
   /** Executes export and import requests. */
   readonly transfers: { execute(request: TransferRequest): Promise<TransferOutcome> };
+  /** Absent: the cluster has one region. */
+  readonly membership?: GlobalTables["membership"] | undefined;
   /** Whether an SDK's retries of one call are deduplicated. On DynamoDB they are not. */
   readonly recognisesRetries: boolean;
   readonly parseContext: Omit<ParseContext, "findTable">;

@@ -147,7 +147,8 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     ...access.services,
   ];
   const { regionLinks } = deps;
-  const globalTables = regionLinks && createGlobalTables({ ...shared, metrics, faults, regionLinks });
+  const globalTables = regionLinks
+    && createGlobalTables({ ...shared, metrics, faults, regionLinks, findTableKey: access.findTableKey });
   const serviceDeps = { awsServices, authenticate, log, gate: access.serviceGate };
   const restPaths = awsServices.flatMap((service) => service.restPaths ?? []);
   const handle = createPipeline({
@@ -159,7 +160,8 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     partitionsOf: (tableId) => follower.partitionsOf(tableId),
     loadShedder: createLoadShedder({ ...deps, clock }, deadlineMs),
     recognisesRetries: config.recognisesRetries === true,
-    parseContext: { region, accountId, tables: () => follower.map().tables },
+    membership: globalTables?.membership,
+    parseContext: { region, accountId, regions: regionLinks?.regions, tables: () => follower.map().tables },
   });
 
   const services: readonly Lifecycle[] = [

@@ -28,7 +28,8 @@ export function needsCurrentMap(operation: string, input: unknown): boolean {
 export async function executeControl(
   deps: PipelineDeps, { command, followUp, reply }: ControlPlan, context: DispatchContext,
 ): Promise<string> {
-  const result = await send(deps, command, context);
+  const inspected = command.operation === "UpdateReplicas" ? await deps.membership?.inspect(command) : undefined;
+  const result = await send(deps, inspected ?? command, context);
   if (result.status !== "ok") {
     const isKnown = reads.has(command.operation) || !result.mayHaveHappened;
     throw failureOf({ kind: isKnown ? "unavailable" : "unknown", reason: result.reason });

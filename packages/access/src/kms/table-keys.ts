@@ -31,6 +31,17 @@ export function withTableKeys<Inner extends Pick<Gate, "authorize">>(gate: Inner
   return { ...gate, authorize };
 }
 
+/** Returns the ARN of an enabled key; undefined if the account has no keys. No caller's permissions are checked. */
+export function findTableKey({ accountStore, tables }: TableGateDeps, named: string, now: number): string | undefined {
+  if (!accountStore.copy.hasKmsKeys) return undefined;
+  const scope = { account: accountStore.copy.account, region: tables.region, now };
+  const key = findKey(scope, named);
+  if (key === undefined) throw toDynamoDbError(notFound(scope, named));
+  const problem = problemOf(scope, key);
+  if (problem !== undefined) throw toDynamoDbError(problem);
+  return keyArn(scope, key);
+}
+
 /** Returns whether `named` is the ARN of a key or an alias in another account. */
 function isForeign(named: unknown, { accountId }: TableGateDeps["tables"]): boolean {
   return typeof named === "string" && named.startsWith("arn:") && named.split(":")[4] !== accountId;

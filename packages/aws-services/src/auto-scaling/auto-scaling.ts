@@ -7,7 +7,7 @@
 import { globalArn, regionalArn } from "@azimuth/model/arn.ts";
 import { awsApis } from "@azimuth/model/aws-apis.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
-import type { ScalableTarget, ScalingPolicy } from "@azimuth/model/scaling.ts";
+import { scalingRole, type ScalableTarget, type ScalingPolicy } from "@azimuth/model/scaling.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { objectIn } from "@azimuth/operations/permissions/need.ts";
 import { type AwsService, byOperation } from "@azimuth/aws-protocol/aws-service.ts";
@@ -29,8 +29,6 @@ export interface AutoScalingDeps extends ScalingStoreDeps {
 
 const resultsMax = 50;
 const policyNameMax = 256;
-const serviceRole = "role/aws-service-role/dynamodb.application-autoscaling.amazonaws.com/"
-  + "AWSServiceRoleForApplicationAutoScaling_DynamoDBTable";
 
 const tagError: TagError = (message, isTooMany) =>
   new DynamoDbException(isTooMany === true ? "TooManyTagsException" : "ValidationException", message);
@@ -83,7 +81,7 @@ class AutoScaling {
       return {
         ...(key.index === undefined ? {} : { index: key.index }), direction: key.direction,
         ...boundsIn(input, before), arn: before?.arn ?? this.#arn("scalable-target", this.#id()),
-        roleArn: globalArn("iam", accountId, serviceRole),
+        roleArn: globalArn("iam", accountId, scalingRole),
         createdAt: before?.createdAt ?? clock.wallNow(),
         isOutSuspended: flag("DynamicScalingOutSuspended", before?.isOutSuspended),
         isInSuspended: flag("DynamicScalingInSuspended", before?.isInSuspended),

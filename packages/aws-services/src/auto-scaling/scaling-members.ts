@@ -1,6 +1,6 @@
 // Parses the requests and formats the responses of Application Auto Scaling, as far as they concern DynamoDB.
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
-import type { ScalableTarget, ScalingPolicy } from "@azimuth/model/scaling.ts";
+import { metricOf, percentProblem, type ScalableTarget, type ScalingPolicy } from "@azimuth/model/scaling.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { objectIn } from "@azimuth/operations/permissions/need.ts";
 
@@ -58,18 +58,15 @@ export function parseConfiguration(
     throw validationException("TargetTrackingScalingPolicyConfiguration with a TargetValue must be specified.");
   }
   const metric = objectIn(PredefinedMetricSpecification)["PredefinedMetricType"];
-  const expected = `DynamoDB${direction === "read" ? "Read" : "Write"}CapacityUtilization`;
+  const expected = metricOf(direction);
   if (typeof metric !== "string" || (CustomizedMetricSpecification ?? undefined) !== undefined) {
     throw validationException("CustomizedMetricSpecification: not supported by this version of Azimuth");
   }
   if (metric !== expected) {
     throw validationException(`Invalid metric ${metric} for this scalable dimension; it is ${expected}`);
   }
-  // The developer guide says 20 to 90; the API accepts this range.
-  if (percent < 10 || percent > 90) {
-    throw validationException(`For predefined metric type ${expected}, target value must be between '10.0' and '90.0', `
-      + `but was '${Number.isInteger(percent) ? percent.toFixed(1) : percent}'.`);
-  }
+  const problem = percentProblem(direction, percent);
+  if (problem !== undefined) throw validationException(problem);
   const [ScaleOutCooldown, ScaleInCooldown] = ["ScaleOutCooldown", "ScaleInCooldown"].map((name) =>
     integerIn(given, name, 0));
   const known = {

@@ -4,6 +4,7 @@
 //
 // The body of a request with the method "control" is a ControlRequest, and that of its response a ControlOutcome.
 import type { LeaseRequest, Grants } from "@azimuth/capacity/lease.ts";
+import type { GlobalTableEventCommand, JoinGlobalTableCommand } from "@azimuth/model/replicas/replica-commands.ts";
 import type { TableCommand, TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { SplitDone } from "../map/halves.ts";
 import type { AccountEntry, CredentialRecord, NodeRecord, NodeState } from "../map/cluster-map.ts";
@@ -194,7 +195,7 @@ export type ControlCommand =
   | CreateCredentialCommand | DeleteCredentialCommand | ChangeAccountCommand
   | BootstrapCommand | TableEventCommand | ArchiveEventCommand | IndexEventCommand | StartReplacementCommand
   | CancelReplacementCommand | RecordMembershipCommand | StartSplitCommand | RecordSplitCommand
-  | ScaleCommand;
+  | ScaleCommand | JoinGlobalTableCommand | GlobalTableEventCommand;
 
 /** Any request to the control plane's leader. */
 export type ControlRequest = ControlCommand | DrawCapacityCommand;

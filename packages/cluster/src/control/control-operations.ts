@@ -41,6 +41,9 @@ const operations: Readonly<Record<ControlRequest["operation"], true>> = {
   RestoreTable: true,
   ArchiveMoment: true,
   ArchiveEvent: true,
+  UpdateReplicas: true,
+  JoinGlobalTable: true,
+  GlobalTableEvent: true,
 };
 
 export function isControlOperation(name: string): name is ControlRequest["operation"] {

@@ -6,6 +6,7 @@ import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { isStreamKept } from "@azimuth/streams/limits.ts";
 import { changingStream } from "@azimuth/streams/table-streams.ts";
+import { nextIndexUpdate } from "../decide/global-tables/shared-indexes.ts";
 import type { ClusterView } from "./observations.ts";
 import { command, type Action } from "./action.ts";
 
@@ -31,6 +32,10 @@ export function planTables(view: ClusterView): readonly Action[] {
     }
     if (status === "DELETING" && isGone(view, tableId) && hasDroppedItems(view, table)) {
       actions.push(command({ operation: "TableEvent", tableId, event: "replicas-gone" }));
+    }
+    if (table.global !== undefined && nextIndexUpdate(table) !== undefined) {
+      const event = { kind: "index-due" } as const;
+      actions.push(command({ operation: "GlobalTableEvent", name: table.name, globalId: table.global.id, event }));
     }
     // A record with a `formerName` is that of a deleted table, kept for its streams and its archive.
     const isExpired = status === "ACTIVE" && table.formerName !== undefined && table.archiving?.isOn !== true

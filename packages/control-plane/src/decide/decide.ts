@@ -7,6 +7,7 @@ import { decideAccess, isAccessCommand } from "./access/access.ts";
 import { exceededAccountLimit } from "./account-limit.ts";
 import { decideCancelReplacement, decideRecordMembership, decideStartReplacement } from "./membership.ts";
 import { decideBackupCommand } from "./backups.ts";
+import { decideGlobalTableCommand, decideOnReplica, isGlobalTableCommand } from "./global-tables/replica-commands.ts";
 import { decideIndexEvent } from "./index.ts";
 import {
   decideArchiveEncrypted, decideBootstrap, decideForgetNode, decideRegisterNode, decideSetNodeState,
@@ -26,14 +27,15 @@ import type { ControlDecision, DecisionContext } from "./decision.ts";
 
 export function decide(state: ControlState, command: ControlCommand, given: DecisionContext): ControlDecision {
   const context = "region" in command ? { ...given, region: command.region } : given;
-  const decision = decideByOperation(state, command, context);
-  const mayAddUnits = /^(CreateTable|UpdateTable|RestoreTable|Scale)$/.test(command.operation);
+  const decision = decideOnReplica(state, command, context, () => decideByOperation(state, command, context));
+  const mayAddUnits = /^(CreateTable|UpdateTable|RestoreTable|Scale|JoinGlobalTable)$/.test(command.operation);
   return (mayAddUnits ? exceededAccountLimit(state, decision, context) : undefined) ?? decision;
 }
 
 function decideByOperation(state: ControlState, command: ControlCommand, context: DecisionContext): ControlDecision {
   assert(state.meta !== undefined || command.operation === "Bootstrap", "the control plane has not been set up");
   if (isAccessCommand(command)) return decideAccess(state, command, context);
+  if (isGlobalTableCommand(command)) return decideGlobalTableCommand(state, command, context);
   switch (command.operation) {
     case "Bootstrap":
       return decideBootstrap(state, command, context);

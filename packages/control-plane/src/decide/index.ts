@@ -121,22 +121,10 @@ function createIndex(
 ): ControlDecision {
   const { meta } = state;
   assert(meta !== undefined, "indexes are made in a control plane that has been set up");
+  const refusal = refusalOfIndex(table, index);
+  if (refusal !== undefined) return refusal;
   const indexes = table.indexes ?? [];
-  if (indexes.some((each) => each.name === index.name)) {
-    return refused("ValidationException", "Attempting to create an index which already exists");
-  }
   const isVector = index.vector !== undefined;
-  const countMax = isVector ? vectorIndexesMax : globalIndexesMax;
-  const alike = indexes.filter((each) => each.kind === "global" && (each.vector !== undefined) === isVector);
-  if (alike.length >= countMax) {
-    return refused("LimitExceededException", `Subscriber limit exceeded: Number of ${isVector ? "vector" : "global"} ` +
-      `secondary indexes exceeds per-table limit of ${countMax}`);
-  }
-  const problem = vectorProblem(table, index.vector) ?? redefinitionOf(table, index)
-    ?? problemWithProjections([...indexes, index]) ?? problemWithUnits(table, index);
-  if (problem !== undefined) {
-    return refused("ValidationException", invalidParameterText + problem);
-  }
   const [created] = withIds([isVector ? { ...index, addedAt: now } : index], meta.nextTable);
   assert(created !== undefined, "an index was asked for");
   const known = new Set(table.attributes.map(({ name }) => name));
@@ -158,6 +146,24 @@ function createIndex(
     ...meta, nextTable: meta.nextTable + 1, nextPartition: meta.nextPartition + partitions.length,
   };
   return { effects: [putMeta(counters), putTable(next), ...partitions], outcome: { table: next } };
+}
+
+/** Returns why the table cannot have this index besides its others; undefined if it can. */
+export function refusalOfIndex(table: TableDefinition, index: NewIndex): ControlDecision | undefined {
+  const indexes = table.indexes ?? [];
+  if (indexes.some((each) => each.name === index.name)) {
+    return refused("ValidationException", "Attempting to create an index which already exists");
+  }
+  const isVector = index.vector !== undefined;
+  const countMax = isVector ? vectorIndexesMax : globalIndexesMax;
+  const alike = indexes.filter((each) => each.kind === "global" && (each.vector !== undefined) === isVector);
+  if (alike.length >= countMax) {
+    return refused("LimitExceededException", `Subscriber limit exceeded: Number of ${isVector ? "vector" : "global"} ` +
+      `secondary indexes exceeds per-table limit of ${countMax}`);
+  }
+  const problem = vectorProblem(table, index.vector) ?? redefinitionOf(table, index)
+    ?? problemWithProjections([...indexes, index]) ?? problemWithUnits(table, index);
+  return problem === undefined ? undefined : refused("ValidationException", invalidParameterText + problem);
 }
 
 /** Returns an error if a key attribute has another type in the table's key or in another index. */

@@ -3,11 +3,7 @@
 import {
   listOf, oneOf, positive, required, structure, text, type DeclaredMembers,
 } from "../request/declared-members.ts";
-import { tableNameLengthMax, tableNameLengthMin } from "../request/limits.ts";
-import { namePattern } from "../request/table-name.ts";
-
-const RegionName = required({ shape: "String" });
-const IndexName = text(tableNameLengthMin, tableNameLengthMax, namePattern);
+import { IndexName, RegionName } from "../replicas/replica-members.ts";
 
 const targetTracking = structure({
   DisableScaleIn: { shape: "Boolean" },

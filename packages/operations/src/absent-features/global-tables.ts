@@ -1,12 +1,11 @@
-// Responds to the global table operations as DynamoDB does in a region without global tables, because every Azimuth
-// table is in one region. The legacy operations (version 2017.11.29) still respond, but DynamoDB also rejects the
-// creation of a legacy global table.
+// Responds to the operations of legacy global tables (version 2017.11.29) as DynamoDB does: it rejects their creation,
+// and the other operations do not see the global tables of the current version (../replicas).
 import { DynamoDbException, invalidParameter } from "@azimuth/model/exceptions.ts";
 import type { RouterOperation } from "../plan.ts";
 import { readRequest } from "../request/request-shape.ts";
-import { respondAboutTable, respondImmediately, onTable } from "../tables/table-lookup.ts";
+import { respondImmediately } from "../tables/table-lookup.ts";
 import { shapesOf, type DeclaredMembers } from "../request/declared-members.ts";
-import { creationMembers, replicaMembers, scalingMembers, settingsMembers } from "./global-table-members.ts";
+import { creationMembers, replicaMembers, settingsMembers } from "./global-table-members.ts";
 import { checkMembers, type OperationName } from "../request/members/member-order.ts";
 
 interface GlobalTableRequest {
@@ -28,8 +27,6 @@ const list: RouterOperation = {
 
 export const globalTablesOnRouter: readonly RouterOperation[] = [
   list,
-  replicaScalingOperation("DescribeTableReplicaAutoScaling", {}),
-  replicaScalingOperation("UpdateTableReplicaAutoScaling", scalingMembers),
   onGlobalTable("DescribeGlobalTable", {}, (name) => notFound(`Global table not found: ${doesNotExist(name)}`)),
   onGlobalTable("DescribeGlobalTableSettings", {}, (name) => notFound(doesNotExist(name))),
   onGlobalTable("UpdateGlobalTableSettings", settingsMembers, (name) => notFound(doesNotExist(name))),
@@ -39,12 +36,6 @@ export const globalTablesOnRouter: readonly RouterOperation[] = [
       ? legacyVersionUnsupported()
       : notFound(`Global table not found: ${doesNotExist(name)}`)),
 ];
-
-function replicaScalingOperation(name: OperationName, members: DeclaredMembers): RouterOperation {
-  return onTable(name, (table) => respondAboutTable(table, () => {
-    throw new DynamoDbException("ResourceNotFoundException", doesNotExist(table));
-  }), shapesOf(members));
-}
 
 function onGlobalTable(
   name: OperationName, members: DeclaredMembers,

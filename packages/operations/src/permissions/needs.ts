@@ -7,6 +7,7 @@ import type { ParseContext } from "../operation.ts";
 import { streamsOf } from "../streams/find-stream.ts";
 import { itemNeeds } from "./item-needs.ts";
 import { listIn, nameIn, need, objectIn, tableTarget, type Need, type ReadNeeds, type Target } from "./need.ts";
+import { fillingActions, replicaNeeds } from "./replica-needs.ts";
 import { statementNeeds } from "./statement-needs.ts";
 
 type FindTarget = (request: JsonObject, context: ParseContext) => Target;
@@ -36,9 +37,6 @@ const targets: readonly (readonly [operations: RegExp, find: FindTarget])[] = [
   [/GlobalTable/, ({ GlobalTableName }, { accountId }) =>
     ({ resource: globalArn("dynamodb", accountId, `global-table/${nameIn(GlobalTableName)}`) })],
 ];
-
-/** The actions that a restore requires on its target table. */
-const restoreActions = ["Scan", "Query", "UpdateItem", "PutItem", "GetItem", "DeleteItem", "BatchWriteItem"];
 
 /** Returns the required permissions. May throw a DynamoDbException for a request that validation would reject. */
 export function needsOf(operation: string, input: unknown, context: ParseContext): readonly Need[] {
@@ -80,9 +78,11 @@ function additionalPermissions(primary: Need, request: JsonObject, context: Pars
         ...(listIn(request["Tags"]).length > 0 ? [{ ...primary, action: "dynamodb:TagResource" }] : []),
         ...(request["ResourcePolicy"] ? [{ ...primary, action: "dynamodb:PutResourcePolicy" }] : []),
       ];
+    case "UpdateTable":
+      return replicaNeeds(primary, request, context.regions);
     case "RestoreTableFromBackup":
     case "RestoreTableToPointInTime":
-      return restoreActions.map((name) => need(`dynamodb:${name}`, tableTarget(request["TargetTableName"], context)));
+      return fillingActions.map((name) => need(`dynamodb:${name}`, tableTarget(request["TargetTableName"], context)));
     case "ExportTableToPointInTime":
       return [need("s3:PutObject", objects(request["S3Bucket"], nameIn(request["S3Prefix"]).replace(/[^/]$/, "$&/")))];
     case "ImportTable": {

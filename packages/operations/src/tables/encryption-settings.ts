@@ -62,7 +62,8 @@ export function encryptionOf(
   return { key, isExact: key === KMSMasterKeyId };
 }
 
-function keyArn(keyName: string, { region, accountId }: ParseContext): string {
+/** Returns the ARN of a well-formed key or alias, without looking it up. */
+export function keyArn(keyName: string, { region, accountId }: ParseContext): string {
   const arn = arnPattern.exec(keyName);
   if (arn !== null && arn[1] !== region) throw keyNotFound(`Invalid arn ${arn[1]}`);
   const [owner, resource] = arn === null ? [accountId, keyName] : [arn[2] as string, arn[3] as string];

@@ -10,6 +10,7 @@ import { warmThroughputOf } from "@azimuth/model/warm-throughput.ts";
 import { isWritten } from "@azimuth/streams/limits.ts";
 import { latestStream } from "@azimuth/streams/table-streams.ts";
 import type { TableKeys } from "../operation.ts";
+import { describeGlobalTable, shownStatus } from "../replicas/replica-description.ts";
 import { tableArn } from "../request/table-name.ts";
 
 export interface DescriptionContext {
@@ -42,7 +43,7 @@ export function describeTable(
     ...(isLive ? { AttributeDefinitions: describeAttributes(table) } : {}),
     TableName: table.name,
     ...(isLive ? { KeySchema: describeKey({ partition: [partition], sort: sort ? [sort] : [] }) } : {}),
-    TableStatus: isInaccessible ? "INACCESSIBLE_ENCRYPTION_CREDENTIALS" : table.status,
+    TableStatus: isInaccessible ? "INACCESSIBLE_ENCRYPTION_CREDENTIALS" : shownStatus(table),
     ...(isLive ? { CreationDateTime: secondsOf(table.createdAt) } : {}),
     ProvisionedThroughput: describeUnits(table),
     TableSizeBytes: sizes?.bytes ?? 0,
@@ -54,6 +55,7 @@ export function describeTable(
     ...(table.settingsReplication === undefined ? {} : {
       GlobalTableSettingsReplicationMode: table.settingsReplication,
     }),
+    ...describeGlobalTable(table),
     ...(isLive ? describeStream(table, arn) : {}),
     ...describeEncryption(table, inaccessibleSince),
     ...describeClass(table),

@@ -2,7 +2,7 @@
 // features (absent-features/). Infrastructure tools query these features on every run. The router asks the control
 // plane whether the table exists, and then responds as DynamoDB does for a table without them. Nothing is changed.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import { isBeingRestored, type TableDefinition } from "@azimuth/model/table.ts";
+import { isBeingRestored, isNewReplica, type TableDefinition } from "@azimuth/model/table.ts";
 import type { TableCommandOutcome, TableOutcome } from "@azimuth/model/table-commands.ts";
 import type { BatchPlan, ControlPlan, RouterOperation } from "../plan.ts";
 import { throwIfRejected } from "../request/reply-text.ts";
@@ -27,10 +27,10 @@ export function respondAboutTable(name: string, respond: (table: TableDefinition
   };
 }
 
-/** Returns the table in the control plane's response. Throws ResourceNotFoundException if it is being restored. */
+/** Returns the table in the control plane's response. Throws ResourceNotFoundException if it is being filled. */
 export function settledTable(outcome: TableCommandOutcome): TableDefinition {
   const { table } = outcome as TableOutcome;
-  if (!isBeingRestored(table)) return table;
+  if (!isBeingRestored(table) && !isNewReplica(table)) return table;
   const message = `Requested resource not found: Table: ${table.name} not found`;
   throw new DynamoDbException("ResourceNotFoundException", message);
 }

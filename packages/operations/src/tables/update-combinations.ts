@@ -3,13 +3,15 @@
 // based on the request alone, with messages that sound as if the table were busy (packages/operations/docs/messages.md,
 // source Q).
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
+import type { ReplicaRequest } from "../replicas/replica-members.ts";
 import { onDemandMaximumOf, warmUnitsOf, type CapacitySettings } from "./capacity-settings.ts";
 import type { EncryptionSettings } from "./encryption-settings.ts";
 import type { IndexUpdateRequest } from "./index-updates.ts";
 import type { StreamSettings } from "./stream-settings.ts";
 import type { PlainSettings } from "./table-settings.ts";
 
-export type TableChanges = CapacitySettings & EncryptionSettings & IndexUpdateRequest & PlainSettings & StreamSettings;
+export type TableChanges =
+  CapacitySettings & EncryptionSettings & IndexUpdateRequest & PlainSettings & StreamSettings & ReplicaRequest;
 
 type Setting = keyof TableChanges;
 
@@ -22,6 +24,8 @@ const nothingToChange =
   "DeletionProtectionEnabled, OnDemandThroughput, WarmThroughput or TableClass is required";
 
 const exclusiveSettings = [
+  ["ReplicaUpdates", "Replica"],
+  ["DisassociationProtectionEnabled", "DisassociationProtection"],
   ["SSESpecification", "Server-Side Encryption"],
   ["TableClass", "TableClass"],
   ["DeletionProtectionEnabled", "DeletionProtection"],
@@ -37,6 +41,10 @@ export function checkCombination(request: TableChanges): void {
   if (given.size === 0) {
     throw request.WarmThroughput === undefined ? validationException(nothingToChange) : invalidParameter(noWarmUnits);
   }
+  const hasReplicaOptions = (request.MultiRegionConsistency ?? request.GlobalTableWitnessUpdates) !== undefined;
+  if (hasReplicaOptions && (given.size > 1 || !given.has("ReplicaUpdates"))) {
+    throw validationException("Requests that modify replicas or witnesses must not also modify other fields");
+  }
   for (const name of ["GlobalSecondaryIndexUpdates", "VectorIndexUpdates"] as const) {
     if (request[name]?.length === 0) throw invalidParameter(`List of ${name} is empty`);
   }
@@ -49,6 +57,9 @@ function changedSettings(request: TableChanges): ReadonlySet<Setting> {
   const { AttributeDefinitions: _declared, GlobalSecondaryIndexUpdates: updates, ...rest } = request;
   const given = new Set(Object.keys(rest).filter((name) => name !== "TableName") as Setting[]);
   if (updates !== undefined && updates.length > 0) given.add("GlobalSecondaryIndexUpdates");
+  // These two only qualify ReplicaUpdates.
+  given.delete("MultiRegionConsistency");
+  given.delete("GlobalTableWitnessUpdates");
   if (onDemandMaximumOf(request) === undefined) given.delete("OnDemandThroughput");
   if (warmUnitsOf(request) === undefined) given.delete("WarmThroughput");
   return given;

@@ -1,5 +1,5 @@
 // UpdateTable: billing mode and capacity, table class, deletion protection, encryption, streams, global secondary
-// indexes. The API's other settings are not implemented and are rejected by name.
+// indexes, and replicas (../replicas).
 //
 // update-combinations.ts defines which settings a request may change together. The control plane applies the change.
 import { invalidParameter } from "@azimuth/model/exceptions.ts";
@@ -13,6 +13,9 @@ import { encryptionMembers, encryptionOf } from "./encryption-settings.ts";
 import { indexUpdateMembers, readIndexUpdates } from "./index-updates.ts";
 import type { ParseContext } from "../operation.ts";
 import type { ControlPlan, RouterOperation } from "../plan.ts";
+import { replicaUpdateMembers } from "../replicas/replica-members.ts";
+import { replicaChangeOf, requireRegions } from "../replicas/replica-updates.ts";
+import { shapesOf } from "../request/declared-members.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { checkStream, streamMembers } from "./stream-settings.ts";
 import { mentionedTable, namedTable } from "../request/table-name.ts";
@@ -32,34 +35,28 @@ const members: Members = {
   ...streamMembers,
   ...encryptionMembers,
   ...indexUpdateMembers,
+  ...shapesOf(replicaUpdateMembers),
 };
-
-const unimplemented = [
-  "ReplicaUpdates", "MultiRegionConsistency", "GlobalTableWitnessUpdates", "DisassociationProtectionEnabled",
-];
 
 export const updateTableOnRouter: RouterOperation = { name: "UpdateTable", tableNames: mentionedTable, parse };
 
 function parse(input: unknown, context: ParseContext): ControlPlan {
   const request = readRequest<UpdateTableRequest>(input, members);
-  rejectUnimplemented(input as Readonly<Record<string, unknown>>);
+  requireRegions(request, context);
   checkMembers("UpdateTable", request, context);
   checkStream(request, "change");
   const name = namedTable(request.TableName, context);
+  const reply: ControlPlan["reply"] = (outcome) => tableReply("TableDescription", outcome, context);
+  const ofReplicas = replicaChangeOf(request, context);
+  if (ofReplicas) return { kind: "control", command: { operation: "UpdateReplicas", name, change: ofReplicas }, reply };
   const change = changeOf(request, context);
   const billingMode = change.billingMode ?? context.findTable(name)?.billingMode ?? "PAY_PER_REQUEST";
   const indexUpdate = readIndexUpdates(request, billingMode, context.region);
   return {
     kind: "control",
     command: { operation: "UpdateTable", name, change, ...(indexUpdate === undefined ? {} : { indexUpdate }) },
-    reply: (outcome) => tableReply("TableDescription", outcome, context),
+    reply,
   };
-}
-
-function rejectUnimplemented(input: Readonly<Record<string, unknown>>): void {
-  const present = unimplemented.filter((member) => input[member] !== undefined && input[member] !== null);
-  if (present.length === 0) return;
-  throw invalidParameter(`${present.join(", ")}: not supported by this version of Azimuth`);
 }
 
 function changeOf(request: UpdateTableRequest, context: ParseContext): Change {

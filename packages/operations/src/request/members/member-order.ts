@@ -11,6 +11,7 @@ import {
   creationMembers, replicaMembers, scalingMembers, settingsMembers,
 } from "../../absent-features/global-table-members.ts";
 import type { ParseContext } from "../../operation.ts";
+import { replicaUpdateMembers } from "../../replicas/replica-members.ts";
 import * as backup from "./backup-rules.ts";
 import * as batch from "./batch-rules.ts";
 import { alone, choice, lacks, newer, older, type AnyRequest, type Rule } from "./common-rules.ts";
@@ -113,7 +114,8 @@ const orderByOperation = {
   CreateTable: onTable(
     [table.attributes, ...table.billing, table.key, ...table.indexes, ...table.settings], [table.classAndReplication]),
   UpdateTable: onTable(
-    [...table.billing, table.indexUpdates, ...table.settings], [table.classAndReplication], [table.oneConcern]),
+    [...table.billing, table.indexUpdates, ...table.settings, table.declared(replicaUpdateMembers)],
+    [table.classAndReplication], [table.oneConcern]),
   DescribeTable: onTable(),
   DeleteTable: onTable(),
   ListTables: inSteps(table.page),

@@ -1,0 +1,75 @@
+// Executes the changes of a global table's members, and spreads its settings. The durable state is the table's
+// definition in each region's control plane, and every step is idempotent (control-plane/src/decide/global-tables). So
+// all routers of a region run the same jobs without a lease, and a failover or a network partition only delays them.
+import type { Timer } from "@azimuth/foundation/clock.ts";
+import { memberIn } from "@azimuth/model/global-table.ts";
+import type { RegionFinding, UpdateReplicasCommand } from "@azimuth/model/replicas/replica-commands.ts";
+import type { GlobalTablesDeps } from "../global-tables-deps.ts";
+import { LocalTables } from "./local-tables.ts";
+import { isUnavailable, type MembershipDeps } from "./membership-deps.ts";
+import { MembershipJob } from "./membership-job.ts";
+import { ask, membershipService } from "./membership-messages.ts";
+import { createMembershipService } from "./membership-service.ts";
+
+/** The period of the jobs. Each takes one step in it, so that clients can observe every state. */
+const tickMs = 200;
+/** A region that does not respond in this time is left to the job, which finds the same conflicts later. */
+const inspectionTimeoutMs = 2000;
+
+export class Membership {
+  readonly #deps: MembershipDeps;
+  /** The jobs by the id of this region's member. */
+  readonly #jobByMember = new Map<string, MembershipJob>();
+  #timer: Timer | undefined;
+
+  constructor(deps: GlobalTablesDeps, progress: MembershipDeps["progress"]) {
+    const own = { ...deps, random: deps.random.split("membership") };
+    this.#deps = { ...own, progress, local: new LocalTables(own) };
+  }
+
+  start(): void {
+    const { clock, regionLinks } = this.#deps;
+    regionLinks.serve(membershipService, createMembershipService(this.#deps));
+    this.#timer = clock.every(tickMs, () => this.#tick());
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  /** Adds to a client's command what the control plane cannot know: the other regions' tables and keys, and items. */
+  async inspect(command: UpdateReplicasCommand): Promise<UpdateReplicasCommand> {
+    const { name, change } = command;
+    if (change.kind !== "create" && change.kind !== "delete") return command;
+    const asked = change.kind === "create"
+      ? change.replicas.map(({ region, key }) => this.#inspectRegion(region, name, key?.named))
+      : change.regions.map((region) => this.#inspectRegion(region, name, undefined));
+    const table = this.#deps.catalog.find(name);
+    const mustBeEmpty = change.kind === "create" && change.consistency === "STRONG" && table !== undefined;
+    const [hasItems, ...regions] = await Promise.all([mustBeEmpty && this.#deps.local.hasItems(table), ...asked]);
+    return { ...command, findings: { hasItems, regions: regions.filter((finding) => finding !== undefined) } };
+  }
+
+  async #inspectRegion(region: string, name: string, key: string | undefined): Promise<RegionFinding | undefined> {
+    try {
+      return await ask(this.#deps.regionLinks, region, { kind: "inspect", name, key }, inspectionTimeoutMs);
+    } catch (error) {
+      if (isUnavailable(error)) return undefined;
+      throw error;
+    }
+  }
+
+  #tick(): void {
+    const ended = new Set(this.#jobByMember.keys());
+    for (const table of this.#deps.follower.tables()) {
+      const { global } = table;
+      const id = global && memberIn(global)?.id;
+      if (global === undefined || id === undefined) continue;
+      ended.delete(id);
+      const job = this.#jobByMember.get(id) ?? new MembershipJob(this.#deps);
+      this.#jobByMember.set(id, job);
+      job.run({ ...table, global });
+    }
+    for (const id of ended) this.#jobByMember.delete(id);
+  }
+}

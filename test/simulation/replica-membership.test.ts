@@ -1,0 +1,187 @@
+// Adds and removes the replicas of global tables in three simulated regions: the states that clients see, and changes
+// that are concurrent or interrupted by faults.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { describe, refusalOf, statesOf, untilStates, updateReplicas } from "./replica-requests.ts";
+import { east, ohio, ThreeRegions, west } from "./three-regions.ts";
+
+const TableName = "orders";
+const item = (id: string) => ({ TableName, Item: { id: { S: id } } });
+
+/** Returns the distinct states of the table in the regions, in their order, up to `last`. */
+async function sequenceUntil(regions: ThreeRegions, names: readonly string[], last: string): Promise<readonly string[]> {
+  const sequence: string[] = [];
+  await regions.until(last, async () => {
+    const states = await statesOf(regions, names);
+    if (states !== sequence.at(-1)) sequence.push(states);
+    return states === last;
+  });
+  return sequence;
+}
+
+function assertInOrder(sequence: readonly string[], expected: readonly string[]): void {
+  assert.deepEqual(sequence.filter((state) => expected.includes(state)), expected, sequence.join("\n"));
+}
+
+test("a replica is created and deleted in DynamoDB's order of states, and its stream outlives it", async () => {
+  const regions = await ThreeRegions.start("states");
+  await regions.createTable(east, TableName);
+  const created = await updateReplicas(regions, east, { Create: { RegionName: west } });
+  assert.deepEqual([created.TableStatus, created.GlobalTableVersion, created.Replicas], ["UPDATING", "2019.11.21", []]);
+  assert.deepEqual(created.StreamSpecification, { StreamEnabled: true, StreamViewType: "NEW_AND_OLD_IMAGES" });
+  const both = "ACTIVE[us-west-2 ACTIVE] ACTIVE[us-east-1 ACTIVE]";
+  assertInOrder(await sequenceUntil(regions, [east, west], both), [
+    "UPDATING[] none", "UPDATING[us-west-2 CREATING] none", "UPDATING[us-west-2 CREATING] CREATING[us-east-1 ACTIVE]", both,
+  ]);
+  const replica = await describe(regions, west);
+  assert.deepEqual(replica?.Replicas, [{
+    RegionName: east, ReplicaStatus: "ACTIVE", GlobalTableSettingsReplicationMode: "ENABLED_WITH_OVERRIDES",
+    WarmThroughput: { ReadUnitsPerSecond: 12_000, WriteUnitsPerSecond: 4000, Status: "ACTIVE" },
+  }]);
+  assert.equal(replica.MultiRegionConsistency, undefined);
+  assert.match(replica.LatestStreamArn!, /^arn:aws:dynamodb:us-west-2:/);
+
+  const deleted = await updateReplicas(regions, east, { Delete: { RegionName: west } });
+  assert.deepEqual([deleted.TableStatus, deleted.Replicas?.[0]?.ReplicaStatus], ["UPDATING", "ACTIVE"]);
+  const deletion = ["UPDATING[us-west-2 ACTIVE]", "ACTIVE[us-west-2 DELETING]", "ACTIVE"];
+  assert.deepEqual(await sequenceUntil(regions, [east], "ACTIVE"), deletion);
+  await untilStates(regions, [east, west], "ACTIVE none");
+  const regional = await describe(regions, east);
+  assert.deepEqual(Object.keys(regional!).filter((name) => /Global|Replica|Disassoc/.test(name)), []);
+  assert.equal(regional?.StreamSpecification?.StreamEnabled, true);
+
+  await updateReplicas(regions, east, { Create: { RegionName: west } });
+  await untilStates(regions, [east, west], both);
+});
+
+test("a replica that is being created responds only to DescribeTable", async () => {
+  const regions = await ThreeRegions.start("creating");
+  await regions.createGlobalTable(TableName, { replicas: [ohio] });
+  const heal = regions.inject({ kind: "cut", target: ohio, from: west });
+  await updateReplicas(regions, east, { Create: { RegionName: west } });
+  await regions.wait(5000);
+  assert.equal(await statesOf(regions, [west]), "CREATING[us-east-1 ACTIVE, us-east-2 ACTIVE]");
+  const ResourceArn = (await describe(regions, west))!.TableArn;
+  for (const [operation, input, expected] of [
+    ["PutItem", item("a"), /^ResourceNotFoundException/],
+    ["DescribeTimeToLive", { TableName }, /^ResourceNotFoundException/],
+    ["UpdateTable", { TableName, DeletionProtectionEnabled: true }, /^ResourceNotFoundException/],
+    ["ListTagsOfResource", { ResourceArn }, /^ResourceNotFoundException/],
+    ["DescribeContinuousBackups", { TableName }, /^TableNotFoundException/],
+    ["DeleteTable", { TableName }, /^ResourceInUseException: .* orders is being used\.$/],
+    ["UpdateTable", { TableName, ReplicaUpdates: [{ Create: { RegionName: ohio } }] }, /while the replica is being added/],
+  ] as const) assert.match(await refusalOf(regions, west, operation, input), expected, operation);
+  assert.equal(await refusalOf(regions, east, "UpdateTable", { TableName, DeletionProtectionEnabled: true }),
+    "ResourceInUseException: The resource which you are attempting to change is in use.");
+  heal();
+  await regions.untilActive(TableName, [east, ohio, west]);
+});
+
+for (const witness of [undefined, west]) {
+  test(`a strongly consistent table ${witness ? "with" : "without"} a witness is made and dissolved in one call each`, async () => {
+    const regions = await ThreeRegions.start(`strong ${witness}`);
+    await regions.createGlobalTable(TableName, { consistency: "STRONG", ...(witness && { witness }) });
+    const table = await describe(regions, ohio);
+    assert.deepEqual([table?.MultiRegionConsistency, table?.StreamSpecification], ["STRONG", undefined]);
+    if (witness) {
+      assert.deepEqual((await describe(regions, east))?.GlobalTableWitnesses, [{ RegionName: west, WitnessStatus: "ACTIVE" }]);
+      assert.deepEqual(await regions.call(west, "ListTables", {}), { TableNames: [] });
+    }
+    // The region that is cut off learns of the dissolution afterwards.
+    const heal = regions.inject({ kind: "cut", target: west });
+    const deleting = (...names: readonly string[]) => names.map((RegionName) => ({ Delete: { RegionName } }));
+    await regions.call(ohio, "UpdateTable", witness
+      ? { TableName, ReplicaUpdates: deleting(east), GlobalTableWitnessUpdates: deleting(west) }
+      : { TableName, ReplicaUpdates: deleting(east, west) });
+    await untilStates(regions, [east, ohio], "none ACTIVE");
+    await regions.call(ohio, "PutItem", item("b"));
+    assert.equal((await regions.call(ohio, "Scan", { TableName, ConsistentRead: true }))["Count"], 1);
+    heal();
+    await regions.until("the third member is gone", () =>
+      !regions.operator(west).map().tables.some(({ name }) => name === TableName || name.startsWith("$witness")));
+  });
+}
+
+test("DeleteTable removes one replica, and the others go on", async () => {
+  const regions = await ThreeRegions.start("delete table");
+  await regions.createGlobalTable(TableName);
+  const { TableDescription } = await regions.call(ohio, "DeleteTable", { TableName });
+  assert.equal((TableDescription as { TableStatus: string }).TableStatus, "DELETING");
+  await untilStates(regions, [east, ohio, west], "ACTIVE[us-west-2 ACTIVE] none ACTIVE[us-east-1 ACTIVE]");
+});
+
+test("a disassociated replica remains as a regional table", async () => {
+  const regions = await ThreeRegions.start("disassociate");
+  await regions.createGlobalTable(TableName);
+  const action = { Disassociate: { RegionName: ohio, DisassociationMode: "WAIT_FOR_REPLICATION" } } as const;
+  assert.match(await refusalOf(regions, ohio, "UpdateTable", { TableName, ReplicaUpdates: [action] }), /protection enabled/);
+  await regions.call(ohio, "UpdateTable", { TableName, DisassociationProtectionEnabled: false });
+  assert.equal((await describe(regions, ohio))?.DisassociationProtectionEnabled, false);
+  assert.equal((await describe(regions, west))?.DisassociationProtectionEnabled, true);
+  assert.equal((await updateReplicas(regions, ohio, action)).TableStatus, "UPDATING");
+  await untilStates(regions, [east, ohio, west], "ACTIVE[us-west-2 ACTIVE] ACTIVE ACTIVE[us-east-1 ACTIVE]");
+});
+
+test("a creation waits for a region that is cut off, and survives the loss of routers and control plane leaders", async () => {
+  const regions = await ThreeRegions.start("failovers", { routers: 2 });
+  await regions.createTable(east, TableName);
+  const heal = regions.inject({ kind: "cut", target: west });
+  await updateReplicas(regions, east, { Create: { RegionName: west } });
+  await regions.wait(15_000);
+  assert.equal(await statesOf(regions, [east, west]), "UPDATING[us-west-2 CREATING] none");
+  heal();
+  for (const number of [1, 2, 3]) {
+    const restarts = [`node-${number}`, `router-${1 + (number % 2)}`].flatMap((name) =>
+      [name, `${west}/${name}`].map((target) => regions.inject({ kind: "kill", target })));
+    await regions.wait(1500);
+    for (const restart of restarts) restart();
+  }
+  await regions.untilActive(TableName, [east, west]);
+});
+
+test("a creation that finds the name taken only later leaves no entry, and the other table alone", async () => {
+  const regions = await ThreeRegions.start("taken");
+  await regions.createTable(east, TableName);
+  await regions.createTable(west, TableName);
+  await regions.call(west, "PutItem", item("own"));
+  const heal = regions.inject({ kind: "cut", target: west });
+  await updateReplicas(regions, east, { Create: { RegionName: west } });
+  heal();
+  await untilStates(regions, [east, west], "ACTIVE ACTIVE");
+  assert.equal((await regions.call(west, "Scan", { TableName }))["Count"], 1);
+});
+
+test("two regions that add the same replica concurrently get one", async () => {
+  const regions = await ThreeRegions.start("same replica", { routers: 2 });
+  await regions.createGlobalTable(TableName, { replicas: [ohio] });
+  const heal = regions.inject({ kind: "cut", target: west });
+  for (const region of [east, ohio]) await updateReplicas(regions, region, { Create: { RegionName: west } });
+  heal();
+  await regions.untilActive(TableName, [west, east, ohio]);
+});
+
+test("a replica that is deleted while it is cut off goes when it returns, and blocks nothing meanwhile", async () => {
+  const regions = await ThreeRegions.start("deleted in absence");
+  await regions.createGlobalTable(TableName);
+  const heal = regions.inject({ kind: "cut", target: west });
+  await updateReplicas(regions, east, { Delete: { RegionName: west } });
+  await untilStates(regions, [east], "ACTIVE[us-east-2 ACTIVE, us-west-2 DELETING]");
+  await regions.call(east, "UpdateTable", { TableName, DeletionProtectionEnabled: true });
+  heal();
+  await untilStates(regions, [east, ohio, west], "ACTIVE[us-east-2 ACTIVE] ACTIVE[us-east-1 ACTIVE] none");
+});
+
+test("the last two replicas do not both delete their data when each has deleted the other", async () => {
+  const regions = await ThreeRegions.start("each other");
+  await regions.createGlobalTable(TableName);
+  // A day later the first region is no longer protected as the source of the others.
+  for (const target of [east, ohio, west]) regions.inject({ kind: "clock-jump", target, ms: 25 * 3_600_000 });
+  await regions.call(east, "DeleteTable", { TableName });
+  await untilStates(regions, [east, ohio, west], "none ACTIVE[us-west-2 ACTIVE] ACTIVE[us-east-2 ACTIVE]");
+  const heal = regions.inject({ kind: "cut", target: west });
+  await updateReplicas(regions, ohio, { Delete: { RegionName: west } });
+  await updateReplicas(regions, west, { Delete: { RegionName: ohio } });
+  await regions.wait(10_000);
+  heal();
+  await untilStates(regions, [ohio, west], "ACTIVE ACTIVE");
+});

@@ -2,20 +2,23 @@
 // replication (eventual/) and the journals of strongly consistent tables (strong/). A router has it only if its cluster
 // has several regions.
 import type { Lifecycle } from "@azimuth/aws-protocol/lifecycle.ts";
-import type { GlobalTablesDeps } from "./global-tables-deps.ts";
+import type { EventualDeps } from "./eventual/eventual-deps.ts";
+import { EventualReplication } from "./eventual/eventual-replication.ts";
 import { Membership } from "./membership/membership.ts";
 
 export interface GlobalTables {
   /** The parts, which the router starts and stops with its own. */
   readonly parts: readonly Lifecycle[];
   readonly membership: Pick<Membership, "inspect">;
+  readonly eventual: Pick<EventualReplication, "report">;
 }
 
-export function createGlobalTables(deps: GlobalTablesDeps): GlobalTables {
+export function createGlobalTables(deps: EventualDeps): GlobalTables {
   const nothingPending = async (): Promise<boolean> => true;
+  const eventual = new EventualReplication(deps);
   const membership = new Membership(deps, {
-    eventual: { isBackfilled: nothingPending, isDelivered: nothingPending },
+    eventual,
     strong: { isCaughtUp: nothingPending },
   });
-  return { parts: [membership], membership };
+  return { parts: [membership, eventual], membership, eventual };
 }

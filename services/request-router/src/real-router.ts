@@ -20,7 +20,7 @@ import { createRealSpanRecorder } from "@azimuth/tracing/recording/real-span-rec
 import { parseRouterArguments, type RouterArguments } from "./arguments.ts";
 import { createRealFunctions } from "@azimuth/aws-services/lambda/functions/real-functions.ts";
 import { createHttpServer, type HttpServer } from "./http-server.ts";
-import { recordRoutes } from "./record/record-routes.ts";
+import { recordRoutes, replicationRoutes } from "./record/record-routes.ts";
 import { gatewayOf, openRegions } from "./regions/real-regions.ts";
 import { createRequestRouter, type RequestRouter } from "./request-router.ts";
 import { routerRequest, withoutUrl } from "@azimuth/aws-protocol/router-request.ts";
@@ -101,6 +101,7 @@ function start(host: RouterHost): void {
   const routes = {
     ...adminRoutes(router, metrics, status),
     ...recordRoutes(router.recorder),
+    ...(router.replication && replicationRoutes(router.replication)),
     ...regions.routes(() => router.isReady()),
     "POST /network": networkRoute(transport),
     "POST /faults": faultsRoute(faults),

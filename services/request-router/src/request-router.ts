@@ -37,8 +37,11 @@ import { MinuteSeries } from "@azimuth/aws-services/metrics/minute-series.ts";
 import { RequestMeter } from "./metrics/request-meter.ts";
 import { createPipeline } from "./pipeline.ts";
 import { createEventualReads } from "./eventual-reads.ts";
+import { ArrivalLog } from "./record/arrival-log.ts";
+import type { ReplicationRecords } from "./record/record-routes.ts";
 import { Recorder } from "./record/recorder.ts";
 import { RequestTraces } from "./record/request-traces.ts";
+import { withVersionsRecorded } from "./record/versioned-writes.ts";
 import { withSpans } from "./traced-dispatcher.ts";
 import { createRouterMetrics } from "./metrics/router-metrics.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
@@ -109,6 +112,8 @@ export interface RequestRouter {
   isRestPath(path: string): boolean;
   map(): ClusterMap;
   readonly recorder: Recorder;
+  /** Undefined unless the cluster has several regions. */
+  readonly replication: ReplicationRecords | undefined;
   readonly readers: StreamReaders;
   /** Returns the capacity that tables and indexes have consumed. */
   usage(): readonly TableOrIndexUsage[];
@@ -147,8 +152,13 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     ...access.services,
   ];
   const { regionLinks } = deps;
-  const globalTables = regionLinks
-    && createGlobalTables({ ...shared, metrics, faults, regionLinks, findTableKey: access.findTableKey });
+  const metered = admission.before(reads.dispatcher);
+  const arrivals = new ArrivalLog(deps.clock, config);
+  const globalTables = regionLinks && createGlobalTables({
+    ...shared, metrics, faults, regionLinks, findTableKey: access.findTableKey,
+    heartbeats: readers.table, meteredDispatcher: metered,
+    arrived: (change) => arrivals.add(change), replicated: (...measured) => meter.replicated(...measured),
+  });
   const serviceDeps = { awsServices, authenticate, log, gate: access.serviceGate };
   const restPaths = awsServices.flatMap((service) => service.restPaths ?? []);
   const handle = createPipeline({
@@ -156,7 +166,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     ...(faults && { responseFaults: createResponseFaultInjector({ faults, clock, random: random.split("answers") }) }),
     stopwatch: deps.clock, random: random.split("request-tokens"), gate: access.gate,
     metrics: createRouterMetrics(deps.metrics, routerOperations.keys(), meter),
-    dispatcher: withSpans(admission.before(reads.dispatcher)),
+    dispatcher: withSpans(globalTables ? withVersionsRecorded(metered) : metered),
     partitionsOf: (tableId) => follower.partitionsOf(tableId),
     loadShedder: createLoadShedder({ ...deps, clock }, deadlineMs),
     recognisesRetries: config.recognisesRetries === true,
@@ -171,6 +181,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
 
   return {
     handle, recorder, readers,
+    replication: globalTables && { arrivals, report: () => globalTables.eventual.report() },
     handleOther: (request) => handleServiceRequest(serviceDeps, request),
     isRestPath: (path) => restPaths.some((prefix) => path.startsWith(prefix)),
     usage: () => admission.usage(),
@@ -186,9 +197,10 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
  * takes some seconds to ask a restarted router for them again.
  */
 function createRecorder(
-  { clock, spans }: RequestRouterDeps, { name: router, record: detail = "outline" }: RequestRouterConfig,
+  { clock, spans, regionLinks }: RequestRouterDeps, { name: router, record: detail = "outline" }: RequestRouterConfig,
 ): Recorder {
-  const recorder = new Recorder({ router, clock, detail, traces: spans && new RequestTraces(spans) });
+  const traces = spans && new RequestTraces(spans);
+  const recorder = new Recorder({ router, region: regionLinks?.local, clock, detail, traces });
   if (detail === "outline") recorder.ask("full", fullDetailAtStartMs);
   return recorder;
 }

@@ -4,6 +4,7 @@
 /** The dimensions, in their order in a series name. */
 const dimensionNames = [
   "TableName", "GlobalSecondaryIndexName", "Operation", "StreamLabel", "DelegatedOperation", "FunctionName",
+  "ReceivingRegion",
 ] as const;
 /** Series names are stored. Each has at least this many dimension fields; empty ones after those are omitted. */
 const fieldsMin = 3;
@@ -44,7 +45,7 @@ export function isState(metric: string): boolean {
   return gaugeNames.test(metric);
 }
 
-const durations = ["SuccessfulRequestLatency", "IteratorAge", "AgeOfOldestUnreplicatedRecord"];
+const durations = ["SuccessfulRequestLatency", "IteratorAge", "AgeOfOldestUnreplicatedRecord", "ReplicationLatency"];
 
 export function unitOf(metric: string): "Milliseconds" | "Bytes" | "Percent" | "Count" {
   if (durations.includes(metric)) return "Milliseconds";

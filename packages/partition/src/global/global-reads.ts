@@ -2,6 +2,7 @@
 // outbox, and pages of all items and tombstones. The read path has confirmed this replica's leadership. A read of
 // several steps uses a snapshot of the engine that shows exactly the state in memory.
 import { assert } from "@azimuth/foundation/assert.ts";
+import { buggify } from "@azimuth/foundation/buggify.ts";
 import { compareBytes, concatBytes } from "@azimuth/foundation/bytes.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
 import type { VersionedItemOutcome } from "@azimuth/operations/replication/item-commands.ts";
@@ -103,7 +104,7 @@ function readOutbox(
   // If changes after the reader's position are gone, another router has sent them meanwhile.
   if (after < trimmed || after >= queued) return respond({ changes: [], isFull: false });
   const range = { start: outboxKey(partition, after + 1), end: outboxKey(partition, queued + 1) };
-  readPage(engine, range, replicationPageItemsMax, (pairs, isFull) => {
+  readPage(engine, range, pageItemsMax(), (pairs, isFull) => {
     const changes = pairs.map(({ value }, place) => {
       const { writtenAt, ...change } = decodeOutboxRecord(value);
       return { ...change, ageMs: ages.ageOf(after + 1 + place, writtenAt) };
@@ -120,7 +121,7 @@ function scanVersions({ engine, descriptor, global }: View, from: Uint8Array, re
     const wanted = concatBytes(start.subarray(0, tablePrefixBytes), from);
     if (compareBytes(wanted, end) >= 0) return done([]);
     const range = { start: compareBytes(wanted, start) > 0 ? wanted : start, end };
-    readPage(engine, range, replicationPageItemsMax, (found, isFull) => {
+    readPage(engine, range, pageItemsMax(), (found, isFull) => {
       const pairs = found.map(({ key, value }) => ({ key: key.subarray(tablePrefixBytes), value }));
       done(pairs, isFull ? pairs.at(-1)?.key : undefined);
     });
@@ -144,6 +145,10 @@ function scanVersions({ engine, descriptor, global }: View, from: Uint8Array, re
       if (page.length === 0) finish([]);
       else engine.get(page.map(({ key }) => versionKey(wholeKey(tableId, key))), finish);
     }));
+}
+
+function pageItemsMax(): number {
+  return buggify("global: a page of changes or items is tiny") ? 2 : replicationPageItemsMax;
 }
 
 /** Reads copies of the first pairs of a range. `isFull` means that more may follow. */

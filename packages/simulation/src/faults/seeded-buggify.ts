@@ -27,6 +27,9 @@ const probabilityBySite: Readonly<Record<string, number>> = {
   "an entry overtakes that of a split": 0.2,
   "an index change is sent again": 0.2,
   "changes are archived before their time": 0.2,
+  "global: a batch of changes is delivered again later": 0.1,
+  "global: a page of changes or items is tiny": 0.3,
+  "global: tombstones are purged early": 0.5,
   "items are archived anew": 0.1,
   "what was archived is archived again": 0.3,
 };

@@ -51,6 +51,7 @@ export class RequestMeter implements UnitsMeter, OutcomeMeter {
   readonly #writes = new Map<string, Tallies>();
   readonly #latencies = new Map<string, Tallies>();
   readonly #returned = new Map<string, Tallies>();
+  readonly #replications = new Map<string, Tallies>();
   /** The last recorded gauge values, by series. */
   #gauges: ReadonlyMap<string, number> = new Map();
 
@@ -59,6 +60,7 @@ export class RequestMeter implements UnitsMeter, OutcomeMeter {
     this.#follower = follower;
     series.onClose((closed) => {
       for (const tallies of [this.#reads, this.#writes, this.#latencies, this.#returned]) tallies.clear();
+      this.#replications.clear();
       this.#recordGauges((closed + 1) % gaugePeriodMinutes === 0);
     });
   }
@@ -116,6 +118,17 @@ export class RequestMeter implements UnitsMeter, OutcomeMeter {
   expired(TableName: string, items: number): void {
     // System tables have no metrics.
     if (!TableName.startsWith("$")) this.#series.add({ TableName }, { TimeToLiveDeletedItemCount: items });
+  }
+
+  /** Records how long a change of a global table took to arrive in another region. */
+  replicated(TableName: string, ReceivingRegion: string, milliseconds: number): void {
+    const tallies = talliesOf(this.#replications, TableName);
+    let tally = tallies.get(ReceivingRegion);
+    if (tally === undefined) {
+      const series = nameOfSeries({ metric: "ReplicationLatency", dimensions: { TableName, ReceivingRegion } });
+      tallies.set(ReceivingRegion, (tally = this.#series.tally(series, true)));
+    }
+    tally.add(milliseconds);
   }
 
   #tally(metric: string, dimensions: Dimensions): Tally {

@@ -1,7 +1,10 @@
 // The admin HTTP routes of the request log (recorder.ts). GET /requests reads it, and POST /requests temporarily sets
-// its level of detail (packages/operator/src/request-record.ts).
+// its level of detail (packages/operator/src/request-record.ts). A cluster with regions also has the routes of
+// packages/operator/src/replication-report.ts.
 import type { AdminResponse, AdminRoutes } from "@azimuth/foundation/admin-server.ts";
+import type { ReplicationReport } from "@azimuth/operator/replication-report.ts";
 import { recordDetails } from "@azimuth/operator/request-record.ts";
+import type { ArrivalLog } from "./arrival-log.ts";
 import type { Recorder } from "./recorder.ts";
 import { traceRoutes } from "./trace-routes.ts";
 
@@ -35,6 +38,27 @@ export function recordRoutes(recorder: Recorder): AdminRoutes {
       recorder.ask(detail, forMs);
       recorder.traces?.sampleAll(detail === "full" ? forMs : 0);
       return { status: 200, json: { detail, forMs } };
+    },
+  };
+}
+
+/** What a router knows about the replication of global tables. */
+export interface ReplicationRecords {
+  readonly arrivals: Pick<ArrivalLog, "read">;
+  report(): Promise<ReplicationReport>;
+}
+
+export function replicationRoutes({ arrivals, report }: ReplicationRecords): AdminRoutes {
+  return {
+    "GET /replication": async () => ({ status: 200, json: await report() }),
+    "GET /replication/arrivals": ({ query }) => {
+      const after = numberIn(query, "after", 0, Number.MAX_SAFE_INTEGER);
+      const limit = numberIn(query, "limit", defaultLimit, limitMax);
+      if (after === undefined || limit === undefined) {
+        return badRequest(`Give an arrival's number and a limit of at most ${limitMax}: GET ` +
+          `/replication/arrivals?after=17&limit=1000`);
+      }
+      return { status: 200, json: arrivals.read(after, limit) };
     },
   };
 }

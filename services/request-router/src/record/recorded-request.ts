@@ -8,6 +8,7 @@ import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { type RouterRequest, invocationOf } from "@azimuth/aws-protocol/router-request.ts";
 import { keysOf, keyText, type RecordedKey } from "./item-keys.ts";
 import { tablesOf, type RequestState } from "./request-state.ts";
+import { describeWrites, type RecordedWrite } from "./versioned-writes.ts";
 
 /** A header or other value that may be absent. */
 type OptionalText = string | undefined;
@@ -27,6 +28,7 @@ export interface RecordedRequest {
   /** The definitions of the tables for which the request was parsed. */
   readonly planned: readonly TableDefinition[];
   readonly keys: readonly RecordedKey[];
+  readonly writes: readonly RecordedWrite[] | undefined;
   /** The start time, by the monotonic clock. */
   readonly began: number;
   readonly ended: number;
@@ -56,6 +58,8 @@ interface Documents {
 const documentBytesMax = 400 * 1024;
 /** The approximate size of a recorded request without its keys and bodies. */
 const outlineBytes = 700;
+/** The same for the versions of one write. */
+const writeBytes = 250;
 
 export function toRecordedRequest(
   { id, target, headers, remote, body }: RouterRequest, requestState: RequestState, response: HttpResponse,
@@ -66,6 +70,8 @@ export function toRecordedRequest(
   const documents = isFull ? documentsOf(body, headers["content-encoding"], response.body) : undefined;
   let bytes = outlineBytes + (documents?.input?.length ?? 0) + (documents?.output?.length ?? 0);
   for (const key of keys) bytes += key.bytes.length;
+  const { writes } = requestState;
+  if (writes !== undefined) for (const write of writes) bytes += writeBytes + write.bytes.length;
   return {
     requestId: id,
     operation: target.operation,
@@ -77,6 +83,7 @@ export function toRecordedRequest(
     mentioned: requestState.mentioned,
     planned: requestState.planned,
     keys,
+    writes,
     began: requestState.began,
     ended,
     status: response.status,
@@ -130,6 +137,7 @@ export function describeRequest(recorded: RecordedRequest, number: number, start
     // These two member names are part of the admin API.
     hindrances: retries,
     disturbance: faultEffect,
+    ...(recorded.writes === undefined ? {} : { versions: describeWrites(recorded.writes, planned) }),
     ...(documents === undefined ? {} : describeDocuments(documents)),
   };
 }

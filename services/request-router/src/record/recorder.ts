@@ -21,6 +21,8 @@ import type { RequestTraces } from "./request-traces.ts";
 
 export interface RecorderOptions {
   readonly router: string;
+  /** The region that records name; undefined if the cluster has only one. */
+  readonly region?: string | undefined;
   readonly clock: Pick<Clock, "now" | "wallNow">;
   /** The default level of detail. */
   readonly detail: RecordDetail;
@@ -125,7 +127,7 @@ export class Recorder {
       const recorded = this.#ring.get(number);
       bytes += recorded.bytes;
       if (bytes > this.#limits.readBytesMax && requests.length > 0) break;
-      requests.push(describeRequest(recorded, number, this.#startedAt));
+      requests.push(this.#describe(recorded, number));
     }
     const { router, clock } = this.#options;
     const now = this.#startedAt + clock.now();
@@ -145,7 +147,7 @@ export class Recorder {
     for (let number = first; number <= last; number++) {
       const recorded = this.#ring.get(number);
       if (!isFirstSuccess(recorded)) {
-        requests.push(describeRequest({ ...recorded, keys: [], documents: undefined }, number, this.#startedAt));
+        requests.push(this.#describe({ ...recorded, keys: [], writes: undefined, documents: undefined }, number));
         continue;
       }
       const { userAgent = "", began, ended } = recorded;
@@ -173,6 +175,12 @@ export class Recorder {
         if (text !== undefined) yield { key: text, at: this.#startedAt + began, isThrottled: isThrottling(error) };
       }
     }
+  }
+
+  #describe(recorded: RecordedRequest, number: number): RequestRecord {
+    const { region } = this.#options;
+    const record = describeRequest(recorded, number, this.#startedAt);
+    return region === undefined ? record : { ...record, region };
   }
 
   #wallOffset(): number {

@@ -1,7 +1,7 @@
 // The ring buffer of the request log (recorder.ts), indexed by request number. Objects that live for 20,000 requests
 // are copied twice by the garbage collector, which would cost a fifth of the router's CPU time. So a typical request
 // leaves no object here: its times, IDs and key go into preallocated memory, and it shares all other fields with a
-// similar earlier request, its template. Requests with several keys or with bodies are stored as objects.
+// similar earlier request, its template. Requests with several keys, bodies or versions are stored as objects.
 import type { RecordedKey } from "./item-keys.ts";
 import type { RecordedRequest } from "./recorded-request.ts";
 
@@ -28,11 +28,12 @@ export class RequestRing {
   }
 
   set(number: number, request: RecordedRequest): void {
-    const { requestId, invocation = "", keys, documents } = request;
+    const { requestId, invocation = "", keys, documents, writes } = request;
     const slot = number % this.#requests.length;
     const numbers = this.#numbers;
     const first = slot * numbersPerSlot;
-    const texts = keys.length === 1 && documents === undefined ? requestId + invocation + keys[0]!.bytes : "";
+    const isTypical = keys.length === 1 && documents === undefined && writes === undefined;
+    const texts = isTypical ? requestId + invocation + keys[0]!.bytes : "";
     const isPacked = texts !== "" && texts.length <= textBytesMax;
     numbers[first + at.began] = request.began;
     numbers[first + at.ended] = request.ended;

@@ -6,6 +6,7 @@ import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
 import type { Segment } from "@azimuth/tracing/recording/span-recorder.ts";
+import type { RecordedWrite } from "./versioned-writes.ts";
 
 export interface RequestState {
   /** The start time, by the monotonic clock. */
@@ -17,6 +18,8 @@ export interface RequestState {
   /** The tables that the plan was made for. */
   planned: TableDefinition[];
   plan: Plan | undefined;
+  /** The writes to global tables that were applied, if any. */
+  writes: RecordedWrite[] | undefined;
   /** The number of items that a query or scan returned. */
   returned: number | undefined;
   /** How often the request had to wait for a table, or be sent again, for example to a new leader. */
@@ -43,7 +46,7 @@ export function createRequestState(began: number): RequestState {
   return {
     began, accessKeyId: "", mentioned: [], planned: [], plan: undefined, returned: undefined, retries: 0,
     isRecognised: false, error: null, faultEffect: null, fault: undefined, isCounted: false, admitted: undefined,
-    isDelayed: false, errorMessage: undefined, segment: undefined, heldBy: undefined,
+    isDelayed: false, errorMessage: undefined, segment: undefined, writes: undefined, heldBy: undefined,
   };
 }
 

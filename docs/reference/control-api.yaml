@@ -766,11 +766,13 @@ components:
         amplification: { type: number, description: The most by which retries multiply the requests., examples: [3] }
         timeout: { type: string, description: The longest wait for a silent endpoint., examples: [5s] }
         backlog: { type: string, description: The longest time with a raised call rate after the faults., examples: [10s] }
+        discarded: { type: number, description: The most acknowledged writes that last-writer-wins discards. }
+        replicationLag: { type: string, examples: [5s] }
         query: { type: string, description: A PartiQL statement that must return `rows`. }
         rows: { type: array }
     FindingType:
       enum: [applied twice, retry failed its own condition, stale read, lost update, left unprocessed, no back-off,
-        ignored page]
+        ignored page, succeeded in two regions, lost increment, early failover, partial transaction]
     Finding:
       type: object
       required: [type, level, table, key, attributes, message, fix, requests]
@@ -797,6 +799,10 @@ components:
         outcome: { enum: [passed, failed, none] }
         why: { type: [string, "null"], description: The reason for the outcome `none`. }
         seed: { type: integer }
+        regions:
+          description: Discarded writes, replication lag and failovers. Present only in a cluster with several regions.
+          type: object
+          required: [discardedWrites, missingEvidence, lag, failovers, recoveryPointMs, recoveryTimeMs]
         stats:
           type: object
           required: [calls, failed, retried, outages]

@@ -2,9 +2,10 @@
 // the containers (test/compose/check.ts).
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { text } from "node:stream/consumers";
+import { builtInDrills } from "@azimuth/cli/drills/drill-files.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { root } from "../../scripts/source-files.ts";
 
@@ -27,11 +28,11 @@ export interface DrillPlace {
 /** A network fault and a response fault. Neither waits for processes to start, which is slow on a busy machine. */
 const usualDrills = ["zone-cut-off", "lost-responses"];
 
-/** Returns two of the built-in drills, or all of drills/ with AZIMUTH_DRILLS=all. */
+/** Returns two of the built-in drills, or with AZIMUTH_DRILLS=all each that needs only one region. */
 export function drillsToTry(choice: string | undefined): readonly string[] {
   if (choice === undefined) return usualDrills;
   if (choice !== "all") return choice.split(",");
-  return readdirSync(join(root, "drills")).map((file) => basename(file, ".yaml")).toSorted();
+  return builtInDrills().filter(({ drill }) => drill.regions === undefined).map(({ name }) => name);
 }
 
 export async function runDrill(drill: string, { folder, where, environment }: DrillPlace): Promise<DrillRun> {

@@ -8,7 +8,7 @@ import { DynamoDBDocumentClient } from "@aws-sdk/lib-dynamodb";
 import { depsOfCluster } from "@azimuth/drills/cluster-deps.ts";
 import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
-import { findingTypes, type FindingType } from "@azimuth/drills/findings/finding.ts";
+import { singleRegionTypes, type SingleRegionType } from "@azimuth/drills/findings/finding.ts";
 import { startDrill } from "@azimuth/drills/run-drill.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
@@ -21,7 +21,7 @@ import { samples, type SampleDeps } from "./sample-applications.ts";
 const rounds = Number(process.env["AZIMUTH_ROUNDS"] ?? 1);
 const roundMsMax = 120_000;
 /** Half of the responses are lost, so with these counts only one round in a million misses the bug. */
-const timesInRound: Partial<Readonly<Record<FindingType, number>>> = { "applied twice": 20, "retry failed its own condition": 30 };
+const timesInRound: Partial<Readonly<Record<SingleRegionType, number>>> = { "applied twice": 20, "retry failed its own condition": 30 };
 const faults: readonly FaultSpec[] = [
   { kind: "answers", disturbance: "lost", percent: 50, table: samples["applied twice"].table },
   { kind: "answers", disturbance: "lost", percent: 50, table: samples["retry failed its own condition"].table },
@@ -30,7 +30,7 @@ const faults: readonly FaultSpec[] = [
   { kind: "index-lag", ms: 30_000 },
 ];
 
-const messages: Readonly<Record<FindingType, RegExp>> = {
+const messages: Readonly<Record<SingleRegionType, RegExp>> = {
   "applied twice": /^UpdateItem on Visits \(id .+\) counted (twice|[34] times)\. .+ and the database added (once more|each time)\.$/,
   "retry failed its own condition": /^PutItem on Names \(id .+\) failed with .+ it was the call itself that had made its condition false\./,
   "stale read": /^Query on the index by-customer of Orders did not show what the same client had written to id /,
@@ -51,7 +51,7 @@ before(async () => {
   const outside = { clock: createRealClock(), random: createRealRandom(), fetchJson: createFetchJson(cluster.cluster.tls) };
   deps = depsOfCluster({ ...outside, runCommand: undefined }, cluster.cluster, service);
   const client = new DynamoDBClient(service);
-  await Promise.all(findingTypes.map((kind) => createTable(client, samples[kind].table)));
+  await Promise.all(singleRegionTypes.map((kind) => createTable(client, samples[kind].table)));
   for (const id of "abcde") {
     await client.send(new PutItemCommand({ TableName: "Invoices", Item: { id: { S: id }, pdf: { S: "x".repeat(300_000) } } }));
   }
@@ -74,7 +74,7 @@ async function createTable(client: DynamoDBClient, TableName: string): Promise<v
 }
 
 /** Each run has its own clients, because an SDK client stops retrying when its retry quota is used up. */
-async function run(kind: FindingType, version: "wrong" | "fixed", round: number): Promise<void> {
+async function run(kind: SingleRegionType, version: "wrong" | "fixed", round: number): Promise<void> {
   const client = DynamoDBDocumentClient.from(new DynamoDBClient(service));
   const hastyClient = DynamoDBDocumentClient.from(new DynamoDBClient({ ...service, maxAttempts: 1 }));
   const sampleDeps: SampleDeps = { client, hastyClient };
@@ -89,24 +89,24 @@ async function run(kind: FindingType, version: "wrong" | "fixed", round: number)
 async function runRound(version: "wrong" | "fixed", round: number): Promise<DrillVerdict> {
   const meanwhile = async (): Promise<void> => {
     for (const fault of faults) assert.deepEqual((await deps.inject(fault)).problems, []);
-    await Promise.all(findingTypes.map((kind) => run(kind, version, round)));
+    await Promise.all(singleRegionTypes.map((kind) => run(kind, version, round)));
   };
   const drill = { name: version, description: "", load: undefined, steadyMs: 0, steps: [], recoveryMs: 2_500, assertions: [] };
   const verdict = await startDrill(deps, drill, { meanwhile }).verdict;
   assert.notEqual(verdict.outcome, "none", verdict.why ?? "");
-  assert.ok(verdict.stats.calls >= findingTypes.length, "the applications have worked");
+  assert.ok(verdict.stats.calls >= singleRegionTypes.length, "the applications have worked");
   return verdict;
 }
 
 /** Asserts `holds` for each type of finding in every round. */
 async function countRounds(
-  version: "wrong" | "fixed", holds: (kind: FindingType, verdict: DrillVerdict) => boolean,
+  version: "wrong" | "fixed", holds: (kind: SingleRegionType, verdict: DrillVerdict) => boolean,
 ): Promise<void> {
-  const counts = new Map(findingTypes.map((kind) => [kind, 0]));
+  const counts = new Map(singleRegionTypes.map((kind) => [kind, 0]));
   const unexpected: string[] = [];
   for (let round = 1; round <= rounds; round++) {
     const verdict = await runRound(version, round);
-    for (const kind of findingTypes) {
+    for (const kind of singleRegionTypes) {
       if (holds(kind, verdict)) counts.set(kind, (counts.get(kind) as number) + 1);
       else unexpected.push(`round ${round}, ${kind}: ${messagesOn(kind, verdict).join(" ") || "nothing found"}`);
     }
@@ -119,7 +119,7 @@ async function countRounds(
   assert.deepEqual(unexpected, []);
 }
 
-function messagesOn(kind: FindingType, { findings, warnings }: DrillVerdict): readonly string[] {
+function messagesOn(kind: SingleRegionType, { findings, warnings }: DrillVerdict): readonly string[] {
   // The traffic does not show whether an application looks at the item that comes with a failed condition.
   return [...findings, ...warnings.filter((warning) => warning.type !== "retry failed its own condition")]
     .filter(({ table }) => table === samples[kind].table).map((finding) => `${finding.type}: ${finding.message}`);

@@ -6,7 +6,7 @@ import {
   BatchWriteCommand, GetCommand, PutCommand, QueryCommand, ScanCommand, TransactWriteCommand, UpdateCommand,
   paginateScan, type BatchWriteCommandInput, type DynamoDBDocumentClient,
 } from "@aws-sdk/lib-dynamodb";
-import type { FindingType } from "@azimuth/drills/findings/finding.ts";
+import type { SingleRegionType } from "@azimuth/drills/findings/finding.ts";
 
 export interface SampleDeps {
   readonly client: DynamoDBDocumentClient;
@@ -29,7 +29,7 @@ const isRefusal = (error: unknown): error is Error & { readonly Item?: { readonl
 /** The test fills this table with more than 1 MB, so the first page is too long for the router's record. */
 const unpaid = { TableName: "Invoices", FilterExpression: "attribute_not_exists(paid)" };
 
-export const samples: Readonly<Record<FindingType, Sample>> = {
+export const samples: Readonly<Record<SingleRegionType, Sample>> = {
   "applied twice": {
     table: "Visits",
     async wrong({ client }, id) {

@@ -103,7 +103,8 @@ export interface ClusterCredentials {
 
 export type FindingType =
   | "applied twice" | "retry failed its own condition" | "stale read" | "lost update" | "left unprocessed"
-  | "no back-off" | "ignored page";
+  | "no back-off" | "ignored page"
+  | "succeeded in two regions" | "lost increment" | "early failover" | "partial transaction";
 
 /** A probable bug in the application under test. */
 export interface Finding {

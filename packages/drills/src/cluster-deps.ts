@@ -8,10 +8,13 @@ import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
 import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
+import type { RecordedArrivals, ReplicationReport } from "@azimuth/operator/replication-report.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
 import type { AdminDeps, DrillDeps, Injected } from "./drill-deps.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
+import { collectArrivals, collectBacklogs } from "./regions/collect-replication.ts";
+import type { RegionAccess, RegionLayout } from "./regions/region-access.ts";
 import { sleep } from "./sleep.ts";
 
 export interface OutsideDeps {
@@ -37,6 +40,7 @@ interface ClusterApi {
   heal(): Promise<HttpReply>;
   readonly keepRequests: DrillDeps["keepRequests"];
   readonly readRequests: DrillDeps["readRequests"];
+  readonly regions: RegionAccess;
 }
 
 /** Returns dependencies that connect directly to the cluster's agents, nodes and routers. */
@@ -57,6 +61,11 @@ export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableClust
     heal: () => endFaults(faultDeps, faultSources),
     keepRequests: (forMs) => keepRequests(fetchJson, recordSources, "full", forMs),
     readRequests: (after, limit) => collectRequests(fetchJson, recordSources, after, limit),
+    regions: {
+      layout: async () => layoutOf(cluster),
+      readArrivals: (after) => collectArrivals(fetchJson, recordSources, after),
+      readBacklogs: () => collectBacklogs(fetchJson, recordSources),
+    },
   });
 }
 
@@ -74,15 +83,22 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
     heal: () => callApi("heal", {}),
     keepRequests: async (forMs) => injectedIn(await callApi("record", { forMs })).problems,
     readRequests: async (after) => listAt((await callApi("record", { after })).body, "records") as RecordedRequests[],
+    regions: {
+      layout: async () => layoutOf((await callApi("status")).body as ClusterStatus),
+      readArrivals: async (arrivalsAfter) =>
+        listAt((await callApi("record", { arrivalsAfter })).body, "arrivals") as RecordedArrivals[],
+      readBacklogs: async () =>
+        listAt((await callApi("record", { backlogs: true })).body, "reports") as ReplicationReport[],
+    },
   });
   return { ...admin, service };
 }
 
 function depsBy(outside: OutsideDeps, api: ClusterApi): AdminDeps {
   const { clock } = outside;
-  const { keepRequests, readRequests } = api;
+  const { keepRequests, readRequests, regions } = api;
   return {
-    ...outside, keepRequests, readRequests,
+    ...outside, keepRequests, readRequests, regions,
     async inject(spec) {
       const { faults, problems } = injectedIn(await api.fault(spec));
       const hasBegun = faults.length > 0 || problems.length === 0;
@@ -108,6 +124,10 @@ async function untilRunning(clock: Clock, { status }: Pick<ClusterApi, "status">
     if (clock.now() >= giveUpAt) return missing.map(({ name, state }) => `${name} has not restarted: it is ${state}.`);
     await sleep(clock, pollMs);
   }
+}
+
+function layoutOf({ regions = [], routers = [] }: Partial<ReachableCluster | ClusterStatus>): RegionLayout {
+  return { regions, routers: routers.map(({ name }) => name) };
 }
 
 function injectedIn({ body }: HttpReply): Injected {

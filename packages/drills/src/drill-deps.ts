@@ -5,6 +5,7 @@ import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import type { StartApplication } from "./application.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import type { ServiceDeps } from "./load/service-client.ts";
+import type { RegionAccess } from "./regions/region-access.ts";
 
 export interface Injected {
   /** The faults that began. The list is empty for a fault without a duration, such as a restart. */
@@ -30,6 +31,8 @@ export interface DrillDeps extends ServiceDeps {
   keepRequests(forMs: number): Promise<readonly string[]>;
   /** Returns the requests that each router recorded after the given request number; `limit` is a hint. */
   readRequests(after: Readonly<Record<string, number>>, limit?: number): Promise<readonly RecordedRequests[]>;
+  /** Absent where the cluster cannot have several regions. */
+  readonly regions?: RegionAccess | undefined;
   /** Starts a command with the AWS variables of the cluster; absent where no commands are run. */
   readonly startApplication?: StartApplication | undefined;
   /** Runs a `command` assertion; undefined where commands are not allowed. */

@@ -5,8 +5,9 @@ import type { Drill } from "./drill.ts";
 import type { TimedEvent } from "./drill-events.ts";
 import type { Finding } from "./findings/finding.ts";
 import type { Resilience } from "./resilience/resilience.ts";
-import type { AssertionResult } from "./verdict/assertions.ts";
+import type { AssertionResult } from "./verdict/assertion-result.ts";
 import type { Guarantee } from "./guarantees/guarantee.ts";
+import type { RegionsSummary } from "./regions/regions-summary.ts";
 import type { DrillTimes } from "./verdict/drill-times.ts";
 import type { CallStats } from "./verdict/call-stats.ts";
 import type { TimeBucket } from "./verdict/time-buckets.ts";
@@ -44,6 +45,8 @@ export interface DrillVerdict {
   /** The checks of the database itself, such as linearizability. */
   readonly guarantees: readonly Guarantee[];
   readonly assertions: readonly AssertionResult[];
+  /** Absent in a cluster of one region, and if the traffic was not checked. */
+  readonly regions?: RegionsSummary;
   readonly timeline: readonly TimeBucket[];
   readonly events: readonly TimedEvent[];
   /** Limitations of this verdict, for example missing requests. */

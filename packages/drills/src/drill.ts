@@ -20,6 +20,12 @@ export interface Drill {
   readonly seed?: number | undefined;
   /** The findings (detected bugs of the application) that are left out of the verdict. */
   readonly ignore?: readonly IgnoreRule[] | undefined;
+  /** The regions that the drill needs: their number or their names. By default it uses all that the cluster has. */
+  readonly regions?: number | readonly string[] | undefined;
+  /** The mode of the global tables that the drill creates; "eventual" by default. */
+  readonly consistency?: "eventual" | "strong" | undefined;
+  /** The application's tables that get a replica in each region after the setup. */
+  readonly globalTables?: readonly string[] | undefined;
   /** How long the steady state is measured before the first step. */
   readonly steadyMs: number;
   readonly steps: readonly DrillStep[];
@@ -47,6 +53,10 @@ export type Assertion =
   /** The detectors report at most this many certain findings, or warnings. */
   | { readonly kind: "findings" | "warnings"; readonly max: number }
   | ResilienceAssertion
+  /** Last-writer-wins discards at most this many acknowledged writes. */
+  | { readonly kind: "discarded"; readonly writesMax: number }
+  /** Every acknowledged write reaches all other replicas within this time. */
+  | { readonly kind: "replicationLag"; readonly msMax: number }
   /** A PartiQL statement must return these rows. */
   | { readonly kind: "query"; readonly statement: string; readonly rows: readonly unknown[] }
   /** A shell command must exit with 0. */

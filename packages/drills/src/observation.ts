@@ -45,8 +45,8 @@ export class Observation {
   /** The IDs of the requests that were in progress at the start. They belong to whatever ran before. */
   #earlier: ReadonlySet<string> = new Set();
   #seededFaults = 0;
-  /** The last poll of each log. Concurrent polls of one log would record things twice or out of order. */
-  readonly #polls = { traffic: Promise.resolve(), faults: Promise.resolve() };
+  /** The last poll of the faults. Concurrent polls would record them twice or out of order. */
+  #faultsPoll = Promise.resolve();
 
   constructor(deps: AdminDeps, { name, seed }: ObservationOptions) {
     const { clock, random } = deps;
@@ -81,7 +81,7 @@ export class Observation {
 
   /** Notes the active faults. Call it before and after a change of faults, so that even a short one is known. */
   pollFaults(): Promise<void> {
-    return (this.#polls.faults = this.#polls.faults.then(() => this.#faults.poll()));
+    return (this.#faultsPoll = this.#faultsPoll.then(() => this.#faults.poll()));
   }
 
   /** Notes a restart, wipe or corruption that has just ended. The host agents do not list it as an active fault. */
@@ -92,7 +92,7 @@ export class Observation {
 
   /** Returns the requests so far, and the number of those that were dropped before they could be read. */
   async requests(): Promise<{ readonly requests: readonly RequestRecord[]; readonly missed: number }> {
-    await this.#pollTraffic();
+    await this.#traffic.read();
     return { requests: this.#traffic.requests, missed: this.#traffic.missed };
   }
 
@@ -104,14 +104,14 @@ export class Observation {
   async verdict(expectations: Expectations, open: () => Promise<Service | string>): Promise<DrillVerdict | string> {
     const { clock } = this.#deps;
     this.close();
-    await Promise.all([this.pollFaults(), this.#pollTraffic()]);
+    await Promise.all([this.pollFaults(), this.#traffic.read()]);
     const faultsEnded = clock.wallNow();
     const notes = await this.#deps.heal();
     const [service, pending] = await Promise.all([open(), this.#awaitPending(), this.pollFaults()]);
     if (typeof service === "string") return service;
     const deps = { ...this.#deps, service };
     const isExtended = await needsGracePeriod(deps, this.#traffic.requests.filter(isOfApplication));
-    if (isExtended) await sleep(clock, gracePeriodMs).then(() => this.#pollTraffic());
+    if (isExtended) await sleep(clock, gracePeriodMs).then(() => this.#traffic.read());
     const unfinished = isExtended ? await this.#awaitPending() : pending;
     // The routers' clocks may differ slightly from this one, and the observation must contain all its requests.
     const own = this.#traffic.requests.filter(({ requestId }) => !this.#earlier.has(requestId));
@@ -143,12 +143,8 @@ export class Observation {
     for (;;) {
       await sleep(this.#deps.clock, followEveryMs, this.#ending);
       if (this.#ending.isOver || this.isExpired) return;
-      await Promise.all([this.#pollTraffic(), this.pollFaults()]);
+      await Promise.all([this.#traffic.read(), this.pollFaults()]);
     }
-  }
-
-  #pollTraffic(): Promise<void> {
-    return (this.#polls.traffic = this.#polls.traffic.then(() => this.#traffic.read()));
   }
 
   /** Waits for the requests that were in progress at the last poll. Returns how many are left at the timeout. */
@@ -161,7 +157,7 @@ export class Observation {
       const left = this.#traffic.pending.filter(({ requestId }) => awaited.has(requestId)).length;
       if (left === 0 || clock.now() >= until) return left;
       await sleep(clock, pendingPollMs);
-      await this.#pollTraffic();
+      await this.#traffic.read();
     }
   }
 }

@@ -7,7 +7,7 @@ import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { rampOf } from "@azimuth/faults/ramp.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { commandText, type RunningProgram } from "@azimuth/operator/programs/program.ts";
-import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { Application, runSetup } from "./application.ts";
 import { lastEndMs, type Drill } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
@@ -16,7 +16,10 @@ import type { DrillVerdict } from "./drill-verdict.ts";
 import { FaultLog } from "./fault-log.ts";
 import { durationText } from "./file/duration.ts";
 import { LoadError } from "./load/load.ts";
+import { ServiceClient } from "./load/service-client.ts";
 import { startLoad, type RunningLoad } from "./load/run-load.ts";
+import { makeGlobal } from "./regions/make-global.ts";
+import { planRegions, RegionsError, withRegionNames, type RegionPlan } from "./regions/region-plan.ts";
 import { Ending, sleep } from "./sleep.ts";
 import { TrafficReader } from "./traffic-reader.ts";
 import { callsOf } from "./verdict/calls.ts";
@@ -49,6 +52,7 @@ export const recordingMsMax = 3_600_000;
 const healAfterMs = 250;
 /** A fault's effect may outlast its planned end by this much. */
 const faultSlackMs = 250;
+const lastReadMsMax = 500;
 const progressEveryMs = 1_000;
 const firstRequestMsMax = 120_000;
 /** A random seed has at most six digits, so that it is easy to type. */
@@ -91,6 +95,7 @@ class DrillRun {
   #injectionError: string | undefined;
   #setup: RunningProgram | undefined;
   #application: Application | undefined;
+  #plan: RegionPlan | undefined;
   readonly seed: number;
 
   constructor(deps: DrillDeps, drill: Drill, options: DrillOptions) {
@@ -125,9 +130,10 @@ class DrillRun {
       }
       await sleep(clock, this.#drill.recoveryMs, this.ending);
     } catch (error) {
-      if (!(error instanceof LoadError)) throw error;
+      if (!(error instanceof LoadError || error instanceof RegionsError)) throw error;
       const subject = this.#drill.run === undefined ? "The load" : "The application";
-      why = `${subject} could not be prepared: ${error.message}${error.message.includes("\n") ? "" : "."}`;
+      why = error instanceof RegionsError ? error.message
+        : `${subject} could not be prepared: ${error.message}${error.message.includes("\n") ? "" : "."}`;
     } finally {
       await this.#heal();
     }
@@ -155,18 +161,25 @@ class DrillRun {
   }
 
   async #prepare(): Promise<RunningLoad | undefined> {
-    const { load, setup, run } = this.#drill;
-    const { clock, startApplication = rejectCommand } = this.#deps;
+    const { load, setup, run, globalTables = [] } = this.#drill;
+    const { clock, service, startApplication = rejectCommand } = this.#deps;
+    const { regions = [] } = await this.#deps.regions?.layout() ?? {};
+    const [first = service.region, ...further] = regions.map(({ name }) => name);
+    const plan = (this.#plan = planRegions(this.#drill, [first, ...further]));
     if (setup !== undefined) {
       this.#enter("preparing", `Running the setup ${setup}.`);
       await runSetup((this.#setup = startApplication(setup)), setup, this.ending);
+    }
+    for (const table of this.ending.isOver ? [] : globalTables) {
+      this.#enter("preparing", `Replicating ${table} to ${plan.regions.slice(1).join(" and ")}.`);
+      await makeGlobal(clock, new ServiceClient(this.#deps, service, checkerName), table, plan);
     }
     this.#enter("preparing", run !== undefined ? `Starting ${commandText(run)}, and waiting for its first request.`
       : load === undefined ? "Watching your application's traffic." : `Starting the load ${load.name}.`);
     for (const problem of await this.#keepRequests()) this.#addNote(problem);
     await this.#traffic.begin();
     if (this.ending.isOver) return undefined;
-    if (run === undefined) return load && startLoad(this.#deps, this.#deps.service, load, this.seed);
+    if (run === undefined) return load && startLoad(this.#deps, service, load, this.seed, plan);
     this.#application = new Application(clock, startApplication, run, (message) => this.#emitNote(message));
     await this.#application.untilFirstRequest(async () => {
       await this.#traffic.read();
@@ -202,7 +215,7 @@ class DrillRun {
     await Promise.all(steps.map((step, position) => {
       const { atMs } = step;
       const ready = atMs === undefined ? before : sleep(clock, began + atMs - clock.now(), this.ending);
-      const fault = withSeed(step.fault, this.seed, position);
+      const fault = withSeed(withRegionNames(step.fault, this.#plan as RegionPlan), this.seed, position);
       return (before = ready.then(() => (this.ending.isOver ? undefined : this.#runStep(fault, position))));
     }));
     if (work !== undefined) await Promise.race([work, this.ending.over]);
@@ -223,6 +236,10 @@ class DrillRun {
       (fault.nth ?? fault.times) !== undefined;
     const span = isSingle ? ` (if it comes within ${durationText(forMs)})` : ` for ${durationText(forMs)}`;
     const description = `${describeFault(fault)}${forMs === 0 ? "" : span}`;
+    // A killed region loses the records that have not been read, and they show what had not been replicated.
+    if (this.#plan?.regions.includes(fault.target ?? "") && /^(kill|stop|restart)$/.test(fault.kind)) {
+      await Promise.race([this.#traffic.read(), sleep(clock, lastReadMsMax, this.ending)]);
+    }
     const began = clock.wallNow();
     this.#faults.own(nameOf(fault));
     const { hasBegun, faults, problems } = await this.#deps.inject(spec);

@@ -3,8 +3,10 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { PendingRequest, RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { DrillDeps } from "./drill-deps.ts";
+import { ArrivalReader } from "./regions/arrival-reader.ts";
 import { sleep, type Ending } from "./sleep.ts";
 import { estimateClockOffset, type Reading } from "./traffic/router-clock.ts";
+import type { Silence } from "./traffic/segments.ts";
 
 const pollMs = 500;
 /** How long the final read waits for a router that is still recovering from a fault. */
@@ -16,12 +18,6 @@ const bodyCharactersMax = 256 * 1024 * 1024;
 /** The routers of one machine round their wall clocks to milliseconds. */
 const routerClockSkewMs = 3;
 
-/** A period for which there are no request records. */
-export interface Silence {
-  readonly began: number;
-  readonly ended: number;
-}
-
 export class TrafficReader {
   readonly #deps: Pick<DrillDeps, "readRequests">;
   readonly #clock: Clock;
@@ -30,6 +26,10 @@ export class TrafficReader {
   /** How far the clock of each router process (one start of a router) is ahead of this process's. */
   readonly #aheadByStart = new Map<string, number>();
   #characters = 0;
+  /** The last call of `read`. Concurrent reads would keep requests twice. */
+  #reading = Promise.resolve();
+  /** The changes that arrived from other regions, which are read with the requests. */
+  readonly replication: ArrivalReader;
   /** The application's requests, in the order in which they were read. Times are by this process's clock. */
   readonly requests: RequestRecord[] = [];
   /** The number of requests that a router dropped before they were read, or that exceeded `requestsMax`. */
@@ -53,7 +53,8 @@ export class TrafficReader {
   readonly #restarted: () => void;
 
   /** `restarted` is called for each restart of a router, which resets its recording settings. */
-  constructor(deps: Pick<DrillDeps, "readRequests">, clock: Clock, restarted: () => void = () => {}) {
+  constructor(deps: Pick<DrillDeps, "readRequests" | "regions">, clock: Clock, restarted: () => void = () => {}) {
+    this.replication = new ArrivalReader(deps.regions, clock);
     this.#deps = deps;
     this.#clock = clock;
     this.#restarted = restarted;
@@ -61,6 +62,7 @@ export class TrafficReader {
 
   /** Discards all requests up to now. */
   async begin(): Promise<void> {
+    await this.replication.begin();
     await this.read();
     this.#silences.length = 0;
     this.gaps.length = 0;
@@ -70,6 +72,7 @@ export class TrafficReader {
 
   /** Starts after the newest record of each router, like `begin`, without reading the earlier ones. */
   async beginAtNewest(): Promise<void> {
+    await this.replication.begin();
     const sentAt = this.#clock.wallNow();
     const replies = await this.#deps.readRequests({}, 0);
     const receivedAt = this.#clock.wallNow();
@@ -93,8 +96,18 @@ export class TrafficReader {
     return this.#runIdByRouter.size > 1 ? routerClockSkewMs : 0;
   }
 
+  /** Whether requests are no longer kept, because there are too many. */
+  get isFull(): boolean {
+    return this.requests.length >= requestsMax;
+  }
+
   /** Reads until the routers have nothing new. */
-  async read(): Promise<void> {
+  read(): Promise<void> {
+    // An arrival is read before the requests, so that the write that it came from is among them.
+    return (this.#reading = this.#reading.then(() => this.replication.read()).then(() => this.#readRequests()));
+  }
+
+  async #readRequests(): Promise<void> {
     for (;;) {
       const sentAt = this.#clock.wallNow();
       const replies = await this.#deps.readRequests(this.#after);
@@ -142,7 +155,7 @@ export class TrafficReader {
     const known = this.#runIdByRouter.get(router);
     const isNew = known !== undefined && known !== run;
     if (isNew || missed > 0) {
-      this.gaps.push({ began: this.#polledAtByRouter.get(router) ?? -Infinity, ended: read.receivedAt });
+      this.gaps.push({ began: this.#polledAtByRouter.get(router) ?? -Infinity, ended: read.receivedAt, router });
     }
     this.#polledAtByRouter.set(router, read.sentAt);
     this.#runIdByRouter.set(router, run);
@@ -164,7 +177,7 @@ export class TrafficReader {
   }
 
   #keep(request: RequestRecord, shift: number): void {
-    if (this.requests.length >= requestsMax) return void this.missed++;
+    if (this.isFull) return void this.missed++;
     this.#characters += (request.input?.length ?? 0) + (request.output?.length ?? 0);
     const { input: _input, output: _output, ...outline } = request;
     const isOverLimit = this.#characters > bodyCharactersMax;

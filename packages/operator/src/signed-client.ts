@@ -69,7 +69,10 @@ export function isThrottling(text: string): boolean {
   return /Throttling|ThroughputExceeded|RequestLimitExceeded/.test(text);
 }
 
+/** The error of a write to an item that another region is writing, in a strongly consistent global table. */
+export const replicatedWriteConflict = "ReplicatedWriteConflictException";
+
 /** Returns whether an AWS SDK would retry after this error. */
 export function isRetryable({ status, type }: ErrorResponse): boolean {
-  return status >= 500 || isThrottling(type);
+  return status >= 500 || isThrottling(type) || type === replicatedWriteConflict;
 }

@@ -14,7 +14,11 @@ export const outcomes = {
   failed: { tone: "bad", words: "Failed" },
   none: { tone: "warn", words: "No verdict" },
 };
-const customers = { shop: "a shop with 20 customers/s", counter: "a counter", bank: "a bank" };
+const customers = {
+  shop: "a shop with 20 customers/s", counter: "a counter", bank: "a bank",
+  orders: "orders that fail over to another region", profiles: "profiles with home regions",
+  lock: "a lock for all regions",
+};
 
 /** @param {ReturnType<typeof import("./picture.js").pictureOf>} picture @param {Offer} offer */
 export function drillPart({ drill, faults, at }, offer) {

@@ -14,10 +14,12 @@
 //   GET  /api/drills/runs  the latest drills, { runs: ListedDrill[] };  GET /api/drills/report/ID  the report of one
 //   POST /api/drills/progress, /api/drills/upload  what `azimuth drill run` reports about its drill
 //   POST /api/record   { after: { router: number } } → { records: RecordedRequests[] }, the routers' newer records;
-//                      { forMs } makes them record full requests for that long → { problems }
+//                      { forMs } makes them record full requests for that long → { problems };
+//                      { arrivalsAfter } → { arrivals } and { backlogs: true } → { reports }, on global tables
 //   POST /api/requests { operation, input } → DynamoDB's response to a request on a table or its items, signed here
 // control/control-api.ts has the routes for test suites, and docs/reference/control-api.yaml describes the public ones.
 // Concurrent status requests share one poll of the processes.
+import { collectArrivals, collectBacklogs } from "@azimuth/drills/regions/collect-replication.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { collectCapacity } from "@azimuth/operator/capacity-report.ts";
 import { capacityMessages } from "@azimuth/operator/capacity-messages.ts";
@@ -168,7 +170,12 @@ async function serveHeat(
 
 /** Serves request records to a drill that runs on another host and can reach only this console. */
 async function serveRecords(fetchJson: FetchJson, sources: RecordSources, body: unknown): Promise<HttpReply> {
-  const { after, forMs } = (body ?? {}) as { readonly after?: unknown; readonly forMs?: unknown };
+  const { after, forMs, arrivalsAfter, backlogs } = (body ?? {}) as Readonly<Record<string, unknown>>;
+  if (backlogs === true) return { status: 200, body: { reports: await collectBacklogs(fetchJson, sources) } };
+  if (typeof arrivalsAfter === "object" && arrivalsAfter !== null) {
+    const arrivals = await collectArrivals(fetchJson, sources, arrivalsAfter as Readonly<Record<string, number>>);
+    return { status: 200, body: { arrivals } };
+  }
   if (typeof forMs === "number") {
     return { status: 200, body: { problems: await keepRequests(fetchJson, sources, "full", forMs) } };
   }

@@ -2,6 +2,7 @@
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import { groupFindings } from "@azimuth/drills/findings/group-findings.ts";
+import { discardsHeadline, discardText, recoveryLines } from "@azimuth/drills/regions/report/regions-wording.ts";
 import { recoveryText, timesText } from "@azimuth/drills/report/report-wording.ts";
 import { resilienceText } from "@azimuth/drills/resilience/resilience.ts";
 
@@ -39,6 +40,7 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
     }),
     ...recoveryText(verdict).map((sentence) => finding(recoveryMs === null ? "bad" : "plain", sentence)),
     ...resilienceText(verdict.resilience).map((sentence) => finding("plain", sentence)),
+    ...regionFindings(verdict),
     ...groups.slice(0, groupsShown)
       .map(({ title, members: [{ level, message: sentence }, ...more] }) => (level === "error"
       ? finding("bad", `${title}, ${timesText(more.length + 1)}: ${sentence}`)
@@ -52,5 +54,17 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
         (result === "passed" ? isAboutInvariants.test(name) : !isAboutFailures.test(name)))
       .map(({ name, result, actual }) =>
         finding(result === "passed" ? "good" : "bad", `${result === "passed" ? "" : "Failed: "}${name}: ${actual}.`)),
+  ];
+}
+
+function regionFindings({ regions }: DrillVerdict): readonly Finding[] {
+  if (regions === undefined) return [];
+  const [headline, [first]] = [discardsHeadline(regions), regions.discardedWrites];
+  const discards: Finding = first !== undefined
+    ? { tone: "bad", sentence: `${headline} The first: ${discardText(first)}.` }
+    : { tone: regions.missingEvidence === null ? "good" : "plain", sentence: headline ?? "" };
+  return [
+    ...recoveryLines(regions).map((sentence): Finding => ({ tone: "plain", sentence })),
+    ...(headline === undefined ? [] : [discards]),
   ];
 }

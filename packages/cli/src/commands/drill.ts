@@ -16,6 +16,8 @@ export const drillFlags = {
   "may-exit": { description: "Allow the application to exit before the drill ends" },
   seed: { value: "N", description: "The seed that makes random faults repeatable" },
   "time-scale": { value: "FACTOR", description: "Multiply the times and durations of the steps, such as by 0.1" },
+  "global-table": { value: "TABLE", repeatable: true, description: "Replicate this table to the drill's regions" },
+  consistency: { value: "MODE", description: "The mode of the drill's global tables: eventual (default) or strong" },
   reports: { value: "DIR", description: "The folder for the HTML, JSON and JUnit reports (default: drill-reports)" },
 } as const;
 
@@ -70,7 +72,14 @@ export function parseDrillFlags(flags: FlagValues<typeof drillFlags>) {
     reports: flags.reports, setup: flags.setup, mayExit: flags["may-exit"],
     seed: flags.seed === undefined ? undefined : parseWholeNumber("seed", flags.seed, 0, seedMax),
     ...(flags["time-scale"] === undefined ? {} : { timeScale: parseTimeScale(flags["time-scale"]) }),
+    ...(flags["global-table"] === undefined ? {} : { globalTables: flags["global-table"] }),
+    ...(flags.consistency === undefined ? {} : { consistency: parseConsistency(flags.consistency) }),
   };
+}
+
+function parseConsistency(text: string): "eventual" | "strong" {
+  if (text === "eventual" || text === "strong") return text;
+  throw new UsageError(`--consistency must be eventual or strong, not ${text}`);
 }
 
 function parseTimeScale(text: string): number {

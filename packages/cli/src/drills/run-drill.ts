@@ -13,6 +13,7 @@ import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { drillMsMax } from "@azimuth/drills/file/drill-file.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import { verdictJson } from "@azimuth/drills/legacy-names.ts";
+import { usesGlobalTable } from "@azimuth/drills/load/load-names.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import { reportJunit } from "@azimuth/drills/report/report-junit.ts";
 import { verdictText } from "@azimuth/drills/report/report-text.ts";
@@ -32,7 +33,7 @@ import { onInterrupt } from "../terminal/on-interrupt.ts";
 import type { CommandContext } from "../context.ts";
 import { consoleOf, type Where } from "../where.ts";
 
-export interface RunDrill {
+export interface RunDrill extends Pick<Drill, "consistency" | "globalTables"> {
   /** A path, or the name of a built-in drill. */
   readonly file: string;
   /** The folder for the reports; undefined for the default. */
@@ -58,7 +59,7 @@ export async function runDrill(context: CommandContext, command: RunDrill): Prom
   const { invocation, print } = context;
   const drill = withFlags(withTimeScale(findDrill(invocation.folder, command.file), command), command);
   const opened = await openDeps(context, command);
-  const deps = withCommands(opened.deps, drill, context);
+  const deps = await withCommands(opened.deps, drill, context);
   let publishing: Promise<void> | undefined;
   const verdict = await watchDrill(context, deps, drill, (running) => {
     publishing = publishDrill(deps, opened.console, drill, running);
@@ -145,17 +146,24 @@ function withTimeScale(drill: Drill, { timeScale }: RunDrill): Drill {
 }
 
 /** The command line's application replaces the workload of the file. */
-function withFlags(drill: Drill, { run, setup, seed, mayExit }: RunDrill): Drill {
-  return {
+function withFlags(drill: Drill, { run, setup, seed, mayExit, consistency, globalTables }: RunDrill): Drill {
+  const overrides = { setup, seed, mayExit, consistency, globalTables };
+  const chosen = {
     ...drill, ...(run === undefined ? {} : { run, load: undefined }),
-    ...Object.fromEntries(Object.entries({ setup, seed, mayExit }).filter(([, value]) => value !== undefined)),
+    ...Object.fromEntries(Object.entries(overrides).filter(([, value]) => value !== undefined)),
   };
+  const createsGlobalTable = chosen.globalTables !== undefined || usesGlobalTable(chosen.load?.name);
+  if (consistency === undefined || createsGlobalTable) return chosen;
+  throw new CommandError("--consistency applies to the drill's global tables: name one with --global-table.");
 }
 
 /** Lets the drill run the user's commands. If it runs the application, its assertions get the AWS variables too. */
-function withCommands(deps: DrillDeps, drill: Drill, { invocation, environment }: CommandContext): DrillDeps {
+async function withCommands(
+  deps: DrillDeps, drill: Drill, { invocation, environment }: CommandContext,
+): Promise<DrillDeps> {
   const { folder } = invocation;
-  const forCluster = applicationEnvironment(environment, deps.service);
+  const { regions = [] } = await deps.regions?.layout() ?? {};
+  const forCluster = applicationEnvironment(environment, { ...deps.service, ...(regions.length > 0 && { regions }) });
   const startsCommands = drill.run !== undefined || drill.setup !== undefined;
   return {
     ...deps,

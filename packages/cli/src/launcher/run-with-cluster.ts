@@ -21,13 +21,13 @@ const signals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 /** Returns the exit code. */
 export async function runWithCluster(context: CommandContext, { launch, command, drill }: RunCommand): Promise<number> {
   // An invalid drill is reported before a cluster is started for it.
-  if (drill !== undefined) (await import("../drills/drill-files.ts")).findDrill(context.invocation.folder, drill.file);
+  const request = drill === undefined ? launch : await withRegionsFor(context, drill, launch);
   let interruptedBy: NodeJS.Signals | undefined;
   // This handler stays until the cluster has stopped, so that a signal never prevents the clean-up.
   const removeHandlers = onSignals((signal) => (interruptedBy ??= signal));
   let cluster: LaunchedCluster | undefined;
   try {
-    cluster = await launchCluster(context, launch);
+    cluster = await launchCluster(context, request);
     if (interruptedBy !== undefined) return exitCodeOf(interruptedBy);
     const inner = { ...context, environment: clusterEnvironment(context.environment, cluster) };
     if (drill === undefined) return await runProgram(inner, command);
@@ -37,6 +37,20 @@ export async function runWithCluster(context: CommandContext, { launch, command,
     await cluster?.stop();
     removeHandlers();
   }
+}
+
+/** A temporary cluster gets the regions that its drill needs, unless --regions names others. */
+async function withRegionsFor(
+  { invocation }: CommandContext, { file, consistency, globalTables }: NonNullable<RunCommand["drill"]>,
+  launch: LaunchRequest,
+): Promise<LaunchRequest> {
+  const drill = (await import("../drills/drill-files.ts")).findDrill(invocation.folder, file);
+  const { suggestRegions } = await import("@azimuth/drills/regions/region-plan.ts");
+  const { data, options } = launch;
+  const flags = { ...(consistency && { consistency }), ...(globalTables && { globalTables }) };
+  const regions = suggestRegions({ ...drill, ...flags }, options.region);
+  const isChosen = regions.length === 1 || data !== undefined || options.regions !== undefined;
+  return isChosen ? launch : { data, options: { ...options, regions: regions.join(",") } };
 }
 
 function runProgram({ invocation, environment, warn }: CommandContext, command: CommandLine): Promise<number> {

@@ -8,6 +8,7 @@ import { assertionAliases, drillAliases } from "../legacy-names.ts";
 import { loadNames } from "../load/load-names.ts";
 import type { IgnoreRule } from "../findings/finding.ts";
 import { parseIgnoreRule } from "../findings/group-findings.ts";
+import { readRegionFields } from "../regions/region-fields.ts";
 import { parseDuration } from "./duration.ts";
 import { Fields, DrillFileError, readAmount, readText } from "./yaml-fields.ts";
 import { excessOfYaml } from "./yaml-limits.ts";
@@ -49,6 +50,7 @@ function readDrill(fields: Fields, lines: LineCounter): Drill {
     load: fields.node("load") === undefined ? undefined : readLoad(new Fields(fields.node("load"), "load", lines)),
     ...readApplication(fields),
     ...readChoices(fields, lines),
+    ...withoutUndefined(readRegionFields(fields)),
     steadyMs: fields.read("steady", durationExample, parseDuration) ?? steadyMsDefault,
     steps: fields.list("steps").map((node) => readStep(new Fields(node, "a step", lines, fields.line))),
     recoveryMs: fields.read("recovery", durationExample, parseDuration) ?? recoveryMsDefault,
@@ -147,6 +149,10 @@ const assertionReaders: Readonly<Record<string, (fields: Fields) => Assertion>> 
   backlog: (fields) => ({ kind: "backlog", msMax: fields.require("backlog", durationExample, parseDuration) }),
   findings: (fields) => ({ kind: "findings", max: fields.require("findings", "a number, such as 0", readAmount) }),
   warnings: (fields) => ({ kind: "warnings", max: fields.require("warnings", "a number, such as 0", readAmount) }),
+  discarded: (fields) =>
+    ({ kind: "discarded", writesMax: fields.require("discarded", "a number, such as 0", readAmount) }),
+  replicationLag: (fields) =>
+    ({ kind: "replicationLag", msMax: fields.require("replicationLag", durationExample, parseDuration) }),
   query: (fields) => {
     const statement = fields.require("query", "a PartiQL statement", readText);
     if (fields.node("rows") === undefined) throw fields.error("query", 'a query needs "rows": its expected result');

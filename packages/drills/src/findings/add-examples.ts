@@ -23,19 +23,29 @@ interface Found {
   readonly segment: Traffic;
 }
 
+type TracedWrite = Omit<ItemWrite, "part">;
+/** Returns the writes to a finding's item among its requests, if something other than the item's history knows them. */
+export type TraceWrites = (finding: Finding, requests: readonly RequestRecord[]) => readonly TracedWrite[];
+
 /** Returns the findings in their order. The examples are those about whose item the most is known. */
-export function addExamples(findings: readonly Finding[], segments: readonly Traffic[]): readonly Finding[] {
+export function addExamples(
+  findings: readonly Finding[], segments: readonly Traffic[], trace: TraceWrites = () => [],
+): readonly Finding[] {
   if (findings.length === 0) return findings;
   const foundById = new Map(segments.flatMap((segment) => segment.calls.flatMap(({ attempts }) =>
     attempts.map((record) => [record.requestId, { record, segment }] as const))));
   const examples = new Map(groupFindings(findings).flatMap(({ members }) => members.slice(0, candidatesMax)
-    .map((finding) => ({ ...finding, ...traceItem(finding, foundById), original: finding }))
+    .map((finding) => ({ ...finding, ...traceItem(finding, foundById, trace), original: finding }))
     .toSorted((one, other) => unknownStates(one) - unknownStates(other)).slice(0, examplesMax)
     .map(({ original, ...traced }) => [original, withDetails(traced, foundById)] as const)));
   return findings.map((finding) => examples.get(finding) ?? finding);
 }
 
-function traceItem(finding: Finding, foundById: ReadonlyMap<string, Found>): Pick<Finding, "changes" | "laterRead"> {
+function traceItem(
+  finding: Finding, foundById: ReadonlyMap<string, Found>, trace: TraceWrites,
+): Pick<Finding, "changes" | "laterRead"> {
+  const traced = trace(finding, finding.requests.flatMap(({ requestId }) => foundById.get(requestId)?.record ?? []));
+  if (traced.length > 0) return { changes: traced.map(changeOf) };
   const history = historyOf(finding, foundById);
   const ids = new Set(finding.requests.map(({ requestId }) => requestId));
   const writes = history?.writes.filter(({ request }) => ids.has(request.requestId)) ?? [];
@@ -53,7 +63,7 @@ function historyOf({ table, key, requests }: Finding, foundById: ReadonlyMap<str
   return undefined;
 }
 
-function changeOf({ request, before, after, isCertain }: ItemWrite): ItemChange {
+function changeOf({ request, before, after, isCertain }: TracedWrite): ItemChange {
   const returnValues = parseObject(request.input)?.["ReturnValues"];
   const { Attributes } = (request.status === 200 ? parseObject(request.output) : undefined) ?? {};
   const returned = (kind: string): ItemState =>

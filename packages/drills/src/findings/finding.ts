@@ -1,10 +1,14 @@
 // A finding: a probable bug in the application under test, with its fix and the requests that show it. The files of
 // this folder are the detectors.
 
-export const findingTypes = [
+export const singleRegionTypes = [
   "applied twice", "retry failed its own condition", "stale read", "lost update", "left unprocessed", "no back-off",
   "ignored page",
 ] as const;
+/** The types that only global tables have. Their detectors are in regions/findings. */
+const regionalTypes = ["succeeded in two regions", "lost increment", "early failover", "partial transaction"] as const;
+export const findingTypes = [...singleRegionTypes, ...regionalTypes] as const;
+export type SingleRegionType = (typeof singleRegionTypes)[number];
 export type FindingType = (typeof findingTypes)[number];
 
 /** A request as a report shows it. */

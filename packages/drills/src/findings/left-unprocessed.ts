@@ -9,25 +9,29 @@ import { keyText, showRequest, timeText } from "./show-request.ts";
 const retryWithinMs = 1_000;
 
 export function findLeftUnprocessed(traffic: Traffic): readonly Finding[] {
+  // An application may retry the write to a global table in another region.
+  const idOf = ({ item, table, key }: ItemPart): string =>
+    (traffic.untrackedItems.has(item) ? `${table.name} ${key}` : item);
   const byItem = new Map<string, ParsedRequest[]>();
   for (const parsed of traffic.requests) {
-    for (const { item } of parsed.parts) {
+    for (const item of parsed.parts.map(idOf)) {
       const list = byItem.get(item);
       if (list === undefined) byItem.set(item, [parsed]);
       else list.push(parsed);
     }
   }
-  return traffic.requests.flatMap((parsed) => detect(parsed, byItem, traffic.ended) ?? []);
+  const requestsOf = (part: ItemPart) => byItem.get(idOf(part)) as readonly ParsedRequest[];
+  return traffic.requests.flatMap((parsed) => detect(parsed, requestsOf, traffic.ended) ?? []);
 }
 
 function detect(
-  { request, plan, parts }: ParsedRequest, byItem: ReadonlyMap<string, readonly ParsedRequest[]>, ended: number,
+  { request, plan, parts }: ParsedRequest, requestsOf: (part: ItemPart) => readonly ParsedRequest[], ended: number,
 ): Finding | undefined {
   if (plan.kind !== "batch" || request.operation === "BatchExecuteStatement") return undefined;
   if (request.status !== 200) return undefined;
   if (request.ended + retryWithinMs > ended) return undefined;
-  const dropped = parts.filter(({ isUnprocessed, item }) => isUnprocessed &&
-    !(byItem.get(item) as readonly ParsedRequest[]).some((other) => other.request.began >= request.ended));
+  const dropped = parts.filter((part) => part.isUnprocessed &&
+    !requestsOf(part).some((other) => other.request.began >= request.ended));
   const [first] = dropped;
   if (first === undefined) return undefined;
   const isWrite = first.command.kind === "write";

@@ -8,7 +8,8 @@ import type { ShownRequest } from "./finding.ts";
 const keyValueLengthMax = 120;
 
 export function showRequest(request: RequestRecord, attempts = 1): ShownRequest {
-  const { requestId, client, operation, attempt, began, ended } = request;
+  const { requestId, client, region, attempt, began, ended } = request;
+  const operation = region === undefined ? request.operation : `${request.operation} in ${region}`;
   const what = attempts > 1 || attempt > 1 ? `${operation}, attempt ${attempt}` : operation;
   return { requestId, client, what, end: endOf(request), began, ended };
 }

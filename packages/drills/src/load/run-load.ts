@@ -2,6 +2,10 @@
 // ones wait. Otherwise a stall of the database would look like one slow request.
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { Drill } from "../drill.ts";
+import { createLockLoad } from "../regions/load/lock.ts";
+import { createOrdersLoad } from "../regions/load/orders.ts";
+import { createProfilesLoad } from "../regions/load/profiles.ts";
+import type { RegionPlan } from "../regions/region-plan.ts";
 import { Ending, sleep } from "../sleep.ts";
 import { createBankLoad } from "./bank.ts";
 import { createCounterLoad } from "./counter.ts";
@@ -17,8 +21,9 @@ export interface RunningLoad {
   audit(): Promise<LoadAudit>;
 }
 
-const createByName: Readonly<Record<LoadName, (deps: ServiceDeps) => Load>> = {
+const createByName: Readonly<Record<LoadName, (deps: ServiceDeps, plan: RegionPlan) => Load>> = {
   shop: createShopLoad, counter: createCounterLoad, bank: createBankLoad,
+  orders: createOrdersLoad, profiles: createProfilesLoad, lock: createLockLoad,
 };
 /** The number of simulated users. Each has its own user agent in the request log. */
 const customers = 8;
@@ -26,11 +31,11 @@ const customers = 8;
 const pendingMax = 500;
 
 export async function startLoad(
-  deps: ServiceDeps, service: Service, options: NonNullable<Drill["load"]>, seed: number,
+  deps: ServiceDeps, service: Service, options: NonNullable<Drill["load"]>, seed: number, plan: RegionPlan,
 ): Promise<RunningLoad> {
   // The seed decides what the load does. Ids and idempotency tokens must be new in every drill.
   const random = { ...createSeededRandom(seed), bytes: (length: number) => deps.random.bytes(length) };
-  const load = createByName[options.name as LoadName]({ ...deps, random });
+  const load = createByName[options.name as LoadName]({ ...deps, random }, plan);
   const clients = Array.from({ length: customers }, (_, at) =>
     new ServiceClient(deps, service, `${options.name}-${at + 1}`, options.timeoutMs));
   const auditor = new ServiceClient(deps, service, `${options.name}-auditor`);

@@ -4,7 +4,9 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
-import { isRetryable, isThrottling, sendSigned, type Service } from "@azimuth/operator/signed-client.ts";
+import {
+  isRetryable, isThrottling, replicatedWriteConflict, sendSigned, type Service,
+} from "@azimuth/operator/signed-client.ts";
 import { sleep } from "../sleep.ts";
 
 export interface ServiceDeps {
@@ -19,7 +21,17 @@ export type Answer =
   /** The call failed after retries. It may have been executed. */
   | { readonly kind: "failed"; readonly reason: string };
 
+/** Chooses the region of each attempt, for a client that fails over. */
+export interface Route {
+  /** The time after which an attempt counts as failed, unless the client has a shorter one. */
+  readonly timeoutMs: number;
+  region(): string;
+  report(region: string, hasFailed: boolean): void;
+}
+
 interface Attempt {
+  readonly region: string;
+  readonly route: Route | undefined;
   readonly invocation: string;
   /** The attempt's number, from 1. */
   readonly attempt: number;
@@ -46,7 +58,12 @@ export class ServiceClient {
     this.name = name;
   }
 
-  async call(operation: string, input: object): Promise<Answer> {
+  /** Returns a client that signs for another region, to which the endpoint forwards its requests. */
+  inRegion(region = this.#service.region): ServiceClient {
+    return new ServiceClient(this.#deps, { ...this.#service, region }, this.name, this.#timeoutMs);
+  }
+
+  async call(operation: string, input: object, route?: Route): Promise<Answer> {
     const { clock, random } = this.#deps;
     const invocation = Buffer.from(random.bytes(16)).toString("hex");
     let failure = "";
@@ -55,7 +72,10 @@ export class ServiceClient {
         const base = isThrottling(failure) ? throttledBackoffMs : backoffMs;
         await sleep(clock, random.next() * base * 2 ** (attempt - 1));
       }
-      const answer = await this.#attempt(operation, input, { invocation, attempt });
+      const region = route?.region() ?? this.#service.region;
+      const answer = await this.#attempt(operation, input, { invocation, attempt, region, route });
+      // A conflict with another region's write says nothing about the health of this one.
+      route?.report(region, answer.kind === "failed" && !answer.reason.startsWith(replicatedWriteConflict));
       if (answer.kind !== "failed") return answer;
       failure = answer.reason;
     }
@@ -72,12 +92,12 @@ export class ServiceClient {
     }
   }
 
-  async #attempt(operation: string, input: object, { invocation, attempt }: Attempt): Promise<Answer> {
+  async #attempt(operation: string, input: object, { invocation, attempt, region, route }: Attempt): Promise<Answer> {
     const { clock, fetchJson } = this.#deps;
-    const result = await sendSigned(fetchJson, this.#service, {
+    const result = await sendSigned(fetchJson, { ...this.#service, region }, {
       operation, input, invocationId: invocation, userAgent: `azimuth-drill ${this.name}`,
       headers: { "amz-sdk-request": `attempt=${attempt}; max=${attemptsMax}` },
-      now: clock.wallNow(), timeoutMs: this.#timeoutMs,
+      now: clock.wallNow(), timeoutMs: Math.min(this.#timeoutMs, route?.timeoutMs ?? Infinity),
     });
     if (result.kind === "unreachable") return { kind: "failed", reason: result.reason };
     if (result.kind === "ok") return { kind: "ok", body: result.body as Readonly<Record<string, unknown>> };

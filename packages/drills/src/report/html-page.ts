@@ -27,6 +27,10 @@ export interface ResultLine {
   readonly html: string;
 }
 
+export function listHtml(lines: readonly string[]): string {
+  return lines.length === 0 ? "" : `<ul>${lines.map((line) => `<li>${escaped(line)}</li>`).join("")}</ul>`;
+}
+
 /** Returns a list in which each line begins with its result. */
 export function resultsHtml(lines: readonly ResultLine[]): string {
   const items = lines.map(({ label, tone, html }) =>

@@ -5,10 +5,11 @@ import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
 import { groupFindings, type FindingGroup } from "../findings/group-findings.ts";
 import { resilienceText, resilienceTitle } from "../resilience/resilience.ts";
+import { discardsLinks, regionsHtml, regionsStyle } from "../regions/report/regions-html.ts";
 import type { Latency } from "../verdict/call-stats.ts";
 import { escaped } from "./escape.ts";
 import { findingGroupHtml } from "./finding-html.ts";
-import { htmlPage, resultsHtml, type ResultLine } from "./html-page.ts";
+import { htmlPage, listHtml, resultsHtml, type ResultLine } from "./html-page.ts";
 import { headlineText, recoveryText, timesText, touchedText } from "./report-wording.ts";
 import { timelineHtml, timelineStyle } from "./timeline-html.ts";
 
@@ -19,11 +20,12 @@ const tones = { passed: "good", held: "good", failed: "bad", violated: "bad", un
 const warningsNote = "<p>These look suspicious, but the traffic does not prove any damage.</p>";
 
 export function reportHtml(verdict: DrillVerdict): string {
-  const { drill, seed, outcome, times, notes } = verdict;
+  const { drill, seed, outcome, times, notes, regions } = verdict;
   const [findings, warnings] = [groupFindings(verdict.findings), groupFindings(verdict.warnings)];
   const load = drill.load === undefined ? "the application's own load"
     : `load ${drill.load.name} at ${drill.load.perSecond} actions/s`;
-  return htmlPage({ title: `${drill.name}: ${outcomes[outcome].toLowerCase()}`, style: timelineStyle }, `<header>
+  const style = regions === undefined ? timelineStyle : `${timelineStyle}${regionsStyle}`;
+  return htmlPage({ title: `${drill.name}: ${outcomes[outcome].toLowerCase()}`, style }, `<header>
 <h1>${escaped(drill.name)}</h1>
 <p>${escaped(drill.description)}</p>
 <p class="quiet">${new Date(times.began).toISOString().slice(0, 19).replace("T", " ")} UTC,
@@ -32,14 +34,14 @@ ${durationText(times.ended - times.began)}, ${escaped(load)}, seed ${seed}</p>
 <main>
 ${summaryPart(verdict, findings, warnings)}
 ${findingsPart("<h2>Findings</h2>", "finding", findings)}
-${trafficPart(verdict)}
+${regions === undefined ? "" : `${regionsHtml(regions)}\n`}${trafficPart(verdict)}
 ${resiliencePart(verdict)}
 ${findingsPart(`<h2>Warnings</h2>\n${warningsNote}`, "warning", warnings)}
 ${resultsPart("Assertions", assertionLines(verdict))}
 ${resultsPart("Database guarantees", guaranteeLines(verdict, true))}
 ${resultsPart("Faults", faultLines(verdict))}
 ${applicationPart(verdict)}
-${notes.length === 0 ? "" : `<h2 id="notes">Notes</h2>\n${listOf(notes)}`}
+${notes.length === 0 ? "" : `<h2 id="notes">Notes</h2>\n${listHtml(notes)}`}
 </main>`);
 }
 
@@ -56,6 +58,7 @@ function summaryPart(
   const checks = [...assertionLines(verdict), ...guaranteeLines(verdict, false), ...faultLines(verdict)];
   const lines = [
     ...checks.filter(({ tone }) => tone === "bad"), ...links("finding", "bad", findings),
+    ...discardsLinks(verdict.regions),
     // Without a verdict, `why` names what is untested.
     ...checks.filter(({ tone }) => tone === "open" && why === null), ...links("warning", "open", warnings),
   ];
@@ -91,13 +94,13 @@ ${recoveryMs === null ? `<p class="bad">${escaped(recoveryText(verdict).join(" "
 ${timelineHtml(verdict)}
 <table><thead><tr>${columns.join("")}</tr></thead>
 <tbody>${(["before", "during", "after"] as const).map((time) => latencyRow(time, stats[time])).join("")}</tbody></table>
-${listOf(outages.map(({ table, ms, since }) =>
+${listHtml(outages.map(({ table, ms, since }) =>
     `${table} was unavailable for ${durationText(ms)}, ${durationText(since - times.began)} after the start.`))}`;
 }
 
 function resiliencePart({ resilience }: DrillVerdict): string {
   const lines = resilienceText(resilience);
-  return lines.length === 0 ? "" : `<h2>${resilienceTitle}</h2>\n${listOf(lines)}`;
+  return lines.length === 0 ? "" : `<h2>${resilienceTitle}</h2>\n${listHtml(lines)}`;
 }
 
 function latencyRow(name: string, { calls, medianMs, p99Ms, longestMs }: Latency): string {
@@ -137,10 +140,6 @@ function applicationPart({ application }: DrillVerdict): string {
   if (application === null) return "";
   const output = application.output === "" ? "<p>It printed nothing.</p>" : `<pre>${escaped(application.output)}</pre>`;
   return `<h2>Output of the application</h2>\n<p class="quiet"><code>${escaped(application.command)}</code></p>\n${output}`;
-}
-
-function listOf(lines: readonly string[]): string {
-  return lines.length === 0 ? "" : `<ul>${lines.map((line) => `<li>${escaped(line)}</li>`).join("")}</ul>`;
 }
 
 /** Embeds an SVG as an image, because the styles of an inline SVG would affect the page. */

@@ -2,10 +2,11 @@
 // the drill and each guarantee of the database. An untested assertion or fault is a skipped test.
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { resilienceText } from "../resilience/resilience.ts";
+import { regionsSections } from "../regions/report/regions-text.ts";
 import { junitXml, type JunitCase } from "./junit-xml.ts";
 
 export function reportJunit(verdict: DrillVerdict): string {
-  const { drill, seed, assertions, guarantees, faults, outcome, why, times, application } = verdict;
+  const { drill, seed, assertions, guarantees, faults, outcome, why, times, application, regions } = verdict;
   const cases: readonly JunitCase[] = [
     ...(outcome === "none" ? [{ name: "verdict", failure: why ?? "The drill has no verdict." }] : []),
     ...assertions.map(({ name, result, actual }): JunitCase => ({
@@ -19,8 +20,15 @@ export function reportJunit(verdict: DrillVerdict): string {
     })),
   ];
   const resilience = resilienceText(verdict.resilience).join(" ");
+  const sections = regionsSections(regions).filter(([, lines]) => lines.length > 0)
+    .map(([title, lines]) => [title, ...lines].join("\n  "));
+  const figures = Object.entries({
+    discardedWrites: regions?.discardedWrites.length,
+    recoveryPointMs: regions?.recoveryPointMs, recoveryTimeMs: regions?.recoveryTimeMs,
+  }).flatMap(([name, value]) => (typeof value === "number" ? [[name, Math.round(value)]] : []));
   return junitXml({
     title: "azimuth drills", name: drill.name, began: times.began, durationMs: times.ended - times.began,
-    properties: { seed, ...(resilience === "" ? {} : { resilience }) }, cases, output: application?.output,
+    properties: { seed, ...(resilience === "" ? {} : { resilience }), ...Object.fromEntries(figures) }, cases,
+    output: regions === undefined ? application?.output : [...sections, application?.output ?? ""].join("\n\n"),
   });
 }

@@ -6,6 +6,7 @@ import { durationText } from "../file/duration.ts";
 import { groupFindings } from "../findings/group-findings.ts";
 import type { Finding } from "../findings/finding.ts";
 import { resilienceText, resilienceTitle } from "../resilience/resilience.ts";
+import { regionsSections } from "../regions/report/regions-text.ts";
 import type { Latency } from "../verdict/call-stats.ts";
 import { recoveryText, timesText, touchedText } from "./report-wording.ts";
 import { painter } from "./terminal-colours.ts";
@@ -46,6 +47,7 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
     ...section("Last output of the application", output === "" ? [] : output.split("\n")),
     ...section("Faults", faults.map((each) =>
       `${each.touched === 0 ? `${marks.untested} ` : ""}${each.fault}: ${touchedText(each)}`)),
+    ...regionsSections(verdict.regions).flatMap(([title, own]) => section(title, own)),
     ...section("Findings", findingLines(findings, "red")),
     ...section("Warnings (suspicious, but the traffic does not prove any damage)", findingLines(warnings, "yellow")),
     ...section("Database guarantees",

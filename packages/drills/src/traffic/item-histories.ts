@@ -35,12 +35,9 @@ export interface ItemHistory {
 /** A write with an unknown outcome may still be applied this long after its router gave up. */
 const lateWriteMs = 10_000;
 
-/**
- * Returns the history of each item. The states of items in `untrackedTables`, whose changes are not all recorded, are
- * always unknown.
- */
+/** Returns the history of each item. The states of an item whose changes are not all recorded are always unknown. */
 export function writeHistories(
-  requests: readonly ParsedRequest[], untrackedTables: ReadonlySet<string>,
+  requests: readonly ParsedRequest[], isUntracked: (part: ItemPart) => boolean,
 ): ReadonlyMap<string, ItemHistory> {
   const byItem = new Map<string, { part: ItemPart; request: RequestRecord }[]>();
   for (const { request, parts } of requests) {
@@ -50,10 +47,8 @@ export function writeHistories(
       else list.push({ part, request });
     }
   }
-  return new Map([...byItem].map(([item, accesses]) => {
-    const isUntracked = untrackedTables.has((accesses[0] as ItemRead).part.table.name);
-    return [item, historyOf(accesses, isUntracked)];
-  }));
+  return new Map([...byItem].map(([item, accesses]) =>
+    [item, historyOf(accesses, isUntracked((accesses[0] as ItemRead).part))]));
 }
 
 type Happened = "yes" | "no" | "maybe";

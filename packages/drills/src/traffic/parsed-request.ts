@@ -8,6 +8,7 @@ import { routerOperations } from "@azimuth/operations/registry.ts";
 import { isTableArn } from "@azimuth/operations/request/table-name.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { wasStoppedAtEndpoint } from "./injected-effects.ts";
+import { tableKey } from "./table-definitions.ts";
 
 /** The part of a request that concerns one item. */
 export interface ItemPart {
@@ -34,11 +35,11 @@ const conditionErrors: ReadonlySet<string> =
   new Set(["ConditionalCheckFailedException", "TransactionCanceledException", "DuplicateItemException"]);
 
 export class RequestReader {
-  readonly #context: ParseContext;
+  readonly #tables: ReadonlyMap<string, TableDefinition>;
   readonly #tableById: ReadonlyMap<number, TableDefinition>;
 
   constructor(tables: ReadonlyMap<string, TableDefinition>) {
-    this.#context = { findTable: (name) => tables.get(name), region: "", accountId: "" };
+    this.#tables = tables;
     this.#tableById = new Map([...tables.values()].map((table) => [table.tableId, table]));
   }
 
@@ -48,7 +49,7 @@ export class RequestReader {
     if (operation === undefined || request.input === undefined || wasStoppedAtEndpoint(request)) return undefined;
     if (request.status === 400 && !conditionErrors.has(request.error ?? "")) return undefined;
     try {
-      const plan = this.#parse(operation, JSON.parse(request.input));
+      const plan = this.#parse(operation, JSON.parse(request.input), request);
       const commands = commandsOf(plan);
       const left = plan.kind === "batch" ? this.#unprocessedItems(request) : noItems;
       const parts = commands.map((command, at) => this.#partOf(command, request, at, left));
@@ -60,11 +61,11 @@ export class RequestReader {
   }
 
   /** Takes the region and account from a table's ARN, because the router has rejected those of other clusters. */
-  #parse(operation: RouterOperation, input: unknown): Plan {
+  #parse(operation: RouterOperation, input: unknown, request: RequestRecord): Plan {
+    const findTable: ParseContext["findTable"] = (name) => this.#tables.get(tableKey(request.region, name));
     const arn = operation.tableNames(input).find(isTableArn);
-    if (arn === undefined) return operation.parse(input, this.#context);
-    const [region = "", accountId = ""] = arn.split(":").slice(3);
-    return operation.parse(input, { ...this.#context, region, accountId });
+    const [region = "", accountId = ""] = arn?.split(":").slice(3) ?? [];
+    return operation.parse(input, { findTable, region, accountId });
   }
 
   #partOf(
@@ -81,12 +82,13 @@ export class RequestReader {
   }
 
   /** Returns the unprocessed items of a batch, which have the same format as the request. */
-  #unprocessedItems({ operation, output }: RequestRecord): ReadonlySet<string> {
+  #unprocessedItems(request: RequestRecord): ReadonlySet<string> {
+    const { operation, output } = request;
     const { UnprocessedItems, UnprocessedKeys } =
       JSON.parse(output ?? "{}") as { readonly UnprocessedItems?: object; readonly UnprocessedKeys?: object };
     const RequestItems = UnprocessedItems ?? UnprocessedKeys ?? {};
     if (Object.keys(RequestItems).length === 0) return noItems;
-    const plan = this.#parse(routerOperations.get(operation) as RouterOperation, { RequestItems });
+    const plan = this.#parse(routerOperations.get(operation) as RouterOperation, { RequestItems }, request);
     return new Set(commandsOf(plan).map(itemOf));
   }
 }

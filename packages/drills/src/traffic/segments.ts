@@ -2,7 +2,15 @@
 // may drop some before they are read. Unrecorded writes would make later reads look wrong, so each segment is checked
 // separately, starting from an unknown state.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
-import type { Silence } from "../traffic-reader.ts";
+
+/** A period for which there are no request records. */
+export interface Silence {
+  readonly began: number;
+  readonly ended: number;
+  /** The router or the region whose records are missing, if not all are. */
+  readonly router?: string;
+  readonly region?: string;
+}
 
 /** Returns the segments. Requests that overlap a gap are left out. */
 export function segmentsOf(

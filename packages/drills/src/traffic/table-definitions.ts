@@ -1,6 +1,7 @@
 // Builds table definitions from DescribeTable responses, so that parsed-request.ts can parse the recorded requests as
 // the routers did.
 import type { KeyType } from "@azimuth/model/attribute-value.ts";
+import type { Consistency } from "@azimuth/model/global-table.ts";
 import type { IndexDefinition, KeyAttribute, Projection, TableDefinition } from "@azimuth/model/table.ts";
 
 interface KeyElement {
@@ -22,13 +23,22 @@ export interface TableDescription {
   readonly GlobalSecondaryIndexes?: readonly IndexDescription[];
   /** The TTL attribute, from DescribeTimeToLive. */
   readonly timeToLive?: string | undefined;
+  readonly Replicas?: readonly { readonly RegionName: string; readonly ReplicaStatus: string }[];
+  readonly MultiRegionConsistency?: Consistency;
+  /** The region that described the table, in a cluster with several regions. */
+  readonly region?: string | undefined;
+}
+
+/** Returns the key of a table's definition. Tables of the same name in two regions are different tables. */
+export function tableKey(region: string | undefined, name: string): string {
+  return region === undefined ? name : `${region}/${name}`;
 }
 
 /** Numbers tables and indexes in the given order. These ids differ from the cluster's. */
 export function defineTables(descriptions: readonly TableDescription[]): ReadonlyMap<string, TableDefinition> {
   let numbered = 0;
   const number = (): number => ++numbered;
-  return new Map(descriptions.map((table) => [table.TableName, define(table, number)]));
+  return new Map(descriptions.map((table) => [tableKey(table.region, table.TableName), define(table, number)]));
 }
 
 const unlimited = { readUnits: 0, writeUnits: 0 };

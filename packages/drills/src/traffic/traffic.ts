@@ -6,7 +6,7 @@ import { callsOf, type Call } from "../verdict/calls.ts";
 import { wasStoppedAtEndpoint } from "./injected-effects.ts";
 import { writeHistories, type ItemHistory } from "./item-histories.ts";
 import { withoutRepetitions } from "./repetitions.ts";
-import { RequestReader, type ParsedRequest } from "./parsed-request.ts";
+import { RequestReader, type ItemPart, type ParsedRequest } from "./parsed-request.ts";
 
 export interface Traffic {
   readonly calls: readonly Call[];
@@ -16,9 +16,13 @@ export interface Traffic {
   readonly items: ReadonlyMap<string, ItemHistory>;
   /** Tables whose contents are unknown, because of TTL or of writes that could not be parsed. */
   readonly untrackedTables: ReadonlySet<string>;
+  /** Items whose changes are not all in these requests, because other regions write them too. */
+  readonly untrackedItems: ReadonlySet<string>;
   /** The end of the last request or of the drill, whichever is later, in milliseconds since 1970. */
   readonly ended: number;
 }
+
+export type IsUntracked = (request: RequestRecord, part: ItemPart) => boolean;
 
 /** Matches the operations that may write items. */
 export const writing =
@@ -26,6 +30,7 @@ export const writing =
 
 export function readTraffic(
   records: readonly RequestRecord[], tables: ReadonlyMap<string, TableDefinition>, watchedUntil = -Infinity,
+  isUntracked: IsUntracked = () => false,
 ): Traffic {
   const reader = new RequestReader(tables);
   const parsed = new Map(records.flatMap((record) => {
@@ -37,9 +42,11 @@ export function readTraffic(
   const expiring = [...tables.values()].filter(({ timeToLive }) => timeToLive !== undefined);
   const untrackedTables = new Set([...unread.flatMap((record) => record.tables), ...expiring.map(({ name }) => name)]);
   const requests = withoutRepetitions([...parsed.values()]);
+  const untrackedItems = new Set(requests.flatMap(({ request, parts }) =>
+    parts.filter((part) => isUntracked(request, part)).map(({ item }) => item)));
   return {
-    calls: callsOf(records), requests, parsed, untrackedTables,
-    items: writeHistories(requests, untrackedTables),
+    calls: callsOf(records), requests, parsed, untrackedTables, untrackedItems,
+    items: writeHistories(requests, ({ table, item }) => untrackedTables.has(table.name) || untrackedItems.has(item)),
     ended: records.reduce((latest, { ended }) => Math.max(latest, ended), watchedUntil),
   };
 }

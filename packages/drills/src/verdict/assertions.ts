@@ -6,23 +6,18 @@ import type { Assertion } from "../drill.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 import { durationText } from "../file/duration.ts";
 import type { ServiceClient } from "../load/service-client.ts";
-import { findingTypes, type Finding } from "../findings/finding.ts";
+import { findingTypes, singleRegionTypes, type Finding } from "../findings/finding.ts";
+import { checkRegionAssertion } from "../regions/region-assertions.ts";
+import type { RegionsSummary } from "../regions/regions-summary.ts";
 import { backlogFix, checkResilience } from "../resilience/check-resilience.ts";
 import { backlogText, type Resilience } from "../resilience/resilience.ts";
+import type { AssertionResult } from "./assertion-result.ts";
 import type { Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
 import { plainRow, sameRows } from "./plain-rows.ts";
 import type { TrafficLoss } from "./traffic-loss.ts";
 import type { DrillTimes } from "./drill-times.ts";
 import type { CallStats } from "./call-stats.ts";
-
-export interface AssertionResult {
-  /** For example "no findings". */
-  readonly name: string;
-  readonly result: "passed" | "failed" | "untested";
-  /** The measured value, or the reason why there is none. */
-  readonly actual: string;
-}
 
 export interface Evidence {
   readonly stats: CallStats;
@@ -36,6 +31,7 @@ export interface Evidence {
   readonly analysed: number;
   /** The tables with successful writes that the detectors could not analyse. */
   readonly unanalysedTables: readonly string[];
+  readonly regions?: RegionsSummary | undefined;
 }
 
 export function resultOf(name: string, passed: boolean, actual: string): AssertionResult {
@@ -55,6 +51,10 @@ export async function checkAssertion(
     case "errors": {
       const percent = stats.calls === 0 ? 0 : (100 * stats.failed) / stats.calls;
       const name = `at most ${assertion.percentMax}% of calls fail after retries`;
+      const down = evidence.regions?.traffic.find(({ calls: count, downMs }) => count > 0 && downMs > 0);
+      if (down !== undefined && percent <= assertion.percentMax) {
+        return untested(name, `the calls to ${down.region} were not recorded while it was down; assert "outage"`);
+      }
       return resultOf(name, percent <= assertion.percentMax, `${Number(percent.toFixed(2))}%`);
     }
     case "latency": {
@@ -78,6 +78,9 @@ export async function checkAssertion(
     case "findings":
     case "warnings":
       return checkFindings(assertion.kind, assertion.max, evidence);
+    case "discarded":
+    case "replicationLag":
+      return checkRegionAssertion(assertion, evidence.regions);
     case "query":
       return checkQuery(assertion, client);
     case "command": {
@@ -137,13 +140,15 @@ function withBacklog(recovery: AssertionResult, { backlog }: Resilience): Assert
 
 function checkFindings(kind: "findings" | "warnings", max: number, evidence: Evidence): AssertionResult {
   const name = max === 0 ? `no ${kind}` : `at most ${max} ${kind}`;
-  const { [kind]: { length }, analysed, unanalysedTables } = evidence;
+  const { [kind]: { length }, analysed, unanalysedTables, regions } = evidence;
   if (length <= max && unanalysedTables.length > 0) {
     return untested(name, `the writes to ${unanalysedTables.join(" and ")} could not be analysed; ` +
       "a table must not be deleted or redefined before the verdict");
   }
   if (analysed === 0) return untested(name, "no request could be analysed");
-  const checked = `none in ${analysed} requests; checked: ${findingTypes.join(", ")}`;
+  if (length <= max && regions?.missingEvidence) return untested(name, regions.missingEvidence);
+  const types = regions?.tables.length ? findingTypes : singleRegionTypes;
+  const checked = `none in ${analysed} requests; checked: ${types.join(", ")}`;
   return resultOf(name, length <= max, length === 0 ? checked : `${length} found`);
 }
 

@@ -11,17 +11,22 @@ import type { LoadAudit } from "../load/load.ts";
 import { ServiceClient } from "../load/service-client.ts";
 import { addExamples } from "../findings/add-examples.ts";
 import { detectFindings } from "../findings/detect-findings.ts";
+import type { Finding } from "../findings/finding.ts";
 import { isIgnored } from "../findings/group-findings.ts";
 import { checkGuarantees } from "../guarantees/check-guarantees.ts";
 import { injectedEffect } from "../legacy-names.ts";
 import { measureResilience } from "../resilience/resilience.ts";
+import { RegionsExamination } from "../regions/examine-regions.ts";
+import { findRegionOutages, type RegionOutage } from "../regions/region-outages.ts";
+import { RegionalTables } from "../regions/regional-tables.ts";
 import { segmentsOf, tableReplacements } from "../traffic/segments.ts";
 import { readTraffic, writing, type Traffic } from "../traffic/traffic.ts";
 import type { TrafficReader } from "../traffic-reader.ts";
 import { callsOf, type Call } from "./calls.ts";
-import { checkAssertion, resultOf, checkExit, type Evidence, type AssertionResult } from "./assertions.ts";
+import { checkAssertion, resultOf, checkExit, type Evidence } from "./assertions.ts";
+import type { AssertionResult } from "./assertion-result.ts";
 import { countTouched } from "./fault-effects.ts";
-import { describeTables, isOfApplication, readWrittenItems } from "./read-back.ts";
+import { describeTables, isOfApplication, readWrittenItems, type DescribedTables } from "./read-back.ts";
 import { computeTimeline } from "./time-buckets.ts";
 import { durationText } from "../file/duration.ts";
 import { describeOverload } from "./overload.ts";
@@ -59,16 +64,24 @@ export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<D
   // When the drill stops the application, a call in flight loses its client. That is not a failure.
   const isCutOff = ({ began, attempts }: Call): boolean => application?.exitedAt === null &&
     began > times.ended - cutOffMs && attempts.every((each) => each.status === 0 && injectedEffect(each) === null);
-  const calls = callsOf(records.filter(isOfApplication))
+  const client = new ServiceClient(deps, deps.service, checkerName);
+  const described =
+    await describeTables(client, run.why === undefined ? records : [], deps.clock.now() + readBackMsMax);
+  const regional = traffic.replication.isRegional ? new RegionalTables(described.descriptions, records) : undefined;
+  const regionOutages = findRegionOutages(run.faults, traffic.replication.layout);
+  const pooled = callsOf(records.filter(isOfApplication))
     .filter((call) => call.began >= times.began && !isCutOff(call));
+  const calls = regional?.distinguish(pooled) ?? pooled;
   const hasFinished = application?.code === 0 && application.exitedAt !== null &&
     (drill.mayExit === true || application.exitedAt < faultsBegan);
   const expectsTraffic = run.faults.length > 0 && !hasFinished && (!run.isOpenEnded || drill.steadyMs > 0);
-  const stats = computeCallStats(calls, times, traffic.unserved, expectsTraffic);
+  const stats = computeCallStats(calls, times, [...traffic.unserved, ...regionOutages], expectsTraffic);
   const resilience = measureResilience(calls, times, stats);
   const skipReason = run.why ?? missingTrafficReason(traffic, stats.calls);
-  const { findings, warnings, guarantees, assertions, touched, notes } = skipReason === undefined
-    ? await examine(deps, run, { records, calls, stats, resilience, times }) : unexamined;
+  const recorded = { records, client, described, regional, regionOutages };
+  const { findings, warnings, guarantees, assertions, touched, notes, regions } = skipReason === undefined
+    ? await examine(deps, run, recorded, { calls, stats, resilience, times })
+    : unexamined;
   const faults = run.faults.map(({ fault, processes, began, ended }, at): InjectedFault =>
     ({ fault, processes, began, ended, touched: touched[at] ?? null }));
   const hasFailedAssertion = assertions.some(({ result }) => result === "failed");
@@ -79,7 +92,7 @@ export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<D
   return {
     version: 1, drill, seed, outcome: why !== undefined ? "none" : hasFailed ? "failed" : "passed", why: why ?? null,
     times, faults, stats, resilience, findings, warnings, guarantees, assertions, application, events,
-    timeline: computeTimeline(calls, times),
+    ...(regions && { regions }), timeline: computeTimeline(calls, times),
     notes: [...run.notes, ...limitsOf(traffic), ...notes, ...(overload === undefined ? [] : [overload])],
   };
 }
@@ -87,29 +100,40 @@ export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<D
 interface Examination extends Pick<DrillVerdict, "findings" | "warnings" | "guarantees" | "assertions" | "notes"> {
   /** For each fault, how many requests it affected. */
   readonly touched: readonly number[];
+  readonly regions?: DrillVerdict["regions"] | undefined;
+}
+
+interface Recorded {
+  readonly records: readonly RequestRecord[];
+  readonly client: ServiceClient;
+  readonly described: DescribedTables;
+  /** Undefined in a cluster of one region. */
+  readonly regional: RegionalTables | undefined;
+  readonly regionOutages: readonly RegionOutage[];
 }
 
 const unexamined: Examination = { findings: [], warnings: [], guarantees: [], assertions: [], touched: [], notes: [] };
 
 async function examine(
   deps: DrillDeps, { drill, traffic, faults, audit, application }: DrillRecord,
-  { records, ...seen }:
-    Pick<Evidence, "calls" | "stats" | "resilience" | "times"> & { readonly records: readonly RequestRecord[] },
+  { records, client, described, regional, regionOutages }: Recorded,
+  seen: Pick<Evidence, "calls" | "stats" | "resilience" | "times">,
 ): Promise<Examination> {
-  const client = new ServiceClient(deps, deps.service, checkerName);
-  const until = deps.clock.now() + readBackMsMax;
-  const { found: tables, gaps: undescribed } = await describeTables(client, records, until);
-  const replaced = tableReplacements(records);
-  const watched = segmentsOf(records, [...traffic.gaps, ...replaced])
-    .map((segment) => readTraffic(segment, tables, seen.times.ended));
-  const all = detectFindings(...watched);
+  const { found: tables, gaps: undescribed } = described;
+  const regions = regional && await RegionsExamination.open(deps, traffic,
+    { tables: regional, regionOutages, calls: seen.calls, outages: seen.stats.outages });
+  const split = (some: readonly RequestRecord[], watchedUntil?: number): readonly Traffic[] =>
+    regions?.segmentsOf(some, watchedUntil) ?? segmentsOf(some, [...traffic.gaps, ...tableReplacements(records)])
+      .map((segment) => readTraffic(segment, tables, watchedUntil));
+  const watched = split(records, seen.times.ended);
+  const all = [...regions?.findings ?? [], ...detectFindings(...watched)];
   const kept = all.filter((finding) => !isIgnored(finding, drill.ignore ?? []));
-  const { gaps: unread } = await readWrittenItems(client, records, tables, until);
+  const { gaps: unread } = await readWrittenItems(client, records, tables, deps.clock.now() + readBackMsMax);
   await traffic.read();
-  const segments = segmentsOf(traffic.requests, [...traffic.gaps, ...replaced])
-    .map((segment) => readTraffic(segment, tables));
+  const segments = split(traffic.requests);
+  const replicaGuarantees = await regions?.checkGuarantees(client) ?? [];
   const evidence: Evidence = {
-    ...seen, hasFaults: faults.length > 0,
+    ...seen, hasFaults: faults.length > 0, regions: regions?.summary,
     findings: kept.filter(({ level }) => level === "error"),
     warnings: kept.filter(({ level }) => level === "warning"),
     analysed: watched.flatMap(({ requests }) => requests)
@@ -125,10 +149,14 @@ async function examine(
     assertions.push(resultOf(`the invariants of the ${drill.load?.name} load hold`, audit.passed, audit.message));
   }
   const ignored = all.length - kept.length;
+  const withExamples = (some: readonly Finding[]) =>
+    regions?.addExamples(some, segments) ?? addExamples(some, segments);
+  const isGlobal = (region: string | undefined, table: string): boolean => regional?.find(region, table) !== undefined;
+  const effects = { requests: records.filter(isOfApplication), tables, isGlobal };
   return {
-    findings: addExamples(evidence.findings, segments), warnings: addExamples(evidence.warnings, segments), assertions,
-    guarantees: checkGuarantees(segments, traffic.clockErrorMs),
-    touched: faults.map((fault) => countTouched(fault, { requests: records.filter(isOfApplication), tables })),
+    findings: withExamples(evidence.findings), warnings: withExamples(evidence.warnings), assertions,
+    guarantees: [...checkGuarantees(segments, traffic.clockErrorMs), ...replicaGuarantees], regions: regions?.summary,
+    touched: faults.map((fault) => countTouched(fault, effects)),
     notes: [
       ...undescribed, ...unread, ...describeUntracked(segments),
       ...(ignored === 0 ? [] : [`The drill's rules ignored ${ignored} ${ignored === 1 ? "finding" : "findings"}.`]),

@@ -1,7 +1,7 @@
 // Computes the statistics of the application's calls in a drill: failed and retried calls, latency before, during and
 // after the faults, the longest outage of each table, and the recovery time.
 import { isFailure, type Call } from "./calls.ts";
-import type { Silence } from "../traffic-reader.ts";
+import type { Silence } from "../traffic/segments.ts";
 import type { DrillTimes } from "./drill-times.ts";
 import { percentileOf } from "./percentile.ts";
 import { findReturn, findTrafficLosses, type TrafficLoss } from "./traffic-loss.ts";
@@ -106,7 +106,9 @@ function longestOutage(table: string, calls: readonly Call[], unserved: readonly
   let longest: Outage | undefined;
   let next = 0;
   // A table that was used before and after a period without routers is assumed to have had traffic in it.
-  const missed = unserved.filter(({ began }) => good.some((at) => at < began) && good.some((at) => at > began));
+  const missed = unserved.filter(({ began }) => good.some((at) => at < began) && good.some((at) => at > began))
+    .filter(({ region, began }) => region === undefined ||
+      calls.some((call) => call.began < began && call.attempts.some((attempt) => attempt.region === region)));
   for (const { began } of [...calls, ...missed].toSorted((one, other) => one.began - other.began)) {
     while (next < good.length && (good[next] as number) <= began) next++;
     const ms = (good[next] ?? last) - began;

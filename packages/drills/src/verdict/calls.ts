@@ -1,6 +1,7 @@
 // Combines recorded requests into the calls that an application made. An SDK may send one call several times, and the
 // router records each attempt as a request of its own; but the application sees only the end of the last attempt.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { replicatedWriteConflict } from "@azimuth/operator/signed-client.ts";
 
 export interface Call {
   readonly client: string;
@@ -13,7 +14,7 @@ export interface Call {
   readonly began: number;
   readonly ended: number;
   /**
-   * "failed" if the last attempt got no response or a server error, or was throttled. A client error, such as a failed
+   * "failed" if the last attempt got no response or an error that SDKs retry. Any other client error, such as a failed
    * condition, counts as "completed".
    */
   readonly outcome: "completed" | "failed";
@@ -44,7 +45,7 @@ function callOf(requests: readonly RequestRecord[]): Call {
 
 /** Whether an SDK would retry after this result. */
 export function isFailure({ status, error }: RequestRecord): boolean {
-  return status === 0 || status >= 500 || isThrottled(error);
+  return status === 0 || status >= 500 || isThrottled(error) || error === replicatedWriteConflict;
 }
 
 export function isThrottled(error: string | null): boolean {

@@ -1,15 +1,20 @@
 // Counts the requests that each fault of a drill affected. A fault that affected none has tested nothing.
 import type { Fault } from "@azimuth/faults/fault.ts";
+import { isNetworkFault, isReplicationFault } from "@azimuth/faults/fault-names.ts";
 import { matchesKey, namesKeys, type KeyFilter } from "@azimuth/faults/key-filter.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { isRegionName } from "@azimuth/regions/region-names.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import { injectedEffect } from "../legacy-names.ts";
+import { tableKey } from "../traffic/table-definitions.ts";
 import { writing } from "../traffic/traffic.ts";
 
 export interface EffectEvidence {
   readonly requests: readonly RequestRecord[];
   readonly tables: ReadonlyMap<string, TableDefinition>;
+  /** Whether a region's table of this name is a replica of a global table. */
+  readonly isGlobal?: (region: string | undefined, table: string) => boolean;
 }
 
 /** A router that is down records nothing, so the requests of this period before the fault count as affected. */
@@ -18,10 +23,20 @@ const reading = /^(GetItem|BatchGetItem|Query|Scan|ExecuteStatement|BatchExecute
 
 export function countTouched({ spec, processes, began, until }: LoggedFault, evidence: EffectEvidence): number {
   const stopsRouter = /^(kill|stop|restart|pause)$/.test(spec.kind) &&
-    processes.some((name) => name.startsWith("router"));
+    processes.some((name) => /(^|\/)router/.test(name));
   const from = stopsRouter ? began - beforeRouterMs : began;
   return evidence.requests.filter((request) =>
-    request.ended >= from && request.began <= until && touches(spec, request, evidence)).length;
+    request.ended >= from && request.began <= until && reaches(spec, request, evidence) &&
+    touches(spec, request, evidence)).length;
+}
+
+/** A fault between regions affects only global tables. A fault of a region also affects the requests sent there. */
+function reaches(fault: Fault, { region, tables }: RequestRecord, { isGlobal }: EffectEvidence): boolean {
+  const isOfReplication = isReplicationFault(fault.kind);
+  if (!isOfReplication && !isRegionName(fault.target ?? "")) return true;
+  const only = "table" in fault ? fault.table : undefined;
+  return tables.some((name) => (only ?? name) === name && isGlobal?.(region, name) === true) ||
+    (!isOfReplication && !isNetworkFault(fault.kind) && region === fault.target);
 }
 
 function touches(fault: Fault, request: RequestRecord, { tables }: EffectEvidence): boolean {
@@ -36,7 +51,8 @@ function touches(fault: Fault, request: RequestRecord, { tables }: EffectEvidenc
       return reading.test(operation) && !/"ConsistentRead":\s*true/.test(input);
     case "index-lag":
       return writing.test(operation) &&
-        request.tables.some((name) => tables.get(name)?.indexes?.some(({ kind }) => kind === "global") ?? true);
+        request.tables.some((name) =>
+          tables.get(tableKey(request.region, name))?.indexes?.some(({ kind }) => kind === "global") ?? true);
     case "slow-disk": case "full-disk": case "failed-sync":
       return writing.test(operation);
     default:
@@ -47,7 +63,7 @@ function touches(fault: Fault, request: RequestRecord, { tables }: EffectEvidenc
 /** A request on a table whose definition is unknown may match. */
 function hasKey(filter: KeyFilter, request: RequestRecord, tables: EffectEvidence["tables"]): boolean {
   return request.tables.some((name) => {
-    const schema = tables.get(name)?.key;
+    const schema = tables.get(tableKey(request.region, name))?.key;
     return schema === undefined || request.keys.some((text) => {
       const key = JSON.parse(text) as Readonly<Record<string, Readonly<Record<string, string>>>>;
       const [partition, sort] = [schema.partition, schema.sort].map((part) => part && key[part.name]?.[part.type]);

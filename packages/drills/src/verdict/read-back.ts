@@ -6,14 +6,14 @@ import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { checkerName, controlAgent, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ServiceClient } from "../load/service-client.ts";
-import { defineTables, type TableDescription } from "../traffic/table-definitions.ts";
+import { defineTables, tableKey, type TableDescription } from "../traffic/table-definitions.ts";
 
 /** Returns false for the requests of a verdict's checks, and of a reset or a snapshot. */
 export function isOfApplication({ client }: RequestRecord): boolean {
   return !client.endsWith(`azimuth-drill ${checkerName}`) && !client.endsWith(controlAgent);
 }
 
-const itemsMax = 2_000;
+export const itemsMax = 2_000;
 const readConcurrency = 16;
 
 export interface ReadBack<Found> {
@@ -22,16 +22,22 @@ export interface ReadBack<Found> {
   readonly gaps: readonly string[];
 }
 
+export interface DescribedTables extends ReadBack<ReadonlyMap<string, TableDefinition>> {
+  readonly descriptions: readonly TableDescription[];
+}
+
 /** `until` is a deadline on the monotonic clock. */
 export async function describeTables(
   client: ServiceClient, records: readonly RequestRecord[], until: number,
-): Promise<ReadBack<ReadonlyMap<string, TableDefinition>>> {
+): Promise<DescribedTables> {
   const descriptions: TableDescription[] = [];
   const gaps: string[] = [];
-  for (const TableName of new Set(records.flatMap(({ tables }) => tables))) {
+  const used = new Map(records.flatMap(({ region, tables }) =>
+    tables.map((TableName) => [tableKey(region, TableName), { region, TableName }])));
+  for (const { region, TableName } of used.values()) {
     const [table, expiry] = await Promise.all([
-      client.callWithRetries("DescribeTable", { TableName }, until),
-      client.callWithRetries("DescribeTimeToLive", { TableName }, until),
+      client.inRegion(region).callWithRetries("DescribeTable", { TableName }, until),
+      client.inRegion(region).callWithRetries("DescribeTimeToLive", { TableName }, until),
     ]);
     const failed = [table, expiry].find(({ kind }) => kind === "failed");
     if (failed?.kind === "failed") {
@@ -39,47 +45,56 @@ export async function describeTables(
     }
     // A table that is being deleted has no key schema.
     if (table.kind !== "ok" || expiry.kind !== "ok" || !("KeySchema" in (table.body["Table"] as object))) {
-      if (failed === undefined) descriptions.push(...describeDeleted(TableName, records));
+      if (failed === undefined) descriptions.push(...describeDeleted(TableName, region, records));
       continue;
     }
     const { AttributeName } = expiry.body["TimeToLiveDescription"] as { readonly AttributeName?: string };
-    descriptions.push({ ...(table.body["Table"] as TableDescription), timeToLive: AttributeName });
+    descriptions.push({ ...(table.body["Table"] as TableDescription), timeToLive: AttributeName, region });
   }
-  return { found: defineTables(descriptions), gaps };
+  return { found: defineTables(descriptions), gaps, descriptions };
 }
 
 /** Describes a deleted table from the recorded requests. If they lack its creation, the table cannot be checked. */
-function describeDeleted(name: string, records: readonly RequestRecord[]): readonly TableDescription[] {
+function describeDeleted(
+  name: string, region: string | undefined, all: readonly RequestRecord[],
+): readonly TableDescription[] {
+  const records = all.filter((record) => record.region === region);
   const lastResponse = (operation: string): Readonly<Record<string, unknown>> => JSON.parse(records.findLast((record) =>
     record.operation === operation && record.tables[0] === name && record.status === 200)?.output ?? "{}");
   const created = lastResponse("CreateTable")["TableDescription"] as TableDescription | undefined;
   const expiry = lastResponse("UpdateTimeToLive")["TimeToLiveSpecification"] as { AttributeName: string } | undefined;
-  return created === undefined ? [] : [{ ...created, timeToLive: expiry?.AttributeName }];
+  return created === undefined ? [] : [{ ...created, timeToLive: expiry?.AttributeName, region }];
 }
 
 /** Reads each of the most recently written items once, and returns how many reads succeeded. */
 export async function readWrittenItems(
   client: ServiceClient, records: readonly RequestRecord[], tables: ReadonlyMap<string, TableDefinition>, until: number,
 ): Promise<ReadBack<number>> {
-  const written = new Map<string, object>();
-  for (const { operation, tables: [TableName = "", ...more], keys } of records.toReversed()) {
+  const written = new Map<string, { readonly region: string | undefined; readonly input: object }>();
+  for (const { operation, region, tables: [TableName = "", ...more], keys } of records.toReversed()) {
     if (!/^(Put|Update|Delete)Item$|^Batch|^Transact|^Execute/.test(operation) || more.length > 0) continue;
-    if (!tables.has(TableName)) continue;
+    if (!tables.has(tableKey(region, TableName))) continue;
     for (const key of keys) {
       const input = { TableName, Key: JSON.parse(key) as JsonObject, ConsistentRead: true };
-      if (written.size < itemsMax) written.set(`${TableName} ${key}`, input);
+      if (written.size < itemsMax) written.set(`${tableKey(region, TableName)} ${key}`, { region, input });
     }
   }
-  const waiting = [...written.values()];
   const failures: string[] = [];
-  const read = async (): Promise<void> => {
-    for (let input = waiting.pop(); input !== undefined; input = waiting.pop()) {
-      const response = await client.callWithRetries("GetItem", input, until);
-      if (response.kind === "failed") failures.push(response.reason);
-    }
-  };
-  await Promise.all(Array.from({ length: readConcurrency }, read));
+  await forEachLimited([...written.values()], async ({ region, input }) => {
+    const response = await client.inRegion(region).callWithRetries("GetItem", input, until);
+    if (response.kind === "failed") failures.push(response.reason);
+  });
   const gap = `${failures.length} of ${written.size} written items could not be read back (${failures[0]}), so the ` +
     "loss of one of their last writes would not have been seen.";
   return { found: written.size - failures.length, gaps: failures.length === 0 ? [] : [gap] };
+}
+
+/** Calls `read` for each value, from the last to the first, with a limit on the concurrent calls. */
+export async function forEachLimited<Value>(
+  values: readonly Value[], read: (value: Value) => Promise<void>,
+): Promise<void> {
+  const waiting = [...values];
+  await Promise.all(Array.from({ length: readConcurrency }, async () => {
+    for (let value = waiting.pop(); value !== undefined; value = waiting.pop()) await read(value);
+  }));
 }

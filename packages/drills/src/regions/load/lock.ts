@@ -1,0 +1,52 @@
+// The built-in load `lock`: workers in every region compete for one lease with a conditional put. Unlike the other
+// loads it is correct only on a strongly consistent table. With eventual consistency each region checks the condition
+// on its own replica, so two workers can hold the lock at once, which the audit counts.
+import type { Load } from "../../load/load.ts";
+import type { Route, ServiceDeps } from "../../load/service-client.ts";
+import { sleep } from "../../sleep.ts";
+import type { RegionPlan } from "../region-plan.ts";
+import { countText } from "../report/regions-wording.ts";
+import { globalTableName, homeRoutes, makeGlobalTable } from "./regional-load.ts";
+
+const leaseMs = 2_000;
+const workMs = 300;
+
+export function createLockLoad({ clock, random }: ServiceDeps, plan: RegionPlan): Load {
+  const TableName = globalTableName("lock", plan);
+  const Key = { id: { S: `lock-${Buffer.from(random.bytes(6)).toString("hex")}` } };
+  const routes = homeRoutes(plan);
+  const counts = { attempts: 0, acquired: 0, shared: 0 };
+  /** The time until which some worker works under the lock. */
+  let heldUntil = -Infinity;
+
+  return {
+    setUp: (client) => makeGlobalTable(clock, client, plan, TableName, ["id"]),
+    async act(client) {
+      const route = routes[random.integer(routes.length)] as Route;
+      const holder = { S: `worker-${++counts.attempts}` };
+      const now = clock.wallNow();
+      const acquired = await client.call("PutItem", {
+        TableName, Item: { ...Key, holder, expires: { N: String(now + leaseMs) } },
+        // A retry finds its own first attempt.
+        ConditionExpression: "attribute_not_exists(id) OR expires < :now OR holder = :holder",
+        ExpressionAttributeValues: { ":now": { N: String(now) }, ":holder": holder },
+      }, route);
+      if (acquired.kind !== "ok") return;
+      const began = clock.wallNow();
+      if (began + workMs < now + leaseMs) {
+        counts.acquired++;
+        if (began < heldUntil) counts.shared++;
+        heldUntil = began + workMs;
+        while (clock.wallNow() < began + workMs) await sleep(clock, began + workMs - clock.wallNow());
+      }
+      await client.call("DeleteItem", {
+        TableName, Key, ConditionExpression: "holder = :holder", ExpressionAttributeValues: { ":holder": holder },
+      }, route);
+    },
+    audit: async () => ({
+      passed: counts.acquired > 0 && counts.shared === 0,
+      message: `the lock was acquired ${countText(counts.acquired, "time")}, ` +
+        `${counts.shared === 0 ? "never" : countText(counts.shared, "time")} while another worker held it`,
+    }),
+  };
+}

@@ -7,6 +7,7 @@
 #   npx azimuth --console http://127.0.0.1:8080 cut az-2 (and heal)
 #   deploy/partition cut az-2                            (and heal) a partition of the Docker network itself
 #   docker-compose --profile monitoring up -d            Prometheus on port 9090, Grafana on port 3000
+#   docker-compose --profile regions up -d               also three regions: endpoint on port 8100, console on port 8180
 #   docker-compose down                                  with -v it also deletes the data
 #
 # AZIMUTH_PORT and AZIMUTH_CONSOLE_PORT move the two ports. The first process makes the cluster's certificate authority
@@ -165,13 +166,30 @@ services:
     healthcheck: *no-health
     networks: [az-1, az-2, az-3]
 
+  # A cluster of its own, with three regions in one container. Ports 8101 to 8103 are the regions' own endpoints.
+  regions:
+    <<: *process
+    profiles: [regions]
+    command: --regions us-east-1,us-east-2,us-west-2 --port 8100 --console-port 8180
+    environment:
+      AZIMUTH_LOGIN: "${AZIMUTH_LOGIN:-}"
+      # Only because the port is published on loopback. Delete this line if you publish it elsewhere.
+      AZIMUTH_NO_LOGIN: "1"
+    ports: ["127.0.0.1:8100-8103:8100-8103", "127.0.0.1:8180:8180"]
+    volumes: ["regions:/data"]
+    networks: [regions]
+    healthcheck:
+      <<: *node-health
+      test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/8180; printf 'GET /health HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' >&3;
+        read -r -t 4 line <&3; [[ $$line == *' 200 '* ]]"]
+
   prometheus:
     image: prom/prometheus:v2.55.1
     profiles: [monitoring]
     restart: unless-stopped
     volumes: ["./deploy/prometheus/prometheus.yml:/etc/prometheus/prometheus.yml:ro"]
     ports: ["127.0.0.1:9090:9090"]
-    networks: [az-1, az-2, az-3]
+    networks: [az-1, az-2, az-3, regions]
 
   grafana:
     image: grafana/grafana:11.3.0
@@ -192,8 +210,10 @@ networks:
   az-2:
   az-3:
   backbone:
+  regions:
 
 volumes:
+  regions:
   archive:
   files:
   tls:

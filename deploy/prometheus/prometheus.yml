@@ -21,3 +21,8 @@ scrape_configs:
   - job_name: console
     static_configs:
       - { targets: ["console:8080"] }
+  # The console of the profile `regions` returns the metrics of all its regions. Without that profile there is no target.
+  - job_name: regions
+    metrics_path: /metrics/all
+    dns_sd_configs:
+      - { names: [regions], type: A, port: 8180 }

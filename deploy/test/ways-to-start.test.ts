@@ -50,7 +50,7 @@ function readProcess(process: ProcessSpec, environment: Environment): readonly u
 }
 
 function readCompose(variables: Environment = {}): ReadonlyMap<string, unknown> {
-  const own = [...readComposeServices(variables)].filter(([, { image }]) => image === "azimuth");
+  const own = [...readComposeServices(variables)].filter(([, { image, profiles }]) => image === "azimuth" && profiles === undefined);
   return new Map(own.map(([name, service]) => [name, readCommand(wordsOf(service), service.environment ?? {})[0]]));
 }
 
@@ -121,10 +121,19 @@ test("the processes of docker-compose.yml are configured with each other's real 
 function scraped(): readonly string[] {
   const text = readFileSync(join(root, "deploy", "prometheus", "prometheus.yml"), "utf8");
   const { scrape_configs: jobs } = parse(text) as {
-    readonly scrape_configs: readonly { readonly static_configs: readonly { readonly targets: readonly string[] }[] }[];
+    readonly scrape_configs: readonly { readonly static_configs?: readonly { readonly targets: readonly string[] }[] }[];
   };
-  return jobs.flatMap((job) => job.static_configs.flatMap(({ targets }) => targets));
+  return jobs.flatMap((job) => job.static_configs?.flatMap(({ targets }) => targets) ?? []);
 }
+
+test("the profile `regions` has valid start options, and publishes each region's endpoint and the console", () => {
+  const service = readComposeServices().get("regions") ?? {};
+  const words = wordsOf(service);
+  const { regions = "", port = 0, consolePort } =
+    parseClusterOptions(Object.fromEntries(words.flatMap((word, at) => (at % 2 === 0 ? [[word.slice(2), words[at + 1]]] : []))));
+  const endpoints = `${port}-${port + regions.split(",").length}`;
+  assert.deepEqual(service.ports, [`127.0.0.1:${endpoints}:${endpoints}`, `127.0.0.1:${consolePort}:${consolePort}`]);
+});
 
 test("an agent knows the admin address of its process", () => {
   const { processes } = planWith({ nodesPerZone: 2 });

@@ -14,6 +14,7 @@ security: [{}, { login: [] }]
 # These routes serve the console's page and the command line. They may change in any version.
 x-internal-routes:
   - GET /metrics
+  - GET /metrics/all
   - GET /api/now
   - GET /api/history
   - GET /api/capacity

@@ -10,6 +10,7 @@
 //   npm run bench -- --tls [--starts 5] [--only mutual]      the cost of Unix sockets and mutual TLS over plain TCP
 //   npm run bench -- --equal [--starts 5]                    the control for those two: two equal clusters
 //   npm run bench -- --start                                 the time from `npm start` to a first write
+//   npm run bench -- --regions [--seconds 10]                three regions beside one: memory, and the cost of a put
 //   npm run bench -- --suite [--rounds 6] [--only in-memory,dyn]   a test suite's costs: start, memory, a test, reset
 //
 // The systems run side by side and take turns, operation by operation and round by round, so that other load on the
@@ -34,6 +35,7 @@ import { cpuMicroseconds, memoryMegabytes, stopChild } from "./processes.ts";
 import { profileTable, sumProfile, type ProfileSum } from "./profile-summary.ts";
 import { inspectorAddress, inspectorOptions, Profiler } from "./profiler.ts";
 import { recordCostLines, setDetail } from "./record-cost.ts";
+import { measureRegions } from "./regions.ts";
 import { median, resultTable, spread, type Cell, type Latency } from "./report.ts";
 import { secondsToFirstWrite } from "./start-time.ts";
 import { subjectNames } from "./suite/subjects.ts";
@@ -61,6 +63,7 @@ const flagTypes = {
   tls: { type: "boolean", default: false },
   equal: { type: "boolean", default: false },
   start: { type: "boolean", default: false },
+  regions: { type: "boolean", default: false },
   suite: { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
@@ -154,6 +157,10 @@ async function bench(): Promise<void> {
   say(`on Node ${process.versions.node}`);
   if (flags.start) return measureStart();
   if (flags.suite) return reportSuite();
+  if (flags.regions) {
+    const length = { seconds: numberOf("seconds", warmUpSeconds) };
+    return measureRegions({ directory, say, load: (system) => load(system, "PutItem", length) });
+  }
   if (flags.tls || flags.encryption || flags.equal) return compareWithFirst(comparedSettings());
   for (const name of chosenSystems) await start(name);
   for (const { label, shape } of otherShapes) await start("azimuth", label, shape);

@@ -44,6 +44,8 @@ export interface ClusterShape {
   /** The number of items in the table for single-item operations. */
   readonly items?: number | undefined;
   readonly keyFile?: string;
+  /** The value of --regions. The load goes through the gateway to the first. */
+  readonly regions?: string;
 }
 
 export class MissingSystemError extends Error {
@@ -70,12 +72,12 @@ export function startSystem(name: SystemName, directory: string, shape: ClusterS
 }
 
 async function startAzimuth(
-  directory: string, { partitions, items = itemCount, keyFile }: ClusterShape,
+  directory: string, { partitions, items = itemCount, keyFile, regions }: ClusterShape,
 ): Promise<System> {
   const stop = async (): Promise<void> => void (await stopLocalCluster(directory));
   try {
     const { cluster, credentials } = await startLocalCluster({
-      directory, keyFile, freePorts: true, logLevel: "warn",
+      directory, keyFile, regions, freePorts: true, logLevel: "warn",
       ...(partitions === undefined ? {} : { partitionsPerTable: partitions }),
     });
     if (credentials === undefined) throw new Error("the cluster has no credentials");

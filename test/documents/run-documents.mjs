@@ -20,6 +20,7 @@ const route = [
   { file: "docs/guides/encryption.md" },
   { file: "docs/guides/faults.md" },
   { file: "README.md", from: "## Stop it" },
+  { file: "docs/guides/regions.md" },
 ];
 
 const leftOut = new Map([
@@ -47,6 +48,7 @@ const shown = [
   ["npx azimuth replicate", /^[1-9]\d* changes? of Music applied to \.\/other\.$/m],
   ["npx azimuth kill az-2", /node-2 killed/],
   ["npx azimuth split 3 --at a", /begins at a000000000000000/],
+  ["npx azimuth cut us-west-2", /^us-west-2 +cut off/m],
   ["npm run reset", /Deleted .*data/],
   ["npm run sim", /ok/i],
 ];

@@ -4,7 +4,9 @@
 import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
+import { membersIn } from "@azimuth/operator/regions/region-sources.ts";
 import type { FaultSources } from "@azimuth/operator/send-fault.ts";
+import { splitQualifiedName } from "@azimuth/regions/region-names.ts";
 import type { NodeTrace, NodeTraceQuery, RouterTrace, TracedWrite, WritesQuery } from "./admin-api.ts";
 import { explainRequest } from "./explain/explain-request.ts";
 import { collectFaultPeriods } from "./fault-periods.ts";
@@ -38,16 +40,18 @@ export async function collectTrace(fetchJson: FetchJson, sources: FaultSources, 
     return failure(404, `The request ${requestId} was not found: ${why}.`);
   }
   const { began, ended } = router.request;
+  const routerName = sources.routers[replies.indexOf(router)]?.name ?? "";
+  const members = membersIn(sources, splitQualifiedName(routerName).region).nodes;
   const period = { from: began - eventMarginMs, to: ended + eventMarginMs };
   const partitions = [...new Set(router.spans.flatMap(({ attributes }) => attributes["partition"] ?? []))].map(Number);
   const query: NodeTraceQuery = { requestId: router.request.requestId, partitions, ...period };
   const [found, { periods: faults, problems }] = await Promise.all([
-    Promise.all((partitions.length === 0 ? [] : sources.nodes).map(async (node) =>
+    Promise.all((partitions.length === 0 ? [] : members).map(async (node) =>
       [node.name, await ask<NodeTrace>(node, "/trace", query) ?? undefined] as const)),
     collectFaultPeriods(fetchJson, sources),
   ]);
   const nodes = new Map(found);
-  const responding = sources.nodes.filter(({ name }) => nodes.get(name) !== undefined);
+  const responding = members.filter(({ name }) => nodes.get(name) !== undefined);
   const staleRead = await findStaleRead(ask, responding, { nodes, began });
   return { status: 200, body: explainRequest({ router, nodes, faults, staleRead, problems }) };
 }

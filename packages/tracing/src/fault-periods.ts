@@ -6,6 +6,7 @@ import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
 import { askAgents } from "@azimuth/operator/ask-agents.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { listAt } from "@azimuth/operator/json-fields.ts";
+import { processesIn } from "@azimuth/operator/regions/fault-targets.ts";
 import type { FaultSources } from "@azimuth/operator/send-fault.ts";
 
 /** The time during which one process had a fault, in milliseconds since 1970. */
@@ -27,12 +28,13 @@ export async function collectFaultPeriods(
   const ended = await askAgents(fetchJson, sources, { method: "GET", path: "/faults/ended" });
   const faults = [...active.replies, ...ended.replies]
     .flatMap((reply) => listAt(reply, "faults") as readonly (CurrentFault | EndedFault)[]);
-  const members = [...sources.nodes, ...sources.routers];
+  const members = processesIn(sources);
   const periods = faults.flatMap((listed) => {
     const { fault, processes, since } = listed;
     const from = "from" in fault ? fault.from : undefined;
     const peers = !isNetworkFault(fault.kind) ? undefined : members
       .filter(({ name, zone }) => !processes.includes(name) && zone !== fault.target)
+      .filter(({ region }) => region !== fault.target)
       .filter(({ name, zone }) => from === undefined || from === name || from === zone).map(({ name }) => name);
     const until = "ended" in listed ? listed.ended : null;
     return processes.map((name) => ({ fault, process: name, peers, since, until }));

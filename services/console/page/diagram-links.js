@@ -6,10 +6,10 @@ import { linkAround, linkBetween } from "./geometry.js";
 import { icon } from "./icon.js";
 import { routersName } from "./topology.js";
 
-/** @typedef {import("./picture.js").Picture} Picture */
+/** @typedef {import("./picture.js").RegionPicture} Picture */
 /** @typedef {import("./topology.js").Link} Link */
 
-const iconByState = /** @type {const} */ ({ up: "cut", cut: "cut", impaired: "warning", down: "down" });
+export const iconByState = /** @type {const} */ ({ up: "cut", cut: "cut", impaired: "warning", down: "down" });
 
 /** @param {readonly Link[]} links @param {Picture} picture */
 export function drawLinks(links, { zones, routers, leadingZones, writingZones, isBusy }) {
@@ -35,9 +35,13 @@ export function drawLinks(links, { zones, routers, leadingZones, writingZones, i
   patch(byId("link-buttons"), ...placed.map(({ link, middle }) => linkButton(link, middle)));
 }
 
-/** Returns an element's edges, relative to the diagram. @param {Element} box */
-function boxOf(box) {
-  const origin = byId("diagram").getBoundingClientRect();
+function boxOf(/** @type {Element} */ box) {
+  return boxIn(byId("diagram"), box);
+}
+
+/** Returns an element's edges, relative to a diagram. @param {Element} diagram @param {Element} box */
+export function boxIn(diagram, box) {
+  const origin = diagram.getBoundingClientRect();
   const { left, top, width, height } = box.getBoundingClientRect();
   const [x, y] = [left - origin.left, top - origin.top];
   return { left: x, right: x + width, top: y, bottom: y + height };
@@ -52,17 +56,17 @@ function fromRouters(from, to, /** @type {number} */ fraction) {
 }
 
 /** @param {Box} left @param {Box} right */
-function sideBySide(left, right) {
+export function sideBySide(left, right) {
   const y = (Math.max(left.top, right.top) + Math.min(left.bottom, right.bottom)) / 2;
   return linkBetween({ x: left.right, y }, { x: right.left, y }, "x");
 }
 
-function bottomOf(/** @type {Box} */ { left, right, bottom }) {
+export function bottomOf(/** @type {Box} */ { left, right, bottom }) {
   return { x: (left + right) / 2, y: bottom };
 }
 
 /** @param {{ path: string, isFlowing: boolean, isReversed?: boolean }} shape @param {Link["state"]} state */
-function line({ path, isFlowing, isReversed }, state) {
+export function line({ path, isFlowing, isReversed }, state) {
   const hasFlow = isFlowing && (state === "up" || state === "impaired");
   return element("g", { class: `link-${state}` },
     element("path", { class: "wire", d: path }),

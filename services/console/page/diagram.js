@@ -9,7 +9,7 @@ import { actionButton, openTarget, possibleActions } from "./target-dialog.js";
 import { linksOf, ownFaults, processState, zoneState } from "./topology.js";
 import { msText } from "./words.js";
 
-/** @typedef {import("./picture.js").Picture} Picture */
+/** @typedef {import("./picture.js").RegionPicture} Picture */
 
 /** @param {Picture} picture */
 export function drawDiagram(picture) {
@@ -48,7 +48,8 @@ function zoneBox({ name, accent, members, cutOffFrom }, state, picture) {
   const isInjected = members.some(({ isCut }) => isCut) || picture.faults.some(({ fault }) => fault.kind === "cut");
   const kind = `zone ${state.replaceAll(" ", "-")} is-${markOf(state).severity}`;
   return element("article", { key: name, class: kind, accent, "aria-label": `Zone ${name}` },
-    element("div", { class: "zone-head" }, element("h3", {}, icon("zone"), name), stateLabel(state)),
+    element("div", { class: "zone-head" }, element("h3", {}, icon("zone"), withoutRegion(name)),
+      stateLabel(state)),
     element("div", { class: "buttons" },
       actionButton(power, name, possible),
       actionButton(possible.has("heal") ? "heal" : "cut", name, possible),
@@ -72,7 +73,8 @@ function processBox(one, { zones, faults, partitionCount }) {
     key: one.name, type: "button", class: `process is-${severity}`, "aria-haspopup": "dialog",
     onclick: () => openTarget(one.name),
   },
-    element("strong", {}, icon(isNode ? "node" : one.kind === "request-router" ? "router" : "client"), one.name),
+    element("strong", {}, icon(isNode ? "node" : one.kind === "request-router" ? "router" : "client"),
+      withoutRegion(one.name)),
     isNode && state === "running" ? null : stateLabel(state),
     isNode && (state === "running" || one.leading > 0) ? leaders(one.leading, partitionCount) : null,
     ...own.map(({ id, fault, sentence }) => element("span", { key: id, class: "note warn", title: sentence },
@@ -85,4 +87,9 @@ function leaders(/** @type {number} */ count, /** @type {number} */ total) {
   const style = { "--share": `${Math.round((100 * count) / Math.max(1, total))}%` };
   return element("span", { class: count === 0 ? "leaders no-leader" : "leaders", style },
     icon("leader"), `leads ${count}`);
+}
+
+/** The diagram's title names the region, so its boxes leave it out. */
+function withoutRegion(/** @type {string} */ name) {
+  return name.slice(name.indexOf("/") + 1);
 }

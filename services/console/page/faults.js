@@ -78,7 +78,15 @@ function inputOf(picture, kind, { name, parameter, target }) {
 }
 
 /** @param {Picture} picture @param {Kind} kind @returns {string[]} */
-function targetsOf({ zones, processes, tables }, { eligible }) {
+function targetsOf(picture, kind) {
+  const regions = picture.regions.map(({ name }) => name);
+  if (kind.category === "Replication") return regions;
+  const further = picture.regions.slice(1).flatMap((one) => targetsInRegion({ ...one.picture, tables: [] }, kind));
+  return [...targetsInRegion(picture, kind), ...regions, ...further];
+}
+
+/** @param {import("./picture.js").RegionPicture} picture @param {Kind} kind @returns {string[]} */
+function targetsInRegion({ zones, processes, tables }, { eligible }) {
   const routers = eligible === "any" || eligible.includes("request-router")
     ? processes.filter((one) => one.kind === "request-router").map((one) => one.name) : [];
   if (eligible !== "any" && !eligible.includes("storage-node")) return routers;

@@ -6,6 +6,7 @@
 export const icons = {
   client: "M5 5h14v10H5zM2 19h20",
   router: "M2 12h7l6-7h6M9 12l6 7h6M9 12h12M19 3l2 2-2 2M19 10l2 2-2 2M19 17l2 2-2 2",
+  region: "M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0M3 12h18M12 3a13 13 0 0 1 0 18a13 13 0 0 1 0-18",
   zone: "M4 21V4h11v17M15 10h5v11M2 21h20M8 8h3M8 12h3M8 16h3",
   node: "M4 6a8 3 0 0 0 16 0a8 3 0 0 0-16 0v12a8 3 0 0 0 16 0V6M4 12a8 3 0 0 0 16 0",
   leader: "M4 18L3 8l5 4 4-7 4 7 5-4-1 10z",

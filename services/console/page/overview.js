@@ -5,6 +5,7 @@ import { byId, patch } from "./dom.js";
 import { drillPart } from "./drill.js";
 import { eventList } from "./events.js";
 import { currentFaults } from "./faults.js";
+import { drawRegions } from "./regions.js";
 import { linkTo } from "./route.js";
 import { openTarget, updateTarget } from "./target-dialog.js";
 import { Timeline } from "./timeline.js";
@@ -22,6 +23,7 @@ export function drawOverview(picture, { offer, faultKinds }) {
   updateTarget(picture, faultKinds);
   byId("inject").onclick = () => openTarget("");
   byId("heal-all").onclick = () => act("heal", {}, "Heal all");
-  drawDiagram(picture);
+  const drawDiagrams = () => drawDiagram(drawRegions(picture, drawDiagrams));
+  drawDiagrams();
   timeline.draw(picture);
 }

@@ -8,6 +8,7 @@ import { plural } from "./words.js";
 /** @typedef {import("@azimuth/operator/cluster-status.ts").PartitionView} PartitionView */
 /** @typedef {import("@azimuth/operator/cluster-status.ts").NodeView} NodeView */
 /** @typedef {ReturnType<typeof pictureOf>} Picture */
+/** @typedef {ReturnType<typeof regionPictureOf>} RegionPicture */
 /** @typedef {"good" | "warn" | "bad"} Severity */
 /** @typedef {PartitionView & { index: string | null, accent: string }} ShownPartition */
 /**
@@ -23,10 +24,37 @@ const startMsMax = 60_000;
 const controlName = "control plane";
 
 /**
+ * Returns the picture of the first region, with `regions` and `links` if there are several.
  * @param {ClusterNow} now
  * @param {ClusterStatus} [earlier] the status of the previous poll
  */
-export function pictureOf({ status, faults, seenFaults, events, traffic, drill }, earlier) {
+export function pictureOf(now, earlier) {
+  const { status } = now;
+  const regions = (status.regions ?? []).map((region, at) => {
+    const picture = regionPictureOf({ ...now, status: { ...status, ...region } }, earlier?.regions?.[at]);
+    return { ...region, picture, members: [...picture.zones.flatMap(({ members }) => members), ...picture.routers] };
+  });
+  const first = regions[0]?.picture ?? regionPictureOf(now, earlier);
+  const summary = regions.length === 0 ? first.summary : summaryOfRegions(regions, status.links);
+  return { ...first, endpoint: status.endpoint, summary, regions, links: status.links ?? [] };
+}
+
+/**
+ * @param {readonly { name: string, state: string, picture: RegionPicture }[]} regions
+ * @param {NonNullable<ClusterStatus["links"]>} links
+ * @returns {{ text: string, severity: Severity }}
+ */
+function summaryOfRegions(regions, links) {
+  const failing = regions.filter(({ state }) => state !== "up").map(({ name, state }) => `${name} is ${state}`);
+  const faulty = links.filter(({ state }) => state === "cut" || state === "impaired").length;
+  const up = `${regions.length - failing.length} of ${regions.length} regions are up`;
+  const parts = [up, ...failing, ...(faulty === 0 ? [] : [`faults affect ${plural(faulty, "link")}`])];
+  const isBad = regions.some(({ picture }) => picture.summary.severity === "bad");
+  return { text: `${parts.join("; ")}.`, severity: isBad ? "bad" : parts.length > 1 ? "warn" : "good" };
+}
+
+/** @param {ClusterNow} now @param {Pick<ClusterStatus, "partitions">} [earlier] */
+function regionPictureOf({ status, faults, seenFaults, events, traffic, drill }, earlier) {
   const accents = new Map(status.zones.map((zone, index) => [zone.name, zoneColour(index)]));
   const accentByNode = new Map(status.nodes.map(({ name, zone }) => [name, accents.get(zone) ?? noAccent]));
   /** @param {string | null} node */

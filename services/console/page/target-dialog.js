@@ -1,4 +1,4 @@
-// The dialog of a zone or a process in the diagram: its facts, the buttons that stop and start it, and the form for
+// The dialog of a region, a zone or a process: its facts, the buttons that stop and start it, and the form for
 // every other fault. Without a target it has only the form. It closes before it acts, so that the effect is visible.
 import { act } from "./actions.js";
 import { byId, element, patch } from "./dom.js";
@@ -66,13 +66,16 @@ export function actionButton(action, target, possible) {
 
 function draw() {
   const { picture, target } = state;
-  const zone = picture.zones.find(({ name }) => name === target);
-  const process = [...picture.zones.flatMap(({ members }) => members), ...picture.processes]
+  const region = picture.regions.find(({ name }) => name === target);
+  const local = picture.regions.find(({ name }) => target.startsWith(`${name}/`))?.picture ?? picture;
+  const zone = local.zones.find(({ name }) => name === target);
+  const process = [...local.zones.flatMap(({ members }) => members), ...local.processes]
     .find(({ name }) => name === target);
-  const members = zone?.members ?? (process === undefined ? [] : [process]);
-  const shown = zone === undefined ? process && processState(process, picture.zones)
-    : zoneState(zone, linksOf(picture));
-  const kinds = state.kinds.filter(({ eligible }) =>
+  const members = region?.members ?? zone?.members ?? (process === undefined ? [] : [process]);
+  const shown = region?.state ??
+    (zone === undefined ? process && processState(process, local.zones) : zoneState(zone, linksOf(local)));
+  const hasRegions = region !== undefined || (target === "" && picture.regions.length > 0);
+  const kinds = state.kinds.filter(({ category }) => hasRegions || category !== "Replication").filter(({ eligible }) =>
     members.length === 0 || eligible === "any" || members.some(({ kind }) => eligible.some((one) => one === kind)));
   const chosen = kinds.some(({ name }) => name === state.kind) ? state.kind : kinds[0]?.name;
   // The console serves this page, so it could not be restarted from here.

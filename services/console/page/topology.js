@@ -1,7 +1,7 @@
 // The links of the cluster diagram and their states, derived from the processes' reports and the active faults. The
 // diagram has one link between each two zones, and one from the routers to each zone. Nothing here changes the page.
 
-/** @typedef {import("./picture.js").Picture} Picture */
+/** @typedef {import("./picture.js").RegionPicture} Picture */
 /** @typedef {Picture["processes"][number]} Process */
 /** @typedef {{ name: string, members: readonly Process[] }} Side */
 /**

@@ -1,6 +1,7 @@
 // The console: the web page for operators, and its JSON API. A drill is a chaos experiment: a load, a schedule of
 // faults, and assertions that give a verdict.
 //   GET  /, /health, /metrics
+//   GET  /metrics/all  the metrics of all nodes and routers, in every region
 //   GET  /lab/         the lab, a simulated cluster in the browser that has nothing to do with this one
 //   GET  /api/now      a ClusterNow: status, faults, traffic and events from one poll, as the page shows them
 //   GET  /api/history  a ClusterHistory: the faults, the events and the last hour of traffic
@@ -34,6 +35,7 @@ import {
   listCopies, requestNodeAction, type NodeSources, type NodeActionBody,
 } from "@azimuth/operator/node-actions.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
+import { collectMetrics } from "./cluster-metrics.ts";
 import { ClusterWatch } from "./cluster-watch.ts";
 import { createControlApi } from "./control/control-api.ts";
 import { DrillManager, type DrillManagerDeps } from "./drill-manager.ts";
@@ -132,8 +134,8 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): Console
     "/api/drills/report": () => drills.report(),
     "/api/drills/runs": () => ({ status: 200, body: { runs: drills.archive.drills } }),
     "/health": () => ({ status: 200, body: { status: "ok" } }),
-    "/metrics": async () =>
-      ({ status: 200, body: await deps.metrics(), contentType: "text/plain; version=0.0.4; charset=utf-8" }),
+    "/metrics": async () => metricsReply(await deps.metrics()),
+    "/metrics/all": async () => metricsReply(await collectMetrics(deps.fetchJson, config)),
   };
 
   const lab = deps.labFiles && createLabRoute(deps.labFiles, contentTypes);
@@ -182,6 +184,10 @@ async function serveRecords(fetchJson: FetchJson, sources: RecordSources, body: 
   if (typeof after !== "object" || after === null) return failure(400, 'Expected { "after": { "router-1": 17 } }.');
   const records = await collectRequests(fetchJson, sources, after as Readonly<Record<string, number>>);
   return { status: 200, body: { records } };
+}
+
+function metricsReply(body: string): HttpReply {
+  return { status: 200, body, contentType: "text/plain; version=0.0.4; charset=utf-8" };
 }
 
 function ownOf<Value>(record: Readonly<Record<string, Value>>, name: string): Value | undefined {

@@ -27,9 +27,9 @@ function scripted(responsesByOperation: Readonly<Record<string, object[]>>) {
 
 test("a snapshot stops reading as soon as it exceeds its limit", async () => {
   const { sent, database } = scripted({
-    ListTables: [{ TableNames: ["Endless"] }], DescribeTable: [{ Table }], Scan: [{ Items: [item], LastEvaluatedKey: item }],
+    DescribeTable: [{ Table }], Scan: [{ Items: [item], LastEvaluatedKey: item }],
   });
-  await assert.rejects(saveTables(database, 250), { status: 413, message: /may hold 64 MB/ });
+  await assert.rejects(saveTables(database, ["Endless"], 250), { status: 413, message: /may hold 64 MB/ });
   assert.equal(sent.filter((operation) => operation === "Scan").length, 3);
 });
 

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { brotliDecompressSync } from "node:zlib";
+import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { root } from "../../../scripts/source-files.ts";
 import { tryFor } from "../../try-for.ts";
 import { Checkout } from "./checkout.ts";
@@ -18,7 +19,8 @@ writeInputFiles(folder);
 const recorded = (name: string) => JSON.parse(readFileSync(join(folder, `${name}.json`), "utf8"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-for (const [data, flags] of [["plain", ""], ["encrypted", "--key-file cluster.key"]] as const) {
+// The encrypted directory becomes the first of two regions.
+for (const [data, flags] of [["plain", ""], ["encrypted", "--key-file cluster.key --regions us-east-1,us-west-2"]] as const) {
   test(`the streams, archives, users and services of a6441abb open whole (${data})`, async (t) => {
     const checkout = new Checkout(root, folder, data);
     t.after(() => checkout.stop());
@@ -29,6 +31,9 @@ for (const [data, flags] of [["plain", ""], ["encrypted", "--key-file cluster.ke
     assert.equal(seen.changes.length, 5);
     await tryFor(60_000, async () => assert.deepEqual(await readContent(options, handles), seen));
     assert.deepEqual(await restoreArchives(options, handles), { backup: ["a new", "b new", "c new"], time: ["a paid", "b new", "c new"] });
+    if (data === "plain") return;
+    const further = new DynamoDB({ ...options, region: "us-west-2" });
+    assert.deepEqual((await further.listTables().finally(() => further.destroy())).TableNames, []);
   });
 }
 

@@ -90,7 +90,8 @@ function faultCommand(entry: CatalogEntry, prefix: string): CommandDefinition<Pr
     details: [...rest, impact].join(" "),
     arguments: target === undefined ? [] : [{
       ...targetArgument, ...(target.required ? {} : { optional: true }),
-      description: `A process (node-2, router-1), a zone (az-2) or "leader of TABLE"${everywhere}`,
+      description: entry.category === "Replication" ? `A region${everywhere}`
+        : `A process (node-2, router-1), a zone (az-2), a region or "leader of TABLE"${everywhere}`,
     }],
     flags: {
       ...Object.fromEntries(flagParameters(entry).map(([key, parameter]) => [kebabCase(key), flagOf(parameter)])),

@@ -1,7 +1,7 @@
 // Runs `azimuth logs`: merges the log files of the local cluster's processes by time. A restarted process appends to
 // the same file, so following the files also follows across restarts.
 import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { setImmediate as yieldToEvents, setTimeout as wait } from "node:timers/promises";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -99,11 +99,14 @@ async function printLogs(
 /** Returns the name of each process that has a log, followed by its zone if it has one. */
 function listProcesses(directory: string): readonly (readonly [name: string, ...zone: string[]])[] {
   const folder = join(directory, "logs");
-  const specs = readLocalCluster(directory)?.processes ?? [];
-  return (existsSync(folder) ? readdirSync(folder) : []).filter((file) => file.endsWith(".log")).sort().map((file) => {
-    const name = file.slice(0, -".log".length);
-    const zone = specs.find((spec) => spec.name === name)?.zone;
-    return zone ? [name, zone] : [name];
+  const { processes = [], regionAgents = [] } = readLocalCluster(directory) ?? {};
+  const specs = [...processes, ...regionAgents.flatMap((agent) => agent.processes)];
+  // The logs of a further region are in a folder of its name.
+  const files = existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: "utf8" }) : [];
+  return files.filter((file) => file.endsWith(".log")).sort().map((file) => {
+    const name = file.slice(0, -".log".length).replaceAll(sep, "/");
+    const spec = specs.find((each) => each.name === name);
+    return [name, ...[spec?.zone, spec?.region].filter((place) => typeof place === "string")];
   });
 }
 

@@ -6,8 +6,8 @@ import type { ActiveFault, DataMethods, RequestFaultMethods } from "../library/c
 import type { Cluster, Finding, VerdictOptions } from "../start-cluster.ts";
 
 /** The cluster of a test file. After each test its faults are ended and its writes are undone. */
-export interface TestCluster
-  extends Pick<Cluster, "endpoint" | "region" | "credentials" | "clientOptions">, DataMethods, RequestFaultMethods {
+export interface TestCluster extends DataMethods, RequestFaultMethods,
+  Pick<Cluster, "endpoint" | "region" | "regions" | "credentials" | "clientOptions"> {
   /** The URL of the control API and the web console; undefined during fault search (see `explore`). */
   readonly controlUrl: string | undefined;
   /** Kills a zone ("az-2"), a process ("node-1") or "leader of Orders", as a power loss would. */

@@ -5,6 +5,7 @@ import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
 import { clusterEnvironment } from "../launcher/cluster-environment.ts";
 import { controlClient, type CallControl } from "../library/control-client.ts";
 import { activeFault, dataMethods, requestFaultMethods } from "../library/control-methods.ts";
+import { clientOptionsByRegion, type ClusterFacts } from "../library/keeper.ts";
 import type { StartClusterOptions } from "../start-cluster.ts";
 import { assertVerdict } from "./assert-verdict.ts";
 import { isolateTests } from "./isolate-tests.ts";
@@ -13,10 +14,16 @@ import type { TestRunner } from "./test-runner.ts";
 import type { TestCluster } from "./testing-types.ts";
 import { clusterOfWorker } from "./worker-cluster.ts";
 
-type Address = Pick<TestCluster, "endpoint" | "region" | "credentials" | "controlUrl">;
+type Address = Pick<TestCluster, "endpoint" | "region" | "credentials" | "controlUrl"> &
+  Pick<ClusterFacts, "regions">;
 
 export function useCluster(runner: TestRunner, options: StartClusterOptions = {}): TestCluster {
-  const explore: TestCluster["explore"] = (name, body, searchOptions) => searchTest(runner, name, body, searchOptions);
+  const explore: TestCluster["explore"] = (name, body, searchOptions) => {
+    if (options.regions !== undefined) {
+      throw new Error("Fault search has only one region: use it in a test file whose cluster has no `regions`.");
+    }
+    searchTest(runner, name, body, searchOptions);
+  };
   if (isUnderSearch()) {
     const refuse = (): Promise<never> => Promise.reject(
       new Error("During fault search a test cannot inject faults, or use verdicts, snapshots or the request log."));
@@ -38,6 +45,7 @@ function methodsOf(address: Address, call: CallControl): Omit<TestCluster, "requ
     activeFault(call, (await call<FaultsReply>("/api/faults", spec)).faults);
   return {
     endpoint, region, credentials, controlUrl, clientOptions: { endpoint, region, credentials },
+    regions: clientOptionsByRegion(address),
     ...dataMethods(call), ...requestFaultMethods(fault), fault,
     kill: (target, options) => fault({ ...options, kind: "kill", target }),
     pause: (target, options) => fault({ ...options, kind: "pause", target }),

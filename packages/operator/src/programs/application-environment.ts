@@ -26,7 +26,7 @@ export function applicationEnvironment(
   return {
     // Python buffers output to a pipe, and the buffer is lost when the process is killed.
     PYTHONUNBUFFERED: "1",
-    ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !conflictingVariables.includes(name))),
+    ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !isConflicting(name))),
     ...endpointVariables(endpoint),
     ...regionVariables(regions),
     AWS_ACCESS_KEY_ID: credentials.accessKeyId,
@@ -37,4 +37,9 @@ export function applicationEnvironment(
     NO_PROXY: withHost("NO_PROXY"),
     no_proxy: withHost("no_proxy"),
   };
+}
+
+/** The regions of another cluster, from `azimuth env`, would send the application there. */
+function isConflicting(name: string): boolean {
+  return conflictingVariables.includes(name) || /^AZIMUTH_(REGIONS$|ENDPOINT_[A-Z_]+_\d+$)/.test(name);
 }

@@ -1,7 +1,8 @@
 // Derives the state of each region, and of the links between them, from what the processes report.
+import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ClusterStatus, LinkView, RegionDetails, RegionView } from "../cluster-status.ts";
 import type { FetchJson } from "../http.ts";
-import { listAt } from "../json-fields.ts";
+import { listAt, stringAt } from "../json-fields.ts";
 import type { Member } from "../members.ts";
 import type { ReplicationBacklog } from "../replication-report.ts";
 
@@ -20,14 +21,20 @@ export interface RegionResponses extends Omit<RegionView, "state"> {
 
 const backlogTimeoutMs = 1_500;
 
-/** Asks one of a region's routers for the backlogs, if its status shows a global table. */
+/** Asks one of a region's routers for the backlogs. Those that it does not report are returned as incomplete. */
 export async function collectBacklogs(
   fetchJson: FetchJson, routers: readonly { readonly member: Member; readonly body: unknown }[],
 ): Promise<readonly ReplicationBacklog[]> {
-  const router = routers.find(({ body }) => listAt(body, "tables").some((table) => "global" in (table as object)));
-  if (router === undefined) return [];
-  const reply = await fetchJson(`http://${router.member.http}/replication`, { timeoutMs: backlogTimeoutMs });
-  return reply.kind === "reply" ? listAt(reply.body, "backlogs") as readonly ReplicationBacklog[] : [];
+  const router = routers.find(({ body }) => body !== undefined);
+  const tables = listAt(router?.body, "tables") as readonly TableDefinition[];
+  const paths = tables.flatMap(({ name: table, global }) => (global?.consistency !== "EVENTUAL" ? []
+    : global.replicas.filter(({ region }) => region !== stringAt(router?.body, "region"))
+      .map(({ region: destination }) => ({ table, destination }))));
+  if (paths.length === 0) return [];
+  const reply = await fetchJson(`http://${router?.member.http}/replication`, { timeoutMs: backlogTimeoutMs });
+  if (reply.kind === "reply" && reply.status === 200) return listAt(reply.body, "backlogs") as ReplicationBacklog[];
+  const unknown = { unsent: 0, oldestAgeMs: 0, isCopying: false, isComplete: false, arrivedThrough: null };
+  return paths.map((path) => ({ ...path, ...unknown }));
 }
 
 export function regionViews(responses: readonly RegionResponses[]): Required<Pick<ClusterStatus, "regions" | "links">> {

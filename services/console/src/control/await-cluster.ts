@@ -3,7 +3,7 @@
 // previous test's items.
 import { sleep } from "@azimuth/drills/sleep.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import type { ClusterStatus, RegionDetails } from "@azimuth/operator/cluster-status.ts";
 import { collectRequests, type RecordSources } from "@azimuth/operator/collect-requests.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { ControlError } from "./control-error.ts";
@@ -21,6 +21,7 @@ const requestsMsMax = 6_000;
 const replicasMsMax = 3_000;
 /** An election takes about a second, if a quorum runs. */
 const electionMsMax = 3_000;
+const replicationMsMax = 30_000;
 const pauseMsMax = 25;
 
 /** Waits until every process runs and every partition has a leader. Throws if that takes a minute. */
@@ -31,14 +32,15 @@ export async function awaitService(deps: AwaitDeps, { routers, timeoutMs }: Reco
       deps.status(), ...routers.map(({ http }) => deps.fetchJson(`http://${http}/health`, { timeoutMs })),
     ]);
     const isHealthy = healths.every((health) => health.kind === "reply" && health.status === 200);
-    waitingFor = problemIn(status) ?? (isHealthy ? undefined : "a router does not reach two zones");
+    const problem = (status.regions ?? [status]).map(problemIn).find((each) => each !== undefined);
+    waitingFor = problem ?? (isHealthy ? undefined : "a router does not reach two zones");
     return waitingFor === undefined ? status : undefined;
   });
   if (served !== undefined) return served;
   throw new ControlError(503, `The cluster does not serve requests after ${serviceMsMax / 1000} s: ${waitingFor}.`);
 }
 
-function problemIn({ nodes, routers, partitions }: ClusterStatus): string | undefined {
+function problemIn({ nodes, routers, partitions }: RegionDetails): string | undefined {
   const down = [...nodes, ...routers].find(({ state }) => state !== "running");
   if (down !== undefined) return `${down.name} is ${down.state}`;
   const cutOff = [...nodes, ...routers].find(({ cutOffFrom }) => cutOffFrom.length > 0);
@@ -65,9 +67,12 @@ export async function awaitRequests({ clock, fetchJson }: AwaitDeps, sources: Re
  */
 export async function awaitReplicas({ clock, status }: AwaitDeps): Promise<void> {
   let isDelivered = false;
-  let commitByGroup: ReadonlyMap<number, number> | undefined;
+  let commitByGroup: ReadonlyMap<string, number> | undefined;
   await poll(clock, replicasMsMax, async () => {
-    const partitions = (await status()).partitions.filter(({ table }) => table !== null && !table.startsWith("$"));
+    const current = await status();
+    const partitions = (current.regions ?? [current])
+      .flatMap((region, at) => region.partitions.map((one) => ({ ...one, group: `${at}/${one.group}` })))
+      .filter(({ table }) => table !== null && !table.startsWith("$"));
     // Nodes respond at different times, so only the next status is sure to have the last commit of each index.
     const hasIndexes = partitions.some(({ table }) => table?.includes("/"));
     if (hasIndexes && !isDelivered) {
@@ -78,6 +83,21 @@ export async function awaitReplicas({ clock, status }: AwaitDeps): Promise<void>
     return partitions.every(({ group, replicas }) =>
       replicas.every(({ applied }) => applied >= (goals.get(group) ?? 0))) || undefined;
   });
+}
+
+/** Waits until the eventually consistent global tables have no unsent changes. Throws if a fault prevents that. */
+export async function awaitReplication({ clock, status }: AwaitDeps): Promise<void> {
+  let problem: string | undefined;
+  const isDone = await poll(clock, replicationMsMax, async () => {
+    const { regions = [], links = [] } = await status();
+    [problem] = regions.flatMap(({ name, state, backlogs }) => (state === "down" ? `${name} is down` : backlogs
+      .filter(({ unsent, isCopying, isComplete }) => unsent > 0 || isCopying || !isComplete)
+      .map(({ table, destination }) => `changes of ${table} in ${name} have not reached ${destination}`)));
+    if (problem === undefined) return true;
+    return links.some(({ state }) => state === "cut" || state === "down") ? false : undefined;
+  });
+  if (isDone === true) return;
+  throw new ControlError(503, `The regions may differ, because ${problem}: heal the faults first.`);
 }
 
 /** Waits briefly until these tables have leaders, which they lack just after CreateTable and during a failover. */

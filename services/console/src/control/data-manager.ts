@@ -1,15 +1,16 @@
 // Serves the control API's reset and snapshots, with which tests undo their writes, one request at a time. Snapshots
 // are kept in this process's memory.
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
-import type { Database } from "@azimuth/operator/data/database.ts";
+import { regionNamesOf } from "@azimuth/operator/regions/region-sources.ts";
 import { endFaults, type FaultSources, type HealedReply } from "@azimuth/operator/send-fault.ts";
 import type { DrillManager } from "../drill-manager.ts";
 import { awaitReplicas, awaitRequests, awaitService } from "./await-cluster.ts";
+import { ClusterData, type SavedData } from "./cluster-data.ts";
 import { ControlError } from "./control-error.ts";
 import type { Observations, ObservationsDeps } from "./observations.ts";
 import { openDatabase } from "./open-database.ts";
 import { readMembers, readOptionalText, readText } from "./read-members.ts";
-import { dropTables, emptyTables, restoreTables, saveTables, snapshotBytesMax, type SavedTable } from "./table-data.ts";
+import { snapshotBytesMax } from "./table-data.ts";
 
 export interface DataManagerDeps extends ObservationsDeps {
   readonly drills: DrillManager;
@@ -36,7 +37,7 @@ export interface SnapshotSummary {
 
 interface Snapshot {
   readonly summary: SnapshotSummary;
-  readonly tables: readonly SavedTable[];
+  readonly saved: SavedData;
 }
 
 const snapshotsMax = 100;
@@ -65,11 +66,11 @@ export class DataManager {
       if (healed.problems.length > 0) throw new ControlError(502, healed.problems.join(" "));
       const faults = healed.faults.map(({ id }) => id);
       const [status] = await Promise.all([awaitService(deps, sources), awaitRequests(deps, sources)]);
-      const database = await this.#open(status);
+      const data = await this.#open(status);
       // The control plane serves this only after its leader has confirmed a quorum.
-      const tables = await database.listTables();
-      if (action === "drop") await dropTables(database, tables);
-      const items = action === "empty" ? await emptyTables(database, tables) : 0;
+      const tables = await data.listTables();
+      if (action === "drop") await data.drop();
+      const items = action === "empty" ? await data.empty() : 0;
       if (action !== "drop" && tables.length > 0) await awaitReplicas(deps);
       return { tables: action === "keep" ? [] : tables, items, faults };
     });
@@ -88,21 +89,23 @@ export class DataManager {
       if (others.length >= snapshotsMax) {
         throw new ControlError(409, `There are ${snapshotsMax} snapshots already: delete one first.`);
       }
-      const tables = await saveTables(await this.#open(), snapshotBytesMax - sum(others.map(({ bytes }) => bytes)));
+      const saved = await (await this.#open()).save(snapshotBytesMax - sum(others.map(({ bytes }) => bytes)));
+      const tables = [...saved.byRegion.values(), saved.globals].flat();
       const summary = {
-        name, createdAt: this.#deps.clock.wallNow(), tables: tables.map(({ settings }) => settings.name),
+        name, createdAt: this.#deps.clock.wallNow(),
+        tables: [...new Set(tables.map(({ settings }) => settings.name))].toSorted(),
         items: sum(tables.map(({ items }) => items.size)), bytes: sum(tables.map(({ bytes }) => bytes)),
       };
-      this.#snapshotByName.set(name, { summary, tables });
+      this.#snapshotByName.set(name, { summary, saved });
       return summary;
     });
   }
 
   restoreSnapshot(body: unknown): Promise<SnapshotSummary> {
     return this.#enqueue(async () => {
-      const { summary, tables } = this.#find(body);
-      const [database] = await Promise.all([this.#open(), awaitRequests(this.#deps, this.#sources)]);
-      await restoreTables(database, tables);
+      const { summary, saved } = this.#find(body);
+      const [data] = await Promise.all([this.#open(), awaitRequests(this.#deps, this.#sources)]);
+      await data.restore(saved);
       await awaitReplicas(this.#deps);
       return summary;
     });
@@ -128,10 +131,13 @@ export class DataManager {
     }
   }
 
-  async #open(status?: ClusterStatus): Promise<Database> {
+  async #open(status?: ClusterStatus): Promise<ClusterData> {
     const service = await this.#deps.access.open(status);
     if (typeof service === "string") throw new ControlError(503, service);
-    return openDatabase(this.#deps, service);
+    const regions = this.#sources.regions === undefined ? [service.region] : regionNamesOf(this.#sources);
+    const open = (region: string) =>
+      openDatabase(this.#deps, region === service.region ? service : { ...service, region });
+    return new ClusterData(this.#deps, new Map(regions.map((region) => [region, open(region)])));
   }
 
   #enqueue<Result>(task: () => Promise<Result>): Promise<Result> {

@@ -1,4 +1,4 @@
-// Empties, drops, saves and restores all tables, with ordinary requests. The writes are therefore replicated, indexed
+// Empties, drops, saves and restores tables of one region, with ordinary requests. The writes are replicated, indexed
 // and written to streams like an application's. None of this is atomic: the application should be idle meanwhile.
 import { writesBetween, type Database, type Items } from "@azimuth/operator/data/database.ts";
 import { canonical, keyOf } from "@azimuth/operator/data/item.ts";
@@ -37,10 +37,12 @@ export function dropTables(database: Database, names: readonly string[]): Promis
 }
 
 /** Throws as soon as the items exceed `bytesLeft`. */
-export async function saveTables(database: Database, bytesLeft: number): Promise<readonly SavedTable[]> {
+export async function saveTables(
+  database: Database, names: readonly string[], bytesLeft: number,
+): Promise<readonly SavedTable[]> {
   const saved: SavedTable[] = [];
   let total = 0;
-  await forEachTable(await database.listTables(), async (name) => {
+  await forEachTable(names, async (name) => {
     const settings = await readSettings(database, name);
     if (settings === undefined) return;
     const items: Items = new Map();
@@ -61,9 +63,10 @@ export async function saveTables(database: Database, bytesLeft: number): Promise
 }
 
 /** Deletes the tables that were not saved, recreates those whose settings differ, and writes the items that differ. */
-export async function restoreTables(database: Database, saved: readonly SavedTable[]): Promise<void> {
+export async function restoreTables(
+  database: Database, existing: readonly string[], saved: readonly SavedTable[],
+): Promise<void> {
   const savedByName = new Map(saved.map((table) => [table.settings.name, table]));
-  const existing = await database.listTables();
   await dropTables(database, existing.filter((name) => !savedByName.has(name)));
   await forEachTable(saved, async ({ settings, items }) => {
     const { name } = settings;

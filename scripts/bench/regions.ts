@@ -1,0 +1,66 @@
+// Measures the memory of three regions beside that of one, and what the gateway and a global table cost a put. The two
+// clusters run one after the other, because processes that run together share the pages of Node's code.
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { recordedPids } from "@azimuth/local-cluster/local-files.ts";
+import { sendOnce, type DynamoTarget } from "./dynamo-client.ts";
+import type { LoadResult } from "./load-generator.ts";
+import { pointTable, requestFor } from "./operations.ts";
+import { cpuMicroseconds, memoryMegabytes, untilReady } from "./processes.ts";
+import { startSystem, type System } from "./systems.ts";
+
+export interface RegionsBench {
+  readonly directory: string;
+  /** Sends puts for the length of one turn. */
+  load(system: System): Promise<LoadResult>;
+  say(sentence: string): void;
+}
+
+const regions = ["us-east-1", "us-east-2", "us-west-2"];
+const replicaMsMax = 300_000;
+
+export async function measureRegions({ directory: parent, load, say }: RegionsBench): Promise<void> {
+  const oneRegion = new Map<string, number>();
+  for (const count of [1, regions.length]) {
+    const directory = join(parent, `regions-${count}`);
+    mkdirSync(directory);
+    const system = await startSystem("azimuth", directory, count === 1 ? {} : { regions: regions.join(",") });
+    const pids = recordedPids(directory).map(({ pid }) => pid);
+    const report = (phase: string, comparedWith: string, more = ""): void => {
+      const megabytes = Math.round(pids.reduce((sum, pid) => sum + memoryMegabytes(pid), 0));
+      if (count === 1) oneRegion.set(phase, megabytes);
+      const factor = megabytes / (oneRegion.get(comparedWith) ?? NaN);
+      const ratio = count === 1 ? "" : ` (${factor.toFixed(2)} × one region)`;
+      say(`${count === 1 ? "1 region" : `${count} regions`}, ${phase}: ${megabytes} MB${ratio}${more}`);
+    };
+    const reportPuts = async (phase: string): Promise<void> => {
+      await load(system);
+      const before = cpuMicroseconds(pids);
+      const { operations, seconds, p50Ms } = await load(system);
+      const cpu = Math.round((cpuMicroseconds(pids) - before) / operations);
+      const perSecond = Math.round(operations / seconds);
+      report(phase, "after puts", `; ${perSecond} puts/s, p50 ${p50Ms.toFixed(1)} ms, ${cpu} µs CPU`);
+    };
+    try {
+      report("with its tables filled", "with its tables filled");
+      await reportPuts("after puts");
+      if (count === 1) continue;
+      for (const region of regions.slice(1)) await addReplica(system.target as DynamoTarget, region);
+      await reportPuts("after puts to a global table");
+    } finally {
+      await system.stop();
+    }
+  }
+}
+
+async function addReplica(target: DynamoTarget, RegionName: string): Promise<void> {
+  const TableName = pointTable;
+  await sendOnce(target, requestFor("UpdateTable", { TableName, ReplicaUpdates: [{ Create: { RegionName } }] }));
+  await untilReady(`the replica in ${RegionName}`, replicaMsMax, async () => {
+    const { Table } = await sendOnce(target, requestFor("DescribeTable", { TableName })) as {
+      Table: { TableStatus: string; Replicas?: { RegionName: string; ReplicaStatus: string }[] };
+    };
+    const replica = Table.Replicas?.find((each) => each.RegionName === RegionName);
+    return Table.TableStatus === "ACTIVE" && replica?.ReplicaStatus === "ACTIVE";
+  });
+}

@@ -23,6 +23,8 @@ export interface GlobalTablesDeps {
   readonly controlClient: ControlClient;
   /** The dispatcher below admission control: its requests are not metered or throttled in the router. */
   readonly dispatcher: Dispatcher;
+  /** The same through admission control, for writes from other regions, which consume the table's capacity. */
+  readonly meteredDispatcher: Dispatcher;
   readonly syncMap: SyncMap;
   refreshMap(done: () => void): void;
   /** Returns the ARN of a KMS key or alias; undefined if the account has no keys. Throws if a table cannot use it. */

@@ -5,20 +5,19 @@ import type { Lifecycle } from "@azimuth/aws-protocol/lifecycle.ts";
 import type { EventualDeps } from "./eventual/eventual-deps.ts";
 import { EventualReplication } from "./eventual/eventual-replication.ts";
 import { Membership } from "./membership/membership.ts";
+import { StrongTables } from "./strong/strong-tables.ts";
 
 export interface GlobalTables {
   /** The parts, which the router starts and stops with its own. */
   readonly parts: readonly Lifecycle[];
   readonly membership: Pick<Membership, "inspect">;
   readonly eventual: Pick<EventualReplication, "report">;
+  readonly strong: Pick<StrongTables, "before">;
 }
 
 export function createGlobalTables(deps: EventualDeps): GlobalTables {
-  const nothingPending = async (): Promise<boolean> => true;
   const eventual = new EventualReplication(deps);
-  const membership = new Membership(deps, {
-    eventual,
-    strong: { isCaughtUp: nothingPending },
-  });
-  return { parts: [membership, eventual], membership, eventual };
+  const strong = new StrongTables(deps);
+  const membership = new Membership(deps, { eventual, strong });
+  return { parts: [membership, eventual, strong], membership, eventual, strong };
 }

@@ -18,6 +18,7 @@ import type { KeyValue } from "@azimuth/model/key.ts";
 import type { IndexDefinition, KeyAttribute, TableDefinition } from "@azimuth/model/table.ts";
 import { tokenOf } from "@azimuth/placement/token.ts";
 import { encodeKeyAttribute } from "@azimuth/storage/keys/item-key.ts";
+import type { Outcome } from "./operation.ts";
 import { vectorWriteBytes, writeUnits } from "./request/capacity.ts";
 import type { Token } from "./operation.ts";
 import { tieBytes } from "./tie-order.ts";
@@ -110,6 +111,12 @@ export function maintainIndexes(
     encoded === undefined ? 0 : encodedItemSize(encoded) + billedSizeDelta(vectors, item);
   const itemUnits = writeUnits(billed(itemBefore, before), billed(itemAfter, after));
   return { ...maintenance, vectors: { bytes: vectorBytes, itemUnits } };
+}
+
+/** Adds what the indexes consumed to the outcome of a write. */
+export function withIndexUnits(outcome: Outcome, { local, global, vectors }: IndexMaintenance): Outcome {
+  if (vectors === undefined) return { ...outcome, indexUnits: { local, global } };
+  return { ...outcome, units: vectors.itemUnits, indexUnits: { local, global, vector: vectors.bytes } };
 }
 
 function sizeDelta(

@@ -16,6 +16,7 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, StreamRecordsOutcome } from "@azimuth/operations/operation.ts";
 import type { BatchPlan, PartResult, Plan, RangeReadPlan, StreamReadPlan } from "@azimuth/operations/plan.ts";
 import type { PageOutcome } from "@azimuth/operations/queries/range-read.ts";
+import { rejectStrongTables } from "@azimuth/operations/replication/strong-errors.ts";
 import { admitRequest } from "./admission.ts";
 import { nameReplicas } from "./replica-header.ts";
 import { dropIfLost } from "./response-faults.ts";
@@ -164,6 +165,7 @@ function makePlan(
   };
   const context = { ...deps.parseContext, now: deps.clock.wallNow(), host: request.headers["host"], findTable };
   const plan = parseBounded(() => operation.parse(input, deps.gate?.authorize(request, admitted, context) ?? context));
+  if (plan.kind === "transact-write" || plan.kind === "transact-get") rejectStrongTables(requestState.planned);
   requestState.plan = plan;
   return deps.responseFaults?.inject(request, plan, requestState) ?? plan;
 }

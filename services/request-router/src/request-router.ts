@@ -166,7 +166,8 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     ...(faults && { responseFaults: createResponseFaultInjector({ faults, clock, random: random.split("answers") }) }),
     stopwatch: deps.clock, random: random.split("request-tokens"), gate: access.gate,
     metrics: createRouterMetrics(deps.metrics, routerOperations.keys(), meter),
-    dispatcher: withSpans(globalTables ? withVersionsRecorded(metered) : metered),
+    dispatcher: withSpans(
+      globalTables ? withVersionsRecorded(admission.before(globalTables.strong.before(reads.dispatcher))) : metered),
     partitionsOf: (tableId) => follower.partitionsOf(tableId),
     loadShedder: createLoadShedder({ ...deps, clock }, deadlineMs),
     recognisesRetries: config.recognisesRetries === true,

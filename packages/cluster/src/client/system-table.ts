@@ -78,15 +78,16 @@ export class SystemTable {
     const items: Attributes[] = [];
     let from: Attributes | undefined;
     do {
-      const page = await this.#run("Query", {
-        KeyConditionExpression: "#of = :of", ExpressionAttributeNames: { "#of": "of" },
-        ExpressionAttributeValues: { ":of": { S: of } }, ConsistentRead: true,
-        ...(from === undefined ? {} : { ExclusiveStartKey: from }),
-      });
+      const page = await this.#run("Query", { ...queryOf(of), ...(from && { ExclusiveStartKey: from }) });
       items.push(...page.Items ?? []);
       from = page.LastEvaluatedKey;
     } while (from !== undefined);
     return items;
+  }
+
+  /** Returns the item of one partition key with the greatest sort key, with a strongly consistent read. */
+  async readLast(of: string): Promise<Attributes | undefined> {
+    return (await this.#run("Query", { ...queryOf(of), ScanIndexForward: false, Limit: 1 })).Items?.[0];
   }
 
   async #run(operation: "PutItem" | "DeleteItem" | "Query", input: object): Promise<Page> {
@@ -120,6 +121,13 @@ export class SystemTable {
       firstAttempt: 0,
     };
   }
+}
+
+function queryOf(of: string): object {
+  return {
+    KeyConditionExpression: "#of = :of", ExpressionAttributeNames: { "#of": "of" },
+    ExpressionAttributeValues: { ":of": { S: of } }, ConsistentRead: true,
+  };
 }
 
 /** Returns true for only the first call with this `number` on any router, so that the task `name` runs once. */

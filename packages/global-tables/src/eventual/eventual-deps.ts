@@ -1,5 +1,4 @@
 // The dependencies of eventually consistent replication, beyond those of all parts of global tables.
-import type { Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { StateTable } from "@azimuth/consumers/state-table.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -11,8 +10,6 @@ export interface EventualDeps extends GlobalTablesDeps {
   readonly steadyClock: Clock;
   /** The system table in which routers write their heartbeats. */
   readonly heartbeats: StateTable;
-  /** The dispatcher above admission control: its writes consume the table's capacity. */
-  readonly meteredDispatcher: Dispatcher;
   /** Records a change that has arrived in this region. */
   arrived(arrival: ArrivedChange): void;
   /** Adds a value to CloudWatch's ReplicationLatency. */

@@ -14,6 +14,7 @@ import { checkIndexKeysOfPut } from "./index-key-values.ts";
 import { batchWriteRequestsMax } from "../request/limits.ts";
 import type { Outcome, ParseContext } from "../operation.ts";
 import type { BatchPlan, PartResult, RouterOperation } from "../plan.ts";
+import { replicatedWriteConflict } from "../replication/strong-errors.ts";
 import { positionOf } from "../request/position.ts";
 import type { PutItemCommand } from "./put-item.ts";
 import { objectText, throwIfRejected } from "../request/reply-text.ts";
@@ -141,9 +142,9 @@ function keyOfPut(table: TableDefinition, item: JsonObject): Key {
   }
 }
 
-/** Returns whether a transaction has locked the item, in which case the client may retry the entry. */
+/** Returns whether a transaction or another region is changing the item. The client may then retry the entry. */
 function isConflict({ refused }: Outcome): boolean {
-  return refused?.type === conflictError.type;
+  return refused?.type === conflictError.type || refused?.type === replicatedWriteConflict.type;
 }
 
 function reply(
@@ -152,6 +153,10 @@ function reply(
   results: readonly PartResult[],
 ): string {
   throwIfAllFailed(results);
+  // The exception tells the client that nothing was applied.
+  if (results.every((result) => "outcome" in result && result.outcome.refused?.type === replicatedWriteConflict.type)) {
+    throwIfRejected({ refused: replicatedWriteConflict });
+  }
   const unprocessed = new Map<string, WriteRequestEntry[]>();
   const units = new Map(Object.keys(request.RequestItems).map((table) => [table, 0]));
   const indexUnits = new Map<string, IndexUnits>();

@@ -14,7 +14,7 @@ import type { ShardPosition } from "@azimuth/streams/shard-iterator.ts";
 import { timeOfRecord, wholeBytesOfRecord } from "@azimuth/streams/stream-record.ts";
 import type { PartitionDeps } from "../deps.ts";
 import { rangeChunkBytes } from "../limits.ts";
-import { errorOutcomeOf } from "../error-outcome.ts";
+import { errorOutcomeOf } from "@azimuth/operations/error-outcome.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import type { PartitionReply, ReadRequest } from "../requests.ts";
 import type { Shard } from "./stream-state.ts";

@@ -21,7 +21,7 @@ import { conflictError, type PartOutcome } from "@azimuth/operations/transact-pl
 import { idempotencyKey } from "@azimuth/storage/keys/idempotency-key.ts";
 import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
 import { lockKey } from "@azimuth/storage/keys/lock-key.ts";
-import { errorOutcomeOf } from "../error-outcome.ts";
+import { errorOutcomeOf } from "@azimuth/operations/error-outcome.ts";
 import { asGlobalWrite } from "../global/item-versions.ts";
 import type { WriteRequest } from "../requests.ts";
 import { growthOf, writeOperationOf } from "../writes/client-write.ts";

@@ -7,7 +7,7 @@ import type { WriteCommand, WriteOperation } from "@azimuth/operations/operation
 import { nodeOperations } from "@azimuth/operations/registry.ts";
 import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
 import type { PartitionDeps } from "../deps.ts";
-import { errorOutcomeOf } from "../error-outcome.ts";
+import { errorOutcomeOf } from "@azimuth/operations/error-outcome.ts";
 import { asGlobalWrite } from "../global/item-versions.ts";
 import type { WriteRequest } from "../requests.ts";
 import { rejectLocked, type LockTable } from "../transactions/transaction-locks.ts";

@@ -10,7 +10,7 @@ import { encodedItemSize } from "@azimuth/model/item-codec.ts";
 import { itemSizeMax } from "@azimuth/model/item-size.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import {
-  hasIndexes, localIndexesOf, maintainIndexes, type IndexMaintenance,
+  hasIndexes, localIndexesOf, maintainIndexes, withIndexUnits, type IndexMaintenance,
 } from "@azimuth/operations/index-entries.ts";
 import type { Decision, Outcome } from "@azimuth/operations/operation.ts";
 import { collectionKey, decodeCollectionSize, encodeCollectionSize } from "@azimuth/storage/keys/collection-key.ts";
@@ -88,11 +88,9 @@ function addIndexes(
 }
 
 function withUnits(
-  outcome: Outcome, { local, global, vectors }: IndexMaintenance, collectionBytes?: number,
+  outcome: Outcome, maintenance: IndexMaintenance, collectionBytes?: number,
 ): Outcome {
-  const counted = collectionBytes === undefined ? outcome : { ...outcome, collectionBytes };
-  if (vectors === undefined) return { ...counted, indexUnits: { local, global } };
-  return { ...counted, units: vectors.itemUnits, indexUnits: { local, global, vector: vectors.bytes } };
+  return withIndexUnits(collectionBytes === undefined ? outcome : { ...outcome, collectionBytes }, maintenance);
 }
 
 /** Returns the key of an item collection's size; undefined for a table whose collections are not counted. */

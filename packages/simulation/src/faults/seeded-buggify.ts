@@ -30,6 +30,7 @@ const probabilityBySite: Readonly<Record<string, number>> = {
   "global: a batch of changes is delivered again later": 0.1,
   "global: a page of changes or items is tiny": 0.3,
   "global: tombstones are purged early": 0.5,
+  "global: a journal is compacted without regard for slow regions": 0.1,
   "items are archived anew": 0.1,
   "what was archived is archived again": 0.3,
 };

@@ -50,6 +50,11 @@ function describeStep(wait: Wait, faults: RequestFaults): DescribedWait {
       return {
         kind: "injected", text: `had its response delayed by ${time}`, faults: faults.at(["answers"], [process]),
       };
+    case "journal":
+      return {
+        kind: "replication", text: `waited ${time} for the other regions of the global table`,
+        faults: faults.at(["pause-replication", "replication-lag", "pause"], [process]),
+      };
     case "log write":
       return {
         kind: "disk", text: `waited ${time} for ${process} to write its log to disk`,

@@ -4,7 +4,7 @@
 // processes too.
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { DynamoDbException, internalError } from "@azimuth/model/exceptions.ts";
-import type { Outcome } from "@azimuth/operations/operation.ts";
+import type { Outcome } from "./operation.ts";
 
 export function errorOutcomeOf(error: unknown, log: Logger): Outcome {
   if (!(error instanceof DynamoDbException)) log.unexpected("request", error);

@@ -3,6 +3,8 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { recordedPids } from "@azimuth/local-cluster/local-files.ts";
+import { createFetchJson } from "@azimuth/operator/http-client.ts";
+import type { ReplicationReport } from "@azimuth/operator/replication-report.ts";
 import { sendOnce, type DynamoTarget } from "./dynamo-client.ts";
 import type { LoadResult } from "./load-generator.ts";
 import { pointTable, requestFor } from "./operations.ts";
@@ -35,11 +37,13 @@ export async function measureRegions({ directory: parent, load, say }: RegionsBe
     };
     const reportPuts = async (phase: string): Promise<void> => {
       await load(system);
+      if (count > 1) await untilReplicated(system);
       const before = cpuMicroseconds(pids);
       const { operations, seconds, p50Ms } = await load(system);
+      const backlog = count > 1 ? await untilReplicated(system) : "";
       const cpu = Math.round((cpuMicroseconds(pids) - before) / operations);
       const perSecond = Math.round(operations / seconds);
-      report(phase, "after puts", `; ${perSecond} puts/s, p50 ${p50Ms.toFixed(1)} ms, ${cpu} µs CPU`);
+      report(phase, "after puts", `; ${perSecond} puts/s, p50 ${p50Ms.toFixed(1)} ms, ${cpu} µs CPU${backlog}`);
     };
     try {
       report("with its tables filled", "with its tables filled");
@@ -51,6 +55,23 @@ export async function measureRegions({ directory: parent, load, say }: RegionsBe
       await system.stop();
     }
   }
+}
+
+/**
+ * Waits until the other regions have every write, so that their work is counted in the turn that caused it. Returns a
+ * phrase about the backlog, if there was one.
+ */
+async function untilReplicated({ pages }: System): Promise<string> {
+  const fetchJson = createFetchJson(pages?.tls);
+  let oldestAgeMs = 0;
+  await untilReady("replication", replicaMsMax, async () => {
+    const response = await fetchJson(`${pages?.url}/replication`, { timeoutMs: replicaMsMax });
+    if (response.kind !== "reply" || response.status !== 200) return false;
+    const { backlogs } = response.body as ReplicationReport;
+    oldestAgeMs = Math.max(oldestAgeMs, ...backlogs.map((backlog) => backlog.oldestAgeMs));
+    return backlogs.every(({ unsent, isComplete }) => unsent === 0 && isComplete);
+  });
+  return oldestAgeMs === 0 ? "" : ` in all regions, replication lag up to ${Math.round(oldestAgeMs)} ms`;
 }
 
 async function addReplica(target: DynamoTarget, RegionName: string): Promise<void> {

@@ -184,3 +184,61 @@ test("a restored backup of a global table is an ordinary table with the items th
   assert.deepEqual(await textsIn(regions, ohio, "restored"), { a: "from the east" });
   assert.equal(regions.operator(ohio).map().tables.find(({ name }) => name === "restored")?.global, undefined);
 });
+
+test("indexes and streams follow arriving changes, and an expiry is a deletion by the service only where it happened", async () => {
+  const regions = await ThreeRegions.start("derived");
+  await regions.createGlobalTable(TableName, { replicas: [ohio], settings: {
+    AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }, { AttributeName: "text", AttributeType: "S" }],
+    GlobalSecondaryIndexes: [
+      { IndexName: "by-text", KeySchema: [{ AttributeName: "text", KeyType: "HASH" }], Projection: { ProjectionType: "ALL" } },
+    ],
+  } });
+  await regions.call(east, "UpdateTimeToLive", { TableName, TimeToLiveSpecification: { Enabled: true, AttributeName: "expires" } });
+  const expires = { N: String(Math.floor(regions.region(east).wallNow() / 1000) + 3) };
+  // The item does not expire by Ohio's clock.
+  regions.inject({ kind: "clock-jump", target: ohio, ms: -3_600_000 });
+  await regions.call(east, "PutItem", { TableName, Item: { ...itemOf("a", "brief"), expires } });
+  const indexed = async (): Promise<unknown> => (await regions.call(ohio, "Scan", { TableName, IndexName: "by-text" }))["Count"];
+  await regions.until("the item is in Ohio's index", async () => await indexed() === 1);
+  await regions.until("the item has left Ohio's index", async () => await indexed() === 0);
+  assert.deepEqual([await eventsIn(regions, east), await eventsIn(regions, ohio)],
+    [["INSERT", "REMOVE by the service"], ["INSERT", "REMOVE"]]);
+});
+
+async function eventsIn(regions: ThreeRegions, region: string): Promise<readonly string[]> {
+  const { Table } = await regions.call(region, "DescribeTable", { TableName });
+  const StreamArn = (Table as { LatestStreamArn: string }).LatestStreamArn;
+  const { StreamDescription } = await regions.call(region, "DescribeStream", { StreamArn });
+  const events: string[] = [];
+  for (const { ShardId } of (StreamDescription as { Shards: { ShardId: string }[] }).Shards) {
+    const { ShardIterator } = await regions.call(region, "GetShardIterator", { StreamArn, ShardId, ShardIteratorType: "TRIM_HORIZON" });
+    const { Records } = await regions.call(region, "GetRecords", { ShardIterator });
+    for (const { eventName, userIdentity } of Records as { eventName: string; userIdentity?: object }[]) {
+      events.push(userIdentity === undefined ? eventName : `${eventName} by the service`);
+    }
+  }
+  return events;
+}
+
+test("changes that meet the locks of transactions arrive all the same", async () => {
+  const regions = await withGlobalTable("locks");
+  const ids = Array.from({ length: 20 }, (_, number) => String(number));
+  const TransactItems = ids.map((id) =>
+    ({ ConditionCheck: { TableName, Key: keyOf(id), ConditionExpression: "attribute_not_exists(other_name)" } }));
+  await regions.call(ohio, "TransactWriteItems", { TransactItems });
+  await regions.call(east, "BatchWriteItem", {
+    RequestItems: { [TableName]: ids.map((id) => ({ PutRequest: { Item: itemOf(id, "sent") } })) },
+  });
+  for (const until = regions.now() + 400; regions.now() < until;) await regions.call(ohio, "TransactWriteItems", { TransactItems });
+  await expectEverywhere(regions, Object.fromEntries(ids.map((id) => [id, "sent"])));
+});
+
+test("no purge takes a delayed write for a duplicate", async () => {
+  const regions = await withGlobalTable("delayed");
+  const resume = regions.inject({ kind: "pause-replication", target: west, from: ohio });
+  await put(regions, west, "other", "delayed");
+  await regions.call(east, "DeleteItem", { TableName, Key: keyOf("a") });
+  await regions.wait(30_000);
+  resume();
+  await expectEverywhere(regions, { other: "delayed" });
+});

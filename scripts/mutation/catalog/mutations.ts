@@ -4,6 +4,7 @@
 import { mutationsOnceDrawn } from "./generated.ts";
 import { mutationsOfArchives } from "./archives.ts";
 import { mutationsOfCapacity } from "./capacity.ts";
+import { mutationsOfEventualTables } from "./eventual.ts";
 import { mutationsOfHousekeeping } from "./housekeeping.ts";
 import { mutationsOfNodes } from "./nodes.ts";
 import { mutationsOfPartitions } from "./partitions.ts";
@@ -526,6 +527,7 @@ export const mutations: readonly Mutation[] = [
   ...mutationsOfArchives,
   ...mutationsOfTransfers,
   ...mutationsOfCapacity,
+  ...mutationsOfEventualTables,
   ...mutationsOfMemory,
   ...mutationsOfTheEdge,
   ...mutationsOfHousekeeping,

@@ -18,6 +18,8 @@ export interface ChangeBatch extends AboutTable {
   readonly sender: string;
   readonly receiver: string;
   readonly changes: readonly VersionedItem[];
+  /** Whether the changes are a page of a copy, which consumes none of the table's capacity. */
+  readonly isCopy: boolean;
   /** On the last page of a copy: the receiver's own writes must get versions after this time. Otherwise 0. */
   readonly purged: number;
 }

@@ -1,7 +1,7 @@
 // Applies a batch of changes from another region to this region's partitions. The changes are independent: each is
 // stored if its version is the newest, so neither their order nor a repetition matters.
 import { pause, promised } from "@azimuth/cluster/client/outcomes.ts";
-import type { DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { memberIn } from "@azimuth/model/global-table.ts";
 import { compareVersions, type ItemVersion } from "@azimuth/model/item-version.ts";
 import { applyItem, type ApplyItemOutcome } from "@azimuth/operations/replication/item-commands.ts";
@@ -19,6 +19,7 @@ import type { ReplicationMetrics } from "./replication-metrics.ts";
 interface Delivery {
   readonly deps: EventualDeps;
   readonly metrics: ReplicationMetrics;
+  readonly dispatcher: Dispatcher;
   readonly table: ReplicatedTable;
   readonly from: string;
   readonly sender: string;
@@ -37,7 +38,8 @@ export async function receiveBatch(
   if (memberIn(table.global)?.id !== receiver || memberIn(table.global, from)?.id !== sender) return nothingDone;
   if (isReplicationPaused(faults, { table: table.name, regions: [from, region] })) return nothingDone;
   const began = clock.now();
-  const delivery = { deps, metrics, table, from, sender, deadline: began + applyBatchMs };
+  const dispatcher = batch.isCopy ? deps.dispatcher : deps.meteredDispatcher;
+  const delivery = { deps, metrics, dispatcher, table, from, sender, deadline: began + applyBatchMs };
   const firstFailed = (await Promise.all(changes.map((change) => applyChange(delivery, change)))).indexOf(false);
   if (firstFailed >= 0) return { count: firstFailed, isComplete: false, tookMs: clock.now() - began };
   // The sender would take an earlier version for a duplicate of something whose tombstone it has purged.
@@ -47,12 +49,12 @@ export async function receiveBatch(
 
 /** Returns false if the change must be sent again. */
 async function applyChange(delivery: Delivery, { key, item, version }: VersionedItem): Promise<boolean> {
-  const { deps, metrics, table, from, sender, deadline } = delivery;
+  const { deps, metrics, dispatcher, table, from, sender, deadline } = delivery;
   const target = { tableId: table.tableId, globalId: table.global.id, position: { token: readToken(key, 0), key } };
   const command = applyItem(target, { item, version, sender });
   for (; deps.clock.now() < deadline; await pause(deps.clock, lockPauseMs)) {
     const response = await promised<DispatchResult>((done) =>
-      deps.meteredDispatcher.write(command, replicationContext(deadline), done));
+      dispatcher.write(command, replicationContext(deadline), done));
     if (response.kind !== "ok") return false;
     const { state, found = null } = response.outcome as ApplyItemOutcome;
     if (state === "locked") continue;

@@ -6,14 +6,12 @@ import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { memberIn } from "@azimuth/model/global-table.ts";
 import type { Token } from "@azimuth/operations/operation.ts";
-import type {
-  Destination, OutboxPage, VersionedItem, VersionsPage,
-} from "@azimuth/operations/replication/partition-commands.ts";
+import type { Destination, OutboxPage, VersionsPage } from "@azimuth/operations/replication/partition-commands.ts";
 import { isReplicationPaused, replicationLagMs, type ReplicationPath } from "@azimuth/regions/replication-faults.ts";
 import type { EventualDeps } from "./eventual-deps.ts";
 import { resendMs, retryMs, slowLinkMs } from "./limits.ts";
 import { LocalPartitions, type ReplicatedTable } from "./local-partitions.ts";
-import { askRegion, logFailure, type BatchReceipt } from "./messages.ts";
+import { askRegion, logFailure, type BatchReceipt, type ChangeBatch } from "./messages.ts";
 import type { ReplicationMetrics } from "./replication-metrics.ts";
 
 export interface SenderConfig {
@@ -100,7 +98,7 @@ export class Sender {
     if (page.changes.length === 0) return "done";
     const began = clock.now();
     const changes = page.changes.map(({ key, item, version }) => ({ key, item, version }));
-    const { count, isComplete, tookMs } = await this.#send(changes, 0, timeoutMs);
+    const { count, isComplete, tookMs } = await this.#send({ changes, isCopy: false, purged: 0 }, timeoutMs);
     if (count === 0) return "failed";
     // The changes arrived before the response's trip back, which takes about half of the time on the link.
     const transitMs = (clock.now() - began + tookMs) / 2;
@@ -118,7 +116,8 @@ export class Sender {
     if (copy === null) return "done";
     const { round, from } = copy;
     const page = await this.#partitions.read<VersionsPage>(token, { operation: "ScanVersions", from });
-    const { count, isComplete } = await this.#send(page.items, page.next === null ? page.purged : 0, timeoutMs);
+    const purged = page.next === null ? page.purged : 0;
+    const { count, isComplete } = await this.#send({ changes: page.items, isCopy: true, purged }, timeoutMs);
     const next = isComplete ? page.next : page.items[count]?.key;
     if (next === undefined || (count === 0 && !isComplete)) return "failed";
     await this.#partitions.update(token, { kind: "copied", destination: destination.id, round, next });
@@ -129,10 +128,10 @@ export class Sender {
     return "done";
   }
 
-  #send(changes: readonly VersionedItem[], purged: number, timeoutMs: number): Promise<BatchReceipt> {
+  #send(content: Pick<ChangeBatch, "changes" | "isCopy" | "purged">, timeoutMs: number): Promise<BatchReceipt> {
     const { table: { name, global }, destination } = this.#config;
     const sender = memberIn(global)?.id ?? "";
-    const batch = { table: name, globalId: global.id, sender, receiver: destination.id, changes, purged };
+    const batch = { table: name, globalId: global.id, sender, receiver: destination.id, ...content };
     const { clock, log, regionLinks } = this.#deps;
     const send = () => askRegion(regionLinks, destination.region, "eventual/changes", batch, timeoutMs);
     if (buggify("global: a batch of changes is delivered again later")) {

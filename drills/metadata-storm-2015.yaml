@@ -13,7 +13,8 @@ load: { shop: 20 }
 steady: 5s
 steps:
   # 02:19 the errors begin, 02:37 they reach 55%, 05:06 operators intervene, 07:10 the service is largely normal.
-  - { at: 0s, fault: responses, effect: InternalServerError, percent: 55, shareOf: keys, for: 291s, rampUp: 18s, rampDown: 124s }
+  - { at: 0s, fault: responses, target: region 1, effect: InternalServerError, percent: 55, shareOf: keys,
+      for: 291s, rampUp: 18s, rampDown: 124s }
 recovery: 10s
 assertions:
   - amplification: 3

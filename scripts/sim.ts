@@ -11,6 +11,7 @@ import { availableParallelism } from "node:os";
 import { join, parse } from "node:path";
 import { findDrill } from "@azimuth/cli/drills/drill-files.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
+import { inOneRegion } from "@azimuth/drills/regions/one-region.ts";
 import { explainAsSvg } from "@azimuth/history/explain-svg.ts";
 import { formatHistory } from "@azimuth/history/jepsen-format.ts";
 import { FlagError } from "@azimuth/foundation/flags.ts";
@@ -76,7 +77,7 @@ async function runOne(job: Job, { trace, digest: isWanted, history }: RunSetting
 /** Throws a FlagError when there is no such drill. */
 function stepsOf(drill: string): Drill["steps"] {
   try {
-    return findDrill(process.cwd(), drill).steps;
+    return findDrill(process.cwd(), drill).steps.flatMap((step) => inOneRegion(step) ?? []);
   } catch (error) {
     throw new FlagError(`--drill: ${(error as Error).message}`);
   }

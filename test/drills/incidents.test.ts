@@ -14,11 +14,11 @@ import { root } from "../../scripts/source-files.ts";
 
 const options = { timeout: 180_000 };
 
-async function rehearse(drill: string, timeScale: number, application: string) {
+async function rehearse(drill: string, timeScale: number, application: string, ...flags: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-incidents-"));
   try {
     const child = spawn(process.execPath, [
-      join(root, "packages", "cli", "bin", "azimuth.js"), "run", "--in-memory", "--drill", drill,
+      join(root, "packages", "cli", "bin", "azimuth.js"), "run", "--in-memory", "--drill", drill, ...flags,
       "--time-scale", String(timeScale), "--", process.execPath, join(root, "examples", "incidents", application),
     ], { cwd: folder, stdio: ["ignore", "pipe", "pipe"] });
     const [printed, errors, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
@@ -26,7 +26,7 @@ async function rehearse(drill: string, timeScale: number, application: string) {
     assert.notEqual(code, 2, output);
     const verdict = JSON.parse(readFileSync(join(folder, "drill-reports", `${drill}.json`), "utf8")) as DrillVerdict;
     const failed = verdict.assertions.filter(({ result }) => result === "failed");
-    return { code: code as number, output, resilience: verdict.resilience, failed };
+    return { code: code as number, output, resilience: verdict.resilience, faults: verdict.faults, failed };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -40,9 +40,11 @@ describe("the drills of real outages", { concurrency: true }, () => {
     assert.match(output, /\d+ requests could not open a connection\./);
   });
 
-  test("with timeouts it passes", options, async () => {
-    const { code, output, resilience } = await rehearse("dns-failure-2025", 0.1, "with-timeouts.mjs");
+  test("with timeouts it passes, also on two regions, whose replication then pauses", options, async () => {
+    const { code, output, resilience, faults } =
+      await rehearse("dns-failure-2025", 0.1, "with-timeouts.mjs", "--regions", "us-east-1,us-west-2");
     assert.equal(code, 0, output);
+    assert.ok(faults.some(({ fault }) => fault.includes("to and from us-east-1 is paused")), output);
     assert.ok(resilience.timedOut !== null && resilience.refusedConnections > 0, output);
   });
 

@@ -38,6 +38,8 @@ export interface DrillStep {
   /** The start, counted from the end of the steady state. If undefined, the step follows the previous one. */
   readonly atMs: number | undefined;
   readonly fault: FaultSpec;
+  /** Set if the step is skipped on a cluster of one region. On any other it need not affect a request. */
+  readonly needsRegions?: true;
 }
 
 /** A condition that must hold for the drill to pass. */

@@ -17,6 +17,8 @@ export interface LoggedFault {
   readonly ended: number;
   /** When the fault had certainly ended. */
   readonly until: number;
+  /** Whether the drill can have a verdict although the fault affected no request. */
+  readonly isOptional?: boolean;
 }
 
 export class FaultLog {

@@ -19,6 +19,7 @@ import { LoadError } from "./load/load.ts";
 import { ServiceClient } from "./load/service-client.ts";
 import { startLoad, type RunningLoad } from "./load/run-load.ts";
 import { makeGlobal } from "./regions/make-global.ts";
+import { inOneRegion } from "./regions/one-region.ts";
 import { planRegions, RegionsError, withRegionNames, type RegionPlan } from "./regions/region-plan.ts";
 import { Ending, sleep } from "./sleep.ts";
 import { TrafficReader } from "./traffic-reader.ts";
@@ -96,6 +97,7 @@ class DrillRun {
   #setup: RunningProgram | undefined;
   #application: Application | undefined;
   #plan: RegionPlan | undefined;
+  #hasRegions = false;
   readonly seed: number;
 
   constructor(deps: DrillDeps, drill: Drill, options: DrillOptions) {
@@ -165,6 +167,7 @@ class DrillRun {
     const { clock, service, startApplication = rejectCommand } = this.#deps;
     const { regions = [] } = await this.#deps.regions?.layout() ?? {};
     const [first = service.region, ...further] = regions.map(({ name }) => name);
+    this.#hasRegions = further.length > 0;
     const plan = (this.#plan = planRegions(this.#drill, [first, ...further]));
     if (setup !== undefined) {
       this.#enter("preparing", `Running the setup ${setup}.`);
@@ -204,15 +207,15 @@ class DrillRun {
   /** Resolves when the last fault has ended. */
   async #injectAll(): Promise<void> {
     const { clock } = this.#deps;
-    const { steps } = this.#drill;
+    const steps = this.#drill.steps.map((step) => (this.#hasRegions ? step : inOneRegion(step)));
     const { meanwhile } = this.#options;
-    if (steps.length > 0) {
-      this.#enter("faults", `Injecting ${steps.length} ${steps.length === 1 ? "fault" : "faults"}.`);
-    }
+    const { length: count } = steps.filter((step) => step !== undefined);
+    if (count > 0) this.#enter("faults", `Injecting ${count} ${count === 1 ? "fault" : "faults"}.`);
     const work = meanwhile?.().catch(() => undefined);
     const began = clock.now();
     let before: Promise<void> = Promise.resolve();
     await Promise.all(steps.map((step, position) => {
+      if (step === undefined) return undefined;
       const { atMs } = step;
       const ready = atMs === undefined ? before : sleep(clock, began + atMs - clock.now(), this.ending);
       const fault = withSeed(withRegionNames(step.fault, this.#plan as RegionPlan), this.seed, position);
@@ -224,12 +227,12 @@ class DrillRun {
   async #runStep(fault: FaultSpec, position: number): Promise<void> {
     const began = this.#deps.clock.wallNow();
     this.stepTimes.set(position, { began });
-    await this.#inject(fault);
+    await this.#inject(fault, this.#drill.steps[position]?.needsRegions === true);
     this.stepTimes.set(position, { began, ended: this.#deps.clock.wallNow() });
   }
 
   /** Resolves when the fault has ended. */
-  async #inject(spec: FaultSpec): Promise<void> {
+  async #inject(spec: FaultSpec, isOptional: boolean): Promise<void> {
     const { clock } = this.#deps;
     const { forMs = 0, ...fault } = spec;
     const isSingle = (fault.kind === "answers" || fault.kind === "endpoint") &&
@@ -257,7 +260,7 @@ class DrillRun {
     const ended = clock.wallNow();
     // A sync fails at the next write, whenever that comes.
     const until = fault.kind === "failed-sync" && forMs === 0 ? Infinity : ended + faultSlackMs;
-    this.#faults.add({ fault: description, spec: fault, processes, began, ended, until });
+    this.#faults.add({ fault: description, spec: fault, processes, began, ended, until, isOptional });
   }
 
   async #heal(): Promise<void> {

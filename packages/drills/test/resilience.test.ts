@@ -4,6 +4,7 @@ import { test } from "node:test";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ResilienceAssertion } from "../src/drill.ts";
 import { readDrillFile } from "../src/file/drill-file.ts";
+import { inOneRegion } from "../src/regions/one-region.ts";
 import { reportHtml } from "../src/report/report-html.ts";
 import { reportJunit } from "../src/report/report-junit.ts";
 import { verdictText } from "../src/report/report-text.ts";
@@ -101,4 +102,14 @@ assertions: [amplification: 2.5, timeout: 5s, backlog: 10s]`);
   assert.deepEqual(scaleTime(read.drill, 0.1), { ...read.drill, steps: [{ atMs: 2_000, fault }] });
   assert.deepEqual([read.drill.load?.timeoutMs, read.drill.assertions],
     [2_000, [{ kind: "amplification", factorMax: 2.5 }, { kind: "timeout", msMax: 5_000 }, { kind: "backlog", msMax: 10_000 }]]);
+});
+
+test("on a cluster of one region, a step for several is skipped, and the first region is the whole cluster", () => {
+  const read = readDrillFile(`name: regional
+steps:
+  - { fault: endpoint, target: region 1, effect: silent, for: 1s }
+  - { fault: pause-replication, target: region 1, for: 1s, if: regions }`);
+  assert.ok(read.kind === "drill");
+  assert.deepEqual(read.drill.steps.map(inOneRegion).map((step) => step?.fault),
+    [{ kind: "endpoint", effect: "silent", forMs: 1_000 }, undefined]);
 });

@@ -115,7 +115,7 @@ function readStep(fields: Fields): DrillStep {
   const atMs = fields.read("at", durationExample, parseDuration);
   const forMs = fields.read("for", durationExample, parseDuration);
   const kind = fields.require("fault", "the kind of a fault, such as kill", readText);
-  const others = fields.names().filter((name) => !["at", "for", "fault", "rampUp", "rampDown"].includes(name));
+  const others = fields.names().filter((name) => !["at", "for", "fault", "rampUp", "rampDown", "if"].includes(name));
   const details = Object.fromEntries(others.map((name) => [name, fields.value(name)]));
   const ramps = withoutUndefined({
     rampUpMs: fields.read("rampUp", durationExample, parseDuration),
@@ -126,7 +126,8 @@ function readStep(fields: Fields): DrillStep {
   if (forMs === undefined && !["restart", "failed-sync", "wipe", "corrupt"].includes(kind)) {
     throw fields.error("fault", `say how long the fault "${kind}" lasts, such as "for: 10s"`);
   }
-  return { atMs, fault: parsed.spec };
+  const needsRegions = fields.read("if", '"regions"', (value) => value === "regions" || undefined);
+  return { atMs, fault: parsed.spec, ...withoutUndefined({ needsRegions }) };
 }
 
 const assertionReaders: Readonly<Record<string, (fields: Fields) => Assertion>> = {

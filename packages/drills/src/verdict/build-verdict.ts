@@ -86,7 +86,8 @@ export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<D
     ({ fault, processes, began, ended, touched: touched[at] ?? null }));
   const hasFailedAssertion = assertions.some(({ result }) => result === "failed");
   const hasFailed = hasFailedAssertion || guarantees.some(({ result }) => result === "violated");
-  const why = skipReason ?? (hasFailed ? undefined : untestedText(faults, assertions));
+  const required = faults.filter((_, at) => run.faults[at]?.isOptional !== true);
+  const why = skipReason ?? (hasFailed ? undefined : untestedText(required, assertions));
   // Overload can explain a failed assertion, but never a violated guarantee.
   const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
   return {

@@ -10,6 +10,7 @@ import { mutationsOfNodes } from "./nodes.ts";
 import { mutationsOfPartitions } from "./partitions.ts";
 import { mutationsOfSplits } from "./splits.ts";
 import { mutationsOfStreams } from "./streams.ts";
+import { mutationsOfStrongTables } from "./strong-tables.ts";
 import { mutationsOfMemory } from "./memory.ts";
 import { mutationsOfTheEdge } from "./edge.ts";
 import { mutationsOfTransfers } from "./transfers.ts";
@@ -528,6 +529,7 @@ export const mutations: readonly Mutation[] = [
   ...mutationsOfTransfers,
   ...mutationsOfCapacity,
   ...mutationsOfEventualTables,
+  ...mutationsOfStrongTables,
   ...mutationsOfMemory,
   ...mutationsOfTheEdge,
   ...mutationsOfHousekeeping,

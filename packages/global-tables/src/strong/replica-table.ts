@@ -1,19 +1,19 @@
 // A region's own table as its journal uses it: items with their versions, read and written past the journal. Every
 // asynchronous method throws a DynamoDbException if a partition is unavailable or the table is gone.
 import { failureOf, outcomeOf, promised } from "@azimuth/cluster/client/outcomes.ts";
-import { partitionEndOf, type DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import { partitionEndOf, type DispatchContext, type DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { fromHex } from "@azimuth/foundation/bytes.ts";
-import type { GlobalTable } from "@azimuth/model/global-table.ts";
 import type { Decision, ItemPosition, PointReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import {
   applyItem, readVersioned, type ApplyItemOutcome, type VersionedItemOutcome,
 } from "@azimuth/operations/replication/item-commands.ts";
 import {
-  readPartition, updateReplication, type VersionedItem, type VersionsPage,
+  readPartition, type VersionedItem, type VersionsPage,
 } from "@azimuth/operations/replication/partition-commands.ts";
 import { throwIfRejected } from "@azimuth/operations/request/reply-text.ts";
 import { firstToken, nextToken } from "@azimuth/placement/token.ts";
 import { readToken } from "@azimuth/storage/keys/token-bytes.ts";
+import { LocalPartitions, replicationContext, type ReplicatedTable } from "../eventual/local-partitions.ts";
 import type { GlobalTablesDeps } from "../global-tables-deps.ts";
 import { evaluateWrite } from "./evaluate-write.ts";
 import { backgroundTimeoutMs } from "./limits.ts";
@@ -27,15 +27,15 @@ export interface ScanPage {
 /** The key at which a scan starts. */
 export const firstKey = fromHex(firstToken);
 
-const noToken = new Uint8Array(0);
-
 export class ReplicaTable {
   readonly #deps: GlobalTablesDeps;
   readonly #table: { readonly tableId: number; readonly globalId: string };
+  readonly #partitions: LocalPartitions;
 
-  constructor(deps: GlobalTablesDeps, tableId: number, global: GlobalTable) {
+  constructor(deps: GlobalTablesDeps, table: ReplicatedTable) {
     this.#deps = deps;
-    this.#table = { tableId, globalId: global.id };
+    this.#table = { tableId: table.tableId, globalId: table.global.id };
+    this.#partitions = new LocalPartitions(deps, table);
   }
 
   async read(position: ItemPosition, deadline: number): Promise<VersionedItemOutcome> {
@@ -75,12 +75,8 @@ export class ReplicaTable {
   }
 
   /** Has the partitions remove their tombstones up to an index, which every region's table must have reached. */
-  async purge(time: number): Promise<void> {
-    const { follower, dispatcher } = this.#deps;
-    for (const { firstToken: token } of follower.partitionsOf(this.#table.tableId)) {
-      const command = updateReplication({ ...this.#table, token }, { kind: "purge", time, destinations: [] });
-      outcomeOf(await promised<DispatchResult>((done) => dispatcher.write(command, this.#context(), done)));
-    }
+  purge(time: number): Promise<void> {
+    return this.#partitions.updateAll({ kind: "purge", time, destinations: [] });
   }
 
   #read(command: PointReadCommand, deadline?: number): Promise<DispatchResult> {
@@ -88,7 +84,7 @@ export class ReplicaTable {
     return promised((done) => dispatcher.read(command, command.position.token, this.#context(deadline), done));
   }
 
-  #context(deadline = this.#deps.clock.now() + backgroundTimeoutMs) {
-    return { trace: "journal", deadline, requestToken: noToken, firstAttempt: 0 };
+  #context(deadline = this.#deps.clock.now() + backgroundTimeoutMs): DispatchContext {
+    return replicationContext(deadline);
   }
 }

@@ -150,12 +150,13 @@ export class StrongTables implements Lifecycle, StrongProgress {
     }
   }
 
-  #open({ tableId }: TableDefinition, global: GlobalTable): void {
+  #open(table: TableDefinition, global: GlobalTable): void {
     const members = journalMembersOf(global);
     if (members === undefined) return;
+    const isReplica = members.replicas.includes(members.local);
     const journal = new Journal({
       ...this.#deps, members,
-      table: members.replicas.includes(members.local) ? new ReplicaTable(this.#deps, tableId, global) : undefined,
+      table: isReplica ? new ReplicaTable(this.#deps, { ...table, global }) : undefined,
       openStore: () => this.#openStore(global.id),
     });
     this.#journalById.set(global.id, journal);

@@ -148,6 +148,16 @@ describe("a strongly consistent global table", () => {
     assert.deepEqual(texts, ["one", "two"]);
   });
 
+  test("records the version that each write created and replaced, also for an absent item", async () => {
+    const regions = await start("versions");
+    await regions.call(west, "DeleteItem", keyOf("a"));
+    await regions.call(west, "PutItem", put("a", "one"));
+    const { requests } = regions.region(west).routers.get("router-1")!.life!.router.recorder.read(0, 1000);
+    const [deleted, written] = requests.flatMap(({ versions = [] }) => versions);
+    assert.deepEqual([deleted?.isDeletion, deleted?.replaced, deleted?.created.region], [true, null, west]);
+    assert.deepEqual(written?.replaced, deleted?.created);
+  });
+
   test("refuses transactions", async () => {
     const regions = await start("transactions");
     const requests = {

@@ -15,15 +15,18 @@ export interface EvaluationContext {
   readonly log: Logger;
 }
 
-/** If the write changes the item, the outcome's `versions` lack only the one that it creates. */
+/**
+ * Returns no `after` only for a refused write. One that changes nothing, such as the deletion of an absent item, stores
+ * what is there and gets a version like any other. The outcome's `versions` lack the one that the write creates.
+ */
 export function evaluateWrite(
   command: WriteCommand, stored: VersionedItemOutcome, { table, now, log }: EvaluationContext,
 ): Decision {
   const before = stored.item ?? undefined;
   try {
-    const { after, outcome } = (nodeOperations.get(command.operation) as WriteOperation)
+    const { after = stored.item, outcome } = (nodeOperations.get(command.operation) as WriteOperation)
       .decide(before, command, { table, now });
-    if (after === undefined) return { outcome };
+    if (outcome.refused !== undefined) return { outcome };
     const indexes = hasIndexes(table) ? maintainIndexes(table, before, after ?? undefined) : undefined;
     const versions: Omit<WriteVersions, "created"> = {
       replaced: stored.version, isDeletion: after === null,

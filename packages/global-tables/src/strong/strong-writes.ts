@@ -3,7 +3,7 @@
 // A write is evaluated on the region's own copy of the item, and its result is proposed to the journal. The leader
 // rejects it if the item has changed since. If that change was concurrent and came from another region, the client
 // gets ReplicatedWriteConflictException. Otherwise the region was merely behind, and the write is evaluated again. A
-// write that changes nothing, such as one whose condition fails, is confirmed like a read: by a barrier.
+// refusal, such as a failed condition, changes nothing and is confirmed like a read: by a barrier.
 //
 // The region's writes to one item run one after another, so they never conflict with each other.
 import type { DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";

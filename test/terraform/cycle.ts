@@ -1,7 +1,8 @@
 // Takes every resource and data source that docs/guides/terraform.md lists through Terraform's life cycle on a new cluster:
-// apply, an empty second plan, a change in place, import, destroy. The guide's example is applied and destroyed too.
+// apply, an empty second plan, a change in place, import, destroy. The guide's example is applied and destroyed too, and
+// global tables go through the cycle on a second cluster that has three regions.
 //
-//   node scripts/run.cjs test/terraform/cycle.ts --program PATH --plugins DIRECTORY [--keep]
+//   node scripts/run.cjs test/terraform/cycle.ts --program PATH --plugins DIRECTORY [--keep] [--only-global-tables]
 //
 // `--keep` leaves the working directory for inspection. The last line is `N passed, N failed`.
 import assert from "node:assert/strict";
@@ -10,6 +11,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { DynamoDBClient, ListTablesCommand } from "@aws-sdk/client-dynamodb";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
 import { root } from "../../scripts/source-files.ts";
 import { importBlock, isMismatch, notImportable } from "./imports.ts";
@@ -30,8 +32,10 @@ print(`${tally.passed} passed, ${tally.failed} failed`);
 process.exitCode = tally.failed === 0 ? 0 : 1;
 
 async function main(): Promise<void> {
-  const { values: { program, plugins, keep } } = parseArgs({
-    options: { program: { type: "string" }, plugins: { type: "string" }, keep: { type: "boolean" } },
+  const { values: { program, plugins, keep, "only-global-tables": isOnlyGlobal } } = parseArgs({
+    options: {
+      program: { type: "string" }, plugins: { type: "string" }, keep: { type: "boolean" }, "only-global-tables": { type: "boolean" },
+    },
   });
   if (program === undefined || plugins === undefined) {
     throw new Error("Give --program (terraform or tofu) and --plugins (a directory that mirrors the AWS provider).");
@@ -39,15 +43,48 @@ async function main(): Promise<void> {
   enterIsolatedNetwork();
   const scratch = mkdtempSync(join(tmpdir(), "azimuth-terraform-"));
   try {
-    await using cluster = await startOwnCluster(scratch);
-    const environment = environmentFor(cluster.directory, scratch);
-    const tools = { program: program.includes("/") ? resolve(program) : program, plugins: resolve(plugins), environment };
-    // Both use other names, so they can share the cluster.
-    await Promise.all([runExample(tools, scratch).then(() => runOtherServices(tools, scratch)), runCycle(tools, scratch)]);
+    const programs = { program: program.includes("/") ? resolve(program) : program, plugins: resolve(plugins) };
+    await Promise.all([runGlobalTables(programs, scratch), isOnlyGlobal === true ? undefined : runOneRegion(programs, scratch)]);
   } finally {
     if (keep === true) print(`The files are in ${scratch}.`);
     else rmSync(scratch, { recursive: true, force: true });
   }
+}
+
+async function runOneRegion(programs: Omit<Tools, "environment">, scratch: string): Promise<void> {
+  await using cluster = await startOwnCluster(scratch);
+  const tools = { ...programs, environment: environmentFor(cluster.directory, scratch) };
+  // Both use other names, so they can share the cluster.
+  await Promise.all([runExample(tools, scratch).then(() => runOtherServices(tools, scratch)), runCycle(tools, scratch)]);
+}
+
+async function runGlobalTables(programs: Omit<Tools, "environment">, scratch: string): Promise<void> {
+  const regions = ["us-east-1", "us-east-2", "us-west-2"];
+  await using cluster = await startCluster({ directory: join(scratch, "regions"), regions });
+  const directory = join(scratch, "global-tables");
+  cpSync(join(import.meta.dirname, "global-tables"), directory, { recursive: true });
+  const terraform = new Terraform({ ...programs, environment: environmentFor(cluster.directory, scratch) }, directory);
+  const assertTables = async (...expected: readonly string[]): Promise<void> => {
+    const lists = regions.map((region) => new DynamoDBClient(cluster.regions[region]!).send(new ListTablesCommand({})));
+    assert.deepEqual((await Promise.all(lists)).map(({ TableNames = [] }) => TableNames.join(" ")), expected);
+  };
+  const all = "Encrypted Eventual Provisioned Strong Witnessed";
+  if (!await step("global tables: apply", async () => {
+    await terraform.init();
+    await terraform.apply();
+    await assertTables(all, "Encrypted Strong Witnessed", "Encrypted Eventual Provisioned Strong");
+  })) return;
+  await step("global tables: the second plan is empty", async () => assertNone(await terraform.plan()));
+  await step("global tables: change in place", async () => {
+    assertNone((await terraform.plan(changed)).filter(({ actions }) => actions.join() !== "update"));
+    await terraform.applyPlan();
+    await assertTables(all, "Eventual Strong Witnessed", "Encrypted Eventual Provisioned Strong");
+  });
+  await step("global tables: the plan after the change is empty", async () => assertNone(await terraform.plan(changed)));
+  await step("global tables: destroy", async () => {
+    await terraform.apply("-destroy", changed);
+    await assertTables("", "", "");
+  });
 }
 
 function startOwnCluster(scratch: string): ReturnType<typeof startCluster> {

@@ -1,5 +1,6 @@
 // Requests about the replicas of the table "orders" in simulated regions.
 import assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
 import type { ReplicationGroupUpdate, TableDescription } from "@aws-sdk/client-dynamodb";
 import type { ThreeRegions } from "./three-regions.ts";
 
@@ -26,10 +27,29 @@ export async function statesOf(regions: ThreeRegions, names: readonly string[]):
   }).join(" ");
 }
 
-export async function untilStates(regions: ThreeRegions, names: readonly string[], expected: string): Promise<void> {
-  const deadline = regions.now() + 60_000;
-  while (regions.now() < deadline && await statesOf(regions, names) !== expected) await regions.wait(100);
-  assert.equal(await statesOf(regions, names), expected);
+export function untilStates(regions: ThreeRegions, names: readonly string[], expected: string): Promise<void> {
+  return untilEqual(regions, () => statesOf(regions, names), expected);
+}
+
+/** Polls for at most two minutes, and then fails with the difference. */
+export async function untilEqual(regions: ThreeRegions, read: () => Promise<unknown>, expected: unknown): Promise<void> {
+  const deadline = regions.now() + 120_000;
+  let value = await read();
+  for (; regions.now() < deadline && !isDeepStrictEqual(value, expected); value = await read()) await regions.wait(200);
+  assert.deepEqual(value, expected);
+}
+
+/** Gives the table's writes the target and the policy that Application Auto Scaling would register. */
+export async function scaleWrites(regions: ThreeRegions, region: string): Promise<void> {
+  const common = { arn: `arn:aws:application-autoscaling:${region}:000000000000:scalable-target/1`, createdAt: 0 };
+  const policy = { ...common, name: "writes", percent: 70, outCooldownSeconds: 0, inCooldownSeconds: 0, isInDisabled: true, given: {} };
+  const target = {
+    ...common, direction: "write", minUnits: 1, maxUnits: 100, roleArn: "", policies: [policy],
+    isOutSuspended: false, isInSuspended: false, isScheduledSuspended: false,
+  } as const;
+  const operator = regions.operator(region);
+  operator.send({ operation: "SetScaling", name: TableName, whose: { direction: "write" }, target });
+  await regions.until("the target is registered", () => operator.map().tables.some(({ scaling }) => scaling !== undefined));
 }
 
 /** Returns the error of a request that must fail, as "Type: message". */

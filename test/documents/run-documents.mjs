@@ -46,6 +46,8 @@ const shown = [
   ["aws kinesis get-records", /"NextShardIterator"/],
   ["create-event-source-mapping", /"State": "Creating"/],
   ["npx azimuth replicate", /^[1-9]\d* changes? of Music applied to \.\/other\.$/m],
+  ["--region us-east-1 --table-name Carts", /"S": "us-west-2"/],
+  ["MultiRegionConsistency", /^1 of 2 regions got the lock$/m],
   ["npx azimuth kill az-2", /node-2 killed/],
   ["npx azimuth split 3 --at a", /begins at a000000000000000/],
   ["npx azimuth cut us-west-2", /^us-west-2 +cut off/m],

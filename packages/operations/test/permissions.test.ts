@@ -99,3 +99,14 @@ test("a spoilt request has needs, or is one that validation refuses", () => {
     }
   }
 });
+
+test("a change of replicas needs actions in each region that it concerns", () => {
+  const inRegions = (input: object): readonly string[] => needsOf("UpdateTable", { TableName, ...input }, { ...context, regions: ["r", "s", "t"] })
+    .map(({ action, resource, keys }) => `${action.replace("dynamodb:", "")} ${resource.split(":")[3]}${keys?.("aws:requestedregion") ?? ""}`);
+  const update = (kind: string, RegionName: string) => [{ [kind]: { RegionName } }];
+  const created = inRegions({ ReplicaUpdates: update("Create", "s"), GlobalTableWitnessUpdates: update("Create", "t") });
+  assert.deepEqual(created.filter((each) => !/Item|Query/.test(each)),
+    ["UpdateTable r", "Scan ss", "CreateTable ss", "CreateTableReplica ss", "CreateGlobalTableWitness tt"]);
+  assert.deepEqual(inRegions({ ReplicaUpdates: update("Delete", "t") }), ["UpdateTable r", "DeleteTable tt", "DeleteTableReplica tt"]);
+  assert.deepEqual(inRegions({ ReplicaUpdates: update("Disassociate", "r") }), ["UpdateTable r", "DisassociateTableReplica r"]);
+});

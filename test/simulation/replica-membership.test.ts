@@ -19,6 +19,10 @@ async function sequenceUntil(regions: ThreeRegions, names: readonly string[], la
   return sequence;
 }
 
+async function countIn(regions: ThreeRegions, region: string): Promise<unknown> {
+  return (await regions.call(region, "Scan", { TableName, ConsistentRead: true }))["Count"];
+}
+
 function assertInOrder(sequence: readonly string[], expected: readonly string[]): void {
   assert.deepEqual(sequence.filter((state) => expected.includes(state)), expected, sequence.join("\n"));
 }
@@ -95,19 +99,22 @@ for (const witness of [undefined, west]) {
       : { TableName, ReplicaUpdates: deleting(east, west) });
     await untilStates(regions, [east, ohio], "none ACTIVE");
     await regions.call(ohio, "PutItem", item("b"));
-    assert.equal((await regions.call(ohio, "Scan", { TableName, ConsistentRead: true }))["Count"], 1);
+    assert.equal(await countIn(regions, ohio), 1);
     heal();
     await regions.until("the third member is gone", () =>
       !regions.operator(west).map().tables.some(({ name }) => name === TableName || name.startsWith("$witness")));
   });
 }
 
-test("DeleteTable removes one replica, and the others go on", async () => {
+test("DeleteTable removes one replica, whose last write still reaches the others", async () => {
   const regions = await ThreeRegions.start("delete table");
   await regions.createGlobalTable(TableName);
+  regions.inject({ kind: "replication-lag", target: west, ms: 2000 });
+  await regions.call(ohio, "PutItem", item("last"));
   const { TableDescription } = await regions.call(ohio, "DeleteTable", { TableName });
   assert.equal((TableDescription as { TableStatus: string }).TableStatus, "DELETING");
   await untilStates(regions, [east, ohio, west], "ACTIVE[us-west-2 ACTIVE] none ACTIVE[us-east-1 ACTIVE]");
+  assert.equal(await countIn(regions, west), 1);
 });
 
 test("a disassociated replica remains as a regional table", async () => {
@@ -118,8 +125,15 @@ test("a disassociated replica remains as a regional table", async () => {
   await regions.call(ohio, "UpdateTable", { TableName, DisassociationProtectionEnabled: false });
   assert.equal((await describe(regions, ohio))?.DisassociationProtectionEnabled, false);
   assert.equal((await describe(regions, west))?.DisassociationProtectionEnabled, true);
+  const resume = regions.inject({ kind: "pause-replication", target: west });
+  await regions.call(ohio, "PutItem", item("outstanding"));
   assert.equal((await updateReplicas(regions, ohio, action)).TableStatus, "UPDATING");
+  // The write cannot be delivered, so the first attempt is rolled back.
+  await untilStates(regions, [ohio], "ACTIVE[us-east-1 ACTIVE, us-west-2 ACTIVE]");
+  await updateReplicas(regions, ohio, action);
+  resume();
   await untilStates(regions, [east, ohio, west], "ACTIVE[us-west-2 ACTIVE] ACTIVE ACTIVE[us-east-1 ACTIVE]");
+  for (const region of [east, ohio, west]) assert.equal(await countIn(regions, region), 1, region);
 });
 
 test("a creation waits for a region that is cut off, and survives the loss of routers and control plane leaders", async () => {
@@ -148,7 +162,7 @@ test("a creation that finds the name taken only later leaves no entry, and the o
   await updateReplicas(regions, east, { Create: { RegionName: west } });
   heal();
   await untilStates(regions, [east, west], "ACTIVE ACTIVE");
-  assert.equal((await regions.call(west, "Scan", { TableName }))["Count"], 1);
+  assert.equal(await countIn(regions, west), 1);
 });
 
 test("two regions that add the same replica concurrently get one", async () => {

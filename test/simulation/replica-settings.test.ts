@@ -36,6 +36,8 @@ const indexesOf = ({ GlobalSecondaryIndexes = [], AttributeDefinitions = [] }: T
 test("indexes, time to live, limits and the kind of key reach every replica; protection and tags stay", async () => {
   const regions = await ThreeRegions.start("shared");
   await regions.createGlobalTable(TableName, { settings: { Tags: [{ Key: "a", Value: "b" }] } });
+  // A change replaces the value that its region knows, even if that region's clock is behind.
+  regions.inject({ kind: "clock-jump", target: ohio, ms: -60_000 });
   await regions.call(west, "UpdateTable", newIndex("byOwner", "owner", "S"));
   await untilAll(regions, indexesOf, thrice("byOwner ACTIVE 0/0, id:S, owner:S"));
   await regions.call(ohio, "UpdateTimeToLive", { TableName, TimeToLiveSpecification: { Enabled: true, AttributeName: "ends" } });

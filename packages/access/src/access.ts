@@ -41,6 +41,8 @@ export interface AccessDeps extends AccountStoreDeps, StrictDeps {
   readonly envelopes?: Envelopes;
   /** The links over which the regions share the first one's credentials. Absent: each keeps its own. */
   readonly accountLinks?: RegionLinks | undefined;
+  /** The regions in which a change of replicas needs permissions. */
+  readonly regionLinks?: Pick<RegionLinks, "regions"> | undefined;
 }
 
 export interface Access {
@@ -62,6 +64,7 @@ export function createAccess(deps: AccessDeps): Access {
   const authorizer = new Authorizer(region);
   const tables: ParseContext = {
     region, accountId, findTable: (name) => follower.tableByName(name), tables: () => [...follower.tables()],
+    regions: deps.regionLinks?.regions,
   };
   const senderOf: TableGateDeps["senderOf"] = (request, { accessKeyId, identity }, now = clock.wallNow()) =>
     ({ request, accessKeyId, identity: identity ?? accountStore.copy.root, now });

@@ -6,6 +6,7 @@ import { mutationsOfArchives } from "./archives.ts";
 import { mutationsOfCapacity } from "./capacity.ts";
 import { mutationsOfEventualTables } from "./eventual.ts";
 import { mutationsOfHousekeeping } from "./housekeeping.ts";
+import { mutationsOfMembership } from "./membership.ts";
 import { mutationsOfNodes } from "./nodes.ts";
 import { mutationsOfPartitions } from "./partitions.ts";
 import { mutationsOfSplits } from "./splits.ts";
@@ -527,6 +528,7 @@ export const mutations: readonly Mutation[] = [
   ...mutationsOfStreams,
   ...mutationsOfArchives,
   ...mutationsOfTransfers,
+  ...mutationsOfMembership,
   ...mutationsOfCapacity,
   ...mutationsOfEventualTables,
   ...mutationsOfStrongTables,

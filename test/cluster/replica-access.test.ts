@@ -1,0 +1,47 @@
+// The permissions and the KMS key that a new replica needs in its own region, on a real cluster with two regions.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { DynamoDB } from "@aws-sdk/client-dynamodb";
+import { IAM } from "@aws-sdk/client-iam";
+import { KMS } from "@aws-sdk/client-kms";
+import { startCluster } from "@azimuth/cli/start-cluster.ts";
+
+const [east, west] = ["us-east-1", "us-west-2"];
+const cluster = await startCluster({ regions: [east, west], inMemory: true, regionRtt: 2 });
+after(() => cluster.stop());
+const options = { ...cluster.regions[east]!, endpoint: cluster.endpoint };
+const root = new DynamoDB(options);
+
+function createTable(TableName: string, settings: object = {}) {
+  return root.createTable({
+    TableName, BillingMode: "PAY_PER_REQUEST", KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
+    AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }], ...settings,
+  });
+}
+
+test("a user who may do everything in one region cannot add a replica in another", async () => {
+  await createTable("denied");
+  const iam = new IAM(options);
+  const UserName = "eastern";
+  await iam.createUser({ UserName });
+  const Statement = [{ Effect: "Allow", Action: "dynamodb:*", Resource: `arn:aws:dynamodb:${east}:*:table/*` }];
+  await iam.putUserPolicy({ UserName, PolicyName: "east", PolicyDocument: JSON.stringify({ Version: "2012-10-17", Statement }) });
+  const { AccessKeyId, SecretAccessKey } = (await iam.createAccessKey({ UserName })).AccessKey!;
+  const user = new DynamoDB({ ...options, credentials: { accessKeyId: AccessKeyId!, secretAccessKey: SecretAccessKey! } });
+  await assert.rejects(user.updateTable({ TableName: "denied", ReplicaUpdates: [{ Create: { RegionName: west } }] }),
+    { name: "AccessDeniedException", message: /dynamodb:Scan on resource: arn:aws:dynamodb:us-west-2:\d+:table\/denied/ });
+});
+
+test("a replica's key is looked up in the replica's region", async () => {
+  const kms = new KMS({ ...options, region: west });
+  const [own, other] = [(await new KMS(options).createKey({})).KeyMetadata!, (await kms.createKey({})).KeyMetadata!];
+  await kms.createAlias({ AliasName: "alias/replica", TargetKeyId: other.KeyId });
+  await createTable("encrypted", { SSESpecification: { Enabled: true, SSEType: "KMS", KMSMasterKeyId: own.KeyId } });
+  const add = (KMSMasterKeyId?: string) =>
+    root.updateTable({ TableName: "encrypted", ReplicaUpdates: [{ Create: { RegionName: west, KMSMasterKeyId } }] });
+  await assert.rejects(add(own.KeyId), /KMS validation error for region us-west-2: .* Key 'arn:aws:kms:us-west-2:.*' does not exist/);
+  await add("alias/replica");
+  let replica;
+  while (replica === undefined) replica = (await root.describeTable({ TableName: "encrypted" })).Table?.Replicas?.[0];
+  assert.equal(replica.KMSMasterKeyId, other.Arn);
+});

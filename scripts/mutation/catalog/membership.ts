@@ -22,8 +22,8 @@ const some: readonly Mutation[] = [
   {
     name: "disassociate a replica before its writes are delivered",
     file: `${jobs}/next-step.ts`,
-    from: `if (await seen.isDelivered()) return { kind: "disassociated" };`,
-    to: `if (seen.waitedMs >= 0) return { kind: "disassociated" };`,
+    from: `if (await seen.isDelivered()) return { kind: "disassociated"`,
+    to: `if (seen.waitedMs >= 0) return { kind: "disassociated"`,
     judgedBy: "test/simulation/replica-membership.test.ts",
   },
   {

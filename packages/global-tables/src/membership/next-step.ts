@@ -44,9 +44,10 @@ export async function nextStep(table: Replica, seen: Observations): Promise<Step
     const isDone = seen.waitedMs >= drainMs || peers.length === 0 || await seen.isDelivered();
     return isDone ? { kind: "drained", members: [own.id] } : undefined;
   }
-  if (global.disassociatingSince !== undefined) {
-    if (await seen.isDelivered()) return { kind: "disassociated" };
-    return seen.waitedMs >= disassociationMs ? { kind: "disassociation-failed" } : undefined;
+  const { disassociatingSince: since } = global;
+  if (since !== undefined) {
+    if (await seen.isDelivered()) return { kind: "disassociated", since };
+    return seen.waitedMs >= disassociationMs ? { kind: "disassociation-failed", since } : undefined;
   }
   // A replica that has not marked itself by now is unreachable. Nothing more is kept for it.
   const overdue = leavingOf(table).filter(({ status }) => status !== "DELETING").map(({ id }) => id);

@@ -110,7 +110,7 @@ export type GlobalTableEvent =
   | { readonly kind: "drained"; readonly members: readonly string[] }
   /** This region's table is deleted, or remains as a regional table. */
   | { readonly kind: "discard" | "detach" }
-  /** The outstanding writes of a disassociation have been delivered, or were not in time. */
-  | { readonly kind: "disassociated" | "disassociation-failed" }
+  /** The outstanding writes of the disassociation that began at `since` have been delivered, or were not in time. */
+  | { readonly kind: "disassociated" | "disassociation-failed"; readonly since: number }
   /** The table lacks an index that the settings have, or has one that they lack. */
   | { readonly kind: "index-due" };

@@ -91,10 +91,10 @@ function afterEvent(table: Replica, event: GlobalTableEvent, now: number): Table
       return { ...asRegional(table), ...(hasDissolved && { dissolved: global.id }) };
     }
     case "disassociated":
-      return global.disassociatingSince === undefined ? table : asRegional(table);
+      return global.disassociatingSince === event.since ? asRegional(table) : table;
     case "disassociation-failed": {
-      const { disassociatingSince: _since, ...rest } = global;
-      return { ...table, global: rest };
+      const { disassociatingSince, ...rest } = global;
+      return disassociatingSince === event.since ? { ...table, global: rest } : table;
     }
     case "index-due":
       return table;

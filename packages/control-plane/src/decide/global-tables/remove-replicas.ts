@@ -7,7 +7,9 @@ import { isNewReplica, type TableDefinition } from "@azimuth/model/table.ts";
 import { putTable } from "../../state/control-records.ts";
 import { stillInUse } from "../busy-table.ts";
 import { refused, type ControlDecision, type DecisionContext } from "../decision.ts";
-import { inUse, invalid, isBusy, isReplica, notMembers, updated, withMembers, type Replica } from "./replica.ts";
+import {
+  inUse, invalid, isBusy, isReplica, noReplicas, notMembers, updated, withMembers, type Replica,
+} from "./replica.ts";
 
 interface Deletion {
   readonly regions: readonly string[];
@@ -27,9 +29,10 @@ export function decideDeleteReplicas(
   if (regions.length > 1 && table.global?.consistency !== "STRONG") {
     return invalid("Update table operation with more than one create or delete replica actions not allowed");
   }
-  const missing = notMembers(table.global, "replicas", regions) ?? notMembers(table.global, "witnesses", witnesses);
-  if (missing !== undefined || !isReplica(table)) return missing ?? inUse;
+  if (!isReplica(table)) return noReplicas;
   const { global } = table;
+  const missing = notMembers(global, "replicas", regions) ?? notMembers(global, "witnesses", witnesses);
+  if (missing !== undefined) return missing;
   const leaving = [...regions, ...witnesses];
   if (global.consistency === "STRONG") {
     if (witnesses.length < global.witnesses.length) {

@@ -19,12 +19,16 @@ export function invalid(message: string): ControlDecision {
   return refused("ValidationException", message);
 }
 
+/** The error for a Delete or an Update of a regional table's replica. Terraform takes it to mean "already deleted". */
+export const noReplicas =
+  invalid("Replica specified in the Replica Update or Replica Delete action of the request was not found.");
+
 /** Returns the error for regions that have no member which clients can see; undefined if all have one. */
 export function notMembers(
-  global: GlobalTable | undefined, kind: "replicas" | "witnesses", regions: readonly string[],
+  global: GlobalTable, kind: "replicas" | "witnesses", regions: readonly string[],
 ): ControlDecision | undefined {
   const missing = regions.filter((region) =>
-    global?.[kind].some((member) => member.region === region && member.creation !== "requested") !== true);
+    !global[kind].some((member) => member.region === region && member.creation !== "requested"));
   if (missing.length === 0) return undefined;
   return invalid(`Update global table operation failed because one or more ${kind} were not part of the global ` +
     `table. Please retry the request without these ${kind}: [${missing.join(", ")}].`);

@@ -12,7 +12,7 @@ import { tableNotFound, type ControlDecision, type DecisionContext } from "../de
 import { decideAddReplicas } from "./add-replicas.ts";
 import { decideDeleteReplicas, decideDisassociate } from "./remove-replicas.ts";
 import { decideReplicaScaling } from "./replica-scaling.ts";
-import { inUse, invalid, isBusy, isReplica, keyMissing, notMembers, updated } from "./replica.ts";
+import { inUse, invalid, isBusy, isReplica, keyMissing, noReplicas, notMembers, updated } from "./replica.ts";
 import { overridesOf, withValues } from "./shared-settings.ts";
 
 export function decideUpdateReplicas(
@@ -41,8 +41,9 @@ export function decideUpdateReplicas(
 function decideOverrides(
   table: TableDefinition, replicas: readonly ReplicaSettings[], { now }: DecisionContext,
 ): ControlDecision {
+  if (!isReplica(table)) return noReplicas;
   const missing = notMembers(table.global, "replicas", replicas.map(({ region }) => region));
-  if (missing !== undefined || !isReplica(table)) return missing ?? inUse;
+  if (missing !== undefined) return missing;
   if (replicas.some(({ key }) => key !== undefined)) return keyMissing;
   for (const { index, units, maximum } of replicas.flatMap(({ reads }) => reads)) {
     if (index !== undefined && !settingOf(table.global.settings, "definition", { index })) {

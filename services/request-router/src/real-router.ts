@@ -9,6 +9,7 @@ import type { AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
+import { settleWithin } from "@azimuth/foundation/scope/process-scope.ts";
 import { publicCertificates, publicNames } from "@azimuth/foundation/tls/real-certificates.ts";
 import { endpointVariables } from "@azimuth/operator/endpoint-variables.ts";
 import type { MemberHost } from "@azimuth/operator/hosting/process-host.ts";
@@ -22,7 +23,7 @@ import { createRealFunctions } from "@azimuth/aws-services/lambda/functions/real
 import { createHttpServer, type HttpServer } from "./http-server.ts";
 import { recordRoutes, replicationRoutes } from "./record/record-routes.ts";
 import { gatewayOf, openRegions } from "./regions/real-regions.ts";
-import { createRequestRouter, type RequestRouter } from "./request-router.ts";
+import { createRequestRouter, type RequestRouter, type RequestRouterDeps } from "./request-router.ts";
 import { routerRequest, withoutUrl } from "@azimuth/aws-protocol/router-request.ts";
 
 export interface RouterHost extends MemberHost {
@@ -30,16 +31,21 @@ export interface RouterHost extends MemberHost {
 }
 
 export function runRouter(host: RouterHost): void {
+  const fail = (error: unknown): void => host.exit(64, `request-router: ${(error as Error).message}`);
   try {
-    start(host);
+    const args = parseRouterArguments(host.arguments, host.environment);
+    if (args.regions === undefined) return start(host, args, undefined);
+    settleWithin(host.scope, import("@azimuth/global-tables/global-tables.ts"))
+      .then(({ createGlobalTables }) => start(host, args, createGlobalTables)).catch(fail);
   } catch (error) {
-    host.exit(64, `request-router: ${(error as Error).message}`);
+    fail(error);
   }
 }
 
-function start(host: RouterHost): void {
+function start(
+  host: RouterHost, args: RouterArguments, createGlobalTables: RequestRouterDeps["createGlobalTables"],
+): void {
   const { scope } = host;
-  const args = parseRouterArguments(host.arguments, host.environment);
   const { config, network: clusterId, listen, http, tls, logLevel: level, logFile: file } = args;
   const { name, zone, region } = config;
   const { log, metrics } = host.openTelemetry({ name, zone, level, file });
@@ -65,7 +71,7 @@ function start(host: RouterHost): void {
   const router: RequestRouter = createRequestRouter(
     {
       clock, random, log, metrics, transport, faults, functions,
-      regionLinks: regions.links, accountLinks: regions.links,
+      regionLinks: regions.links, accountLinks: regions.links, createGlobalTables,
       spans: createRealSpanRecorder(host, { name, zone, kind: "request-router", log }),
       buckets: openRealBuckets(buckets),
       archive: openEncryptedArchive(buckets, clusterKey, { random, isComplete }),

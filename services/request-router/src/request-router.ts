@@ -13,7 +13,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { createGlobalTables } from "@azimuth/global-tables/global-tables.ts";
+import type { createGlobalTables } from "@azimuth/global-tables/global-tables.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { ReadMode } from "@azimuth/operator/read-mode.ts";
@@ -70,6 +70,8 @@ export interface RequestRouterDeps extends Pick<TransfersDeps, "runImport"> {
   readonly functions?: FunctionInvoker;
   /** The links to the routers of other regions. Absent: the cluster has one region. */
   readonly regionLinks?: RegionLinks | undefined;
+  /** Given with `regionLinks`. It is injected so that a router without regions does not load its code. */
+  readonly createGlobalTables?: typeof createGlobalTables | undefined;
   /** The links over which the regions share the first one's credentials. Absent: each keeps its own. */
   readonly accountLinks?: RegionLinks | undefined;
 }
@@ -154,7 +156,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
   const { regionLinks } = deps;
   const metered = admission.before(reads.dispatcher);
   const arrivals = new ArrivalLog(deps.clock, config);
-  const globalTables = regionLinks && createGlobalTables({
+  const globalTables = regionLinks && deps.createGlobalTables?.({
     ...shared, metrics, faults, regionLinks, findTableKey: access.findTableKey,
     heartbeats: readers.table, meteredDispatcher: metered,
     arrived: (change) => arrivals.add(change), replicated: (...measured) => meter.replicated(...measured),

@@ -15,6 +15,7 @@ import type { RegionLinks } from "@azimuth/regions/region-links.ts";
 import { createRequestRouter, type RequestRouter } from "@azimuth/request-router/request-router.ts";
 import { createLogStore } from "@azimuth/storage/create-log-store.ts";
 import type { DiskSpace } from "@azimuth/storage/disk.ts";
+import { createGlobalTables } from "@azimuth/global-tables/global-tables.ts";
 import { runImport } from "@azimuth/aws-services/transfers/run-import.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
@@ -220,7 +221,7 @@ export class Region {
     const regionLinks = linksOf?.({ name, network, clock, random: random.split("region-links"), faults });
     const router = createRequestRouter(
       {
-        ...(regionLinks === undefined ? {} : { regionLinks }),
+        ...(regionLinks === undefined ? {} : { regionLinks, createGlobalTables }),
         ...(faults === undefined ? {} : { faults }),
         clock,
         random,

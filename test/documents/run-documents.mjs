@@ -20,7 +20,9 @@ const route = [
   { file: "docs/guides/encryption.md" },
   { file: "docs/guides/faults.md" },
   { file: "README.md", from: "## Stop it" },
-  { file: "docs/guides/regions.md" },
+  { file: "docs/guides/regions.md", until: "## Stop it" },
+  { file: "docs/guides/global-tables.md" },
+  { file: "docs/guides/regions.md", from: "## Stop it" },
 ];
 
 const leftOut = new Map([
@@ -50,7 +52,7 @@ const shown = [
   ["MultiRegionConsistency", /^1 of 2 regions got the lock$/m],
   ["npx azimuth kill az-2", /node-2 killed/],
   ["npx azimuth split 3 --at a", /begins at a000000000000000/],
-  ["npx azimuth cut us-west-2", /^us-west-2 +cut off/m],
+  ["npx azimuth delay us-east-2", /^us-west-2 +cut off/m],
   ["npm run reset", /Deleted .*data/],
   ["npm run sim", /ok/i],
 ];

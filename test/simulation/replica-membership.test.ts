@@ -91,6 +91,7 @@ for (const witness of [undefined, west]) {
       assert.deepEqual((await describe(regions, east))?.GlobalTableWitnesses, [{ RegionName: west, WitnessStatus: "ACTIVE" }]);
       assert.deepEqual(await regions.call(west, "ListTables", {}), { TableNames: [] });
     }
+    await regions.call(east, "PutItem", item("a"));
     // The region that is cut off learns of the dissolution afterwards.
     const heal = regions.inject({ kind: "cut", target: west });
     const deleting = (...names: readonly string[]) => names.map((RegionName) => ({ Delete: { RegionName } }));
@@ -99,7 +100,7 @@ for (const witness of [undefined, west]) {
       : { TableName, ReplicaUpdates: deleting(east, west) });
     await untilStates(regions, [east, ohio], "none ACTIVE");
     await regions.call(ohio, "PutItem", item("b"));
-    assert.equal(await countIn(regions, ohio), 1);
+    assert.equal(await countIn(regions, ohio), 2);
     heal();
     await regions.until("the third member is gone", () =>
       !regions.operator(west).map().tables.some(({ name }) => name === TableName || name.startsWith("$witness")));

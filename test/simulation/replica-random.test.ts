@@ -55,6 +55,8 @@ function eventualRequest(random: Random, region: string, [RegionName]: readonly 
 }
 
 function strongRequest(random: Random, others: readonly string[]): readonly [string, object] {
+  const Key = { id: { S: `item ${random.integer(2)}` } };
+  if (random.chance(0.3)) return random.chance(0.4) ? ["PutItem", { TableName, Item: Key }] : ["DeleteItem", { TableName, Key }];
   const kind = random.pick(["Create", "Delete"]);
   const actions = others.map((RegionName) => ({ [kind]: { RegionName } }));
   return ["UpdateTable", {

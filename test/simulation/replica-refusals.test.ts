@@ -92,13 +92,15 @@ const ofUpdateTable: readonly (readonly [table: string, change: object, message:
   ["plain", { ...create(west), ...strong }, `Unsupported replica count for ${forStrong}`],
   ["plain", { ...create(ohio), GlobalTableWitnessUpdates: creating(west) },
     "MultiRegionConsistency must be set as STRONG when GlobalTableWitnessUpdates parameter is present."],
-  ["plain", { ...create(west), ...strong, GlobalTableWitnessUpdates: creating(west) }, "Cannot target multiple regions with the same action"],
+  ["plain", { ...create(west), ...strong, GlobalTableWitnessUpdates: creating(west) },
+    "Cannot target multiple regions with the same action"],
   ["plain", { ...create(west), ...strong, GlobalTableWitnessUpdates: creating(east) }, "Cannot add a witness in the same region as " +
     "an existing replica when creating a global table with MultiRegionConsistency set to STRONG."],
   ["witnessed", { ...create(west), MultiRegionConsistency: "EVENTUAL" },
     "MultiRegionConsistency parameter is unsupported on existing global table"],
   ["witnessed", create(west), "Cannot add replicas to a global table with strong MultiRegionConsistency"],
-  ["strong", { ...remove(west), ...strong }, "Only Replica Create actions are supported when MultiRegionConsistency parameter is provided."],
+  ["strong", { ...remove(west), ...strong },
+    "Only Replica Create actions are supported when MultiRegionConsistency parameter is provided."],
   ["strong", remove(west), onlyOne],
   ["witnessed", remove(ohio), "Update table delete operation does not include all witnesses."],
   ["strong", { ...remove(ohio), GlobalTableWitnessUpdates: deleting(west) }, notMember("witnesses")],
@@ -138,6 +140,7 @@ test("UpdateTableReplicaAutoScaling needs a provisioned global table and complet
     ["eventual", { ...complete, MinimumUnits: 11 }, /Maximum capacity cannot be less than minimum capacity/],
     ["eventual", undefined, /because at least one update parameter must be specified\.$/],
   ] as const) {
-    assert.match(await refusalOf(regions, east, "UpdateTableReplicaAutoScaling", { TableName, ProvisionedWriteCapacityAutoScalingUpdate }), expected);
+    const input = { TableName, ProvisionedWriteCapacityAutoScalingUpdate };
+    assert.match(await refusalOf(regions, east, "UpdateTableReplicaAutoScaling", input), expected);
   }
 });

@@ -101,8 +101,10 @@ test("a spoilt request has needs, or is one that validation refuses", () => {
 });
 
 test("a change of replicas needs actions in each region that it concerns", () => {
-  const inRegions = (input: object): readonly string[] => needsOf("UpdateTable", { TableName, ...input }, { ...context, regions: ["r", "s", "t"] })
-    .map(({ action, resource, keys }) => `${action.replace("dynamodb:", "")} ${resource.split(":")[3]}${keys?.("aws:requestedregion") ?? ""}`);
+  const regions = ["r", "s", "t"];
+  const inRegions = (input: object): readonly string[] => needsOf("UpdateTable", { TableName, ...input }, { ...context, regions })
+    .map(({ action, resource, keys }) =>
+      `${action.replace("dynamodb:", "")} ${resource.split(":")[3]}${keys?.("aws:requestedregion") ?? ""}`);
   const update = (kind: string, RegionName: string) => [{ [kind]: { RegionName } }];
   const created = inRegions({ ReplicaUpdates: update("Create", "s"), GlobalTableWitnessUpdates: update("Create", "t") });
   assert.deepEqual(created.filter((each) => !/Item|Query/.test(each)),

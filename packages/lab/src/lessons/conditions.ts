@@ -35,6 +35,12 @@ const ofReplica = (test: (replica: Replica) => boolean): Test => ({ replicas }, 
   return replica !== undefined && test(replica);
 };
 
+/** Tests the leader's configuration, because a new replica does not know its own yet. */
+const isListedAs = (list: "voters" | "learners"): Test => ({ replicas }, node) => {
+  const leader = [...replicas.values()].find(({ role }) => role === "leader");
+  return leader?.config[list].includes(replicas.get(node)?.replica ?? 0) === true;
+};
+
 /** The test for each form of condition. Words in capitals are placeholders. */
 const testsByForm: Readonly<Record<string, Test>> = {
   "CLIENT waits": ({ responses }, client) => responses.get(client) === "waiting",
@@ -45,6 +51,9 @@ const testsByForm: Readonly<Record<string, Test>> = {
   "NODE leads": ofReplica(({ role }) => role === "leader"),
   "NODE follows": ofReplica(({ role, leader }) => role === "follower" && leader !== 0),
   "NODE is a candidate": ofReplica(({ role }) => role === "candidate"),
+  "NODE asks whether it could win": ofReplica(({ role }) => role === "pre-candidate"),
+  "NODE is a learner": isListedAs("learners"),
+  "NODE is a voter": isListedAs("voters"),
   "NODE has a new entry": ofReplica(({ lastIndex, commit }) => lastIndex > commit),
   "NODE has stored its log": ofReplica(({ lastIndex, stored }) => lastIndex === stored),
   "NODE is still writing": ofReplica(({ lastIndex, stored }) => lastIndex > stored),
@@ -58,6 +67,7 @@ const testsByForm: Readonly<Record<string, Test>> = {
   "NODE has a successor": ({ replicas }, node) =>
     [...replicas].some(([name, { role }]) => name !== node && role === "leader"),
   "there is no leader": ({ replicas }) => [...replicas.values()].every(({ role }) => role !== "leader"),
+  "the terms are equal": ({ replicas }) => new Set([...replicas.values()].map(({ term }) => term)).size === 1,
   "the replicas agree": ({ replicas }) => {
     const all = [...replicas.values()];
     const leader = all.find(({ role }) => role === "leader");
@@ -65,6 +75,7 @@ const testsByForm: Readonly<Record<string, Test>> = {
   },
   "the index has caught up": ({ replicas }) => [...replicas.values()].every(({ queued }) => queued === 0),
   "the table has NUMBER partitions": ({ partitions }, count) => partitions === Number(count),
+  "a replica was copied": ({ snapshotChunks }) => snapshotChunks > 0,
   "no replica was copied": ({ snapshotChunks }) => snapshotChunks === 0,
   "the load is throttled": ({ throttled }) => throttled > 0,
   "the load is not throttled": ({ throttled }) => throttled === 0,

@@ -6,6 +6,7 @@ import type { KeyFilter } from "./key-filter.ts";
 export interface Selection extends KeyFilter {
   readonly shareOf?: "requests" | "keys";
   readonly caller?: string;
+  readonly target?: string;
   readonly seed?: number;
   readonly percent?: number;
   readonly ms?: number;
@@ -53,11 +54,12 @@ function selectsOne({ times, nth, attempts = 1 }: Selection): boolean {
 }
 
 function describeRequests(fault: Selection): string {
-  const { table, key, sortKey, keyPrefix, caller } = fault;
+  const { table, key, sortKey, keyPrefix, caller, target } = fault;
   return [
     describeSelection(fault), table === undefined ? "" : ` on ${table}`,
     key === undefined ? "" : ` for the key ${key}`, sortKey === undefined ? "" : ` with the sort key ${sortKey}`,
     keyPrefix === undefined ? "" : ` for keys with ${keyPrefix}…`, caller === undefined ? "" : ` from ${caller}`,
+    target === undefined ? "" : ` at ${target}`,
   ].join("");
 }
 

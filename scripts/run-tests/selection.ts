@@ -35,6 +35,7 @@ export const longFiles: readonly string[] = [
   "test/documents/documents.test.ts",
   "test/drills/incidents.test.ts",
   "test/drills/ready-drills.test.ts",
+  "test/drills/templates.test.ts",
   "test/explore/search.test.ts",
   "test/explore/tutorial.test.ts",
   "test/lab/page.test.ts",

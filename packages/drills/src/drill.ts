@@ -32,6 +32,20 @@ export interface Drill {
   /** How long the traffic is watched after the last fault has ended. */
   readonly recoveryMs: number;
   readonly assertions: readonly Assertion[];
+  /** Present if the drill was read from an experiment template of the AWS Fault Injection Service. */
+  readonly template?: {
+    readonly skipped: readonly SkippedAction[];
+    /** Whether a step whose target matches nothing is left out. Otherwise the drill has no verdict. */
+    readonly skipsEmptyTargets: boolean;
+  };
+}
+
+/** An action of a template that has no equivalent here. */
+export interface SkippedAction {
+  readonly name: string;
+  readonly actionId: string;
+  /** A clause, such as "its scope is s3". */
+  readonly reason: string;
 }
 
 export interface DrillStep {
@@ -40,6 +54,10 @@ export interface DrillStep {
   readonly fault: FaultSpec;
   /** Set if the step is skipped on a cluster of one region. On any other it need not affect a request. */
   readonly needsRegions?: true;
+  /** In a template, restricts the fault to the global tables that have these tags. */
+  readonly tableTags?: Readonly<Record<string, string>>;
+  /** In a template, the region that replaces the fault's target if the cluster has it. */
+  readonly preferredRegion?: string;
 }
 
 /** A condition that must hold for the drill to pass. */
@@ -59,6 +77,10 @@ export type Assertion =
   | { readonly kind: "discarded"; readonly writesMax: number }
   /** Every acknowledged write reaches all other replicas within this time. */
   | { readonly kind: "replicationLag"; readonly msMax: number }
+  /** A CloudWatch alarm must not fire. If it does, the faults end. */
+  | { readonly kind: "alarm"; readonly name: string }
+  /** A CloudWatch alarm must be in one of these states at a time that is counted like a step's. */
+  | { readonly kind: "alarm-state"; readonly name: string; readonly states: readonly string[]; readonly atMs: number }
   /** A PartiQL statement must return these rows. */
   | { readonly kind: "query"; readonly statement: string; readonly rows: readonly unknown[] }
   /** A shell command must exit with 0. */

@@ -8,13 +8,15 @@ import { rampOf } from "@azimuth/faults/ramp.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { commandText, type RunningProgram } from "@azimuth/operator/programs/program.ts";
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import { AlarmWatch } from "./alarm-watch.ts";
 import { Application, runSetup } from "./application.ts";
-import { lastEndMs, type Drill } from "./drill.ts";
+import { lastEndMs, type Drill, type DrillStep } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
 import type { DrillEvent, DrillPhase, StepTimes, TimedEvent } from "./drill-events.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
 import { FaultLog } from "./fault-log.ts";
 import { durationText } from "./file/duration.ts";
+import { resolveTargets } from "./fis/resolve-targets.ts";
 import { LoadError } from "./load/load.ts";
 import { ServiceClient } from "./load/service-client.ts";
 import { startLoad, type RunningLoad } from "./load/run-load.ts";
@@ -88,6 +90,10 @@ class DrillRun {
   readonly #options: DrillOptions;
   readonly #traffic: TrafficReader;
   readonly #faults: FaultLog;
+  readonly #checker: ServiceClient;
+  readonly #alarms: AlarmWatch;
+  /** Ends the faults early. Unlike `ending`, it leaves the recovery and the verdict to follow. */
+  readonly #faultsEnding = new Ending();
   readonly #notes: string[] = [];
   readonly events: TimedEvent[] = [];
   readonly stepTimes = new Map<number, StepTimes>();
@@ -107,6 +113,12 @@ class DrillRun {
     this.seed = drill.seed ?? deps.random.integer(randomSeeds);
     this.#traffic = new TrafficReader(deps, deps.clock, () => void this.#keepRequests());
     this.#faults = new FaultLog(deps, deps.clock, (message) => this.#emitNote(message));
+    this.#checker = new ServiceClient(deps, deps.service, checkerName);
+    this.#alarms = new AlarmWatch({
+      clock: deps.clock, client: this.#checker, addNote: (message) => this.#addNote(message),
+      stopFaults: () => this.#faultsEnding.end(),
+    }, drill);
+    this.ending.onEnd(() => this.#faultsEnding.end());
   }
 
   async run(): Promise<DrillVerdict> {
@@ -122,15 +134,14 @@ class DrillRun {
       times.began = Math.min(clock.wallNow(), (this.#application && this.#firstItemRequest())?.began ?? Infinity);
       this.#enter("steady", `Measuring the steady state for ${durationText(this.#drill.steadyMs)}.`);
       await sleep(clock, this.#drill.steadyMs, this.ending);
+      const refusal = this.ending.isOver ? undefined : await this.#alarms.start();
+      if (refusal !== undefined) this.#abort(refusal);
       times.faultsBegan = clock.wallNow();
       await this.#injectAll();
       await this.#faults.poll();
       await this.#heal();
       times.faultsEnded = clock.wallNow();
-      if (!this.ending.isOver) {
-        this.#enter("recovery", `Watching the recovery for ${durationText(this.#drill.recoveryMs)}.`);
-      }
-      await sleep(clock, this.#drill.recoveryMs, this.ending);
+      await this.#watchRecovery(this.#alarms.endFaults());
     } catch (error) {
       if (!(error instanceof LoadError || error instanceof RegionsError)) throw error;
       const subject = this.#drill.run === undefined ? "The load" : "The application";
@@ -142,6 +153,7 @@ class DrillRun {
     times.ended = clock.wallNow();
     if (this.ending.isOver) why ??= this.#injectionError ?? "The drill was stopped early.";
     this.#enter("judging", "Waiting for the last responses, and checking the results.");
+    const alarms = await this.#alarms.finish();
     await load?.stop();
     const application = await this.#application?.stop() ?? null;
     following.end();
@@ -150,7 +162,7 @@ class DrillRun {
     const verdict = await buildVerdict(this.#deps, {
       drill: this.#drill, traffic: this.#traffic, faults: this.#faults.faults, why, application, seed: this.seed,
       isOpenEnded: this.#options.meanwhile !== undefined,
-      events: this.events, notes: this.#notes,
+      events: this.events, notes: this.#notes, alarms,
       audit: why === undefined ? await load?.audit() : undefined,
       times: {
         began: times.began, faultsBegan: Math.min(times.faultsBegan, now),
@@ -169,6 +181,9 @@ class DrillRun {
     const [first = service.region, ...further] = regions.map(({ name }) => name);
     this.#hasRegions = further.length > 0;
     const plan = (this.#plan = planRegions(this.#drill, [first, ...further]));
+    for (const { name, actionId, reason } of this.#drill.template?.skipped ?? []) {
+      this.#addNote(`The action ${name} (${actionId}) is skipped: ${reason}.`);
+    }
     if (setup !== undefined) {
       this.#enter("preparing", `Running the setup ${setup}.`);
       await runSetup((this.#setup = startApplication(setup)), setup, this.ending);
@@ -217,17 +232,34 @@ class DrillRun {
     await Promise.all(steps.map((step, position) => {
       if (step === undefined) return undefined;
       const { atMs } = step;
-      const ready = atMs === undefined ? before : sleep(clock, began + atMs - clock.now(), this.ending);
-      const fault = withSeed(withRegionNames(step.fault, this.#plan as RegionPlan), this.seed, position);
-      return (before = ready.then(() => (this.ending.isOver ? undefined : this.#runStep(fault, position))));
+      const ready = atMs === undefined ? before : sleep(clock, began + atMs - clock.now(), this.#faultsEnding);
+      return (before = ready.then(() => (this.#faultsEnding.isOver ? undefined : this.#runStep(step, position))));
     }));
     if (work !== undefined) await Promise.race([work, this.ending.over]);
   }
 
-  async #runStep(fault: FaultSpec, position: number): Promise<void> {
+  /** `alarmsMs` is the time that the drill's alarms need until they have been evaluated over the faults. */
+  async #watchRecovery(alarmsMs: number): Promise<void> {
+    if (this.ending.isOver) return;
+    const { recoveryMs } = this.#drill;
+    const isExtended = alarmsMs > recoveryMs;
+    const watchMs = isExtended ? alarmsMs : recoveryMs;
+    this.#enter("recovery", `Watching the recovery for ${durationText(watchMs)}` +
+      `${isExtended ? ", until the alarms have been evaluated" : ""}.`);
+    if (isExtended) await this.#deps.keepRequests(Math.min(recordingMsMax, watchMs + recordingReserveMs));
+    await sleep(this.#deps.clock, watchMs, this.ending);
+  }
+
+  async #runStep(step: DrillStep, position: number): Promise<void> {
     const began = this.#deps.clock.wallNow();
     this.stepTimes.set(position, { began });
-    await this.#inject(fault, this.#drill.steps[position]?.needsRegions === true);
+    const plan = this.#plan as RegionPlan;
+    const { faults, note, error } = await resolveTargets(this.#checker, this.#drill, plan,
+      { ...step, fault: withRegionNames(step.fault, plan) });
+    if (note !== undefined) this.#addNote(note);
+    if (error !== undefined) this.#abort(error);
+    await Promise.all(faults.map((fault) =>
+      this.#inject(withSeed(fault, this.seed, position), step.needsRegions === true)));
     this.stepTimes.set(position, { began, ended: this.#deps.clock.wallNow() });
   }
 
@@ -246,21 +278,23 @@ class DrillRun {
     const began = clock.wallNow();
     this.#faults.own(nameOf(fault));
     const { hasBegun, faults, problems } = await this.#deps.inject(spec);
-    if (!hasBegun) {
-      this.#injectionError ??= problems.join(" ");
-      this.#emitNote(problems.join(" "));
-      this.ending.end();
-      return;
-    }
+    if (!hasBegun) return this.#abort(problems.join(" "));
     const processes = faults.flatMap((begun) => begun.processes);
     const others = processes.filter((name) => name !== fault.target);
     this.#emitNote(`${description}${others.length === 0 ? "" : ` (${others.join(", ")})`}.`);
     for (const problem of problems) this.#addNote(problem);
-    await sleep(clock, forMs - (clock.wallNow() - began), this.ending);
+    await sleep(clock, forMs - (clock.wallNow() - began), this.#faultsEnding);
     const ended = clock.wallNow();
     // A sync fails at the next write, whenever that comes.
     const until = fault.kind === "failed-sync" && forMs === 0 ? Infinity : ended + faultSlackMs;
     this.#faults.add({ fault: description, spec: fault, processes, began, ended, until, isOptional });
+  }
+
+  /** Ends the drill without a verdict, because a fault cannot be injected. */
+  #abort(reason: string): void {
+    this.#injectionError ??= reason;
+    this.#emitNote(reason);
+    this.ending.end();
   }
 
   async #heal(): Promise<void> {

@@ -19,5 +19,7 @@ export function scaleTime(drill: Drill, factor: number): Drill {
     ...drill,
     steps: drill.steps.map((step) =>
       ({ ...step, atMs: step.atMs === undefined ? undefined : scale(step.atMs), fault: scaleFault(step.fault) })),
+    assertions: drill.assertions.map((each) =>
+      (each.kind === "alarm-state" ? { ...each, atMs: scale(each.atMs) } : each)),
   };
 }

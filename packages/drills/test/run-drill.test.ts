@@ -51,11 +51,13 @@ interface MockOptions {
   readonly isGoneAt?: (ms: number) => boolean;
   /** The id of the router's run, which changes with a restart. */
   readonly runAt?: (ms: number) => string;
+  /** The state of the cluster's only alarm, "errors", whose period is a minute. */
+  readonly alarmAt?: (ms: number) => string;
 }
 
 function cluster({
   isUsed = true, error = null, injectionError = "", failsAt = () => false, isMuteAt = () => false,
-  isGoneAt = () => false, runAt = () => "1", diesAt = Infinity, startApplication, cutOffAt = Infinity,
+  isGoneAt = () => false, runAt = () => "1", diesAt = Infinity, startApplication, cutOffAt = Infinity, alarmAt = () => "OK",
 }: MockOptions = {}) {
   const clock = new ManualClock();
   const actions: string[] = [];
@@ -65,7 +67,8 @@ function cluster({
   const fetchJson: FetchJson = async (_url, { headers }) => {
     const operation = headers?.["x-amz-target"]?.split(".").at(-1) ?? "";
     if (failsAt(clock.now(), operation)) return { kind: "reply", status: 500, body: { __type: "x#InternalServerError" } };
-    return { kind: "reply", status: 200, body: replies[operation] ?? {} };
+    const alarm = { AlarmName: "errors", StateValue: alarmAt(clock.now()), StateReason: "Crossed.", Period: 60, EvaluationPeriods: 1 };
+    return { kind: "reply", status: 200, body: operation === "DescribeAlarms" ? { MetricAlarms: [alarm] } : replies[operation] ?? {} };
   };
   const deps: DrillDeps = {
     clock, fetchJson, random: createRealRandom(), runCommand: undefined,
@@ -275,4 +278,58 @@ test("a call that the drill cuts off by stopping the application has not failed"
   const { run } = cluster({ startApplication: () => ({ exit, signal }), cutOffAt: 4_100 });
   const verdict = await run({ ...drillOf({ atMs: 0, fault: kill("az-1", 1_000) }), run: "app", assertions: timeLimits });
   assert.deepEqual([verdict.outcome, verdict.stats.failed], ["passed", 0]);
+});
+
+const withAlarm = (forMs: number, ...assertions: Drill["assertions"]): Drill => ({
+  ...drillOf({ atMs: 0, fault: kill("az-1", forMs) }, { atMs: forMs, fault: kill("az-2", 100) }),
+  assertions: assertions.length > 0 ? assertions : [{ kind: "alarm", name: "errors" }],
+});
+
+test("an alarm that fires ends the faults, and the drill fails after watching the recovery", async () => {
+  const { actions, run } = cluster({ alarmAt: (ms) => (ms >= 4_000 ? "ALARM" : "OK") });
+  const { outcome, assertions, times, notes } = await run(withAlarm(60_000));
+  assert.deepEqual(actions.map((action) => action.replace(/^\d+ /, "")), ["kill az-1", "heal", "heal"]);
+  assert.ok(times.faultsEnded - times.faultsBegan < 5_000 && times.ended - times.faultsEnded >= 2_000);
+  assert.equal(outcome, "failed");
+  assert.match(assertions[0]!.actual, /^it fired 3(\.\d)? s after the steady state: Crossed$/);
+  assert.ok(notes.includes("The faults ended early because of the alarm errors."));
+});
+
+test("no fault is injected while an alarm is already firing", async () => {
+  const { actions, run } = cluster({ alarmAt: () => "ALARM" });
+  const { outcome, why } = await run(withAlarm(1_000));
+  assert.deepEqual([outcome, why], ["none", "The alarm errors is already in ALARM, so no fault was injected."]);
+  assert.ok(actions.every((action) => action.endsWith("heal")));
+});
+
+test("a quiet alarm is untested if the faults were too short to trigger it", async () => {
+  const { outcome, why } = await cluster().run(withAlarm(5_000));
+  assert.equal(outcome, "none");
+  assert.match(String(why), /it needs 60 s of data, and the faults lasted 5\.\d s; raise --time-scale/);
+});
+
+test("a quiet alarm passes only after its next evaluation, which may still fail it", async () => {
+  const { outcome, times } = await cluster().run(withAlarm(60_000));
+  assert.equal(outcome, "passed");
+  assert.ok(times.ended >= Math.ceil(times.faultsEnded / 60_000) * 60_000 + 5_000);
+  const firesAt = times.ended - times.began - 2_000;
+  const late = await cluster({ alarmAt: (ms) => (ms >= firesAt ? "ALARM" : "OK") }).run(withAlarm(60_000));
+  assert.deepEqual([late.outcome, late.notes], ["failed", []]);
+});
+
+test("an alarm that does not exist is untested in a drill file, and skipped in a template", async () => {
+  const drill = withAlarm(1_000, { kind: "alarm", name: "other" });
+  assert.match(String((await cluster().run(drill)).why), /the cluster has no such alarm/);
+  const { outcome, notes } = await cluster().run({ ...drill, template: { skipped: [], skipsEmptyTargets: true } });
+  assert.deepEqual([outcome, notes], ["passed", ["The alarm other is skipped: the cluster has no such alarm."]]);
+});
+
+test("an alarm's state is checked at its time, and does not fail before it could have changed", async () => {
+  const resultAt = async (atMs: number, state: string, alarmAt: (ms: number) => string) => (await cluster({ alarmAt })
+    .run(withAlarm(3_000, { kind: "alarm-state", name: "errors", states: [state], atMs }))).assertions[0]?.result;
+  const firesLater = (ms: number) => (ms >= 2_000 ? "ALARM" : "OK");
+  assert.equal(await resultAt(0, "OK", firesLater), "passed");
+  assert.equal(await resultAt(2_000, "OK", firesLater), "failed");
+  assert.equal(await resultAt(8_000, "ALARM", firesLater), "passed");
+  assert.equal(await resultAt(2_000, "ALARM", () => "OK"), "untested");
 });

@@ -36,7 +36,7 @@ export const drillRun = defineCommand({
   details: "PROGRAM, your application, replaces the drill's workload. Ctrl-C ends the drill and heals its faults.\n\n" +
     "Exit codes: 0 passed, 1 failed, 2 no verdict.",
   arguments: [{
-    name: "DRILL", description: "A drill file, or the name of a built-in drill",
+    name: "DRILL", description: "A drill file, an AWS FIS template, or the name of a built-in drill",
     complete: async () => (await import("../drills/drill-files.ts")).builtInDrills().map(({ name }) => name),
   }],
   program: "optional",

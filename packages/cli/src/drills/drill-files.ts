@@ -4,6 +4,8 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { readDrillFile } from "@azimuth/drills/file/drill-file.ts";
+import { TemplateError } from "@azimuth/drills/fis/template.ts";
+import { readFisTemplate } from "@azimuth/drills/fis/template-drill.ts";
 import { builtInDrillAliases } from "@azimuth/drills/legacy-names.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
 import { CommandError } from "../command-error.ts";
@@ -48,10 +50,29 @@ export function writeNewDrill(folder: string, name: string): string {
 }
 
 function parseAt(path: string, shown: string): Drill {
-  const read = readDrillFile(readFileSync(path, "utf8"));
+  const text = decodeFile(readFileSync(path));
+  const fromTemplate = parseTemplate(text, shown);
+  if (fromTemplate !== undefined) return fromTemplate;
+  const read = readDrillFile(text);
   if (read.kind === "drill") return read.drill;
   const { line, message } = read;
   throw new CommandError(`${shown}, line ${line}: ${message}. docs/guides/drills.md describes the format.`);
+}
+
+/** Returns undefined if the text is not an experiment template of the AWS Fault Injection Service. */
+function parseTemplate(text: string, shown: string): Drill | undefined {
+  try {
+    return readFisTemplate(text, basename(shown, ".json"));
+  } catch (error) {
+    if (!(error instanceof TemplateError)) throw error;
+    throw new CommandError(`${shown}: ${error.message}. docs/guides/fis.md describes the templates that can be run.`);
+  }
+}
+
+/** Windows PowerShell writes redirected output in UTF-16 with a byte-order mark. */
+function decodeFile(bytes: Buffer): string {
+  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)];
+  return new TextDecoder(encoding).decode(bytes);
 }
 
 const template = `# A drill: a workload, a schedule of faults, and assertions. This one runs as it is.

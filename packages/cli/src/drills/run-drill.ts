@@ -12,6 +12,7 @@ import type { TimedEvent } from "@azimuth/drills/drill-events.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { drillMsMax } from "@azimuth/drills/file/drill-file.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
+import { defaultTimeScale } from "@azimuth/drills/fis/template-drill.ts";
 import { verdictJson } from "@azimuth/drills/legacy-names.ts";
 import { usesGlobalTable } from "@azimuth/drills/load/load-names.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
@@ -136,7 +137,8 @@ function writeReports(folder: string, verdict: DrillVerdict): string {
   return page;
 }
 
-function withTimeScale(drill: Drill, { timeScale }: RunDrill): Drill {
+function withTimeScale(drill: Drill, command: RunDrill): Drill {
+  const { timeScale = drill.template && defaultTimeScale(drill) } = command;
   if (timeScale === undefined) return drill;
   const scaled = scaleTime(drill, timeScale);
   const totalMs = scaled.steadyMs + lastEndMs(scaled.steps) + scaled.recoveryMs;

@@ -154,6 +154,7 @@ const assertionReaders: Readonly<Record<string, (fields: Fields) => Assertion>> 
     ({ kind: "discarded", writesMax: fields.require("discarded", "a number, such as 0", readAmount) }),
   replicationLag: (fields) =>
     ({ kind: "replicationLag", msMax: fields.require("replicationLag", durationExample, parseDuration) }),
+  alarm: (fields) => ({ kind: "alarm", name: fields.require("alarm", "the name of a CloudWatch alarm", readText) }),
   query: (fields) => {
     const statement = fields.require("query", "a PartiQL statement", readText);
     if (fields.node("rows") === undefined) throw fields.error("query", 'a query needs "rows": its expected result');

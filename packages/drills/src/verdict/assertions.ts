@@ -1,6 +1,7 @@
 // Checks the assertions of a drill file: limits on errors, latency and outages, and conditions on the final data. An
 // assertion without evidence is untested, never passed.
 import { exitText } from "@azimuth/operator/programs/program.ts";
+import type { AlarmAssertion } from "../alarm-watch.ts";
 import type { ApplicationResult } from "../application.ts";
 import type { Assertion } from "../drill.ts";
 import type { DrillDeps } from "../drill-deps.ts";
@@ -43,7 +44,8 @@ function untested(name: string, actual: string): AssertionResult {
 }
 
 export async function checkAssertion(
-  assertion: Assertion, evidence: Evidence, client: ServiceClient, runCommand: DrillDeps["runCommand"],
+  assertion: Exclude<Assertion, AlarmAssertion>, evidence: Evidence, client: ServiceClient,
+  runCommand: DrillDeps["runCommand"],
 ): Promise<AssertionResult> {
   const { stats, calls, times } = evidence;
   const [loss] = stats.trafficLosses;

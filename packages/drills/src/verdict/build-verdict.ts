@@ -1,6 +1,7 @@
 // Computes the verdict of a drill from its traffic: call statistics, findings (detected application bugs), database
 // guarantees (such as linearizability) and the drill's assertions.
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import { isAlarmAssertion } from "../alarm-watch.ts";
 import type { ApplicationResult } from "../application.ts";
 import type { Drill } from "../drill.ts";
 import type { DrillDeps } from "../drill-deps.ts";
@@ -47,6 +48,8 @@ export interface DrillRecord {
   /** The reason why there can be no verdict, if one is already known. */
   readonly why: string | undefined;
   readonly audit: LoadAudit | undefined;
+  /** The results of the alarm assertions, which are checked while the drill runs. */
+  readonly alarms?: readonly AssertionResult[];
 }
 
 /** The timeout for reading table definitions and written items from the cluster. */
@@ -87,7 +90,7 @@ export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<D
   const hasFailedAssertion = assertions.some(({ result }) => result === "failed");
   const hasFailed = hasFailedAssertion || guarantees.some(({ result }) => result === "violated");
   const required = faults.filter((_, at) => run.faults[at]?.isOptional !== true);
-  const why = skipReason ?? (hasFailed ? undefined : untestedText(required, assertions));
+  const why = skipReason ?? (hasFailed ? undefined : untestedText(drill, required, assertions));
   // Overload can explain a failed assertion, but never a violated guarantee.
   const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
   return {
@@ -116,7 +119,7 @@ interface Recorded {
 const unexamined: Examination = { findings: [], warnings: [], guarantees: [], assertions: [], touched: [], notes: [] };
 
 async function examine(
-  deps: DrillDeps, { drill, traffic, faults, audit, application }: DrillRecord,
+  deps: DrillDeps, { drill, traffic, faults, audit, application, alarms = [] }: DrillRecord,
   { records, client, described, regional, regionOutages }: Recorded,
   seen: Pick<Evidence, "calls" | "stats" | "resilience" | "times">,
 ): Promise<Examination> {
@@ -144,8 +147,10 @@ async function examine(
   };
   const assertions = application === null ? [] : [checkExit(application, drill.mayExit === true, seen.times)];
   for (const assertion of drill.assertions) {
+    if (isAlarmAssertion(assertion)) continue;
     assertions.push(await checkAssertion(assertion, evidence, client, deps.runCommand));
   }
+  assertions.push(...alarms);
   if (audit !== undefined) {
     assertions.push(resultOf(`the invariants of the ${drill.load?.name} load hold`, audit.passed, audit.message));
   }
@@ -173,9 +178,15 @@ function unanalysedTablesOf(segments: readonly Traffic[]): readonly string[] {
   return [...new Set(writes.flatMap(({ tables }) => tables))];
 }
 
-function untestedText(faults: readonly InjectedFault[], assertions: readonly AssertionResult[]): string | undefined {
+function untestedText(
+  { template }: Drill, faults: readonly InjectedFault[], assertions: readonly AssertionResult[],
+): string | undefined {
+  // A template is written for a whole system, so some of its faults may not concern the application's use of DynamoDB.
+  const isTested = template !== undefined && faults.some(({ touched }) => touched !== 0);
   const untested = [
-    ...faults.filter(({ touched }) => touched === 0).map(({ fault }) => `the fault "${fault}" affected no request`),
+    ...(template !== undefined && faults.length === 0 ? ["no action of the template found a target"] : []),
+    ...faults.filter(({ touched }) => touched === 0 && !isTested)
+      .map(({ fault }) => `the fault "${fault}" affected no request`),
     ...assertions.filter(({ result }) => result === "untested").map(({ name, actual }) => `"${name}" (${actual})`),
   ];
   return untested.length === 0 ? undefined : `Untested: ${untested.join("; ")}.`;

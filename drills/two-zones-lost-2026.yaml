@@ -1,4 +1,4 @@
-# From 1 March 2026, me-central-1. A strike and a fire cut the power of one zone, and applications that spanned zones
+# From 1 March 2026, me-central-1. An attack and a fire cut the power of one zone, and applications that spanned zones
 # kept working. About twenty hours later a second zone was impaired too, and DynamoDB failed at high rates. AWS advised
 # customers to recover in another region, and later declared the data that only the first zone held unrecoverable.
 #

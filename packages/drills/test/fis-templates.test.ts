@@ -87,7 +87,8 @@ test("an invalid template is rejected with its cause", () => {
     [{ a: { ...silence, parameters: { scope: "dynamodb" } } }, /needs the parameter "duration"/],
     [{ a: { ...silence, targets: { Subnets: "gone" } } }, /the target "gone", which "targets" does not define/],
     [{ a: { actionId: "aws:rds:failover-db-cluster" } }, /no action of the template can be run \(a: it does not affect/],
-    [{ a: { actionId: "aws:fis:inject-api-internal-error", parameters: { service: "dynamodb", percentage: "200", duration: "PT1M" } } }, /from 0 to 100/],
+    [{ a: { actionId: "aws:fis:inject-api-internal-error", parameters: { service: "dynamodb", percentage: "200", duration: "PT1M" } } },
+      /from 0 to 100/],
     [{}, /has no actions/],
   ];
   for (const [actions, message] of cases) assert.throws(() => read(actions), message);

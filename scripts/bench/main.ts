@@ -11,6 +11,7 @@
 //   npm run bench -- --equal [--starts 5]                    the control for those two: two equal clusters
 //   npm run bench -- --start                                 the time from `npm start` to a first write
 //   npm run bench -- --regions [--seconds 10]                three regions beside one: memory, and the cost of a put
+//   npm run bench -- --repair 1024                           the time to rebuild so many MB, and the cost of scrubs
 //   npm run bench -- --suite [--rounds 6] [--only in-memory,dyn]   a test suite's costs: start, memory, a test, reset
 //
 // The systems run side by side and take turns, operation by operation and round by round, so that other load on the
@@ -45,7 +46,8 @@ import {
 
 /** A system with the label under which it appears in the results. */
 type Labelled = System & { readonly label: string };
-type NumberFlag = "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts";
+type NumberFlag =
+  "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts" | "repair";
 
 interface Setting {
   readonly label: string;
@@ -65,7 +67,7 @@ const flagTypes = {
   start: { type: "boolean", default: false },
   regions: { type: "boolean", default: false },
   suite: { type: "boolean", default: false },
-  partitions: text, items: text, soak: text, pause: text, starts: text,
+  partitions: text, items: text, soak: text, pause: text, starts: text, repair: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
   json: text, profile: text, directory: text,
 } as const;
@@ -160,6 +162,10 @@ async function bench(): Promise<void> {
   if (flags.regions) {
     const length = { seconds: numberOf("seconds", warmUpSeconds) };
     return measureRegions({ directory, say, load: (system) => load(system, "PutItem", length) });
+  }
+  if (flags.repair !== undefined) {
+    const { measureRepair } = await import("./repair.ts");
+    return measureRepair({ megabytes: numberOf("repair", 1024), say, isInterrupted: () => interrupted });
   }
   if (flags.tls || flags.encryption || flags.equal) return compareWithFirst(comparedSettings());
   for (const name of chosenSystems) await start(name);

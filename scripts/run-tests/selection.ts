@@ -24,6 +24,7 @@ export interface Selection {
 export const longFiles: readonly string[] = [
   "test/access/strict-signatures.test.ts",
   "test/cluster/encryption.test.ts",
+  "test/cluster/lost-disks.test.ts",
   "test/cluster/nodes-come-and-go.test.ts",
   "test/cluster/power-cuts.test.ts",
   "test/cluster/recovery.test.ts",

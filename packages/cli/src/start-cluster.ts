@@ -80,6 +80,10 @@ export interface StartClusterOptions {
   readonly ttlSweepMs?: number;
   /** The minimum time between two changes of a table's TTL setting, in milliseconds; 0 by default. */
   readonly ttlUpdateIntervalMs?: number;
+  /** The interval between comparisons of a partition's replicas, in seconds; 30 by default, and 0 for none. */
+  readonly scrubSeconds?: number;
+  /** The rate at which a node reads its data to compare replicas in the background; 4 MB per second by default. */
+  readonly scrubMbPerSecond?: number;
   /** The functions that event source mappings can invoke, by name: module files or HTTP URLs. */
   readonly functions?: Readonly<Record<string, string>>;
   /** The on-failure destinations for records that a function could not process, by name: files or HTTP URLs. */

@@ -94,8 +94,8 @@ test("export and import name a table and a file, each in its order", () => {
   });
   for (const [line, message] of [
     ["import in.csv", /import \[options\] FILE TABLE/],
-    ["export Music out.csv --key Id", /--key is an option of responses, endpoint and import, not of export/],
-    ["status --key Id", /--key is an option of responses, endpoint and import, not of status/],
+    ["export Music out.csv --key Id", /--key is an option of corrupt, responses, endpoint and import, not of export/],
+    ["status --key Id", /--key is an option of corrupt, responses, endpoint and import, not of status/],
     ["import in.csv Music --key Id:BOOL", /each S, N or B/],
     ["export Music out.csv --decimal ,", /another separator/], ["import in.csv Music --types Zip", /Zip:S/],
   ] as const) {

@@ -4,18 +4,21 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
+import type { CommandContext } from "../src/context.ts";
 import { azimuth, type Result } from "./run-azimuth.ts";
 
 const process = (name: string, zone: string, more: object = {}) =>
   ({ name, zone, state: "running", cutOffFrom: [], isCut: false, ...more });
 
-async function withConsole(words: string, status: number, bodyFor: (path: string) => object): Promise<Result> {
+async function withConsole(
+  words: string, status: number, bodyFor: (path: string) => object, context: Partial<CommandContext> = {},
+): Promise<Result> {
   const server = createServer((request, response) =>
     response.writeHead(status, { "content-type": "application/json", connection: "close" })
       .end(JSON.stringify(bodyFor(request.url ?? ""))));
   await once(server.listen(0, "127.0.0.1"), "listening");
   try {
-    return await azimuth(`${words} --console http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+    return await azimuth(`${words} --console http://127.0.0.1:${(server.address() as AddressInfo).port}`, context);
   } finally {
     server.close();
   }
@@ -76,4 +79,13 @@ test("a flag that earlier versions ignored gets a warning, and the command still
   const body = { processes: [process("node-2", "az-2", { state: "killed" })], problems: [] };
   assert.deepEqual(await withConsole("kill az-2 --json", 200, () => body),
     { code: 0, out: "node-2 killed\n", warnings: ["--json has no effect on `kill`."] });
+});
+
+test("at a terminal, a wipe is sent only after a yes", async () => {
+  for (const [words, reply, requests] of [["", "", 0], ["", "no", 0], ["", "y", 1], [" --yes", "no", 1]] as const) {
+    const paths: string[] = [];
+    const ask = async (question: string) => (question.startsWith("Delete all data of az-2?") ? reply : "another question");
+    const { code } = await withConsole(`wipe az-2${words}`, 200, (path) => ({ count: paths.push(path) }), { ask });
+    assert.deepEqual([paths.length, code], [requests, 1 - requests]);
+  }
 });

@@ -2,6 +2,7 @@
 // --json`. collect-status.ts builds it from the reports of the processes and their host agents (each machine's
 // supervisor).
 import type { ReplicaStatus } from "@azimuth/replication/host-api.ts";
+import type { DamagedReplica, GroupName } from "./scrub/scrub-report.ts";
 import type { ReplicationBacklog } from "./replication-report.ts";
 
 /** The process states of the host agent, and two more that an agent cannot detect. */
@@ -11,6 +12,12 @@ export type NodeState =
   | "silent"
   /** Neither the process nor its agent responds. */
   | "unreachable";
+
+export interface DamageView extends DamagedReplica {
+  readonly node: string;
+  /** The finding as a sentence without its full stop. It does not change when the replica is removed. */
+  readonly sentence: string;
+}
 
 export interface ProcessView {
   readonly name: string;
@@ -103,7 +110,11 @@ export interface ClusterStatus {
   readonly others: readonly ProcessView[];
   readonly tables: readonly string[];
   readonly partitions: readonly PartitionView[];
-  /** Messages about unreachable agents and nearly full disks. */
+  /** The replicas that the running nodes have found damaged; absent if there are none. */
+  readonly damage?: readonly DamageView[];
+  /** The groups that have lost a majority of their replicas permanently; absent if there are none. */
+  readonly lost?: readonly GroupName[];
+  /** Messages about unreachable agents, nearly full disks, and damaged or lost replicas. */
   readonly problems: readonly string[];
   /** All regions, the first region first, and the links between them. Absent in a cluster of one region. */
   readonly regions?: readonly RegionView[];

@@ -11,6 +11,7 @@ import type {
 import { findCuts, type Cuts, type PeerReport } from "./find-cuts.ts";
 import { listAt, numberAt, stringAt, textsAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
+import { assessDamage } from "./scrub/assess-damage.ts";
 import { allNodesOf, membersIn, type RegionalMembers } from "./regions/region-sources.ts";
 import { collectBacklogs, regionViews } from "./regions/region-status.ts";
 
@@ -44,18 +45,24 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
   const [agents, nodeResponses, routerResponses] = await Promise.all([
     agentsQuery, askAll(allNodesOf(listed)), askAll(sources.routers),
   ]);
-  const regionOf = (region: string | undefined) => {
+  const regionOf = async (region: string | undefined) => {
     const members = membersIn(listed, region);
     const nodes = nodeResponses.filter(({ member }) => members.nodes.includes(member));
     const routers = routerResponses.filter(({ member }) => members.routers.includes(member));
-    return { details: regionDetails({ nodes, routers }, agents, at), routers };
+    const details = regionDetails({ nodes, routers }, agents, at);
+    const asking = { fetchJson, timeoutMs: sources.timeoutMs, region };
+    const { partitions, ...integrity } = await assessDamage(asking, nodes, details.partitions);
+    return { details: { ...details, partitions }, routers, ...integrity };
   };
-  const regions = sources.regions && await Promise.all(sources.regions.map(async (region) => {
-    const { details, routers } = regionOf(region.name);
+  const assessed = await Promise.all((sources.regions ?? [undefined]).map((region) => regionOf(region?.name)));
+  const regions = sources.regions && await Promise.all(sources.regions.map(async (region, position) => {
+    const { details, routers } = assessed[position]!;
     const backlogs = await collectBacklogs(fetchJson, routers);
     return { ...region, ...details, backlogs, routerBodies: routers.map(({ body }) => body) };
   }));
-  const first = regions?.[0] ?? regionOf(undefined).details;
+  const first = assessed[0]!.details;
+  const damage = assessed.flatMap((region) => region.damage);
+  const lost = assessed.flatMap((region) => region.lost);
   const routers = regions?.flatMap((region) => region.routers) ?? first.routers;
   const known = new Set([...nodeResponses, ...routerResponses].map(({ member }) => member.name));
   const others = [...agents.reports.values()].filter(({ name }) => !known.has(name)).map(otherView);
@@ -65,7 +72,9 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
     cluster: sources.cluster,
     endpoint: gateway ?? routers.find(({ endpoint }) => endpoint !== null)?.endpoint ?? null,
     zones: first.zones, nodes: first.nodes, routers, others, tables: first.tables, partitions: first.partitions,
-    problems: [...agents.problems, ...nodeResponses.flatMap(diskWarning)],
+    ...(damage.length > 0 && { damage }),
+    ...(lost.length > 0 && { lost }),
+    problems: [...agents.problems, ...nodeResponses.flatMap(diskWarning), ...assessed.flatMap((one) => one.problems)],
     ...(regions && regionViews(regions)),
   };
 }

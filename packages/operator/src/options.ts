@@ -148,6 +148,14 @@ const declarations = {
     type: "integer", placeholder: "MS", min: 0, max: dayMs, processMax: timerMsMax, default: 0, processes: nodes,
     help: "Minimum time between two changes of a table's TTL setting",
   },
+  scrubSeconds: {
+    type: "integer", placeholder: "SECONDS", min: 0, max: 2_592_000, default: 30, processes: nodes,
+    help: "Interval between comparisons of a partition's replicas; 0 disables the periodic ones",
+  },
+  scrubMbPerSecond: {
+    type: "integer", placeholder: "MB", min: 1, max: 1024, default: 4, processes: nodes,
+    help: "Rate at which a node reads its data to compare replicas in the background",
+  },
 
   functions: {
     type: "map", flag: "function", placeholder: "NAME=FILE_OR_URL", processes: routers,

@@ -209,3 +209,24 @@ test("a process that exited unexpectedly is shown with its last error line", asy
   const status = await collectStatus(answering({ "http://agent:1/processes": { processes: [ended] } }), sources, 1);
   assert.equal(status.nodes[0]?.problem, "exited unexpectedly (code 64): storage-node: --zone is missing");
 });
+
+test("a partition is called lost only when a majority has returned empty or damaged, and not when it is down", async () => {
+  const placement = {
+    nodes: [1, 2, 3].map((number) => ({ number, name: `node-${number}`, incarnation: "old", isRetired: false })),
+    groups: [{ group: 7, table: "music", voters: [1, 2, 3] }],
+  };
+  const survivor = { ...node(1, group("follower", 4, 20)), incarnation: "old" };
+  const empty = { node: 0, revision: 0, groups: [], incarnation: "new" };
+  const damaged = { group: 7, table: "music", reason: "a checksum failed", foundAt: 1, isRemoved: false };
+  const closed = { ...node(3, group("follower", 4, 0)), incarnation: "old", scrub: { damaged: [damaged] } };
+  const statusWith = (third: object | undefined) => collectStatus(answering({
+    "http://agent:1/processes": {}, "http://n1:1/status": survivor, "http://n1:1/placement": placement,
+    "http://n2:1/status": empty, ...(third && { "http://n3:1/status": third }),
+  }), sources, 1);
+  assert.deepEqual((await statusWith(undefined)).problems, []);
+  for (const third of [empty, closed]) {
+    const { problems, partitions } = await statusWith(third);
+    assert.match(problems.join("\n"), /^A majority of the replicas of partition 7 of music is lost permanently\.[^\n]*$/);
+    assert.equal(partitions[0]?.quorum, false);
+  }
+});

@@ -111,6 +111,7 @@ export class ApplyPipeline {
     let bytes = 0;
     let entries = 0;
     let served = 0;
+    const unfinished: Group[] = [];
     for (const group of this.#queued) {
       if (bytes >= applyBatchBytesMax || entries >= applyBatchEntriesMax) break;
       served++;
@@ -123,12 +124,14 @@ export class ApplyPipeline {
         this.#queuedBytes -= entry.data.length;
         entries++;
         count++;
+        if (entry.index === group.capture?.index) break;
       }
       works.push(applyEntries(group, group.committed.splice(0, count), operations));
-      // A group that has more comes after all others.
-      if (group.committed.length > 0) this.#queue(group);
+      if (group.committed.length > 0) unfinished.push(group);
     }
     this.#queued.splice(0, served);
+    // A group that has more comes after all others.
+    for (const group of unfinished) this.#queue(group);
     this.bytesApplied += bytes;
     this.#context.counters.entriesApplied += entries;
     return works;
@@ -138,6 +141,7 @@ export class ApplyPipeline {
     const { group, applied } = work;
     if (group.incarnation !== work.incarnation) return;
     group.applied = applied;
+    if (group.capture !== undefined && applied.index >= group.capture.index) group.capture.reached();
     group.raft.applied(applied.index);
     for (const { index, before } of work.changes) group.configChanged(index, before);
     group.machine.appliedThrough(applied.index);

@@ -163,6 +163,20 @@ export class GroupLifecycle {
     });
   }
 
+  /**
+   * Closes a running replica whose state is damaged. Without the record of its applied index, it also stays closed
+   * after a restart.
+   */
+  quarantine(id: number, reason: string): void {
+    if (this.#postponed(id, () => this.quarantine(id, reason))) return;
+    const group = this.#context.groups.get(id);
+    if (group === undefined) return;
+    this.#release(group);
+    group.machine.roleChanged("follower", 0, group.term);
+    this.#context.engine.write([{ kind: "delete", key: appliedKey(id) }], () => this.#parts.flusher.flush(() => {}));
+    this.#close(id, reason, true);
+  }
+
   destroy(id: number, done: () => void): void {
     if (this.#postponed(id, () => this.destroy(id, done))) return;
     const group = this.#context.groups.get(id);
@@ -237,10 +251,11 @@ export class GroupLifecycle {
     context.touch(group);
   }
 
-  #close(id: number, reason: string): void {
+  #close(id: number, reason: string, wasRunning = false): void {
     probe("a replica was closed because its state cannot be trusted");
     this.#context.log.error("a replica cannot be trusted and stays closed", { group: id, reason });
     this.#closedReasons.set(id, reason);
+    this.#context.listener?.closed(id, reason, wasRunning);
     this.#end(id);
   }
 

@@ -58,6 +58,8 @@ export class Group {
   #configBefore: ConfigState;
   /** Committed entries that no batch has taken yet. */
   committed: Entry[] = [];
+  /** The index at which a batch must end, so that the state can be captured there (state-capture.ts). */
+  capture: { readonly index: number; reached(): void } | undefined;
   /** The machine loads its memory from the engine; nothing is applied meanwhile. */
   loading = false;
   /** A snapshot is being received: Raft's own log and the engine's ranges are empty or partly filled. */

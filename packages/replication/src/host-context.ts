@@ -25,6 +25,14 @@ export interface HostCounters {
   compactions: number;
 }
 
+/** The events of a replica that concern its integrity. */
+export interface ReplicaListener {
+  /** Called when a replica is closed as damaged. `wasRunning` is false if it could not be opened. */
+  closed(group: number, reason: string, wasRunning: boolean): void;
+  /** Called before a snapshot from another node begins to replace a replica's state. */
+  receiving(group: number, fromNode: number): void;
+}
+
 export interface HostContext {
   readonly node: number;
   readonly clock: Clock;
@@ -37,6 +45,7 @@ export interface HostContext {
   readonly counters: HostCounters;
   /** Absent if nothing is traced. */
   readonly tracer?: ReplicationTracer | undefined;
+  readonly listener?: ReplicaListener | undefined;
   send(node: number, message: WireMessage): void;
   /** Queues the group for the next turn, after something happened to it. */
   touch(group: Group): void;

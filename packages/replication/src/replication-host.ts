@@ -30,12 +30,13 @@ import { Heartbeats } from "./heartbeats.ts";
 import {
   nodeOfReplica, type CreateGroupOptions, type GroupStatus, type ProposalResult, type ReadResult, type ReplicationHost,
 } from "./host-api.ts";
-import { newCounters, type HostContext, type HostCounters } from "./host-context.ts";
+import { newCounters, type HostContext, type HostCounters, type ReplicaListener } from "./host-context.ts";
 import { defaultReplicationLimits, type ReplicationLimits } from "./limits.ts";
 import { maybeQuiesce } from "./quiescence.ts";
 import { ReplicationTracer, type ReplicationTracing } from "./replication-tracer.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
+import { captureState, type CapturedState } from "./state-capture.ts";
 import type { StateMachine } from "./state-machine.ts";
 import { Turn } from "./turn.ts";
 
@@ -55,6 +56,7 @@ export interface ReplicationHostOptions {
   readonly limits?: Partial<ReplicationLimits>;
   /** Absent if nothing is traced. */
   readonly tracing?: ReplicationTracing | undefined;
+  readonly listener?: ReplicaListener | undefined;
 }
 
 export interface HostStats extends HostCounters {
@@ -73,6 +75,12 @@ export interface NodeReplicationHost extends ReplicationHost {
   handleMessage(fromNode: number, message: WireMessage): boolean;
   peerDown(node: number): void;
   peerUp(node: number): void;
+  /** Captures a replica's state as of a log index (state-capture.ts). */
+  capture(at: { readonly group: number; readonly index: number }, done: (state?: CapturedState) => void): void;
+  /** Closes a damaged replica permanently: it stops leading, voting, serving and sending snapshots. */
+  quarantine(group: number, reason: string): void;
+  /** Called when another node has closed its replica of a group. If that replica led, an election begins. */
+  replicaClosed(group: number, node: number): void;
   /** Stops the host; waiting proposals get `unknown`. `done` runs when no write is in flight. */
   stop(done: () => void): void;
   /** Hands all leaderships to other replicas, as far as that works within two election timeouts. */
@@ -110,6 +118,7 @@ class Host implements NodeReplicationHost {
       limits: { ...defaultReplicationLimits, ...options.limits },
       groups: new Map(),
       counters: newCounters(),
+      listener: options.listener,
       tracer: options.tracing && new ReplicationTracer(clock, options.tracing),
       touch: (group) => this.#turn.touch(group),
       wake: (group) => this.#wake(group),
@@ -251,6 +260,19 @@ class Host implements NodeReplicationHost {
         this.#context.touch(group);
       } else this.#leaderNodeLost(node, group);
     }
+  }
+
+  capture(at: { readonly group: number; readonly index: number }, done: (state?: CapturedState) => void): void {
+    captureState(this.#context, at, done);
+  }
+
+  quarantine(group: number, reason: string): void {
+    this.#lifecycle.quarantine(group, reason);
+  }
+
+  replicaClosed(id: number, node: number): void {
+    const group = this.#open(id);
+    if (group !== undefined && !group.leads) this.#leaderNodeLost(node, group);
   }
 
   drain(done: () => void): void {

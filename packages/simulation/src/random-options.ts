@@ -23,7 +23,7 @@ import { createTablesWorkload } from "@azimuth/workloads/tables.ts";
 import { createTransactAppendWorkload } from "@azimuth/workloads/transact-append.ts";
 import { createTransfersWorkload } from "@azimuth/workloads/transfers.ts";
 import { createVersionChainWorkload } from "@azimuth/workloads/version-chain.ts";
-import type { SimulatedCapacity } from "./world/world-options.ts";
+import type { ProcessSettings, SimulatedCapacity } from "./world/world-options.ts";
 import type { Workload } from "@azimuth/workloads/workload.ts";
 
 const workloadMakers: Readonly<Record<string, () => Workload>> = {
@@ -66,6 +66,7 @@ export interface RandomOptions {
   /** Whether routers deduplicate the retries of clients. */
   readonly recognisesRetries: boolean;
   readonly capacity: SimulatedCapacity | undefined;
+  readonly scrub?: ProcessSettings["scrub"];
   readonly ttlSweepMs: number;
   readonly recordSweepMs: number;
   readonly replication: Partial<ReplicationLimits>;
@@ -92,7 +93,8 @@ export interface DrawRequest {
 }
 
 /** The mean times between splits in the scenarios that combine faults with splits. */
-const splitMeansMs: Readonly<Record<string, readonly number[]>> = { splits: [200, 1000], nodes: [500, 2000] };
+const splitMeansMs: Readonly<Record<string, readonly number[]>> =
+  { splits: [200, 1000], nodes: [500, 2000], repair: [0, 2000, 8000] };
 const slowSyncMs = 20;
 const smallBatchBytes = 2000;
 
@@ -139,6 +141,7 @@ function generateAll(random: Random, scenario: string): RandomOptions {
     routerDeadlineMs: random.pick([1000, 5000]),
     recognisesRetries: random.split("retries").chance(0.3),
     capacity: randomCapacity(random.split("capacity"), scenario),
+    ...(scenario === "repair" && { scrub: randomScrub(random.split("scrub")) }),
     ttlSweepMs: choosing.pick([100, 500, 2000]),
     recordSweepMs: choosing.pick([50, 10_000]),
     replication: randomReplicationLimits(random),
@@ -150,6 +153,11 @@ function generateAll(random: Random, scenario: string): RandomOptions {
     splitMeanMs: random.split("splits").pick(splitMeansMs[scenario] ?? [0, 0, 500, 2000, 8000]),
     zoneLeftDown: random.chance(0.3) ? random.between(1, 3) : 0,
   };
+}
+
+/** Chooses frequent scrubs, some of them so slow that they overlap with splits, snapshots and elections. */
+function randomScrub(random: Random): ProcessSettings["scrub"] {
+  return { scrubSeconds: random.pick([1, 3]), scrubMbPerSecond: random.pick([0.2, 4]) };
 }
 
 /** Chooses capacity limits. Half of the runs have none, and neither do runs in which nothing may fail. */

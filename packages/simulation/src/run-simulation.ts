@@ -14,6 +14,7 @@ import { regionScenarios, type RegionOptions } from "./regions/region-options.ts
 import { RegionRun } from "./regions/region-run.ts";
 import { checkCopies, waitForCopies } from "./checks/final-checks.ts";
 import { createWorkload, randomOptions, type RandomOptions } from "./random-options.ts";
+import { SilentCorruption } from "./faults/silent-corruption.ts";
 import { Splits } from "./faults/splits.ts";
 import { Nemesis } from "./faults/faults.ts";
 import { DrillFaults } from "./faults/drill-faults.ts";
@@ -111,6 +112,7 @@ class Run {
   readonly #loads: Load[];
   readonly #world: World;
   readonly #drillFaults: DrillFaults;
+  readonly #corruption: SilentCorruption | undefined;
   #nemesis: Nemesis | undefined;
   #stopped = false;
 
@@ -124,10 +126,9 @@ class Run {
     this.#world = this.#createWorld();
     this.time = this.#world.time;
     this.#drillFaults = new DrillFaults(this.#world, this.#random.split("wished-faults"));
-    this.#loads = this.#generated.workloads.map((name) => {
-      const workload = createWorkload(name);
-      return { workload, context: this.#contextOf(workload) };
-    });
+    this.#corruption = this.#generated.scrub && new SilentCorruption(this.#world);
+    this.#loads = [...this.#generated.workloads.map(createWorkload), ...this.#corruption ? [this.#corruption] : []]
+      .map((workload) => ({ workload, context: this.#contextOf(workload) }));
   }
 
   async execute(): Promise<void> {
@@ -140,7 +141,8 @@ class Run {
     const isFaultFree = this.#generated.faults.kinds.length === 0 && steps.length === 0;
     if (isFaultFree && this.#hasGenerousLimits()) this.#expectNoFailures();
     this.#drillFaults.start(steps);
-    const nemesis = new Nemesis(world, operator, this.#random.split("nemesis"), this.#generated.faults);
+    const { faults: plan } = this.#generated;
+    const nemesis = new Nemesis(world, operator, this.#random.split("nemesis"), plan, this.#corruption);
     this.#nemesis = nemesis;
     nemesis.start();
     const splitting = this.#random.split("splits");

@@ -9,6 +9,7 @@ import { mutationsOfHousekeeping } from "./housekeeping.ts";
 import { mutationsOfMembership } from "./membership.ts";
 import { mutationsOfNodes } from "./nodes.ts";
 import { mutationsOfPartitions } from "./partitions.ts";
+import { mutationsOfScrubs } from "./scrubs.ts";
 import { mutationsOfSplits } from "./splits.ts";
 import { mutationsOfStreams } from "./streams.ts";
 import { mutationsOfStrongTables } from "./strong-tables.ts";
@@ -228,11 +229,11 @@ export const mutations: readonly Mutation[] = [
   {
     name: "recover the log before locking the data directory",
     file: "services/storage-node/src/process/real-node.ts",
-    from: `  host.openStorage(opening, ({ engine, files, disk }) => {`,
+    from: `  host.openStorage(opening, ({ engine, files, disk, databaseDamage, deleteDamaged }) => {`,
     to: `  const { createRealFiles } = process.getBuiltinModule("module")
     .createRequire(import.meta.url)("@azimuth/storage/real-files.ts");
   createLogStore({ files: createRealFiles({ directory: data + "/log", onFatal }), log, onFatal });
-  host.openStorage(opening, ({ engine, files, disk }) => {`,
+  host.openStorage(opening, ({ engine, files, disk, databaseDamage, deleteDamaged }) => {`,
     outOfSight: "a simulated disk is opened by one process at a time",
   },
   {
@@ -524,6 +525,7 @@ export const mutations: readonly Mutation[] = [
   },
   ...mutationsOfNodes,
   ...mutationsOfPartitions,
+  ...mutationsOfScrubs,
   ...mutationsOfSplits,
   ...mutationsOfStreams,
   ...mutationsOfArchives,

@@ -8,7 +8,7 @@
 //   GET  /api/status   a ClusterStatus
 //   GET  /api/capacity  a CapacityReport: what tables have used; with `sentences` on exceeded limits
 //   POST /api/heat { table?, minutes? } → a HeatMap: what partitions served over time, and their splits
-//   POST /api/split    { partition, at? }
+//   POST /api/split    { partition, at? };  POST /api/scrub  a ScrubRequest → { results }
 //   GET  /api/nodes    the replicas of each node;  POST /api/nodes { name, action: "drain", "use" or "remove" }
 //   GET  /api/drills   the built-in drills and the built-in loads;  GET /api/drills/report  the last verdict as a page
 //   POST /api/drills   { name } or { load, perSecond? } → a DrillView;  POST /api/drills/check, /api/drills/stop
@@ -34,6 +34,7 @@ import type { FaultSources } from "@azimuth/operator/send-fault.ts";
 import {
   listCopies, requestNodeAction, type NodeSources, type NodeActionBody,
 } from "@azimuth/operator/node-actions.ts";
+import { requestScrub } from "@azimuth/operator/scrub/request-scrub.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
 import { collectMetrics } from "./cluster-metrics.ts";
 import { ClusterWatch } from "./cluster-watch.ts";
@@ -109,6 +110,7 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): Console
       return splitPartition(deps.fetchJson, { nodes: config.nodes, partition, at, healthTimeoutMs, timeoutMs });
     },
     "/api/nodes": (body) => requestNodeAction(deps.fetchJson, nodeSources(), (body ?? {}) as NodeActionBody),
+    "/api/scrub": (body) => requestScrub(deps.fetchJson, config, body),
     "/api/requests": (body) => sendRequest(access, body),
     "/api/heat": (body) => serveHeat(deps, config, body),
     "/api/record": (body) => serveRecords(deps.fetchJson, { routers, timeoutMs: actionTimeoutMs }, body),

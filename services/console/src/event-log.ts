@@ -6,6 +6,7 @@ import type { CurrentFault, FaultKind } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
 import type { ClusterStatus, NodeState, ProcessView } from "@azimuth/operator/cluster-status.ts";
+import { DamageEvents } from "./damage-events.ts";
 import type { TrafficSum } from "./traffic-line.ts";
 
 export interface LoggedEvent {
@@ -99,6 +100,7 @@ export class EventLog {
   readonly #down = new Map<string, NodeState>();
   #leaderless: { readonly since: number; isLogged: boolean } | undefined;
   #counted = 0;
+  readonly #damage = new DamageEvents();
 
   /** The events, newest first. */
   get events(): readonly LoggedEvent[] {
@@ -140,6 +142,7 @@ export class EventLog {
     if (this.#before !== undefined) this.#compareTables(this.#before, status, createdAt);
     this.#followIncidents(status, receivedAt, traffic);
     this.#watchLeaders(status);
+    for (const [at, sentence, tone] of this.#damage.eventsIn(status)) this.note(at, sentence, tone);
     this.#before = status;
     const led = status.partitions.flatMap(({ group, leader }) => (leader === null ? [] : [[group, leader] as const]));
     this.#snapshots.push({ at: status.at, leaders: new Map(led) });

@@ -259,3 +259,19 @@ test("ended faults are remembered, whether they timed out, were ended by a comma
   assert.deepEqual(faultsOf(await agent.handler({ method: "GET", path: "/faults/ended", headers: {}, body: undefined })),
     ["slow-disk node-2: node-2", "kill az-1: node-1 node-4", "restart node-2: node-2"]);
 });
+
+test("a wipe deletes data only while a node is down, and starts the node unless something keeps it down", async () => {
+  const { agent, post, clock } = setUp();
+  const states = () => agent.list().slice(0, 3).map(({ state, starts }) => `${state} ${starts}`);
+  await agent.startAll();
+  await post("/kill", { target: "node-4" });
+  const { damage } = (await post("/faults", { kind: "wipe", target: "az-1" })).body as { damage: { sentence: string }[] };
+  assert.deepEqual(damage.map(({ sentence }) => sentence),
+    ["node-1: everything is damaged while down.", "node-4: everything is damaged while down."]);
+  assert.deepEqual(states(), ["running 2", "killed 1", "running 1"]);
+  await post("/faults", { kind: "wipe", target: "node-2", forMs: 1000 });
+  assert.deepEqual(states(), ["running 2", "killed 1", "killed 1"]);
+  clock.fire();
+  await new Promise((resolve) => setImmediate(resolve));
+  assert.deepEqual(states(), ["running 2", "killed 1", "running 2"]);
+});

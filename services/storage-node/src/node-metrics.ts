@@ -19,12 +19,17 @@ const totals = {
   compactions: ["azimuth_compactions_total", "Log truncations"],
 } as const;
 
+const scrubTotals = {
+  comparisons: ["azimuth_scrubs_total", "Comparisons of a group's replicas that leaders on this node have completed"],
+  bytesRead: ["azimuth_scrub_read_bytes_total", "Bytes that this node has read for scrubs"],
+  damagedCount: ["azimuth_damaged_replicas_total", "Replicas on this node that a checksum or a scrub found damaged"],
+} as const;
+
 /** Returns a function that updates the metrics. Call it with a fresh status before exposing them. */
 export function createNodeMetrics(metrics: Metrics): (status: NodeStatus) => void {
-  const counters = (Object.keys(totals) as (keyof typeof totals)[]).map((name) => {
-    const [metric, help] = totals[name];
-    return { name, counter: metrics.counter(metric, help), counted: 0 };
-  });
+  const countReplication = followingTotals(metrics, totals);
+  const countScrubs = followingTotals(metrics, scrubTotals);
+  const disputed = metrics.gauge("azimuth_disputed_groups", "Groups whose replicas differ without a clear majority");
   const groups = metrics.gauge("azimuth_groups", "Raft groups with a replica on this node");
   const leaders = metrics.gauge("azimuth_leaders", "Raft groups that this node leads");
   const quiet = metrics.gauge("azimuth_quiet_groups", "Raft groups that are idle and silent");
@@ -59,10 +64,25 @@ export function createNodeMetrics(metrics: Metrics): (status: NodeStatus) => voi
     leaders.set(replication.leaders);
     quiet.set(replication.quiet);
     closed.set(replication.closed.length);
+    countReplication(replication);
+    if (status.scrub === undefined) return;
+    countScrubs(status.scrub);
+    disputed.set(status.scrub.disputed.length);
+  };
+}
+
+/** Returns a function that raises counters to the given totals. */
+function followingTotals<Name extends string>(
+  metrics: Metrics, declared: Readonly<Record<Name, readonly [metric: string, help: string]>>,
+): (now: Readonly<Record<NoInfer<Name>, number>>) => void {
+  const counters = (Object.keys(declared) as Name[]).map((name) => {
+    const [metric, help] = declared[name];
+    return { name, counter: metrics.counter(metric, help), counted: 0 };
+  });
+  return (now) => {
     for (const total of counters) {
-      const now = replication[total.name];
-      total.counter.increment(now - total.counted);
-      total.counted = now;
+      total.counter.increment(now[total.name] - total.counted);
+      total.counted = now[total.name];
     }
   };
 }

@@ -40,6 +40,8 @@ export interface RequestHandlerDeps {
   map(): ClusterMap;
   /** Returns whether a fault is delaying changes to global indexes. */
   isIndexLate(): boolean;
+  /** Returns whether a scrub has found that a partition's replicas differ, but not which of them is damaged. */
+  isDisputed?(group: number): boolean;
   readonly past: Pick<PastStates, "keep">;
   readonly log: Logger;
   /** Absent if nothing is traced. */
@@ -68,6 +70,9 @@ export function createRequestHandler(deps: RequestHandlerDeps): (from: string, r
 }
 
 function answer(deps: RequestHandlerDeps, from: string, request: RequestMessage, reply: Reply, span?: Span): void {
+  if (deps.isDisputed?.(request.group) === true) {
+    return reply("unavailable", encodeBody({ reason: "its replicas differ, and any of them may be damaged" }));
+  }
   switch (request.method) {
     case writeMethod:
       return write(deps, request, reply, span);

@@ -2,6 +2,7 @@
 // and `azimuth status` read it there; the node's metrics are computed from it.
 import type { Metered } from "@azimuth/capacity/partition-meter.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import type { Placement, ScrubStatus } from "@azimuth/operator/scrub/scrub-report.ts";
 import type { GroupStatus, ReplicationHost } from "@azimuth/replication/host-api.ts";
 import type { HostStats } from "@azimuth/replication/replication-host.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
@@ -43,6 +44,10 @@ export interface NodeStatus {
   readonly disk: DiskStatus | undefined;
   /** What the replication host has done so far; undefined until it is opened. */
   readonly replication: HostStats | undefined;
+  /** The scrubs and the damaged replicas; undefined until the replicas are opened. */
+  readonly scrub?: ScrubStatus | undefined;
+  /** The number of nodes that have returned without their data, and whose replicas are not all replaced. */
+  readonly retiredNodes?: number;
 }
 
 /** Returns the name of a table, or "table/index" for a global index. */
@@ -50,6 +55,20 @@ export function nameOf(follower: MapFollower, tableOrIndexId: number): string | 
   const table = follower.tableOwning(tableOrIndexId);
   const index = table?.indexes?.find(({ indexId }) => indexId === tableOrIndexId);
   return index === undefined ? table?.name : `${table?.name}/${index.name}`;
+}
+
+/** Returns the name of a group's table or index; null for the control plane, or if the map lacks it. */
+export function tableOfGroup(follower: MapFollower, group: number): string | null {
+  return nameOf(follower, follower.group(group)?.tableId ?? 0) ?? null;
+}
+
+export function placementOf(follower: MapFollower): Placement {
+  return {
+    nodes: [...follower.nodes()].map(({ number, name, incarnation, retired }) =>
+      ({ number, name, incarnation, isRetired: retired === true })),
+    groups: [...follower.groups()].map(({ partition: group, voters }) =>
+      ({ group, table: tableOfGroup(follower, group), voters })),
+  };
 }
 
 export function nodeStatus(parts: {
@@ -60,6 +79,7 @@ export function nodeStatus(parts: {
   readonly replicas: Replicas | undefined;
   readonly logStore: LogStore;
   readonly disk: DiskStatus | undefined;
+  readonly scrub: ScrubStatus | undefined;
 }): NodeStatus {
   const { config, identity, host, follower, replicas, logStore, disk } = parts;
   const groups = (host?.groups() ?? []).flatMap((group): NodeGroupStatus[] => {
@@ -97,5 +117,7 @@ export function nodeStatus(parts: {
     log: logStore.stats(),
     disk,
     replication: host?.stats(),
+    scrub: parts.scrub,
+    retiredNodes: [...follower.nodes()].filter(({ retired }) => retired === true).length,
   };
 }

@@ -11,6 +11,7 @@
 //   status reports           reporter.ts → the control plane
 //   disk space               disk-guard.ts rejects writes, reclaimer.ts starts compactions
 //   archives of tables       table-archives.ts
+//   silent corruption        scrub/
 //
 // Raft addresses a node by its *number*, an integer id that it gets when it first joins. The initial members, called
 // *founders*, are numbered by their position in the member list and hold the first replicas of the control plane (Raft
@@ -42,6 +43,7 @@ import { nodeReportTopic, type NodeReport } from "@azimuth/cluster/control/node-
 import { ReportDeltaDecoder, reportAllTopic } from "@azimuth/cluster/control/report-changes.ts";
 import { mapTopic } from "@azimuth/cluster/map/watch.ts";
 import type { Throughput } from "@azimuth/model/table.ts";
+import type { Placement, ScrubRequest, ScrubResult } from "@azimuth/operator/scrub/scrub-report.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
 import { PastStates } from "@azimuth/partition/past-states.ts";
 import type { TransactionRecovery } from "@azimuth/partition/transactions/transaction-recovery.ts";
@@ -78,7 +80,9 @@ import { createReporter, reportPeriodMs, type Reporter } from "./reporter.ts";
 import { instructionIn, nodeReportIn, spaceNoticeIn } from "./request-bodies.ts";
 import { createRequestHandler } from "./requests.ts";
 import { createTableArchives, type TableArchives } from "./table-archives.ts";
-import { nodeStatus, type NodeStatus } from "./status.ts";
+import { scrubMessageIn, scrubTopic } from "./scrub/scrub-messages.ts";
+import { Scrubber, type ScrubConfig } from "./scrub/scrubber.ts";
+import { nodeStatus, placementOf, type NodeStatus } from "./status.ts";
 import { loadMap, saveMap } from "./stored-map.ts";
 import { createVectorDeps } from "./vector-deps.ts";
 
@@ -101,7 +105,7 @@ export interface StorageNodeDeps {
   readonly faults?: ActiveFaults | undefined;
 }
 
-export interface StorageNodeConfig extends HousekeepingPeriods {
+export interface StorageNodeConfig extends HousekeepingPeriods, ScrubConfig {
   /** Whether the node has a cluster key. */
   readonly isEncrypted?: boolean;
   readonly cluster: string;
@@ -146,6 +150,10 @@ export interface StorageNode {
   noteArchiveEncrypted(done: (failure: string | undefined) => void): void;
   /** Returns the replica counts of every node, according to this node's map. */
   copies(): readonly NodeCopies[];
+  /** Starts or continues an operator's scrubs of the groups that this node leads. */
+  scrub(request: ScrubRequest): readonly ScrubResult[];
+  /** Returns where this node's map has the replicas. */
+  placement(): Placement;
   /** Changes one stored value on this node only, as an injected fault. */
   corrupt(fault: CorruptFault, done: (result: CorruptResult) => void): void;
   /** Transfers leaderships to other nodes where possible, and ignores instructions meanwhile. */
@@ -179,6 +187,7 @@ interface Opened {
   readonly control: ControlMembership;
   readonly reporter: Reporter;
   readonly diskGuard: DiskGuard | undefined;
+  readonly scrubber: Scrubber;
 }
 
 class NodeProcess implements StorageNode {
@@ -233,6 +242,7 @@ class NodeProcess implements StorageNode {
       map: () => follower.map(),
       past: this.#past,
       isIndexLate: () => (deps.faults?.of("index-lag").length ?? 0) > 0,
+      isDisputed: (group) => this.#opened?.scrubber.isDisputed(group) === true,
       log,
       tracer: deps.tracer,
       respond: (to, response) => this.#transport.send(to, response),
@@ -273,7 +283,15 @@ class NodeProcess implements StorageNode {
       send: (node, message) => this.#sendToNode(node, message),
       tracing: tracer && { tracer, nameOf: this.#names.nameOf },
       ...(replication === undefined ? {} : { limits: replication }),
+      listener: {
+        closed: (group, reason, wasRunning) => scrubber.noteClosed(group, reason, wasRunning),
+        receiving: (group, fromNode) => scrubber.participant.noteSnapshot(group, fromNode),
+      },
     });
+    const scrubber: Scrubber = new Scrubber({
+      ...this.#deps, host, follower: this.#follower,
+      send: (node, message) => this.#sendToNode(node, notice(scrubTopic, message as unknown as Plain)),
+    }, this.#config);
     const reporter = createReporter({
       clock,
       random: random.split("reports"),
@@ -295,7 +313,8 @@ class NodeProcess implements StorageNode {
     }, this.#config);
     const replicas = this.#createReplicas({ host, reporter, dispatcher, recovery });
     const diskGuard = this.#createDiskGuard(host);
-    this.#opened = { host, replicas, housekeeping, control, reporter, diskGuard };
+    this.#opened = { host, replicas, housekeeping, control, reporter, diskGuard, scrubber };
+    scrubber.start();
     housekeeping.start();
     control.follow();
     replicas.openRecovered();
@@ -375,6 +394,7 @@ class NodeProcess implements StorageNode {
       indexes: createIndexSender({ clock, dispatcher, routes: this.#routes, lag }),
       fullDisks: (partition, growth) => this.#opened?.diskGuard?.rejection(partition, growth),
       changed: () => reporter.soon(),
+      noteSplit: (split) => this.#opened?.scrubber.participant.noteSplit(split),
     });
   }
 
@@ -464,7 +484,7 @@ class NodeProcess implements StorageNode {
       case "request":
         return this.#handleRequest(from, message);
       case "notice":
-        return this.#handleNotice(message);
+        return this.#handleNotice(from, message);
       default: {
         const node = this.#names.numberOf(from);
         if (node !== 0) this.#opened?.host.handleMessage(node, message);
@@ -472,7 +492,7 @@ class NodeProcess implements StorageNode {
     }
   }
 
-  #handleNotice({ topic, body }: NoticeMessage): void {
+  #handleNotice(from: string, { topic, body }: NoticeMessage): void {
     try {
       if (topic === nodeReportTopic) {
         this.#receiveReport(nodeReportIn(body));
@@ -483,6 +503,8 @@ class NodeProcess implements StorageNode {
         executeInstruction(host, instructionIn(body), (split) => replicas.get(split.group)?.split(split) === true);
       } else if (topic === spaceTopic) {
         this.#opened?.diskGuard?.received(spaceNoticeIn(body));
+      } else if (topic === scrubTopic) {
+        this.#opened?.scrubber.receive(this.#names.numberOf(from), scrubMessageIn(body));
       }
     } catch (error) {
       if (!(error instanceof MalformedBody)) throw error;
@@ -526,6 +548,7 @@ class NodeProcess implements StorageNode {
       replicas: this.#opened?.replicas,
       logStore: this.#deps.logStore,
       disk: this.#opened?.diskGuard?.status(),
+      scrub: this.#opened?.scrubber.status(),
     });
   }
 
@@ -555,6 +578,14 @@ class NodeProcess implements StorageNode {
     return copiesOfNodes(this.#follower);
   }
 
+  scrub(request: ScrubRequest): readonly ScrubResult[] {
+    return this.#opened?.scrubber.request(request) ?? [];
+  }
+
+  placement(): Placement {
+    return placementOf(this.#follower);
+  }
+
   corrupt(fault: CorruptFault, done: (result: CorruptResult) => void): void {
     const { engine, clock, random } = this.#deps;
     const partitions = [...this.#partitions()]
@@ -577,6 +608,7 @@ class NodeProcess implements StorageNode {
     this.#past.stop();
     this.#opened?.housekeeping.stop();
     this.#opened?.diskGuard?.stop();
+    this.#opened?.scrubber.stop();
     this.#connection.stop();
     this.#opened?.control.current()?.close();
     const close = (): void => this.#transport.close(done);

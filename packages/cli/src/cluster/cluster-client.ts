@@ -14,6 +14,8 @@ import { heatMap, type HeatMap } from "@azimuth/operator/heat/heat-map.ts";
 import type { FetchJson, FetchResult } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
+import { requestScrub } from "@azimuth/operator/scrub/request-scrub.ts";
+import type { ScrubRequest } from "@azimuth/operator/scrub/scrub-report.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
 import { collectTrace } from "@azimuth/tracing/collect-trace.ts";
@@ -58,6 +60,8 @@ export interface ClusterClient {
   heat(table: string, minutes: number | undefined): Promise<HeatMap>;
   act(command: ProcessCommand, target: string): Promise<Response>;
   split(partition: number, at: string | undefined): Promise<Response>;
+  /** Starts or continues scrubs, and returns their results so far. */
+  scrub(request: ScrubRequest): Promise<Response>;
   injectFault(spec: FaultSpec): Promise<Response>;
   listFaults(): Promise<Response>;
   /** Ends all faults. */
@@ -110,6 +114,7 @@ function localClient({ invocation, now }: CommandContext, fetchJson: FetchJson, 
     act: ({ action, from }, target) =>
       whenRunning(() => actOnProcesses(fetchJson, { ...actionSources, action, target, from })),
     split: (partition, at) => whenRunning(() => splitPartition(fetchJson, { ...nodeSources, partition, at })),
+    scrub: (request) => whenRunning(() => requestScrub(fetchJson, sources, request)),
     injectFault: (spec) => whenRunning(() => sendFault({ fetchJson, status }, actionSources, spec)),
     listFaults: () => whenRunning(() => listFaults({ fetchJson }, sources)),
     healAll: () => whenRunning(() => endFaults({ fetchJson }, actionSources)),
@@ -148,6 +153,7 @@ function remoteClient(fetchJson: FetchJson, console: string): ClusterClient {
     heat: async (table, minutes) => bodyWithList<HeatMap>(await post("heat", { table, minutes }), "blocks"),
     act: ({ action, from }, target) => post(action, { target, from }),
     split: (partition, at) => post("split", { partition, at }),
+    scrub: (request) => post("scrub", request),
     injectFault: (spec) => post("faults", spec),
     listFaults: () => get("faults"),
     healAll: () => post("heal", {}),

@@ -14,6 +14,8 @@ export interface TableOptions {
   readonly now: number;
 }
 
+const repairLinesMax = 5;
+
 export function statusTable(status: ClusterStatus, options: TableOptions): string {
   const { regions = [] } = status;
   const nodes = regions.length === 0 ? status.nodes : regions.flatMap((region) => region.nodes);
@@ -26,6 +28,7 @@ export function statusTable(status: ClusterStatus, options: TableOptions): strin
     regions.length === 0 ? "" : `The tables and partitions of ${regions[0]?.name}:`,
     sizeTable(status.partitions),
     partitionTable(status.partitions, options),
+    repairLines(status, options),
     problemLines({ ...status, zones, nodes }),
     ...status.problems,
   ];
@@ -42,6 +45,15 @@ function problemLines({ zones, nodes, routers, others }: ClusterStatus): string 
     ...cut.map(({ name, cutOffFrom }) => `${name} is cut off from ${cutOffFrom.join(", ")}.`),
     ...processes.filter(({ state }) => state === "exited").map(({ name, problem }) => `${name} ${problem}`),
   ].join("\n");
+}
+
+/** Returns a line for each of the last damaged replicas that are gone. Those that are still there are problems. */
+function repairLines({ damage = [] }: ClusterStatus, { now }: TableOptions): string {
+  const removed = damage.filter(({ isRemoved }) => isRemoved);
+  const lines = removed.slice(-repairLinesMax)
+    .map(({ sentence, foundAt }) => `${sentence}. It was found ${age(foundAt, now)} ago, and has been removed.`);
+  const earlier = removed.length - lines.length;
+  return [...earlier > 0 ? [`--json lists ${earlier} earlier damaged replicas.`] : [], ...lines].join("\n");
 }
 
 function isCutOff({ state, cutOffFrom }: ProcessView): boolean {

@@ -10,7 +10,7 @@ import { explore } from "./explore.ts";
 import { fault, faultCommands, faults, faultShortcuts, heal, resume } from "./fault.ts";
 import { capacity, cost, logs, status } from "./inspect.ts";
 import { run, serve } from "./launch.ts";
-import { addNode, drain, encrypt, removeNode, split } from "./operate.ts";
+import { addNode, drain, encrypt, removeNode, scrub, split } from "./operate.ts";
 import { exportTable, importTable, replicate } from "./transfer.ts";
 
 // Before the command's name, whether a flag takes a value depends on the first command in the list that declares it.
@@ -18,7 +18,7 @@ import { exportTable, importTable, replicate } from "./transfer.ts";
 const commands = [
   start, stop, reset, env, status, logs, explain, capacity, cost, resume, heal, faults,
   ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,
-  split, addNode, drain, removeNode, encrypt, exportTable, importTable, replicate,
+  split, addNode, drain, removeNode, encrypt, scrub, exportTable, importTable, replicate,
   explainAccess, trail, certificate, replaceRootKey, drillList, drillRun, drillNew, serve, run,
   completionCommand((): CommandSet => commandSet), explore,
 ] as const;
@@ -39,7 +39,7 @@ export const commandSet: CommandSet = {
     "Inject faults": ["kill", "restart", "pause", "resume", "cut", "fault", "faults", "heal"],
     "Test an application": ["explore", "drill", "run", "serve"],
     "Move data": ["import", "export", "replicate"],
-    "Operate": ["split", "add-node", "drain", "remove-node", "encrypt"],
+    "Operate": ["split", "add-node", "drain", "remove-node", "encrypt", "scrub"],
     "Control access": ["explain-access", "trail", "certificate", "replace-root-key"],
   },
   commonFlags: whereFlags,

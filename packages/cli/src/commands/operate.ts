@@ -1,10 +1,10 @@
-// Declares the commands that change the layout of a cluster: split, add-node, drain, remove-node and encrypt.
+// Declares the commands that change or repair a cluster: split, add-node, drain, remove-node, encrypt and scrub.
 import { tokenBeginningWith } from "@azimuth/placement/token.ts";
 import { UsageError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import type { NodeCommand } from "../nodes/node-commands.ts";
 import { defineCommand, type Argument } from "../parser/definition.ts";
-import { parseWhere, targetArgument, whereFlags } from "./common.ts";
+import { jsonFlag, parseDurationFlag, parseWhere, targetArgument, whereFlags } from "./common.ts";
 
 const nodeArgument: Argument = {
   name: "NODE", description: "A storage node, such as node-2",
@@ -86,3 +86,25 @@ export const encrypt = defineCommand({
 async function runNodeCommand(context: CommandContext, command: NodeCommand): Promise<void> {
   return (await import("../nodes/node-commands.ts")).runNodeCommand(context, command);
 }
+
+export const scrub = defineCommand({
+  name: "scrub",
+  summary: "Compare the replicas of each partition, and repair damaged ones",
+  details: "It waits for the repairs, and fails unless the replicas of every partition are equal in the end. " +
+    "See docs/guides/lost-disks.md.",
+  arguments: [{ name: "TABLE", optional: true, description: "A table with its indexes (default: everything)" }],
+  flags: {
+    trust: { value: "NODE", description: "Where the replicas differ without a clear majority, keep this node's" },
+    wait: {
+      value: "DURATION",
+      description: "Give up on a partition that cannot be compared, or is not repaired, in this time (default: 5min)",
+    },
+    ...jsonFlag, ...whereFlags,
+  },
+  examples: [["azimuth scrub", "Check all data"], ["azimuth scrub Orders", "Check one table"]],
+  parse: ({ flags, args: [table] }) => ({
+    kind: "scrub", table, trust: flags.trust, waitMs: parseDurationFlag("wait", flags.wait) ?? 300_000,
+    json: flags.json === true, where: parseWhere(flags),
+  }),
+  run: async (context, input) => (await import("../cluster/scrub.ts")).runScrub(context, input),
+});

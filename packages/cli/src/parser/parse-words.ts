@@ -18,7 +18,7 @@ export type ParsedLine =
   };
 
 /** A misplaced flag is reported with the commands that do take it, unless there are more than this. */
-const ownersShownMax = 3;
+const ownersShownMax = 4;
 
 export function parseWords(set: CommandSet, words: readonly string[]): ParsedLine {
   const split = splitWords(set, words);

@@ -96,7 +96,7 @@ async function compareCopies(world: World, operator: Operator, group: number): P
     const described = before.map((copy, position) => `${copy.node} ${(digests[position] as string).slice(0, 8)}`);
     return `the replicas of group ${group} differ at entry ${all[0]}: ${described.join(", ")}`;
   }
-  return undefined;
+  return `the replicas of group ${group} could not be compared: they changed during ${comparisonsMax} attempts`;
 }
 
 /** Compares a partition's data with its statistics, and retries if it is written to in the meantime. */
@@ -113,5 +113,5 @@ async function compareCount(world: World, operator: Operator, partition: number)
     if (actual.items === items && actual.bytes === bytes) return undefined;
     return `partition ${partition} counts ${items} items of ${bytes} bytes and has ${actual.items} of ${actual.bytes}`;
   }
-  return undefined;
+  return `the items of partition ${partition} could not be counted: they changed during ${comparisonsMax} attempts`;
 }

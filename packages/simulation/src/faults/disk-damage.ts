@@ -5,6 +5,9 @@ import { createMemoryEngineDisk } from "@azimuth/storage/memory-engine.ts";
 import type { CorruptFault, CorruptResult } from "@azimuth/storage-node/scrub/corrupt-value.ts";
 import type { World } from "../world/world.ts";
 
+const scrubDelayMs = 2000;
+const scrubPollMs = 250;
+
 /**
  * Flips a byte that was synced, on a node that is down. It spares the very last append (a record and perhaps the header
  * of its file), because recovery cannot tell whether that was ever synced. Returns false when the log has nothing else.
@@ -46,4 +49,17 @@ export function damageValue(
     world.note(name, "changed" in result ? `is corrupted: ${result.changed}` : `is not corrupted: ${result.error}`);
     done(result);
   }));
+}
+
+/** Stands in for the background scrub, which most simulations lack: it acts as `azimuth scrub` after a delay. */
+export function scrubUntilEqual(world: World, { partition }: { readonly partition: number }): void {
+  const request = { id: `${partition} ${world.now()}`, groups: [partition] };
+  let isEqual = false;
+  const poll = (): void => {
+    for (const { life } of world.nodes.values()) {
+      life?.clock.run(() => void (isEqual ||= life.node.scrub(request).some(({ outcome }) => outcome === "equal")));
+    }
+    if (!isEqual) world.time.after(scrubPollMs, poll);
+  };
+  world.time.after(scrubDelayMs, poll);
 }

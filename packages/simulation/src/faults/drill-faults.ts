@@ -9,7 +9,7 @@ import { isEligible, nameOf, standardNameOf } from "@azimuth/faults/fault-names.
 import type { FaultPeriod } from "@azimuth/faults/ramp.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { World } from "../world/world.ts";
-import { damageDatabase, damageLog, damageValue } from "./disk-damage.ts";
+import { damageDatabase, damageLog, damageValue, scrubUntilEqual } from "./disk-damage.ts";
 import { Holds, type Undo } from "./holds.ts";
 
 type NetworkFault = Extract<Fault, { readonly kind: "cut" | "delay" | "loss" }>;
@@ -113,7 +113,7 @@ export class DrillFaults {
   #damage(fault: Extract<Fault, { readonly kind: "wipe" | "corrupt" }>, name: string): Undo {
     const world = this.#world;
     if (fault.kind === "corrupt" && (fault.part ?? "value") === "value") {
-      damageValue(world, name, fault, () => {});
+      damageValue(world, name, fault, (result) => void ("changed" in result && scrubUntilEqual(world, result)));
       return () => {};
     }
     const start = this.#holds.hold(`${name} down`, () => world.crashNode(name), () => world.startNode(name));

@@ -37,7 +37,10 @@ export const faultKinds = [
 /**
  * A kind of fault. `sleep` occurs only in its own scenario, because a client with an open request would wait for days.
  */
-export type FaultKind = (typeof faultKinds)[number] | "sleep";
+export type FaultKind = (typeof faultKinds)[number] | "sleep" | (typeof repairKinds)[number];
+
+/** The kinds of the scenario `repair`. They are not in `faultKinds`, which would change the plan of every seed. */
+const repairKinds = ["wipe-zone", "corrupt-value", "corrupt-database"] as const;
 
 const clockJumpsMsMax = [5000, 5000, 240_000];
 
@@ -57,8 +60,9 @@ export interface FaultPlan {
 export function randomFaultPlan(random: Random, scenario: string): FaultPlan {
   const from = scenarios[scenario] ?? faultKinds;
   const count = Math.min(from.length, random.between(1, from.length));
+  const kinds = random.shuffle(from).slice(0, count);
   return {
-    kinds: random.shuffle(from).slice(0, count),
+    kinds: scenario === "repair" ? [...kinds, "wipe-zone", "corrupt-value"] : kinds,
     pauseMeanMs: random.pick([200, 500, 1500, 4000]),
     lengthMeanMs: random.pick([100, 500, 2000, 6000]),
     clockJumpMsMax: random.split("clock-jumps").pick(clockJumpsMsMax),
@@ -86,5 +90,7 @@ export const scenarios: Readonly<Record<string, readonly FaultKind[]>> = {
   nodes: [
     "kill-zone", "cut-zone", "kill-node", "kill-router", "pause", "loss", "lose-disk", "control-outage", "drain-node",
   ],
+  // Data is destroyed and corrupted while scrubs run in the background.
+  repair: [...repairKinds, "lose-disk", "damage-log", "kill-node", "pause", "cut-node", "loss", "add-node"],
   membership: ["lose-disk", "damage-log", "add-node", "drain-node", "remove-node", "control-outage", "kill-node"],
 };

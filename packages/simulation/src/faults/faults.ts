@@ -12,6 +12,7 @@ import { Attrition } from "./attrition.ts";
 import { Departures, numberOf } from "./departures.ts";
 import type { FaultKind, FaultPlan } from "./fault-plan.ts";
 import { Holds, type Undo } from "./holds.ts";
+import type { SilentCorruption } from "./silent-corruption.ts";
 import type { Operator } from "../world/operator.ts";
 import { worstOf, type NetworkConditions } from "../world/simulated-network.ts";
 import type { NodeMachine } from "../world/region.ts";
@@ -49,7 +50,7 @@ export class Nemesis {
   /** The number of faults of each kind that were injected, not merely chosen. */
   readonly counts = new Map<FaultKind, number>();
 
-  constructor(world: World, operator: Operator, random: Random, plan: FaultPlan) {
+  constructor(world: World, operator: Operator, random: Random, plan: FaultPlan, corruption?: SilentCorruption) {
     this.#world = world;
     this.#operator = operator;
     this.#random = random;
@@ -65,6 +66,7 @@ export class Nemesis {
     this.#attrition = new Attrition({
       world,
       operator,
+      corruption,
       random: random.split("attrition"),
       keepDown: (name) => this.#keepDown(name),
       isSpared: (name) => name === this.departures.leaving,
@@ -189,8 +191,7 @@ export class Nemesis {
         return this.#drift(this.#pick(everyone), (random.next() - 0.5) * 0.2);
       case "rolling-restart":
         return this.#rollingRestart(nodes);
-      case "lose-disk":
-      case "damage-log":
+      case "lose-disk": case "damage-log": case "wipe-zone": case "corrupt-value": case "corrupt-database":
         return void this.#attrition.destroy(kind);
       case "add-node":
         return this.#addNode();

@@ -204,6 +204,7 @@ export class Region {
           ttlSweepMs,
           recordSweepMs,
           ...this.#settings.capacity,
+          ...this.#settings.scrub,
         },
       );
       Object.assign(life, { node, logStore, engine });

@@ -25,6 +25,8 @@ export interface ProcessSettings {
   readonly recognisesRetries?: boolean;
   /** The limits of a partition, and whether they are enforced. By default DynamoDB's limits are only metered. */
   readonly capacity?: SimulatedCapacity | undefined;
+  /** The background scrubs. Without it there are none, so that they do not change the runs of other seeds. */
+  readonly scrub?: { readonly scrubSeconds: number; readonly scrubMbPerSecond: number } | undefined;
   readonly ttlSweepMs?: number;
   /** The interval between deletions of expired idempotency records. */
   readonly recordSweepMs?: number;

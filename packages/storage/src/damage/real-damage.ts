@@ -3,8 +3,9 @@
 import * as fs from "node:fs";
 import { basename, join } from "node:path";
 import type { Random } from "@azimuth/foundation/random.ts";
+import { databasesIn, databasesSetAside } from "./real-damaged-database.ts";
 
-const databaseFolder = /^rocksdb(-encrypted|-copied)?(-damaged(-\d+)?)?$/;
+const databaseFolder = /^rocksdb(-encrypted|-copied|-damaged)?$/;
 const segmentFile = /^log-\d{12}(\.[0-9a-f]{32})?$/;
 
 /**
@@ -12,6 +13,7 @@ const segmentFile = /^log-\d{12}(\.[0-9a-f]{32})?$/;
  * list of its replicas outlasts its identity, which outlasts its log and its database.
  */
 export function wipeNodeDirectory(directory: string): void {
+  for (const path of databasesSetAside(directory)) fs.rmSync(path, { recursive: true });
   for (const name of namesIn(directory)) if (databaseFolder.test(name)) removeFolder(join(directory, name));
   const log = join(directory, "log");
   for (const name of namesIn(log)) if (segmentFile.test(name)) fs.rmSync(join(log, name));
@@ -34,7 +36,7 @@ export function corruptLogFile(directory: string, random: Random): string {
 
 /** Inverts one byte of the largest RocksDB table file, and returns a description. Throws if there is none. */
 export function corruptDatabaseFile(directory: string, random: Random): string {
-  const paths = ["rocksdb", "rocksdb-encrypted"].map((folder) => join(directory, folder))
+  const paths = databasesIn(directory)
     .flatMap((folder) => namesIn(folder).filter((name) => name.endsWith(".sst")).map((name) => join(folder, name)));
   const [largest] = paths.map((path) => ({ path, bytes: fs.statSync(path).size }))
     .toSorted((left, right) => right.bytes - left.bytes);

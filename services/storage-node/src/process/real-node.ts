@@ -10,9 +10,11 @@ import { faultsRoute } from "@azimuth/faults/faults-route.ts";
 import { createFaultyClock } from "@azimuth/faults/faulty-clock.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import type { AdminRequest } from "@azimuth/foundation/admin-server.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import type { MemberHost } from "@azimuth/operator/hosting/process-host.ts";
+import { scrubRequestIn, unreadableScrub } from "@azimuth/operator/scrub/request-scrub.ts";
 import { networkRoute } from "@azimuth/rpc/network-route.ts";
 import type { StreamTransport } from "@azimuth/rpc/stream-transport.ts";
 import { createLogStore } from "@azimuth/storage/create-log-store.ts";
@@ -30,6 +32,7 @@ import type { NodeStorage, StorageOptions } from "./real-storage.ts";
 import { createStorageNode, type StorageNode } from "../storage-node.ts";
 
 const drainLimitMs = 5000;
+const rebuildPollMs = 5000;
 
 export interface NodeHost extends MemberHost {
   openStorage(options: StorageOptions, done: (storage: NodeStorage) => void): void;
@@ -58,12 +61,13 @@ function start(host: NodeHost): void {
     log.error("a broken invariant; this node stops", { error: error.stack ?? error.message });
     host.exit(70, `${name}: ${error.stack ?? error.message}`);
   });
+  const cannotDelete = (error: Error): void => log.warn("a damaged database is not deleted", { error: error.message });
   const faults = new ActiveFaults(host.clock);
   const clock = createFaultyClock(host.clock, faults);
   const random = createRealRandom();
   const clusterKey = clusterKeyOf(args.key);
   const opening = { directory: data, clusterKey: clusterKey(), clock, random, log, faults, onFatal };
-  host.openStorage(opening, ({ engine, files, disk }) => {
+  host.openStorage(opening, ({ engine, files, disk, databaseDamage, deleteDamaged }) => {
     const logStore = createLogStore({ files, log, onFatal });
     const transport = host.openTransport({ self: name, clusterId: args.network, tls, listen, clock, log, faults });
     transport.cutOffFrom(args.cutFrom);
@@ -77,9 +81,10 @@ function start(host: NodeHost): void {
         clock, random, log, metrics, tracer, engine, files, logStore, transport, faults, archive,
         disk: withDiskFaults(disk, faults),
       },
-      { ...config, isEncrypted: clusterKey() !== undefined },
+      { ...config, isEncrypted: clusterKey() !== undefined, databaseDamage },
     );
     node.start();
+    if (deleteDamaged !== undefined) whenRebuilt(node, clock, () => void deleteDamaged().catch(cannotDelete));
     let stopping = false;
     const shutDown = (): void => {
       if (stopping) return;
@@ -111,6 +116,16 @@ function start(host: NodeHost): void {
   });
 }
 
+/** Calls `done` once the node has no closed replica left. Until then a damaged database may hold the only copy. */
+function whenRebuilt(node: StorageNode, clock: Clock, done: () => void): void {
+  const timer = clock.every(rebuildPollMs, () => {
+    const { groups, replication } = node.status();
+    if (!node.isReady() || replication?.closed.length !== 0 || groups.some(({ initialised }) => !initialised)) return;
+    timer.cancel();
+    done();
+  });
+}
+
 function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: PrometheusMetrics) {
   const measure = createNodeMetrics(metrics);
   return {
@@ -133,6 +148,12 @@ function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: Pro
       const result = await new Promise<CorruptResult>((resolve) => node.corrupt(fault, resolve));
       return { status: "error" in result ? 409 : 200, json: result };
     },
+    "POST /scrub": async ({ readJson }: AdminRequest) => {
+      const request = scrubRequestIn(await readJson());
+      if (request === undefined) return { status: 400, json: { error: unreadableScrub } };
+      return { status: 200, json: { results: node.scrub(request) } };
+    },
+    "GET /placement": () => ({ status: 200, json: node.placement() }),
     "GET /nodes": () => ({ status: 200, json: { nodes: node.copies() } }),
     "POST /nodes": ({ query }: AdminRequest) =>
       new Promise<NodeResponse>((resolve) => {

@@ -1,8 +1,12 @@
 // Opens a node's data directory: RocksDB behind the write buffer and the read cache, and the folder of the log. Both
 // are encrypted if there is a cluster key.
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { keepToOwner } from "@azimuth/foundation/real-folders.ts";
+import {
+  databasesSetAside, markIfDamaged, setAsideIfDamaged,
+} from "@azimuth/storage/damage/real-damaged-database.ts";
 import type { Disk } from "@azimuth/storage/disk.ts";
 import { openNodeData, type NodeDataOptions } from "@azimuth/storage/encryption/real-node-data.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
@@ -24,18 +28,32 @@ export interface NodeStorage {
   readonly engine: Engine;
   readonly files: Files;
   readonly disk: Disk;
+  /** The error for which the previous database was set aside at this start, if it was. */
+  readonly databaseDamage?: string | undefined;
+  /** Deletes the databases that were set aside. It is absent if there are none. */
+  readonly deleteDamaged?: (() => Promise<void>) | undefined;
 }
 
 export function openRealStorage(options: StorageOptions, done: (storage: NodeStorage) => void): void {
   const { clock, log, faults, onFatal, openFiles = createRealFiles } = options;
   const directory = join(options.directory, "log");
-  openNodeData(options, ({ database, databasePath, protect }) => {
+  const databaseDamage = setAsideIfDamaged(options.directory);
+  if (databaseDamage !== undefined) log.error("the database is set aside, and is rebuilt", { reason: databaseDamage });
+  const onDatabaseFatal = (error: Error): void => {
+    markIfDamaged(options.directory, error);
+    onFatal(error);
+  };
+  openNodeData({ ...options, onFatal: onDatabaseFatal }, ({ database, databasePath, protect }) => {
     const engine = new CachingEngine(new BufferingEngine(database, clock));
     // Open the log only now: RocksDB's lock keeps a second process off the directory, and recovery truncates the log.
     const files = protect(withFileFaults(openFiles({ directory, onFatal }), { clock, faults }));
     for (const folder of [directory, databasePath]) {
       if (!keepToOwner(folder)) log.warn("other users may read the items and keys here", { folder });
     }
-    done({ engine, files, disk: createRealDisk([directory, databasePath]) });
+    const damaged = databasesSetAside(options.directory);
+    const deleteDamaged = damaged.length === 0 ? undefined : async (): Promise<void> => {
+      for (const path of damaged) await rm(path, { recursive: true, force: true });
+    };
+    done({ engine, files, disk: createRealDisk([directory, databasePath]), databaseDamage, deleteDamaged });
   });
 }

@@ -32,6 +32,8 @@ export interface ReplicasDeps extends Omit<PartitionDeps, "childCreated" | "rang
   readonly files: Files;
   readonly logStore: LogStore;
   readonly node: () => number;
+  /** Called before a split creates the replica of its new partition. */
+  readonly noteSplit?: (split: { readonly parent: number; readonly child: number }) => void;
 }
 
 export function createReplicas(deps: ReplicasDeps): Replicas {
@@ -40,7 +42,6 @@ export function createReplicas(deps: ReplicasDeps): Replicas {
 
 class NodeReplicas implements Replicas {
   readonly #deps: ReplicasDeps;
-  readonly #partitionDeps: PartitionDeps;
   readonly #held = new HeldReplicas();
   readonly #list: ReplicaList;
   readonly #lost: LostReplicas;
@@ -51,21 +52,26 @@ class NodeReplicas implements Replicas {
     const held = this.#held;
     const list = new ReplicaList(deps.files, deps.clock, held);
     const shared = { ...deps, held, list };
-    const open = (descriptor: PartitionDescriptor, range?: RangeVersion): Partition =>
-      new Partition(this.#partitionDeps, descriptor, range);
+    const open = (descriptor: PartitionDescriptor, range?: RangeVersion): Partition => this.#open(descriptor, range);
     const lost = new LostReplicas({ ...shared, open, settled: (group) => this.#reconciler.settled(group) });
     this.#deps = deps;
-    this.#partitionDeps = {
-      ...deps,
-      childCreated: (pendingChild, leads) => this.#pendingChildren.begin(pendingChild, leads),
-      rangeReplaced: () => this.#reconciler.again(),
-    };
     this.#list = list;
     this.#lost = lost;
     this.#reconciler = new Reconciler({
       ...shared, lost, open, abandonChildren: (parent, done) => this.#pendingChildren.abandon(parent, done),
     });
     this.#pendingChildren = new PendingChildren({ ...shared, lost, start: this.#reconciler.start });
+  }
+
+  #open(descriptor: PartitionDescriptor, range: RangeVersion | undefined): Partition {
+    return new Partition({
+      ...this.#deps,
+      childCreated: (pendingChild, leads) => {
+        this.#deps.noteSplit?.({ parent: descriptor.partition, child: pendingChild.descriptor.partition });
+        this.#pendingChildren.begin(pendingChild, leads);
+      },
+      rangeReplaced: () => this.#reconciler.again(),
+    }, descriptor, range);
   }
 
   openRecovered(): void {
@@ -81,7 +87,7 @@ class NodeReplicas implements Replicas {
       this.#list.put({ ...descriptor, replica: recovered.replica, range });
       // The process ended before recording the replica. Record it now, so that a later loss from the log is noticed.
       if (replica === undefined) this.#list.saveSoon();
-      const machine = new Partition(this.#partitionDeps, descriptor, range);
+      const machine = this.#open(descriptor, range);
       this.#held.partitions.set(partition, machine);
       host.openGroup({ group: partition, machine });
     }

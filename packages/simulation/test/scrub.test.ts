@@ -1,0 +1,214 @@
+// Tests of scrubbing on a small simulated cluster: what it finds, what it repairs, and whom it must not accuse.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { ScrubResult } from "@azimuth/operator/scrub/scrub-report.ts";
+import { controlKey } from "@azimuth/storage/keys/control-key.ts";
+import { checkCopies, waitForCopies } from "../src/checks/final-checks.ts";
+import { within } from "../src/checks/within.ts";
+import { damageDatabase, damageValue } from "../src/faults/disk-damage.ts";
+import type { WorldOptions } from "../src/world/world.ts";
+import { lifeOf, plant, startSmallCluster, type SmallCluster } from "./small-cluster.ts";
+
+const nodes = ["node-1", "node-2", "node-3"];
+const Key = { id: { S: "order" } };
+const onlyNewCopies = { scrubSeconds: 0, scrubMbPerSecond: 4 };
+
+/** The table has one partition, and `group` is its number. */
+type Cluster = SmallCluster & { readonly group: number };
+
+async function start(scrub: WorldOptions["scrub"] = onlyNewCopies): Promise<Cluster> {
+  const cluster = await startSmallCluster(undefined, { partitionsPerTable: 1, scrub });
+  await call(cluster, "PutItem", { Item: { ...Key, total: { N: "120" } } });
+  await pass(cluster, 500);
+  return { ...cluster, group: cluster.operator.map().partitions[0]!.partition };
+}
+
+function call({ world, client }: SmallCluster, target: string, input: object) {
+  return within(world, 60_000, client.call(target, { TableName: "things", ...input }), `${target} got no response`);
+}
+
+function pass({ world }: SmallCluster, ms: number): Promise<void> {
+  return world.advance(world.now() + ms);
+}
+
+function replicaOn(cluster: Cluster, node: string, group = cluster.group) {
+  return cluster.world.nodes.get(node)?.life?.node.status().groups.find((status) => status.group === group);
+}
+
+/** Returns the leader's node, then the followers'. */
+function byRole(cluster: Cluster, group = cluster.group): [string, string, string] {
+  const leads = (node: string): number => Number(replicaOn(cluster, node, group)?.role === "leader");
+  return nodes.toSorted((left, right) => leads(right) - leads(left)) as [string, string, string];
+}
+
+async function corrupt(cluster: Cluster, node: string): Promise<void> {
+  const fault = { kind: "corrupt", target: node, key: "order" } as const;
+  const changing = new Promise((resolve) => damageValue(cluster.world, node, fault, resolve));
+  assert.match(JSON.stringify(await within(cluster.world, 5000, changing, "nothing was changed")), /is now [37]20/);
+}
+
+/** Scrubs a group until a result other than those in `retried` comes. */
+async function scrub(
+  cluster: Cluster, { group = cluster.group, trust = undefined as string | undefined, retried = ["incomplete"] } = {},
+): Promise<ScrubResult> {
+  const id = String(cluster.world.now());
+  for (const limit = cluster.world.now() + 60_000; cluster.world.now() < limit; await pass(cluster, 10)) {
+    const results = [...cluster.world.nodes.values()].flatMap(({ life }) =>
+      life?.node.scrub({ id, groups: [group], trust }) ?? []);
+    const result = results.find(({ outcome }) => outcome !== "running" && !retried.includes(outcome));
+    if (result !== undefined) return result;
+  }
+  return assert.fail("the scrub came to no result");
+}
+
+function findingsOf(cluster: Cluster): readonly string[] {
+  return nodes.flatMap((node) => lifeOf(cluster, node).node.status().scrub?.damaged.map(() => node) ?? []);
+}
+
+async function assertRepaired(cluster: Cluster): Promise<void> {
+  assert.deepEqual(await waitForCopies(cluster.world, cluster.operator, false), []);
+  assert.deepEqual(await checkCopies(cluster.world, cluster.operator), []);
+  const read = await call(cluster, "GetItem", { Key, ConsistentRead: true });
+  assert.deepEqual(read.kind === "ok" && read.body["Item"], { ...Key, total: { N: "120" } });
+}
+
+test("a background scrub finds a changed value on a follower and on an idle leader, and both are replaced", async () => {
+  const cluster = await start({ scrubSeconds: 5, scrubMbPerSecond: 4 });
+  const [leader, follower] = byRole(cluster);
+  for (const node of [follower, leader]) {
+    const before = replicaOn(cluster, node)?.replica;
+    await corrupt(cluster, node);
+    await pass(cluster, 15_000);
+    assert.notEqual(replicaOn(cluster, node)?.replica, before);
+    await assertRepaired(cluster);
+  }
+  assert.deepEqual(findingsOf(cluster), [leader, follower].toSorted());
+});
+
+test("a damaged leader stops leading and serving at once, and stays closed after a restart", async () => {
+  const cluster = await start();
+  const [leader] = byRole(cluster);
+  await corrupt(cluster, leader);
+  cluster.world.network.silencesControlPlane = true;
+  const result = await scrub(cluster);
+  assert.equal(result.outcome === "damaged" && result.node, leader);
+  for (const isRestarted of [false, true]) {
+    await pass(cluster, 1000);
+    const { role, initialised } = replicaOn(cluster, leader) ?? {};
+    assert.deepEqual({ role, initialised }, { role: "follower", initialised: false }, `restarted: ${isRestarted}`);
+    for (let read = 0; read < 10; read++) {
+      assert.match(JSON.stringify(await call(cluster, "GetItem", { Key, ConsistentRead: read % 2 === 0 })), /"120"/);
+    }
+    cluster.world.crashNode(leader);
+    cluster.world.startNode(leader);
+  }
+});
+
+test("a damaged leader and its fresh copy do not outvote the good replica, even after restarts", async () => {
+  const cluster = await start();
+  const [leader, wiped, good] = byRole(cluster);
+  await corrupt(cluster, leader);
+  const original = replicaOn(cluster, wiped)?.replica;
+  cluster.world.loseDisk(wiped);
+  cluster.world.startNode(wiped);
+  while (replicaOn(cluster, wiped)?.initialised !== true) await pass(cluster, 10);
+  assert.notEqual(replicaOn(cluster, wiped)?.replica, original);
+  cluster.world.crashNode(wiped);
+  cluster.world.startNode(wiped);
+  await pass(cluster, 10_000);
+  // The new copy has asked for a scrub by itself.
+  assert.deepEqual(lifeOf(cluster, good).node.status().scrub?.disputed[0]?.sides.at(-1), [good]);
+  assert.deepEqual(findingsOf(cluster), []);
+  for (const ConsistentRead of [true, false]) {
+    assert.notEqual((await call(cluster, "GetItem", { Key, ConsistentRead })).kind, "ok");
+  }
+  assert.equal((await scrub(cluster, { trust: good, retried: ["incomplete", "damaged"] })).outcome, "equal");
+  assert.ok(!findingsOf(cluster).includes(good));
+  await assertRepaired(cluster);
+});
+
+test("a verified copy counts as a witness against the third replica", async () => {
+  const cluster = await start();
+  const [, wiped, third] = byRole(cluster);
+  cluster.world.loseDisk(wiped);
+  cluster.world.startNode(wiped);
+  await pass(cluster, 10_000);
+  await corrupt(cluster, third);
+  const result = await scrub(cluster);
+  assert.equal(result.outcome === "damaged" && result.node, third);
+});
+
+test("nothing is closed while a voter is missing", async () => {
+  const cluster = await start();
+  const [, follower, other] = byRole(cluster);
+  await corrupt(cluster, follower);
+  cluster.world.pause(other);
+  assert.deepEqual(await scrub(cluster, { retried: [] }),
+    { group: cluster.group, outcome: "incomplete", reason: `${other} does not respond` });
+  assert.deepEqual(findingsOf(cluster), []);
+});
+
+test("under writes, every scrub compares one index and finds the replicas equal, also a lagging one", async () => {
+  const cluster = await startSmallCluster(undefined, {
+    partitionsPerTable: 1, syncLatencyMs: (random) => 30 * random.next(), engineLatencyMs: (random) => 5 * random.next(),
+  });
+  const group = cluster.operator.map().partitions[0]!.partition;
+  let isWriting = true;
+  const writers = Array.from({ length: 12 }, async (_, writer) => {
+    for (let count = 0; isWriting; count++) {
+      await cluster.client.call("PutItem", { TableName: "things", Item: { id: { S: `${writer}` }, count: { N: `${count}` } } });
+    }
+  });
+  const outcomes = [];
+  for (let round = 0; round < 15; round++) outcomes.push((await scrub({ ...cluster, group }, { retried: [] })).outcome);
+  isWriting = false;
+  await within(cluster.world, 10_000, Promise.all(writers), "the writers did not stop");
+  assert.ok(outcomes.every((outcome) => outcome === "equal" || outcome === "incomplete"), outcomes.join());
+  assert.ok(outcomes.filter((outcome) => outcome === "equal").length >= 13, outcomes.join());
+});
+
+test("a background scrub reads no faster than its rate", async () => {
+  const scrubMbPerSecond = 0.05;
+  const cluster = await start({ scrubSeconds: 1, scrubMbPerSecond });
+  for (let number = 0; number < 20; number++) {
+    await call(cluster, "PutItem", { Item: { id: { S: `large-${number}` }, text: { S: "x".repeat(20_000) } } });
+  }
+  const bytesRead = (): number => lifeOf(cluster, "node-1").node.status().scrub?.bytesRead ?? 0;
+  const before = bytesRead();
+  await pass(cluster, 20_000);
+  const share = (bytesRead() - before) / (20 * scrubMbPerSecond * 2 ** 20);
+  assert.ok(share > 0.5 && share < 1.1, `it read at ${share} of the rate`);
+});
+
+test("a damaged replica of the control plane is replaced, also its leader", async () => {
+  const cluster = await start();
+  const [leader] = byRole(cluster, 0);
+  await plant(cluster, [leader], { kind: "put", key: controlKey("table", "999"), value: Buffer.from("{}") });
+  const result = await scrub(cluster, { group: 0 });
+  assert.equal(result.outcome === "damaged" && result.node, leader);
+  assert.equal((await scrub(cluster, { group: 0 })).outcome, "equal");
+  await assertRepaired(cluster);
+});
+
+test("the replicas of a node that has lost its database stay closed until new ones replace them", async () => {
+  const cluster = await start();
+  const before = replicaOn(cluster, "node-2")?.replica;
+  cluster.world.crashNode("node-2");
+  damageDatabase(cluster.world, "node-2");
+  cluster.world.startNode("node-2");
+  await assertRepaired(cluster);
+  assert.notEqual(replicaOn(cluster, "node-2")?.replica, before);
+  assert.deepEqual(findingsOf(cluster), ["node-2", "node-2"]);
+});
+
+test("the final checks report replicas that never hold still long enough to be compared", async () => {
+  const cluster = await startSmallCluster(undefined, { partitionsPerTable: 1, engineLatencyMs: () => 1 });
+  let calls = 0;
+  for (const name of nodes) {
+    const { node } = lifeOf(cluster, name);
+    const real = node.status.bind(node);
+    node.status = () => ({ ...real(), groups: real().groups.map((group) => ({ ...group, applied: ++calls })) });
+  }
+  const found = (await checkCopies(cluster.world, cluster.operator)).join("\n");
+  assert.match(found, /group 1 could not be compared[^]*partition 1 could not be counted/);
+});

@@ -1,0 +1,116 @@
+// Decides when this node scrubs the groups that it leads: in the background, one at a time and the most overdue first,
+// and immediately when an operator asks.
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { ScrubOutcome, ScrubRequest, ScrubResult } from "@azimuth/operator/scrub/scrub-report.ts";
+import type { GroupStatus, ReplicationHost } from "@azimuth/replication/host-api.ts";
+import type { ScrubCoordinator, ScrubOptions } from "./scrub-coordinator.ts";
+
+export interface ScheduleDeps {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly host: ReplicationHost;
+  readonly coordinator: ScrubCoordinator;
+  /** The time from the end of a group's scrub to its next; Infinity for no periodic scrubs. */
+  readonly intervalMs: number;
+}
+
+/** The time after which a scrub that did not find a group equal is repeated. */
+const retryMs = 5000;
+/** The pause between two background scrubs, which bounds the cost of many small partitions. */
+const pauseMs = 20;
+const urgentScrubsMax = 16;
+const callersMax = 16;
+
+export class ScrubSchedule {
+  readonly #deps: ScheduleDeps;
+  readonly #dueAtByGroup = new Map<number, number>();
+  /** For each caller of `request`, the outcomes that it has not been given yet. */
+  readonly #outcomesByCaller = new Map<string, Map<number, ScrubOutcome>>();
+  /** The groups that were due at the last tick, the most overdue last. */
+  #due: number[] = [];
+
+  constructor(deps: ScheduleDeps) {
+    this.#deps = deps;
+  }
+
+  tick(): void {
+    const { clock, host, intervalMs } = this.#deps;
+    const present = new Set(host.groups());
+    for (const group of this.#dueAtByGroup.keys()) if (!present.has(group)) this.#dueAtByGroup.delete(group);
+    for (const group of present) if (!this.#dueAtByGroup.has(group)) this.#setDue(group, intervalMs);
+    this.#due = [...this.#dueAtByGroup].filter(([, dueAt]) => dueAt <= clock.now())
+      .toSorted(([, left], [, right]) => right - left).map(([group]) => group);
+    this.#next();
+  }
+
+  /** Called on every voter with a verdict, so that the next leader keeps the schedule. */
+  noteVerdict(group: number, isEqual: boolean): void {
+    const { intervalMs } = this.#deps;
+    this.#setDue(group, isEqual ? intervalMs : Math.min(intervalMs, retryMs));
+  }
+
+  /** Makes a group due now, unless it is already. */
+  advance(group: number): void {
+    this.#dueAtByGroup.set(group, Math.min(this.#dueAtByGroup.get(group) ?? Infinity, this.#deps.clock.now()));
+  }
+
+  /** Starts an operator's scrubs of the groups that this node leads, and returns each final outcome once. */
+  request({ id, groups, trust }: ScrubRequest): readonly ScrubResult[] {
+    const outcomes = this.#outcomesOf(id);
+    return groups.flatMap((group): ScrubResult[] => {
+      if (!outcomes.has(group)) {
+        const status = this.#statusIfLeader(group);
+        if (status === undefined) return [];
+        if (this.#deps.coordinator.running >= urgentScrubsMax) return [{ group, outcome: "running" }];
+        outcomes.set(group, { outcome: "running" });
+        this.#begin(status, { isUrgent: true, trust }, (outcome) => outcomes.set(group, outcome));
+      }
+      const outcome = outcomes.get(group) ?? { outcome: "running" };
+      if (outcome.outcome !== "running") outcomes.delete(group);
+      return [{ group, ...outcome }];
+    });
+  }
+
+  stop(): void {
+    this.#due = [];
+  }
+
+  #outcomesOf(caller: string): Map<number, ScrubOutcome> {
+    const outcomes = this.#outcomesByCaller.get(caller) ?? new Map<number, ScrubOutcome>();
+    this.#outcomesByCaller.delete(caller);
+    this.#outcomesByCaller.set(caller, outcomes);
+    const [oldest = caller] = this.#outcomesByCaller.keys();
+    if (this.#outcomesByCaller.size > callersMax) this.#outcomesByCaller.delete(oldest);
+    return outcomes;
+  }
+
+  #next(): void {
+    const { clock, coordinator } = this.#deps;
+    while (coordinator.running === 0 && this.#due.length > 0) {
+      const group = this.#due.pop() as number;
+      const status = this.#statusIfLeader(group);
+      if (status === undefined || (this.#dueAtByGroup.get(group) ?? Infinity) > clock.now()) continue;
+      return this.#begin(status, { isUrgent: false }, () => void clock.after(pauseMs, () => this.#next()));
+    }
+  }
+
+  #begin(status: GroupStatus, options: ScrubOptions, done: (outcome: ScrubOutcome) => void): void {
+    const { coordinator, log } = this.#deps;
+    const { group } = status;
+    coordinator.begin(status, options, (outcome) => {
+      this.noteVerdict(group, outcome.outcome === "equal");
+      if (outcome.outcome === "damaged") log.error("a scrub found a damaged replica", { group, node: outcome.node });
+      done(outcome);
+    });
+  }
+
+  #statusIfLeader(group: number): GroupStatus | undefined {
+    const status = this.#deps.host.status(group);
+    return status?.role === "leader" && status.initialised ? status : undefined;
+  }
+
+  #setDue(group: number, afterMs: number): void {
+    this.#dueAtByGroup.set(group, this.#deps.clock.now() + afterMs);
+  }
+}

@@ -222,14 +222,13 @@ async function eventsIn(regions: ThreeRegions, region: string): Promise<readonly
 
 test("changes that meet the locks of transactions arrive all the same", async () => {
   const regions = await withGlobalTable("locks");
-  const ids = Array.from({ length: 20 }, (_, number) => String(number));
-  const TransactItems = ids.map((id) =>
-    ({ ConditionCheck: { TableName, Key: keyOf(id), ConditionExpression: "attribute_not_exists(other_name)" } }));
-  await regions.call(ohio, "TransactWriteItems", { TransactItems });
-  await regions.call(east, "BatchWriteItem", {
-    RequestItems: { [TableName]: ids.map((id) => ({ PutRequest: { Item: itemOf(id, "sent") } })) },
-  });
-  for (const until = regions.now() + 400; regions.now() < until;) await regions.call(ohio, "TransactWriteItems", { TransactItems });
+  const ids = Array.from({ length: 8 }, (_, number) => String(number));
+  for (const id of ids) {
+    await put(regions, east, id, "sent");
+    // Each transaction locks the item for a part of its time.
+    const TransactItems = [{ ConditionCheck: { TableName, Key: keyOf(id), ConditionExpression: "attribute_not_exists(absent)" } }];
+    for (const until = regions.now() + 250; regions.now() < until;) await regions.call(ohio, "TransactWriteItems", { TransactItems });
+  }
   await expectEverywhere(regions, Object.fromEntries(ids.map((id) => [id, "sent"])));
 });
 

@@ -190,6 +190,46 @@ describe("a strongly consistent global table", () => {
     });
   }
 
+  test("counts the errors that pause-replication induces", async () => {
+    const regions = await start("induced");
+    regions.inject({ kind: "pause-replication", target: west, table: TableName });
+    assert.equal((await regions.attempt(west, "PutItem", put("a", "one"))).status, 500);
+    const now = regions.region(west).wallNow() / 1000;
+    const body = Buffer.from(JSON.stringify({
+      Namespace: "AWS/DynamoDB", MetricName: "FaultInjectionServiceInducedErrors", Period: 3600, Statistics: ["Sum"],
+      Dimensions: [{ Name: "TableName", Value: TableName }, { Name: "Operation", Value: "PutItem" }],
+      StartTime: now - 600, EndTime: now + 600,
+    }));
+    const target = "GraniteServiceVersion20100801.GetMetricStatistics";
+    const headers = { "x-amz-target": target, "content-type": "application/x-amz-json-1.1" };
+    const { router } = regions.region(west).routers.get("router-1")!.life!;
+    const response = await regions.run(router.handleOther({ id: "1", method: "POST", path: "/", query: "", headers, body })!);
+    assert.match(String(response.body), /"Sum":1\b/);
+  });
+
+  test("moves the journal's leader to the region that writes, which then needs one round trip", async () => {
+    const regions = await start("handover");
+    for (const [region, roundTripMs] of [[west, 61], [ohio, 13]] as const) {
+      await regions.run(count(regions, region, 25));
+      const began = regions.now();
+      const ended = await regions.run(count(regions, region, 1).then(() => regions.now()));
+      assert.ok(ended - began < roundTripMs + 15, `a write in ${region} took ${ended - began} virtual ms`);
+    }
+  });
+
+  test("deletes the journal's old records", async () => {
+    const regions = await start("bounded");
+    const write = (round: number) =>
+      Array.from({ length: 40 }, (_, at) => regions.send(east, "PutItem", put(`k${at}`, `${round}`.padEnd(1000))));
+    for (let round = 0; round < 20; round++) await regions.run(Promise.all(write(round)));
+    await regions.wait(10_000);
+    const outcome = await regions.run(new Promise<unknown>((resolve) =>
+      regions.operator(west).send({ operation: "DescribeTable", name: "$journals" }, resolve)));
+    const { bytes } = (outcome as { sizes: { bytes: number } }).sizes;
+    // All 800 writes would take more than 1.3 MB.
+    assert.ok(bytes > 0 && bytes < 800_000, `${bytes} bytes`);
+  });
+
   test("keeps working in all regions while any one link is cut", async () => {
     const regions = await start("link");
     for (const [target, from] of [[east, ohio], [ohio, west], [west, east]] as const) {

@@ -1,6 +1,7 @@
 // A voter's traffic with the two other voters. It collects Raft messages and proposals into envelopes, and tracks how
 // far the other regions are and whether any of them is reachable.
 import type { Logger } from "@azimuth/foundation/logger.ts";
+import { replicationPaused } from "@azimuth/operations/replication/strong-errors.ts";
 import type { Message } from "@azimuth/raft/types.ts";
 import { RegionLinkError } from "@azimuth/regions/region-links.ts";
 import type { Proposal } from "./journal-entry.ts";
@@ -50,8 +51,10 @@ export class VoterPeers {
       [region, { generation: 0, serial: 0, progress: 0, ticksSinceSent: 0, outbox: [] }]));
   }
 
-  get isIsolated(): boolean {
-    return this.#silentTicks >= isolatedTicks || this.#deps.network.isPaused;
+  /** The reason why this region is isolated from both others, if it is. */
+  get isolation(): string | undefined {
+    if (this.#deps.network.isPaused) return replicationPaused;
+    return this.#silentTicks < isolatedTicks ? undefined : "this region reaches no other region of the global table";
   }
 
   progressOf(region: string): number {

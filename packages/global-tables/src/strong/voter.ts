@@ -40,7 +40,7 @@ export interface VoterDeps extends Pick<GlobalTablesDeps, "clock" | "random" | "
   readonly table: ReplicaTable | undefined;
 }
 
-const isolated = "this region cannot reach another region of the global table";
+const catchingUp = "this region is catching up with the global table";
 
 export class Voter {
   readonly log: JournalLog;
@@ -108,8 +108,7 @@ export class Voter {
 
   /** The reason why this region serves no writes or strong reads now, if any. */
   get outage(): string | undefined {
-    if (this.#peers.isIsolated) return isolated;
-    return this.#applier?.needsCopy === true ? "this region is catching up with the global table" : undefined;
+    return this.#peers.isolation ?? (this.#applier?.needsCopy === true ? catchingUp : undefined);
   }
 
   /** Returns an id that no other proposal to this journal has. */
@@ -208,7 +207,8 @@ export class Voter {
     raft.tick();
     this.#peers.tick();
     if (++this.#ticksSinceReceived % claimCheckTicks === 0) this.#storage.checkClaim();
-    if (this.#peers.isIsolated) this.#waiters.fail(isolated);
+    const { isolation } = this.#peers;
+    if (isolation !== undefined) this.#waiters.fail(isolation);
     this.#waiters.expire("the regions of the global table did not agree in time");
     for (const pending of this.#waiters.proposals()) {
       if (pending.ticksSinceSent === undefined || ++pending.ticksSinceSent >= resendTicks) this.#sendProposal(pending);
@@ -287,7 +287,7 @@ export class Voter {
     if (this.log.start().index > this.#committed) {
       // A snapshot has replaced entries that may have been the results of proposals.
       this.#committed = this.log.start().index;
-      this.#waiters.fail("this region is catching up with the global table");
+      this.#waiters.fail(catchingUp);
     }
     this.#flushSoon();
   }

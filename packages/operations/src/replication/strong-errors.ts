@@ -9,6 +9,9 @@ export const replicatedWriteConflict = {
     "another Region.",
 } as const;
 
+/** The cause in the message of a 500 that the fault `pause-replication` induces. */
+export const replicationPaused = "a fault has paused the global table's replication to and from this region";
+
 export function isStrong(table: TableDefinition | undefined): boolean {
   return table?.global?.consistency === "STRONG";
 }

@@ -25,7 +25,8 @@ export interface OutcomeMeter {
 }
 
 export type FailureMetric =
-  | "UserErrors" | "SystemErrors" | "ThrottledRequests" | "ConditionalCheckFailedRequests" | "TransactionConflict";
+  | "UserErrors" | "SystemErrors" | "ThrottledRequests" | "ConditionalCheckFailedRequests" | "TransactionConflict"
+  | "FaultInjectionServiceInducedErrors";
 
 type Named = Pick<TableDefinition, "name">;
 type Tallies = Map<string, Tally>;
@@ -38,6 +39,7 @@ const tableMaxUnits = 40_000;
 const dimensionsOf: Readonly<Record<FailureMetric, (table: string, operation: string) => Dimensions>> = {
   UserErrors: () => ({}),
   SystemErrors: (TableName, Operation) => ({ TableName, Operation }),
+  FaultInjectionServiceInducedErrors: (TableName, Operation) => ({ TableName, Operation }),
   ThrottledRequests: (TableName, Operation) => ({ TableName, Operation }),
   ConditionalCheckFailedRequests: (TableName) => ({ TableName }),
   TransactionConflict: (TableName) => ({ TableName }),

@@ -4,6 +4,7 @@
 import type { BoundCounter, BoundHistogram, Metrics } from "@azimuth/foundation/metrics.ts";
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
+import { isStrong, replicationPaused } from "@azimuth/operations/replication/strong-errors.ts";
 import type { FailureMetric, OutcomeMeter } from "./request-meter.ts";
 import type { RequestState } from "../record/request-state.ts";
 
@@ -56,6 +57,9 @@ export function createRouterMetrics(
       failures[metric]?.(label).increment();
       if (state === undefined) return;
       meter?.failed(metric, label, state.planned);
+      if (error.status >= 500 && error.message.includes(replicationPaused)) {
+        meter?.failed("FaultInjectionServiceInducedErrors", label, state.planned.filter(isStrong));
+      }
       for (const table of conflictsIn(error, state)) meter?.failed("TransactionConflict", label, [table]);
     },
   };

@@ -82,6 +82,8 @@ export interface PointReadCommand {
   readonly position: ItemPosition;
   readonly consistent: boolean;
   readonly ageMs?: ReadAge;
+  /** Set on a strong read if its router has regions and believes that the table is not a strongly consistent one. */
+  readonly skipsJournal?: boolean;
   readonly [member: string]: unknown;
 }
 
@@ -103,6 +105,7 @@ export interface RangeReadCommand {
   readonly reverse: boolean;
   readonly consistent: boolean;
   readonly ageMs?: ReadAge;
+  readonly skipsJournal?: boolean;
   readonly [member: string]: unknown;
 }
 

@@ -238,3 +238,16 @@ test("a strongly consistent table takes changes only from its journal", () => {
   assert.equal(bench.arrive("a", { time: 7, region: "east" }), "applied");
   assert.deepEqual([bench.versioned("a").version, bench.status().queued], [{ time: 7, region: "east" }, 0]);
 });
+
+test("a strongly consistent table refuses the strong reads of a router that takes it for an ordinary one", () => {
+  const { command } = routerOperations.get("GetItem")!.parse(
+    { TableName: table.name, Key: keyOf("a"), ConsistentRead: true },
+    { findTable: () => table, region: "east", accountId: "1" }) as { command: PointReadCommand };
+  const statuses = (["EVENTUAL", "STRONG"] as const).map((consistency) => {
+    const bench = new GlobalBench().join(["ohio", "west"], { consistency });
+    const answers = [bench.submit(command), bench.submit({ ...command, skipsJournal: true })];
+    bench.drain();
+    return answers.map((answer) => answer.status());
+  });
+  assert.deepEqual(statuses, [["ok", "ok"], ["ok", "unavailable"]]);
+});

@@ -73,9 +73,13 @@ export class StrongTables implements Lifecycle, StrongProgress {
       },
       read: (command, token, context, done) => {
         const { tableId, consistent, kind } = command;
-        const needsBarrier = consistent && kind !== "stream-read" && isStrong(follower.table(tableId))
-          && confirmedByRequest.get(context.requestToken) !== tableId;
-        if (!needsBarrier) return dispatcher.read(command, token, context, done);
+        if (!consistent || kind === "stream-read" || confirmedByRequest.get(context.requestToken) === tableId) {
+          return dispatcher.read(command, token, context, done);
+        }
+        // The map may be stale. A partition that knows better refuses the read.
+        if (!isStrong(follower.table(tableId))) {
+          return dispatcher.read({ ...command, skipsJournal: true }, token, context, done);
+        }
         void this.#forClient(tableId, { kind: "barrier" }, context).then((result) => {
           const isConfirmed = result.kind === "ordinary" || (result.kind === "ok" && !result.outcome.refused);
           if (!isConfirmed) return done(result);

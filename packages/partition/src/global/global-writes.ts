@@ -66,9 +66,17 @@ export function replicationUpdate(
   });
 }
 
+/** The reply to a write or strong read that a router with a stale map sends past the table's journal. */
+export const hasJournalReply =
+  { status: "unavailable", reason: "the table has become a strongly consistent global table" } as const;
+
+export function hasJournal(table: TableDefinition, global: GlobalState): boolean {
+  return table.global?.consistency === "STRONG" || global.consistency === "STRONG";
+}
+
 /** Returns true for a write that a router with a stale map sends directly to a strongly consistent table. */
 export function bypassesJournal(table: TableDefinition, global: GlobalState, { operation }: WriteCommand): boolean {
-  if (table.global?.consistency !== "STRONG" && global.consistency !== "STRONG") return false;
+  if (!hasJournal(table, global)) return false;
   return operation !== "ApplyItem" && operation !== "TransactionCommit" && operation !== "TransactionAbort";
 }
 

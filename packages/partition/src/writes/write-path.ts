@@ -31,7 +31,7 @@ import type { ArchiveWork } from "../archiving/archive-work.ts";
 import type { PartitionDeps } from "../deps.ts";
 import { encodeEntry } from "../entry-codec.ts";
 import { isExclusive, type GlobalWork } from "../global/global-work.ts";
-import { arrivingWrite, bypassesJournal, replicationUpdate } from "../global/global-writes.ts";
+import { arrivingWrite, bypassesJournal, hasJournalReply, replicationUpdate } from "../global/global-writes.ts";
 import { withNewVersion } from "../global/item-versions.ts";
 import { decideBatchMax, queuedChangesMax, queuedChangesOfRetriesMax, writesInFlightMax } from "../limits.ts";
 import { Overlay } from "./overlay.ts";
@@ -120,9 +120,7 @@ class LeaderWritePath implements WritePath {
     if (isUpdateReplication(command)) {
       return this.submitTask(replicationUpdate(this.#state, { ...request, command }), done);
     }
-    if (bypassesJournal(table, this.#state.global, command)) {
-      return done({ status: "unavailable", reason: "the table has become a strongly consistent global table" });
-    }
+    if (bypassesJournal(table, this.#state.global, command)) return done(hasJournalReply);
     // Transaction steps are exempt, because a prepared transaction must be able to end.
     const mayWait = this.#state.readyTerm !== 0 && !isTransactionCommand(command);
     if (mayWait && request.attempt === 0 && statistics.queued >= queuedChangesMax) {

@@ -37,6 +37,7 @@ export const longFiles: readonly string[] = [
   "test/drills/incidents.test.ts",
   "test/drills/ready-drills.test.ts",
   "test/drills/templates.test.ts",
+  "test/drills/regions.test.ts",
   "test/explore/search.test.ts",
   "test/explore/tutorial.test.ts",
   "test/lab/page.test.ts",

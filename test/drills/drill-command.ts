@@ -35,9 +35,18 @@ export function drillsToTry(choice: string | undefined): readonly string[] {
   return builtInDrills().filter(({ drill }) => drill.regions === undefined).map(({ name }) => name);
 }
 
-export async function runDrill(drill: string, { folder, where, environment }: DrillPlace): Promise<DrillRun> {
+export function runDrill(drill: string, place: DrillPlace): Promise<DrillRun> {
+  return runCommand(["drill", "run"], drill, place);
+}
+
+/** Runs `azimuth run --drill`, which starts a cluster of its own. */
+export function runWithDrill(drill: string, folder: string, words: readonly string[]): Promise<DrillRun> {
+  return runCommand(["run", "--drill"], drill, { folder, where: words });
+}
+
+async function runCommand(command: readonly string[], drill: string, { folder, where, environment }: DrillPlace): Promise<DrillRun> {
   const program = join(root, "packages", "cli", "bin", "azimuth.js");
-  const child = spawn(process.execPath, [program, "drill", "run", drill, ...where], {
+  const child = spawn(process.execPath, [program, ...command, drill, ...where], {
     // eslint-disable-next-line node/no-process-env
     cwd: folder, env: environment ?? process.env, stdio: ["ignore", "pipe", "pipe"],
   });

@@ -142,6 +142,32 @@ export interface VerdictOptions {
   }[];
 }
 
+export interface RegionsVerdict {
+  /** The acknowledged writes that last-writer-wins discarded. They fail the verdict only through a finding. */
+  readonly discardedWrites: readonly {
+    readonly table: string;
+    /** The item's key as JSON. */
+    readonly key: string;
+    readonly discarded: RegionalWrite;
+    readonly replacedBy: RegionalWrite;
+  }[];
+  /** The reason why more writes may have been discarded; null if the evidence is complete. */
+  readonly missingEvidence: string | null;
+  /** The recovery point and time that the application achieved; null if it used no global table. */
+  readonly recoveryPointMs: number | null;
+  readonly recoveryTimeMs: number | null;
+}
+
+export interface RegionalWrite {
+  readonly region: string;
+  /** Milliseconds since 1970. */
+  readonly at: number;
+  /** For example "UpdateItem ADD visits 1". */
+  readonly request: string;
+  /** The item after the write as text, "deleted", or null if it is unknown. */
+  readonly item: string | null;
+}
+
 /** What an application observed, its bugs, and whether the database kept its guarantees. */
 export interface Verdict {
   /** "failed": there is a finding or a violated guarantee. "none": no request arrived, or a fault affected none. */
@@ -173,6 +199,8 @@ export interface Verdict {
     readonly result: "held" | "violated" | "unknown";
     readonly message: string;
   }[];
+  /** What happened to the writes of global tables. Present only in a cluster with several regions. */
+  readonly regions?: RegionsVerdict;
   /** The report as `azimuth drill run` prints it. */
   readonly text: string;
   /** The whole report as a self-contained HTML page. */

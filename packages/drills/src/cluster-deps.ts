@@ -63,7 +63,7 @@ export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableClust
     readRequests: (after, limit) => collectRequests(fetchJson, recordSources, after, limit),
     regions: {
       layout: async () => layoutOf(cluster),
-      readArrivals: (after) => collectArrivals(fetchJson, recordSources, after),
+      readArrivals: (after, limit) => collectArrivals(fetchJson, recordSources, after, limit),
       readBacklogs: () => collectBacklogs(fetchJson, recordSources),
     },
   });

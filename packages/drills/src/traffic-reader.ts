@@ -23,8 +23,10 @@ export class TrafficReader {
   readonly #clock: Clock;
   readonly #after: Record<string, number> = {};
   readonly #runIdByRouter = new Map<string, string>();
-  /** How far the clock of each router process (one start of a router) is ahead of this process's. */
-  readonly #aheadByStart = new Map<string, number>();
+  /** The zero of the monotonic clock of each router process (one start of a router), by this process's clock. */
+  readonly #zeroByStart = new Map<string, number>();
+  /** The largest error of an estimate of a wrong clock. */
+  #estimateErrorMs = 0;
   #characters = 0;
   /** The last call of `read`. Concurrent reads would keep requests twice. */
   #reading = Promise.resolve();
@@ -93,7 +95,7 @@ export class TrafficReader {
 
   /** The largest difference between the clocks of two routers; 0 if there is only one. */
   get clockErrorMs(): number {
-    return this.#runIdByRouter.size > 1 ? routerClockSkewMs : 0;
+    return this.#runIdByRouter.size > 1 ? routerClockSkewMs + this.#estimateErrorMs : 0;
   }
 
   /** Whether requests are no longer kept, because there are too many. */
@@ -150,7 +152,7 @@ export class TrafficReader {
     }
   }
 
-  #take({ router, run, now, missed, requests }: RecordedRequests, read: Reading): void {
+  #take({ router, run, now, clockZero = 0, missed, requests }: RecordedRequests, read: Reading): void {
     this.hasResponded = true;
     const known = this.#runIdByRouter.get(router);
     const isNew = known !== undefined && known !== run;
@@ -167,10 +169,15 @@ export class TrafficReader {
       return;
     }
     this.missed += missed;
-    // All requests of one router process get the same offset, or their order would change.
+    // The offset is estimated once, or the order of requests would change. After that it follows the router's clock.
     const start = `${router} ${run}`;
-    const shift = this.#aheadByStart.get(start) ?? estimateClockOffset(now, read);
-    this.#aheadByStart.set(start, shift);
+    let zero = this.#zeroByStart.get(start);
+    if (zero === undefined) {
+      const aheadMs = estimateClockOffset(now, read);
+      if (aheadMs !== 0) this.#estimateErrorMs = Math.max(this.#estimateErrorMs, (read.receivedAt - read.sentAt) / 2);
+      this.#zeroByStart.set(start, (zero = clockZero - aheadMs));
+    }
+    const shift = clockZero - zero;
     for (const request of requests) this.#keep(request, shift);
     const last = requests.at(-1);
     if (last !== undefined) this.#after[router] = last.number;

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Consistency } from "@azimuth/model/global-table.ts";
-import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -15,6 +15,7 @@ import { findRegionOutages } from "../src/regions/region-outages.ts";
 import { planRegions, withRegionNames } from "../src/regions/region-plan.ts";
 import { regionalSegments } from "../src/regions/regional-segments.ts";
 import { checkConvergence, checkRegionOrder, type ConvergenceDeps } from "../src/regions/replica-guarantees.ts";
+import { TrafficReader } from "../src/traffic-reader.ts";
 import type { Silence } from "../src/traffic/segments.ts";
 import { callsOf } from "../src/verdict/calls.ts";
 import { item, key, put, request, start } from "./fixtures.ts";
@@ -65,7 +66,7 @@ test("the regions must end with the last writer's item, unless the item is still
     const fetchJson: FetchJson = async (_url, { headers }) =>
       ({ kind: "reply", status: 200, body: { Item: item(headers?.["authorization"]?.includes(east) ? inEast : inWest) } });
     const service = { endpoint: "http://cluster", region: east, credentials: { accessKeyId: "a", secretAccessKey: "b" } };
-    const client = new ServiceClient({ clock: createRealClock(), random: createSeededRandom(1), fetchJson }, service, "test");
+    const client = new ServiceClient({ clock: new ManualClock(), random: createSeededRandom(1), fetchJson }, service, "test");
     const [guarantee] = await checkConvergence(items.all, {
       client, until: 0, isDrained: true, knowsWinners: true, drain: async () => true, writtenSince: async () => [], ...overrides,
     });
@@ -74,6 +75,20 @@ test("the regions must end with the last writer's item, unless the item is still
   assert.deepEqual([await resultWith(2, 2), await resultWith(1, 2), await resultWith(1, 1)], ["held", "violated", "violated"]);
   assert.equal(await resultWith(1, 2, { writtenSince: async (some) => some }), "unknown");
   assert.equal(await resultWith(2, 2, { isDrained: false }), "unknown");
+});
+
+test("the times of a router's requests stay right while its clock is wrong", async () => {
+  const clock = new ManualClock();
+  let aheadMs = 0;
+  const reader = new TrafficReader({
+    async readRequests({ "router-1": after = 0 }) {
+      const record = { ...request(0, "GetItem", key()), number: after + 1, began: clock.wallNow() + aheadMs };
+      const page = { router: "router-1", run: "1", detail: "full", missed: 0, requests: [record], newest: after + 1 } as const;
+      return [{ ...page, now: clock.wallNow() + aheadMs, clockZero: aheadMs }];
+    },
+  }, clock);
+  for (aheadMs of [0, 60_000, -5_000, 0]) await reader.read();
+  assert.deepEqual(reader.requests.map(({ began }) => began - clock.wallNow()), [0, 0, 0, 0]);
 });
 
 test("a region is down while all its routers are", () => {

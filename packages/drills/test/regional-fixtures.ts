@@ -1,4 +1,7 @@
 // Synthetic evidence of two regions with the global table Things, for the tests of the verdict on regions.
+import { crc32 } from "node:zlib";
+import type { JsonObject } from "@azimuth/model/attribute-json.ts";
+import { encodeItemFromJson } from "@azimuth/model/item-codec.ts";
 import type { Consistency } from "@azimuth/model/global-table.ts";
 import type { ItemVersion } from "@azimuth/model/item-version.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -46,7 +49,11 @@ export function versionOf({ versions }: RequestRecord): ItemVersion {
 /** Returns the arrival of a request's write in the other region. */
 export function arrival(of: RequestRecord, at: number, result: RegionArrival["result"] = "applied", part = 0): RegionArrival {
   const { table, key, created, isDeletion } = of.versions![part]!;
-  return { region: of.region === east ? west : east, table, key, version: created, isDeletion, at: start + at, result, found: null };
+  const { Item } = JSON.parse(of.input!) as { Item?: JsonObject };
+  return {
+    region: of.region === east ? west : east, table, key, version: created, isDeletion, at: start + at, result, found: null,
+    checksum: Item === undefined ? 0 : crc32(encodeItemFromJson(Item)),
+  };
 }
 
 export function analyse(

@@ -91,6 +91,8 @@ test("a write that is missing from the log is placed by the arrivals, and otherw
   assert.deepEqual(resultWith([first, last], [arrival(first, 300, "lost")], { lacksRequests }), [[["request-0", null]], "failed"]);
   const overtaking = write(east, 300, "PutItem", put(4), { after: first });
   assert.deepEqual(resultWith([first, overtaking], [arrival(first, 100), arrival(unrecorded, 900, "lost")]), [[], "untested"]);
+  const retry = write(east, 300, "PutItem", put(2), { after: first });
+  assert.deepEqual(resultWith([first, retry], [arrival(first, 100), arrival(unrecorded, 900, "lost")]), [[], "passed"]);
   assert.deepEqual(resultWith([first], [], { lacksRequests, lacksArrivals: new Set([east]) }), [[], "untested"]);
   assert.deepEqual(resultWith([first], [], { isDrained: false }), [[], "untested"]);
   assert.deepEqual(resultWith([request(0, "GetItem", key(), { region: east })]), [[], "untested"]);
@@ -142,6 +144,12 @@ test("a failover gives the recovery point and time, and is early if the backlog 
 test("an application that writes in both regions all the time does not fail over", () => {
   const regions = [..."eeeeewwwwwewewweewewewew"].map((letter) => (letter === "e" ? east : west));
   assert.deepEqual(analyse(regions.map((region, at) => write(region, at * 10, "PutItem", put(1)))).summary.failovers, []);
+  const rejected = { status: 400, error: "ConditionalCheckFailedException" };
+  const contended = Array.from({ length: 12 }, (_, at) => [
+    write(at < 6 ? east : west, at * 10, "PutItem", acquire("winner")),
+    request(at * 10 + 5, "PutItem", acquire("loser"), { ...rejected, region: at < 6 ? west : east }),
+  ]);
+  assert.deepEqual(analyse(contended.flat()).summary.failovers, []);
 });
 
 test("a strongly consistent read that lacks another region's write is a warning, unless the write had arrived", () => {

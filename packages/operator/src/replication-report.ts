@@ -41,6 +41,8 @@ export interface RecordedArrivals {
   /** The number of arrivals after the given number that had already been discarded. */
   readonly missed: number;
   readonly arrivals: readonly Arrival[];
+  /** The number of the newest arrival. */
+  readonly newest: number;
 }
 
 /** A change that arrived from another region. The same one may arrive again, also at another router. */
@@ -53,6 +55,8 @@ export interface Arrival {
   readonly from: string;
   readonly version: ItemVersion;
   readonly isDeletion: boolean;
+  /** The CRC-32 of the item's stored encoding; 0 for a deletion. */
+  readonly checksum: number;
   /** The time at which the partition's response reached the router. */
   readonly at: number;
   /** "lost": a newer version was stored. "repeated": this version had arrived before. */

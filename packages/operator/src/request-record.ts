@@ -89,6 +89,11 @@ export interface RecordedRequests {
   readonly detail: RecordDetail;
   /** The time on the router's clock, for comparison with the reader's. */
   readonly now: number;
+  /**
+   * The time on the router's clock at which its monotonic clock was zero. It changes when the clock is set, and the
+   * times of all records change with it. Absent if the router is of an earlier version.
+   */
+  readonly clockZero?: number;
   /** The number of records after the given number that had already been discarded. */
   readonly missed: number;
   readonly requests: readonly RequestRecord[];

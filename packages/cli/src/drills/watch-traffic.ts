@@ -69,7 +69,7 @@ function readOptions({ seed, ignore = [] }: VerdictOptions): Pick<Drill, "seed" 
 }
 
 function summaryOf(verdict: DrillVerdict): Verdict {
-  const { outcome, why, seed, stats, faults, findings, warnings, guarantees } = verdict;
+  const { outcome, why, seed, stats, faults, findings, warnings, guarantees, regions } = verdict;
   const { retries, timedOut, stillWaiting } = verdict.resilience;
   const waitsMs = [timedOut, stillWaiting].flatMap((waits) => waits?.longestMs ?? []);
   const finding = ({ type, table, key, attributes, message, fix }: DrillFinding): Finding =>
@@ -82,6 +82,7 @@ function summaryOf(verdict: DrillVerdict): Verdict {
     faults: faults.map(({ fault, touched }) => ({ fault, touched })),
     findings: findings.map(finding), warnings: warnings.map(finding),
     guarantees: guarantees.map(({ name, result, message }) => ({ name, result, message })),
+    ...(regions && { regions }),
     mistakes: findings.map(finding), promises: guarantees.map(legacyGuarantee),
     text: verdictText(verdict, { colour: false }).trim(), page: reportHtml(verdict),
   };

@@ -12,8 +12,6 @@ const arrivalsMax = 1_000_000;
 /** One start of a router. */
 interface RouterLog {
   readonly run: string;
-  /** How far its clock is ahead of this process's. */
-  readonly aheadMs: number;
   /** The start of the last successful poll. */
   polledAt: number;
 }
@@ -39,12 +37,14 @@ export class ArrivalReader {
     return this.layout.regions.length > 1;
   }
 
-  /** Learns the cluster's regions, and discards all arrivals up to now. */
+  /** Learns the cluster's regions, and skips all arrivals up to now. */
   async begin(): Promise<void> {
     this.layout = await this.#access?.layout() ?? oneRegion;
-    await this.read();
-    this.arrivals.length = 0;
-    this.gaps.length = 0;
+    const polledAt = this.#clock.wallNow();
+    for (const { router, run, newest } of this.isRegional ? await this.#access?.readArrivals({}, 0) ?? [] : []) {
+      this.#after[router] = newest;
+      this.#logByRouter.set(router, { run, polledAt });
+    }
   }
 
   /** Reads until the routers have nothing new, or only what arrived meanwhile. */
@@ -64,7 +64,7 @@ export class ArrivalReader {
   /** Returns the time up to which the router's log has been read. */
   #take({ router, region, run, now, missed, arrivals }: RecordedArrivals, reading: Reading): number {
     const known = this.#logByRouter.get(router);
-    const log = known?.run === run ? known : { run, aheadMs: estimateClockOffset(now, reading), polledAt: -Infinity };
+    const log = known?.run === run ? known : { run, polledAt: -Infinity };
     const isRestarted = known !== undefined && known !== log;
     const isFull = arrivals.length > 0 && this.arrivals.length >= arrivalsMax;
     if (isRestarted || isFull || missed > 0) {
@@ -77,10 +77,11 @@ export class ArrivalReader {
       this.#after[router] = 0;
       return -Infinity;
     }
-    if (!isFull) for (const each of arrivals) this.arrivals.push({ ...each, region, at: each.at - log.aheadMs });
+    const aheadMs = estimateClockOffset(now, reading);
+    if (!isFull) for (const each of arrivals) this.arrivals.push({ ...each, region, at: each.at - aheadMs });
     const last = arrivals.at(-1);
     if (last === undefined) return Infinity;
     this.#after[router] = last.number;
-    return last.at - log.aheadMs;
+    return last.at - aheadMs;
   }
 }

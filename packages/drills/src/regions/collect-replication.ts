@@ -6,9 +6,10 @@ import type { RecordedArrivals, ReplicationReport } from "@azimuth/operator/repl
 
 /** Fetches new arrivals. `after` holds the last known number by router name. */
 export function collectArrivals(
-  fetchJson: FetchJson, sources: RecordSources, after: Readonly<Record<string, number>>,
+  fetchJson: FetchJson, sources: RecordSources, after: Readonly<Record<string, number>>, limit?: number,
 ): Promise<readonly RecordedArrivals[]> {
-  return collect(fetchJson, sources, (router) => `/replication/arrivals?after=${Number(after[router] ?? 0)}`);
+  const more = limit === undefined ? "" : `&limit=${limit}`;
+  return collect(fetchJson, sources, (router) => `/replication/arrivals?after=${Number(after[router] ?? 0)}${more}`);
 }
 
 export function collectBacklogs(fetchJson: FetchJson, sources: RecordSources): Promise<readonly ReplicationReport[]> {

@@ -1,5 +1,6 @@
 // Finds the acknowledged writes that last-writer-wins discarded: those on which the final version of their item is not
 // based (item-versions.ts). DynamoDB reports such conflicts nowhere.
+import { crc32 } from "node:zlib";
 import { compareVersions } from "@azimuth/model/item-version.ts";
 import { itemText } from "../traffic/item-text.ts";
 import { isAcknowledged, type GlobalItem, type Version, type Written } from "./item-versions.ts";
@@ -45,20 +46,30 @@ function discardsOf({ versions }: GlobalItem, lacksRequests: ReadonlySet<string>
     const replacedBy = replacementByVersion.get(own) ?? survivor;
     if (own.parent && !replacementByVersion.has(own.parent)) replacementByVersion.set(own.parent, replacedBy);
     const isCertain = expected === null || (expected && compareVersions(expected.version, own.version) < 0);
+    if (isRepetition(own, replacedBy)) continue;
     if (mayBeAcknowledged || (isAcknowledged(own) && !isCertain)) undecided++;
-    else if (isAcknowledged(own) && !isRepetition(own, replacedBy)) discards.push({ discarded: own, replacedBy });
+    else if (isAcknowledged(own)) discards.push({ discarded: own, replacedBy });
   }
   return { discards, undecided };
 }
 
 /** Whether both writes put the same item or delete it, as after a retry in another region. Nothing is lost then. */
 function isRepetition(own: Version, other: Version): boolean {
-  const isReplacement = ({ write }: Version): boolean =>
-    write !== undefined && (write.isDeletion || write.part?.command.operation === "PutItem") &&
-    write.part?.command["condition"] === undefined;
-  const call = own.write?.request.invocation;
-  const isSameCall = typeof call === "string" && call === other.write?.request.invocation;
-  const isSameItem = own.after !== undefined && other.after !== undefined &&
-    itemText(own.after) === itemText(other.after);
-  return isSameItem && (isSameCall || (isReplacement(own) && isReplacement(other)));
+  if (other.after === undefined) return false;
+  if (own.write === undefined) {
+    // A killed region's last write may have been applied without a response. Only its arrival shows the item.
+    const [arrival] = own.arrivals.values();
+    return replacesItem(other) &&
+      (other.after === null ? arrival?.isDeletion === true : arrival?.checksum === crc32(other.after));
+  }
+  const { invocation } = own.write.request;
+  const isSameCall = invocation !== null && invocation === other.write?.request.invocation;
+  const isSameItem = own.after !== undefined && itemText(own.after) === itemText(other.after);
+  return isSameItem && (isSameCall || (replacesItem(own) && replacesItem(other)));
+}
+
+/** Whether the write is a put or a delete without a condition. */
+function replacesItem({ write }: Version): boolean {
+  const command = write?.part?.command;
+  return command !== undefined && command.operation !== "UpdateItem" && command["condition"] === undefined;
 }

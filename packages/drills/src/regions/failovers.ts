@@ -2,6 +2,7 @@
 // not announce a failover, so it is inferred: nearly all writes belong to long runs in one region, and such a run is
 // followed by one in another region. An application that writes in several regions at once has no such runs.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { isConditionError } from "../traffic/parsed-request.ts";
 import { isOfApplication } from "../verdict/read-back.ts";
 import { arrivedAt, type GlobalItems, type Written } from "./item-versions.ts";
 import type { RegionalTables, ReplicatedTable } from "./regional-tables.ts";
@@ -16,7 +17,7 @@ export interface FoundFailover {
   readonly backlog: readonly Written[];
 }
 
-/** The successful writes around a failover. */
+/** The writes around a failover. */
 interface Move {
   readonly last: RequestRecord;
   readonly first: RequestRecord;
@@ -30,11 +31,13 @@ const sameFailoverMs = 10_000;
 export function findFailovers(
   records: readonly RequestRecord[], tables: RegionalTables, items: GlobalItems, log: ReplicationLog,
 ): readonly FoundFailover[] {
-  const succeeded = records.filter((record) => record.status === 200 && isOfApplication(record))
+  // A client whose conditions fail in a region has not left it.
+  const served = records.filter(isOfApplication)
+    .filter(({ status, error, versions }) => (status === 200 ? versions !== undefined : isConditionError(error)))
     .sort((one, other) => one.began - other.began);
   return tables.global.flatMap((table) => {
-    const writes = succeeded.filter(({ region, versions = [] }) =>
-      versions.some((written) => tables.find(region, written.table) === table));
+    const writes = served.filter(({ region, tables: names }) =>
+      names.some((name) => tables.find(region, name) === table));
     return movesOfTable(writes).map((move) => describe(move, table, writes, items, log));
   }).sort((one, other) => one.summary.at - other.summary.at);
 }

@@ -4,8 +4,8 @@ import { splitQualifiedName } from "@azimuth/regions/region-names.ts";
 
 export interface RegionAccess {
   layout(): Promise<RegionLayout>;
-  /** Returns the changes that each router received from other regions after the given number. */
-  readArrivals(after: Readonly<Record<string, number>>): Promise<readonly RecordedArrivals[]>;
+  /** Returns the changes that each router received after the given number; `limit` is a hint. */
+  readArrivals(after: Readonly<Record<string, number>>, limit?: number): Promise<readonly RecordedArrivals[]>;
   readBacklogs(): Promise<readonly ReplicationReport[]>;
 }
 

@@ -1,6 +1,7 @@
 // Computes the history of each item from the recorded requests: its writes in order, and its state before and after
 // each. The state is known only if no other write was concurrent, and an earlier write or a strongly consistent read
 // shows what was there. The detectors (findings/) rely only on known states.
+import { nothingChanged } from "@azimuth/cluster/client/outcomes.ts";
 import { encodeItemFromJson } from "@azimuth/model/item-codec.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { PointReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
@@ -89,6 +90,10 @@ export function happened({ part, request }: ItemRead): Happened {
   const { status, error } = request;
   if (part.isUnprocessed) return "maybe";
   if (status === 200 || (wasResponseLost(request) && error === null)) return "yes";
+  // A region without a quorum rejects every write. As unknown outcomes, they would be too many to check.
+  const isRejected = request.region !== undefined && /^(Put|Update|Delete)Item$/.test(request.operation) &&
+    request.output?.includes(nothingChanged) === true && status === 500;
+  if (isRejected) return "no";
   return status >= 500 || status === 0 ? "maybe" : "no";
 }
 

@@ -34,6 +34,10 @@ export interface ParsedRequest {
 const conditionErrors: ReadonlySet<string> =
   new Set(["ConditionalCheckFailedException", "TransactionCanceledException", "DuplicateItemException"]);
 
+export function isConditionError(error: string | null): boolean {
+  return conditionErrors.has(error ?? "");
+}
+
 export class RequestReader {
   readonly #tables: ReadonlyMap<string, TableDefinition>;
   readonly #tableById: ReadonlyMap<number, TableDefinition>;
@@ -47,7 +51,7 @@ export class RequestReader {
   read(request: RequestRecord): ParsedRequest | undefined {
     const operation = routerOperations.get(request.operation);
     if (operation === undefined || request.input === undefined || wasStoppedAtEndpoint(request)) return undefined;
-    if (request.status === 400 && !conditionErrors.has(request.error ?? "")) return undefined;
+    if (request.status === 400 && !isConditionError(request.error)) return undefined;
     try {
       const plan = this.#parse(operation, JSON.parse(request.input), request);
       const commands = commandsOf(plan);

@@ -124,8 +124,10 @@ async function examine(
   seen: Pick<Evidence, "calls" | "stats" | "resilience" | "times">,
 ): Promise<Examination> {
   const { found: tables, gaps: undescribed } = described;
-  const regions = regional && await RegionsExamination.open(deps, traffic,
-    { tables: regional, regionOutages, calls: seen.calls, outages: seen.stats.outages });
+  const regions = regional && await RegionsExamination.open(deps, traffic, {
+    tables: regional, regionOutages, outages: seen.stats.outages,
+    calls: seen.calls.filter(({ began }) => began <= seen.times.ended),
+  });
   const split = (some: readonly RequestRecord[], watchedUntil?: number): readonly Traffic[] =>
     regions?.segmentsOf(some, watchedUntil) ?? segmentsOf(some, [...traffic.gaps, ...tableReplacements(records)])
       .map((segment) => readTraffic(segment, tables, watchedUntil));

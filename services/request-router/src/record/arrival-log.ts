@@ -45,6 +45,6 @@ export class ArrivalLog {
       const text = keyText({ tableId: table.tableId, bytes: key, isRange: false }, [table]) ?? "";
       arrivals.push({ number, table: table.name, key: text, at: offset + at, ...rest });
     }
-    return { ...this.#identity, now, missed: first - last - 1, arrivals };
+    return { ...this.#identity, now, missed: first - last - 1, arrivals, newest: this.#newest };
   }
 }

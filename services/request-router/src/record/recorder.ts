@@ -134,7 +134,10 @@ export class Recorder {
     const pending = [...this.#pending].slice(0, pendingMax)
       .map(([{ isDelayed }, requestId]) => ({ requestId, isDelayed }));
     const missed = first - last - 1;
-    return { router, run: this.#run, detail: this.detail, now, missed, requests, newest: this.#newest, pending };
+    return {
+      router, run: this.#run, detail: this.detail, now, clockZero: this.#startedAt, missed, requests, pending,
+      newest: this.#newest,
+    };
   }
 
   /** Like `read`, but reduces most requests to two integers: their age and their duration. */

@@ -91,6 +91,8 @@ test("a write that is missing from the log is placed by the arrivals, and otherw
   assert.deepEqual(resultWith([first, last], [arrival(first, 300, "lost")], { lacksRequests }), [[["request-0", null]], "failed"]);
   const overtaking = write(east, 300, "PutItem", put(4), { after: first });
   assert.deepEqual(resultWith([first, overtaking], [arrival(first, 100), arrival(unrecorded, 900, "lost")]), [[], "untested"]);
+  const failed = request(200, "PutItem", put(2), { region: west, status: 500, error: "InternalServerError" });
+  assert.deepEqual(resultWith([first, failed, overtaking], [arrival(first, 100), arrival(unrecorded, 900, "lost")]), [[], "passed"]);
   const retry = write(east, 300, "PutItem", put(2), { after: first });
   assert.deepEqual(resultWith([first, retry], [arrival(first, 100), arrival(unrecorded, 900, "lost")]), [[], "passed"]);
   assert.deepEqual(resultWith([first], [], { lacksRequests, lacksArrivals: new Set([east]) }), [[], "untested"]);

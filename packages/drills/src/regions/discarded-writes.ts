@@ -40,17 +40,22 @@ function discardsOf({ versions }: GlobalItem, lacksRequests: ReadonlySet<string>
       [survivor, expected] = [own, own.parent];
       continue;
     }
-    // A deletion that no request made is an expiry by TTL.
-    const mayBeAcknowledged = own.write === undefined &&
-      (lacksRequests.has(own.version.region) || [...own.arrivals.values()].some(({ isDeletion }) => !isDeletion));
     const replacedBy = replacementByVersion.get(own) ?? survivor;
     if (own.parent && !replacementByVersion.has(own.parent)) replacementByVersion.set(own.parent, replacedBy);
     const isCertain = expected === null || (expected && compareVersions(expected.version, own.version) < 0);
     if (isRepetition(own, replacedBy)) continue;
-    if (mayBeAcknowledged || (isAcknowledged(own) && !isCertain)) undecided++;
+    if (mayBeAcknowledged(own, lacksRequests) || (isAcknowledged(own) && !isCertain)) undecided++;
     else if (isAcknowledged(own)) discards.push({ discarded: own, replacedBy });
   }
   return { discards, undecided };
+}
+
+/** Whether a version without a record may be of a write that its client saw succeed. */
+function mayBeAcknowledged({ write, version, arrivals, item }: Version, lacksRequests: ReadonlySet<string>): boolean {
+  if (write !== undefined) return false;
+  if (lacksRequests.has(version.region)) return true;
+  // With a complete log it is a failed write, a deletion by TTL, or a write from before the drill.
+  return !item.failedIn.has(version.region) && [...arrivals.values()].some(({ isDeletion }) => !isDeletion);
 }
 
 /** Whether both writes put the same item or delete it, as after a retry in another region. Nothing is lost then. */

@@ -10,7 +10,7 @@ import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ItemPart } from "../traffic/parsed-request.ts";
 import { writeItem, type ItemImage } from "../traffic/single-copy.ts";
-import type { Traffic } from "../traffic/traffic.ts";
+import { isUnknownWrite, type Traffic } from "../traffic/traffic.ts";
 import { isOfApplication } from "../verdict/read-back.ts";
 import type { RegionalTables, ReplicatedTable } from "./regional-tables.ts";
 import type { RegionArrival, ReplicationLog } from "./replication-log.ts";
@@ -21,6 +21,8 @@ export interface GlobalItem {
   readonly key: string;
   /** All known versions, oldest first. */
   readonly versions: readonly Version[];
+  /** The regions in which a write failed with an unknown outcome. It may be one of the versions without a record. */
+  readonly failedIn: Set<string | undefined>;
 }
 
 export interface Version {
@@ -52,7 +54,8 @@ export class GlobalItems {
   /** `traffic` has the whole request log, across its gaps. */
   constructor(traffic: Traffic, { arrivals, lacksArrivals }: ReplicationLog, tables: RegionalTables) {
     this.#tables = tables;
-    for (const request of traffic.calls.flatMap(({ attempts }) => attempts)) {
+    const records = traffic.calls.flatMap(({ attempts }) => attempts);
+    for (const request of records) {
       for (const { table, key, ...versions } of request.versions ?? []) {
         const created = this.#add(request.region, table, key, versions.created);
         // A transaction that is repeated with its token reports the same version again.
@@ -67,6 +70,9 @@ export class GlobalItems {
       const arrived = this.#add(region, table, key, version);
       if (arrived?.arrivals.has(region) === false) arrived.arrivals.set(region, arrival);
       if (found !== null) this.#add(region, table, key, found);
+    }
+    for (const { region, tables: names, keys } of records.filter(isUnknownWrite)) {
+      for (const name of names) for (const key of keys) this.find(region, name, key)?.failedIn.add(region);
     }
     for (const { versions } of this.#itemById.values()) {
       versions.sort((one, other) => compareVersions(one.version, other.version));
@@ -97,7 +103,7 @@ export class GlobalItems {
     if (table?.consistency !== "EVENTUAL") return undefined;
     const id = `${table.id} ${key}`;
     let item = this.#itemById.get(id);
-    if (item === undefined) this.#itemById.set(id, (item = { table, key, versions: [] }));
+    if (item === undefined) this.#itemById.set(id, (item = { table, key, versions: [], failedIn: new Set() }));
     let known = this.#versionById.get(versionId(id, version));
     if (known === undefined) {
       this.#versionById.set(versionId(id, version), (known = { item, version, arrivals: new Map() }));

@@ -5,7 +5,7 @@
 // an item is marked as untracked in the receiving region, and item-versions.ts follows it instead.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { segmentsOf, type Silence } from "../traffic/segments.ts";
-import { readTraffic, writing, type IsUntracked, type Traffic } from "../traffic/traffic.ts";
+import { isUnknownWrite, readTraffic, type IsUntracked, type Traffic } from "../traffic/traffic.ts";
 import type { RegionalTables } from "./regional-tables.ts";
 import type { RegionArrival } from "./replication-log.ts";
 
@@ -49,13 +49,13 @@ function replicatedItemsOf({ records, arrivals, tables }: RegionalRecords): IsUn
     const item = `${table} ${key}`;
     writersByItem.set(item, (writersByItem.get(item) ?? new Set()).add(region));
   };
-  for (const { operation, status, region, tables: names, keys, versions = [] } of records) {
+  for (const record of records) {
+    const { region, tables: names, keys, versions = [] } = record;
     for (const { table, key, created, replaced } of versions) {
       add(table, key, created.region);
       if (replaced !== null && replaced.time > 0) add(table, key, replaced.region);
     }
-    const isUnknown = writing.test(operation) && (status === 0 || status >= 500);
-    for (const table of isUnknown ? names : []) for (const key of keys) add(table, key, region);
+    for (const table of isUnknownWrite(record) ? names : []) for (const key of keys) add(table, key, region);
   }
   for (const { table, key, version } of arrivals) add(table, key, version.region);
   return ({ region }, { table, key }) => tables.find(region, table.name)?.consistency === "EVENTUAL" &&

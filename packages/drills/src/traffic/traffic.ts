@@ -28,6 +28,11 @@ export type IsUntracked = (request: RequestRecord, part: ItemPart) => boolean;
 export const writing =
   /^(PutItem|UpdateItem|DeleteItem|BatchWriteItem|TransactWriteItems|Execute.*|BatchExecuteStatement)$/;
 
+/** Whether the request is a write that its client must consider as perhaps applied. */
+export function isUnknownWrite({ operation, status }: RequestRecord): boolean {
+  return writing.test(operation) && (status === 0 || status >= 500);
+}
+
 export function readTraffic(
   records: readonly RequestRecord[], tables: ReadonlyMap<string, TableDefinition>, watchedUntil = -Infinity,
   isUntracked: IsUntracked = () => false,

@@ -89,3 +89,20 @@ test("at a terminal, a wipe is sent only after a yes", async () => {
     assert.deepEqual([paths.length, code], [requests, 1 - requests]);
   }
 });
+
+test("a scrub reports a checksum failure during its run, and fails for a partition that it cannot compare", async () => {
+  const finding = (node: string, foundAt: number) => ({ node, group: 1, foundAt, sentence: `${node} failed a checksum` });
+  const status = {
+    cluster: "c", at: 10, partitions: [{ group: 1, table: "Music" }, { group: 2, table: "Music" }],
+    damage: [finding("node-1", 9), finding("node-2", 11)],
+  };
+  const results = [
+    { group: 1, outcome: "equal", index: 5, bytes: 0 }, { group: 2, outcome: "incomplete", reason: "node-3 does not respond" },
+  ];
+  let time = 0;
+  const { code, out, warnings } = await withConsole("scrub --wait 1s", 200,
+    (path) => (path === "/api/status" ? status : { results }), { now: () => (time += 1000) });
+  assert.match(out, /^node-2 failed a checksum\.\n1 of 2 partitions have equal replicas .*; 1 replica was found damaged/);
+  assert.match(warnings.join(), /partition 2 of Music were not compared: node-3 does not respond/);
+  assert.equal(code, 1);
+});

@@ -212,3 +212,15 @@ test("the final checks report replicas that never hold still long enough to be c
   const found = (await checkCopies(cluster.world, cluster.operator)).join("\n");
   assert.match(found, /group 1 could not be compared[^]*partition 1 could not be counted/);
 });
+
+test("a table whose partition has lost its majority can be deleted, and the cluster is whole again", async () => {
+  const cluster = await startSmallCluster(undefined, { nodesPerZone: 2, partitionsPerTable: 8 });
+  for (const node of ["node-4", "node-5"]) cluster.world.loseDisk(node);
+  for (const node of ["node-4", "node-5"]) cluster.world.startNode(node);
+  await pass(cluster, 10_000);
+  assert.notEqual((await call(cluster, "Scan", { ConsistentRead: true })).kind, "ok");
+  assert.equal((await call(cluster, "DeleteTable", {})).kind, "ok");
+  await pass(cluster, 10_000);
+  assert.deepEqual(cluster.operator.map().tables.filter(({ name }) => name === "things"), []);
+  assert.deepEqual(await waitForCopies(cluster.world, cluster.operator, false), []);
+});

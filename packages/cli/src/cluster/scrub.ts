@@ -45,11 +45,13 @@ export async function runScrub(context: CommandContext, command: ScrubCommand): 
   const cluster = connect(context, command.where);
   const say = (line: string): void => void (command.json || context.print(`${line}\n`));
   const run = { cluster, command, id: randomUUID(), now: context.now, say };
-  const regions = (await cluster.status()).regions?.map(({ name }) => name) ?? [undefined];
+  const before = await cluster.status();
+  const regions = before.regions?.map(({ name }) => name) ?? [undefined];
   const all = (await Promise.all(regions.map((region) => scrubRegion(run, region)))).flat();
   if (all.length === 0) {
     throw new CommandError(command.table ? `There is no table ${command.table}.` : "No storage node responds.");
   }
+  addChecksumFindings(run, all, { status: await cluster.status(), since: before.at });
   const failures = all.flatMap((progress) => failureOf(progress) ?? []);
   if (command.json) {
     const partitions = all.map(({ region, table, result, damaged }) => ({ region, table, ...result, damaged }));
@@ -123,6 +125,19 @@ function take({ now, say }: Run, progress: Progress, result: ScrubResult): void 
     say(`The replica of ${groupText(progress)} on ${result.node} is damaged. It is closed, and is being replaced.`);
   } else if (result.outcome === "equal" && progress.damaged.length > 0) {
     say(`The replicas of ${groupText(progress)} are equal again.`);
+  }
+}
+
+/** Adds the replicas that failed a checksum while they were read. Their nodes close them without a verdict. */
+function addChecksumFindings(
+  { say }: Run, all: readonly Progress[], { status, since }: { readonly status: ClusterStatus; readonly since: number },
+): void {
+  for (const { node, group, foundAt, sentence } of status.damage ?? []) {
+    const region = status.regions?.find(({ nodes }) => nodes.some(({ name }) => name === node))?.name;
+    const progress = all.find((each) => each.group === group && each.region === region);
+    if (foundAt < since || progress === undefined || progress.damaged.includes(node)) continue;
+    progress.damaged.push(node);
+    say(`${sentence}.`);
   }
 }
 

@@ -51,7 +51,7 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
     const routers = routerResponses.filter(({ member }) => members.routers.includes(member));
     const details = regionDetails({ nodes, routers }, agents, at);
     const asking = { fetchJson, timeoutMs: sources.timeoutMs, region };
-    const { partitions, ...integrity } = await assessDamage(asking, nodes, details.partitions);
+    const { partitions, ...integrity } = await assessDamage(asking, { nodes, routers }, details.partitions);
     return { details: { ...details, partitions }, routers, ...integrity };
   };
   const assessed = await Promise.all((sources.regions ?? [undefined]).map((region) => regionOf(region?.name)));

@@ -230,3 +230,11 @@ test("a partition is called lost only when a majority has returned empty or dama
     assert.equal(partitions[0]?.quorum, false);
   }
 });
+
+test("a router that follows another cluster than the nodes shows that all data was lost", async () => {
+  const problemsWith = async (clusterId: string) => (await collectStatus(answering({
+    ...whole, "http://n1:1/status": { ...node(1), clusterId: "new" }, "http://r1:1/status": { clusterId },
+  }), sources, 1)).problems;
+  assert.match((await problemsWith("old")).join(), /^All nodes have lost their data.*`azimuth restart router-1`/);
+  assert.deepEqual([...await problemsWith("new"), ...await problemsWith("")], []);
+});

@@ -21,7 +21,7 @@ export interface DamageAssessment {
   readonly problems: readonly string[];
 }
 
-/** A node's GET /status; `body` is undefined if it did not respond. */
+/** A node's or a router's GET /status; `body` is undefined if it did not respond. */
 interface NodeResponse {
   readonly member: Member;
   readonly body: unknown;
@@ -32,7 +32,8 @@ const namedGroupsMax = 5;
 
 export async function assessDamage(
   deps: { readonly fetchJson: FetchJson; readonly timeoutMs: number; readonly region: string | undefined },
-  nodes: readonly NodeResponse[], partitions: readonly PartitionView[],
+  { nodes, routers }: Readonly<Record<"nodes" | "routers", readonly NodeResponse[]>>,
+  partitions: readonly PartitionView[],
 ): Promise<DamageAssessment> {
   const damage = nodes.flatMap(damageOf).toSorted((left, right) => left.foundAt - right.foundAt);
   const closed = damage.filter(({ isRemoved }) => !isRemoved);
@@ -50,6 +51,7 @@ export async function assessDamage(
     problems: [
       ...lost.length === 0 ? [] : [`A majority of the replicas of ${groupsText(lost)} is lost permanently. ` +
         `Writes and strongly consistent reads there fail, and no repair is possible. See ${guide}.`],
+      ...totalLossOf(nodes, routers),
       ...disputesOf(nodes, partitions),
       ...[...waiting].map(([node, replicas]) => `${node} has closed its damaged replica of ${groupsText(replicas)}, ` +
         `which is being replaced: ${replicas[0]?.reason}.`),
@@ -75,6 +77,17 @@ function disputesOf(nodes: readonly NodeResponse[], partitions: readonly Partiti
     return `The replicas of ${groupText({ group, table })} differ (${sidesText(sides)}), and no scrub can tell which ` +
       `are damaged.${effect} \`azimuth scrub --trust NODE\` decides; see ${guide}.`;
   });
+}
+
+/** Nodes that are all empty found a new cluster. A router that has known the old one rejects its map. */
+function totalLossOf(nodes: readonly NodeResponse[], routers: readonly NodeResponse[]): readonly string[] {
+  const idOf = ({ body }: NodeResponse): string => stringAt(body, "clusterId") ?? "";
+  const ids = new Set(nodes.map(idOf).filter((id) => id !== ""));
+  const names = routers.filter((router) => ids.size > 0 && idOf(router) !== "" && !ids.has(idOf(router)))
+    .map(({ member }) => member.name);
+  if (names.length === 0) return [];
+  return ["All nodes have lost their data, and have founded a new, empty cluster. " +
+    `\`azimuth restart ${names.join(" ")}\` lets clients use it. See ${guide}.`];
 }
 
 /** Asks the node with the newest cluster map. */

@@ -305,6 +305,18 @@ describe("a strongly consistent global table", () => {
     assert.ok(requests > 0);
   });
 
+  test("serves a region again whose own requests timed out until the journal went to sleep", async () => {
+    const regions = await start("asleep while isolated");
+    const heal = regions.inject({ kind: "delay", target: east, ms: 700 });
+    for (const text of ["one", "two", "three"]) {
+      await regions.call(west, "PutItem", put("a", text));
+      await regions.wait(1000);
+    }
+    await regions.wait(20_000);
+    heal();
+    assert.equal(await read(regions, east, "a"), "three");
+  });
+
   test("leaves an ordinary table with every acknowledged write when it is dissolved under load", async () => {
     const regions = await start("dissolve");
     regions.inject({ kind: "replication-lag", target: west, ms: 300 });

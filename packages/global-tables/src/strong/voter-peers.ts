@@ -57,6 +57,11 @@ export class VoterPeers {
     return this.#silentTicks < isolatedTicks ? undefined : "this region reaches no other region of the global table";
   }
 
+  /** Ends the isolation of a voter that goes to sleep. It sends nothing, so no success could end it later. */
+  forgetSilence(): void {
+    this.#silentTicks = 0;
+  }
+
   progressOf(region: string): number {
     return this.#peer(region).progress;
   }

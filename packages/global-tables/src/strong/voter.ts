@@ -177,6 +177,7 @@ export class Voter {
   #sleep(): void {
     this.#ticks?.cancel();
     this.#ticks = undefined;
+    this.#peers.forgetSilence();
   }
 
   #fail(error?: unknown): void {

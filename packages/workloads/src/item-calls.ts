@@ -17,11 +17,12 @@ export interface Part {
   readonly input: ItemInput | null;
 }
 
-/** The result of one part. "refused" means that its condition failed. */
+/** The result of one part. "refused" means that its condition failed, and "failed" that it was not applied. */
 export type PartEnd =
   | { readonly kind: "ok"; readonly output: unknown }
   | { readonly kind: "refused"; readonly output: unknown }
-  | { readonly kind: "unknown" };
+  | { readonly kind: "unknown" }
+  | { readonly kind: "failed" };
 
 export interface ItemCall {
   readonly target: string;
@@ -329,6 +330,7 @@ function statements(generated: readonly GeneratedStatement[]): ItemCall {
     generated.map(({ part: { key, f }, returnsItemOnFailure, outputOf }, position): PartEnd => {
       const { Error: error, Item } = (Responses as StatementResponse[])[position] ?? {};
       if (error === undefined) return { kind: "ok", output: outputOf(Item) };
+      if (error.Code === "ReplicatedWriteConflict") return { kind: "failed" };
       const isRejection = f !== "read" && rejectionCodes.has(error.Code);
       if (!isRejection && !unknownOutcomeCodes.has(error.Code)) throw new Error(`${error.Code}: ${error.Message}`);
       if (!isRejection) return { kind: "unknown" };

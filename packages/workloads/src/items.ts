@@ -71,13 +71,13 @@ export function createItemsWorkload(): Workload {
       context.history.invoke(number === 0 ? client.name : `${client.name}/${number}`, f, input, key));
     const result = await client.call(call.target, call.request);
     const ends = endsOf(context, call, result);
-    for (const [number, part] of parts.entries()) finish(open[number] as OpenOperation, part, ends[number] ?? "failed");
-    return ends.length > 0 && ends.every(({ kind }) => kind !== "unknown");
+    for (const [number, part] of parts.entries()) finish(open[number] as OpenOperation, part, ends[number]);
+    return ends.length > 0 && ends.every(({ kind }) => kind === "ok" || kind === "refused");
   }
 
-  function finish(open: OpenOperation, { key, f, input }: Part, end: PartEnd | "failed"): void {
+  function finish(open: OpenOperation, { key, f, input }: Part, end: PartEnd | undefined): void {
     const slot = slots.find((each) => each.key === key);
-    if (end === "failed") return open.fail();
+    if (end === undefined || end.kind === "failed") return open.fail();
     if (slot !== undefined && f !== "read" && end.kind !== "refused") slot.writes++;
     if (end.kind === "unknown") {
       if (slot !== undefined && f !== "read") slot.unknowns++;

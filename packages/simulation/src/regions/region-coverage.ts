@@ -13,18 +13,26 @@ const inBothModes = [
 ];
 
 const withEventualConsistency = [
+  "a change from another region waited for a transaction",
   "a deletion conflicted with a write in another region",
   "a partition of a new replica split during a backfill",
   "a partition of a source replica split during a backfill",
   "a replica was added under load",
   "a replica was removed under load",
+  "a tombstone was purged",
   "a transaction wrote to a global table",
   "an expired item was deleted",
   "the earlier of two conflicting writes had the greater version",
   "two regions acknowledged conflicting writes",
 ];
 
-const withStrongConsistency = ["a write to a strongly consistent table lost a conflict"];
+const withStrongConsistency = [
+  "a region copied a strongly consistent table",
+  "a region relayed a journal's request",
+  "a router took a journal's voter over from another",
+  "a write to a strongly consistent table lost a conflict",
+  "a write was evaluated again because its region was behind",
+];
 
 export function expectedInRegions(scenario: string): { probes: readonly string[]; faults: readonly string[] } {
   const ofModes = (regionScenarios[scenario] ?? [])

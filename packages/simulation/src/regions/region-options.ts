@@ -50,7 +50,7 @@ export interface RegionOptions {
 const regionSets = [["us-east-1", "us-east-2", "us-west-2"], ["us-east-1", "eu-west-1", "ap-northeast-1"]];
 const linearizableWorkloads = ["items", "items", "registers", "plain-registers", "counters"];
 /** The number of calls of each workload in a run, assuming zero latency. */
-const callCounts = [400, 400, 800];
+const callCounts = [250, 250, 500];
 const thinkMeanMsMin = 20;
 
 export function randomRegionOptions(random: Random, request: { scenario: string; loadMs: number }): RegionOptions {
@@ -76,7 +76,7 @@ export function randomRegionOptions(random: Random, request: { scenario: string;
       lengthMeanMs: random.pick([500, 2000, 6000]), clockJumpMsMax, concurrentMax: random.between(1, 3),
     },
     outage: random.pick(["cut-region", "cut-region", "kill-region", "pause-region", "cut-link"]),
-    splitMeanMs: random.pick([0, 3000, 8000]),
+    splitMeanMs: random.pick([0, 5000, 10_000]),
     buggifyShare: random.pick([0, 0.2, 0.4]),
     membership: {
       initial: random.pick([1, 2, 2, 3]), last: random.pick(["stays", "stays", "is removed", "is replaced"]),
@@ -84,6 +84,6 @@ export function randomRegionOptions(random: Random, request: { scenario: string;
     },
     linearizable: mode === "mrec" ? undefined : random.pick(linearizableWorkloads),
     thinkMeanMs: Math.max(thinkMeanMsMin, regions.length * clientsPerRegion * request.loadMs / random.pick(callCounts)),
-    outlastsTombstones: random.chance(0.15),
+    outlastsTombstones: random.chance(0.1),
   };
 }

@@ -86,6 +86,7 @@ export class RegionRun {
     const stopFaults = this.#startFaults();
     const clients = context?.clients.map((client, number) => workload?.run(context, client, number)) ?? [];
     const running = Promise.all([this.#items.run(), ...clients]);
+    running.catch((error: unknown) => (first.failure ??= error as Error));
     const { loadMs, stopAtMs = Infinity } = this.#request;
     await first.advance(Math.max(first.now(), Math.min(first.now() + loadMs, stopAtMs)));
     stopFaults();

@@ -164,6 +164,23 @@ test("the lesson on a hot partition draws four partitions, each with its load", 
   assert.deepEqual((await visitor.read("Load")).match(/P\d/g), ["P1", "P2", "P3", "P4"]);
 });
 
+test("a lesson on regions shows the discarded write, and runs as on Node", needsBrowser, async (context) => {
+  const visitor = await visit(context, "#lesson=one-seat-two-regions");
+  const lesson = visitor.page.getByRole("region", { name: "Lesson", exact: true });
+  const goOn = async (button: string, text: string): Promise<string> => {
+    await visitor.press(button);
+    await lesson.getByText(text).waitFor();
+    return visitor.read("Regions");
+  };
+  assert.match(await goOn("Neither gets it", "Both succeeded"), /seat = 1[^]*not yet in[^]*seat = 2/);
+  assert.match(await goOn("Continue", "have exchanged"), /discarded: seat = \d/);
+  await goOn("Continue", "try again there");
+  assert.equal((await goOn("Continue", "Exactly one booking")).match(/StrongThings strong\s+seat = \d/g)?.length, 3);
+  await assertAccessible(visitor.page, "a lesson on regions");
+  await visitor.press("All panels");
+  await assertSameOnNode(visitor, "ok");
+});
+
 test("a link with a lesson that reveals nothing has the whole page, and its feedback at the end", needsBrowser, async (context) => {
   const lesson = "title: T\nchoices: [A, B]\nanswer: A\nsteps: [ask: Which?, say: Wait, say: End]";
   const visitor = await visit(context, formatLink({ settings: { ...defaultSettings, lesson }, actions: [], at: 0 }));

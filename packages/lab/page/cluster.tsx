@@ -6,6 +6,7 @@ import { defaultZones as zones } from "@azimuth/model/topology.ts";
 import type { View } from "../src/player/player.ts";
 import type { ReplicaState } from "../src/recording/recording.ts";
 import { processesOf, type LabProcess } from "../src/run/processes.ts";
+import { labRegions } from "../src/run/regions.ts";
 import { groupName } from "../src/view/words.ts";
 import { Icon } from "./icon.tsx";
 import { Legend, Network } from "./network.tsx";
@@ -19,6 +20,7 @@ const stateByFault: Readonly<Record<string, string>> = { cut: "cut off", pause: 
 export function Cluster({ view, group }: { view: View; group: number }) {
   const processes = processesOf(view.settings.nodes);
   return <section class={`card cluster nodes-${view.settings.nodes}`} aria-label="Cluster">
+    {view.settings.regions !== undefined && <h2>Inside {labRegions[0]}</h2>}
     <div class="zones">
       {zones.map((zone) => {
         const inZone = processes.filter((process) => process.zone === zone);
@@ -30,7 +32,7 @@ export function Cluster({ view, group }: { view: View; group: number }) {
             {isShown(view, "zones") && <button class="name" onClick={() => select({ kind: "zone", name: zone })}>
               <Icon name="zone" />{zone}
             </button>}
-            <Callers view={view} zone={zone} />
+            <Callers view={view} isHere={(place) => place === zone} />
             {isShown(view, "routers") && <Process view={view} process={router as LabProcess} group={group} />}
           </div>
           <div class="nodes">{nodes.map((node) => <Process view={view} process={node} group={group} />)}</div>
@@ -43,10 +45,10 @@ export function Cluster({ view, group }: { view: View; group: number }) {
   </section>;
 }
 
-/** Shows the clients whose last call came from the zone. */
-function Callers({ view, zone }: { view: View; zone: string }) {
+/** Shows the clients whose last call came from a zone or a region. */
+export function Callers({ view, isHere }: { view: View; isHere: (place: string) => boolean }) {
   const last = [...new Map(view.ownCalls.map((call) => [call.client, call])).values()];
-  return <span class="callers">{last.filter((call) => call.zone === zone).slice(-2).map(({ id, client, outcome }) =>
+  return <span class="callers">{last.filter((call) => isHere(call.zone)).slice(-2).map(({ id, client, outcome }) =>
     <button class={`caller ${outcome} ${highlight(view, `call of ${client}`)}`}
       onClick={() => select({ kind: "call", id })}>
       <Icon name="client" />{client}: {outcome === "unknown" ? "error" : outcome}

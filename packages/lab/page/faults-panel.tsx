@@ -8,6 +8,7 @@ import type { View } from "../src/player/player.ts";
 import { defaultZones as zones } from "@azimuth/model/topology.ts";
 import { runMsMax } from "../src/run/experiment.ts";
 import { processesOf } from "../src/run/processes.ts";
+import { labRegions } from "../src/run/regions.ts";
 import { tableName } from "../src/run/requests.ts";
 import { Choice, Field, Form, type Typed } from "./form.tsx";
 import { act, change } from "./store.ts";
@@ -34,7 +35,8 @@ export function FaultsPanel({ view }: { view: View }) {
     const processes = processesOf(view.settings.nodes)
       .filter((process) => eligible === "any" || eligible.some((one) => one.endsWith(process.kind)));
     const first = parameter.required ? `leader of ${tableName}` : ["", "all"] as const;
-    return [first, ...zones, ...processes.map((process) => process.name).toSorted()];
+    const regions = view.settings.regions === undefined ? [] : labRegions;
+    return [first, ...regions, ...zones, ...processes.map((process) => process.name).toSorted()];
   };
   return <>
     <Form verb="Inject fault" submit={inject}>

@@ -9,6 +9,7 @@ import { LessonCard } from "./lesson-card.tsx";
 import { LessonsPanel } from "./lessons-panel.tsx";
 import { Loads } from "./loads.tsx";
 import { Logs } from "./logs.tsx";
+import { Regions } from "./regions.tsx";
 import { isGuided, isShown } from "./reveal.ts";
 import { Ring } from "./ring.tsx";
 import { SendPanel } from "./send-panel.tsx";
@@ -46,10 +47,13 @@ function Page() {
 function Workspace({ view }: { view: View }) {
   const exists = view.replicas.some((replica) => replica.group === state.group);
   const group = (exists ? state.group : view.partitions.find(({ table }) => !/[$/]/.test(table))?.group) ?? 0;
+  const hasRegions = view.settings.regions !== undefined;
   const isLoadRevealed = view.revealed.includes("load");
   return <>
     <div class="sights">
-      <Cluster view={view} group={group} />
+      {hasRegions && isShown(view, "regions") && <Regions view={view} />}
+      {(!hasRegions || !view.revealed.includes("regions") || isShown(view, "roles"))
+        && <Cluster view={view} group={group} />}
       {isShown(view, "logs") && <Logs view={view} group={group} />}
       {isShown(view, "ring") && <Ring view={view} group={group} />}
       {isLoadRevealed && <Loads view={view} group={group} />}

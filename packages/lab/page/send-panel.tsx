@@ -2,8 +2,10 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { defaultZones as zones } from "@azimuth/model/topology.ts";
+import type { View } from "../src/player/player.ts";
 import { loadNames, type LoadName, type Request } from "../src/run/experiment.ts";
-import { add, findByColour, get, put, remove, tableName } from "../src/run/requests.ts";
+import { labRegions, strongTableName } from "../src/run/regions.ts";
+import { add, findByColour, get, onTable, put, remove, tableName } from "../src/run/requests.ts";
 import { Choice, Field, Form, type Typed } from "./form.tsx";
 import { act } from "./store.ts";
 
@@ -42,15 +44,21 @@ const forms = {
   },
 } satisfies Record<string, { fields: ComponentChildren; make: (typed: Typed) => Request }>;
 
-export function SendPanel() {
+export function SendPanel({ view }: { view: View }) {
   const [form, setForm] = useState("Write");
   const { fields, make } = forms[form as keyof typeof forms];
   const startLoad = (typed: Typed): void =>
     act({ kind: "load", load: typed("load") as LoadName, perSecond: Number(typed("rate")) });
+  const hasRegions = view.settings.regions !== undefined;
+  const hasTable = hasRegions && form !== "PartiQL" && form !== "JSON";
+  const send = (typed: Typed): void =>
+    act({ kind: "request", zone: typed("zone"), ...(hasTable ? onTable(make(typed), typed("table")) : make(typed)) });
   return <>
-    <Form verb="Send request" submit={(typed) => act({ kind: "request", zone: typed("zone"), ...make(typed) })}>
+    <Form verb="Send request" submit={send}>
       <Choice label="Request" name="form" options={Object.keys(forms)} changed={setForm} />
-      <Choice label="From zone" name="zone" options={zones} />
+      <Choice label={hasRegions ? "From" : "From zone"} name="zone"
+        options={hasRegions ? [...labRegions, ...zones] : zones} />
+      {hasTable && <Choice label="Table" name="table" options={[tableName, strongTableName]} />}
       {fields}
     </Form>
     <h3>Many clients</h3>

@@ -19,7 +19,7 @@ export function startNewRun(settings: Partial<Settings>, bug = ""): void {
 export function SetUpPanel({ view: { settings, fingerprint } }: { view: View }) {
   const start = (typed: Typed): void => startNewRun({
     seed: typed("seed"), nodes: Number(typed("nodes")), partitions: Number(typed("partitions")),
-    writeUnits: Number(typed("units")),
+    writeUnits: Number(typed("units")), regions: Number(typed("regions")),
   }, typed("bug"));
   return <>
     <Form verb="Start a new run" submit={start}>
@@ -27,7 +27,8 @@ export function SetUpPanel({ view: { settings, fingerprint } }: { view: View }) 
       <Choice label="Nodes" name="nodes" options={settings.nodes === 3 ? ["3", "6"] : ["6", "3"]} />
       <Field label="Partitions" name="partitions" initial={settings.partitions} />
       <Field label="Writes/s per partition" name="units" initial={settings.writeUnits} />
-      <Choice label="Planted bug" name="bug" isWide
+      <Choice label="Regions" name="regions" options={settings.regions === undefined ? ["1", "3"] : ["3", "1"]} />
+      <Choice label="Planted bug" name="bug"
         options={[["", "No bug"], ["secret", "A secret bug"], ...bugOptions]} />
     </Form>
     <p class="quiet">

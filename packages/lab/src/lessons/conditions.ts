@@ -2,7 +2,9 @@
 // They concern a client's last call or the replicas of the lesson's partition, which is the first of the lab's table. A
 // lesson that uses them instead of fixed times works with any random seed.
 import type { GroupStatus } from "@azimuth/replication/host-api.ts";
+import type { RegionItem } from "../recording/recording.ts";
 import { ExperimentError } from "../run/experiment.ts";
+import { labRegions } from "../run/regions.ts";
 import type { CallResult } from "../run/send-call.ts";
 import { resultOf } from "../view/words.ts";
 
@@ -14,7 +16,9 @@ export interface Scene {
   readonly partitions: number;
   readonly throttled: number;
   readonly snapshotChunks: number;
-  /** Returns the items and locks on a node, such as "cart = 1" and "a lock on cart". */
+  /** The items of the global tables in all regions. */
+  readonly regionItems: readonly RegionItem[];
+  /** Returns the items and locks on a node or in a region, such as "cart = 1" and "a lock on cart". */
   storedOn(node: string): readonly string[];
 }
 
@@ -48,6 +52,8 @@ const testsByForm: Readonly<Record<string, Test>> = {
   "CLIENT succeeds": ofCall(({ outcome }) => outcome === "ok"),
   "CLIENT fails": ofCall(({ outcome }) => outcome === "failed" || outcome === "unknown"),
   "CLIENT gets RESULT": ofCall((response, result) => (response.error || resultOf(response)) === result),
+  "exactly one call succeeds": ({ responses }) =>
+    [...responses.values()].filter((response) => response !== "waiting" && response.outcome === "ok").length === 1,
   "NODE leads": ofReplica(({ role }) => role === "leader"),
   "NODE follows": ofReplica(({ role, leader }) => role === "follower" && leader !== 0),
   "NODE is a candidate": ofReplica(({ role }) => role === "candidate"),
@@ -73,6 +79,12 @@ const testsByForm: Readonly<Record<string, Test>> = {
     const leader = all.find(({ role }) => role === "leader");
     return all.length >= 3 && all.every(({ applied, term }) => applied === leader?.lastIndex && term === leader.term);
   },
+  "the regions agree": ({ regionItems }) => {
+    const copies = Map.groupBy(regionItems, ({ table, name, version }) => JSON.stringify([table, name, version]));
+    return [...copies.values()].every(({ length }) => length === labRegions.length);
+  },
+  "REGION has discarded ITEM": ({ regionItems }, region, item) => regionItems.some((one) =>
+    one.region === region && one.discarded !== undefined && `${one.name} = ${one.discarded.value}` === item),
   "the index has caught up": ({ replicas }) => [...replicas.values()].every(({ queued }) => queued === 0),
   "the table has NUMBER partitions": ({ partitions }, count) => partitions === Number(count),
   "a replica was copied": ({ snapshotChunks }) => snapshotChunks > 0,

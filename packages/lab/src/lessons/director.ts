@@ -2,6 +2,7 @@
 // everything else when the user goes back. The lesson's texts become stops in the recording: points at which playback
 // pauses. If an expectation fails, because the user has interfered or the cluster has changed, the lesson reports that
 // and ends, so it never describes something that did not happen.
+import { isRegionName } from "@azimuth/regions/region-names.ts";
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import { lockSpace } from "@azimuth/storage/keys/spaces.ts";
@@ -116,9 +117,14 @@ export class Director {
       });
     }
     const { load: { throttled }, recorder: { snapshotChunks } } = this.#stage;
+    const regionItems = [...this.#stage.recorder.regionItems?.current.values() ?? []];
+    const storedIn = (region: string): readonly string[] => regionItems
+      .filter((item) => item.region === region && item.value !== undefined)
+      .map(({ name, value }) => `${name} = ${value}`);
     return {
       replicas, responses: this.#responses, partitions: this.#partitions().length, throttled, snapshotChunks,
-      storedOn: (node) => this.#storedOn(node),
+      regionItems,
+      storedOn: (place) => (isRegionName(place) ? storedIn(place) : this.#storedOn(place)),
     };
   }
 

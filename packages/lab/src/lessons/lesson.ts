@@ -8,7 +8,7 @@ import {
   choiceOf, listOf, ExperimentError, objectOf, parseAction, parseSettings, runMsMax, textOf, integerOf,
   type Action, type Request, type Settings,
 } from "../run/experiment.ts";
-import { add, findByColour, get, put, putTogether } from "../run/requests.ts";
+import { add, findByColour, get, onTable, put, putTogether } from "../run/requests.ts";
 import { speeds } from "../view/words.ts";
 import { clientOf, parseCondition, type Condition } from "./conditions.ts";
 import { parseParts, parseTargets, type Part, type Target } from "./presentation.ts";
@@ -44,7 +44,7 @@ const placeholders: Cast = { A: 1, B: 2, C: 3, leader: 1, partition: 1 };
 /** The kinds of steps, and the extra fields that each allows. */
 const extrasByVerb = {
   say: ["speed", "show", "highlight", "answers"], ask: ["speed", "show", "highlight"], until: [], expect: [], wait: [],
-  send: ["by", "in", "input"], fault: [], heal: [], load: ["perSecond"], split: [],
+  send: ["by", "in", "input", "table"], fault: [], heal: [], load: ["perSecond"], split: [],
 } as const;
 
 /** Parses a lesson. Throws an ExperimentError if it is invalid. */
@@ -128,7 +128,8 @@ export function parseStep(written: unknown, cast: Cast): Step {
     case "until": case "expect": return { kind: verb, text: text(), holds: parseCondition(text()) };
     case "wait": return { kind: verb, ms: integerOf('"wait", in milliseconds,', step[verb], 1, runMsMax) };
     case "send": {
-      const request = "input" in step ? { operation: text(), input: step["input"] } : parseRequest(text());
+      const request = "input" in step ? { operation: text(), input: step["input"] }
+        : "table" in step ? onTable(parseRequest(text()), textOf('"table"', step["table"])) : parseRequest(text());
       const client = textOf('"by"', step["by"] ?? "Ann");
       return { ...act({ kind: "request", zone: step["in"] ?? "az-1", ...request }), client };
     }
@@ -146,7 +147,7 @@ function withNames(text: string, cast: Cast): string {
 
 const requestForms: readonly (readonly [RegExp, (words: readonly string[]) => Request])[] = [
   [/^(put .+) and (put .+)$/, (puts) => putTogether(puts.map(parseRequest))],
-  [/^put (\S+) = (\d+)(?: coloured (\S+))?(?: if (\d+))?$/,
+  [/^put (\S+) = (\d+)(?: coloured (\S+))?(?: if (\d+|absent))?$/,
     ([id = "", v = "", colour, expected]) => put(id, v, { colour, expected })],
   [/^get (\S+) (strongly|eventually)$/, ([id = "", readMode]) => get(id, readMode as "strongly" | "eventually")],
   [/^add (-?\d+) to (\S+)$/, ([amount = "", id = ""]) => add(id, amount)],

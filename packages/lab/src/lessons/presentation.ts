@@ -2,10 +2,12 @@
 // starts with the nodes alone and reveals the other parts of the page one by one; a lesson without it has the whole
 // page.
 import { choiceOf, ExperimentError, listOf, textOf } from "../run/experiment.ts";
+import { labRegions, strongTableName } from "../run/regions.ts";
+import { tableName } from "../run/requests.ts";
 
 export const parts = [
   "roles", "zones", "routers", "logs", "terms", "calls", "ring", "load", "index", "ledger", "events", "controls",
-  "tools",
+  "tools", "regions", "strong",
 ] as const;
 export type Part = (typeof parts)[number];
 
@@ -14,9 +16,11 @@ export type Target = string;
 
 const targetForms = [
   "az-N", "node-N", "router-N", "values", "values of node-N", "logs", "log of node-N", "terms", "entry LABEL",
-  "entry LABEL of node-N", "call of CLIENT", "messages", "ring", "load", "index", "ledger",
+  "entry LABEL of node-N", "call of CLIENT", "messages", "ring", "load", "index", "ledger", "links",
+  ...labRegions, ...[tableName, strongTableName].flatMap((table) => [table, `${table} of REGION`]),
 ];
-const targetPattern = new RegExp(`^(${targetForms.join("|").replaceAll("-N", "-\\d").replaceAll(/[A-Z]+/g, ".+")})$`);
+const targetPattern =
+  new RegExp(`^(${targetForms.join("|").replaceAll("-N", "-\\d").replaceAll(/[A-Z]{2,}/g, ".+")})$`);
 
 export function parseParts(value: unknown): readonly Part[] {
   return listOf('"show"', value).map((part) => choiceOf('Each part of "show"', part, parts));

@@ -3,15 +3,17 @@
 // can take over another run's recording at any time.
 import { crc32 } from "node:zlib";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
+import type { MultiRegionWorld } from "@azimuth/simulation/regions/multi-region-world.ts";
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import type { ProcessClock } from "@azimuth/simulation/world/virtual-time.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import type { CallResult } from "../run/send-call.ts";
 import { describeFailure } from "../view/failures.ts";
 import {
-  isOfLoad, type Call, type FaultState, type Recording, type Message, type Note, type Stop,
+  isOfLoad, type Call, type FaultState, type Recording, type Message, type Note, type RegionItem, type Stop,
 } from "./recording.ts";
 import { keepEntries, recordMap, recordReplicas } from "./record-state.ts";
+import { RegionItems } from "./region-items.ts";
 import { StoredItems } from "./stored-items.ts";
 import { ReadRounds, summarise } from "./summarise-message.ts";
 
@@ -35,8 +37,11 @@ export class Recorder {
   /** The number of snapshot chunks sent so far. */
   snapshotChunks = 0;
   readonly itemsByNode = new Map<string, StoredItems>();
+  /** The items of the global tables, if the run has several regions. */
+  readonly regionItems: RegionItems | undefined;
 
-  constructor(world: World, operator: Operator, now: () => number) {
+  /** With `regions`, `world` is the first of them. */
+  constructor(world: World, operator: Operator, now: () => number, regions?: MultiRegionWorld) {
     this.#world = world;
     this.#operator = operator;
     this.#now = now;
@@ -47,6 +52,7 @@ export class Recorder {
       machine.engineWatcher = items;
       this.itemsByNode.set(name, items);
     }
+    this.regionItems = regions && new RegionItems(regions, now, (item) => this.#regionItemChanged(item));
   }
 
   /** Attaches a recording, which must end at the run's current time. */
@@ -103,6 +109,15 @@ export class Recorder {
     const call = this.#recording?.calls[id];
     if (call !== undefined) call.end = { at: this.#now(), order, ...response };
     this.#happened();
+  }
+
+  #regionItemChanged(item: RegionItem): void {
+    const { region, name, discarded, version } = item;
+    this.#recording?.addRegionItem(item);
+    this.#happened();
+    if (discarded === undefined) return;
+    const write = `${name} = ${discarded.value ?? "nothing"}`;
+    this.note("discarded", `${region} discards ${write} for a later write of ${version.region}`);
   }
 
   #message(from: string, to: string, wire: WireMessage, ms: number | undefined): () => void {

@@ -2,6 +2,7 @@
 // cannot go back, but here any earlier time takes a few binary searches. A state is stored only when it differs from
 // the previous one.
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import type { ItemVersion } from "@azimuth/model/item-version.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { PartitionDescriptor } from "@azimuth/partition/descriptor.ts";
 import type { Entry, Role } from "@azimuth/raft/types.ts";
@@ -41,6 +42,7 @@ export interface Call extends Timed {
   /** Its position in the recording. */
   readonly id: number;
   readonly client: string;
+  /** The client's place: a zone of the first region, or a region. */
   readonly zone: string;
   readonly router: string | undefined;
   readonly request: Request;
@@ -78,6 +80,20 @@ export interface Version extends Timed {
   readonly value: string | undefined;
 }
 
+/** The state of an item of a global table in one region from this time on. */
+export interface RegionItem extends Timed {
+  readonly region: string;
+  readonly table: string;
+  readonly name: string;
+  /** Undefined if the item was deleted. */
+  readonly value: string | undefined;
+  readonly version: ItemVersion;
+  /** The version's time as a time of the run, if the table is eventually consistent. */
+  readonly timestamp: number | undefined;
+  /** The region's own write that this one replaced without having seen it. */
+  readonly discarded: Pick<RegionItem, "value" | "timestamp"> | undefined;
+}
+
 export interface PartitionState {
   readonly group: number;
   /** The table's name, such as "Things", or "Things/ByColour" for an index. */
@@ -103,7 +119,7 @@ export interface FaultState {
 
 /** An event that the timeline marks. "broken" is a violated invariant. */
 export interface Note extends Timed {
-  readonly kind: "action" | "fault" | "healed" | "leader" | "map" | "broken";
+  readonly kind: "action" | "fault" | "healed" | "leader" | "map" | "discarded" | "broken";
   readonly text: string;
   readonly group: number | undefined;
 }
@@ -144,6 +160,9 @@ export class Recording {
   readonly entries = new Map<string, Timed & { readonly entry: Entry }>();
   /** The versions of items and locks, by `tableOnNode` and engine key. The key that changed last is last. */
   readonly versions = new Map<string, Map<string, Version[]>>();
+  /** The changes of global tables in all regions, and the same by `regionItemName`. */
+  readonly regionChanges: RegionItem[] = [];
+  readonly regionItems = new Map<string, RegionItem[]>();
   /** The longest time that any message was in flight. */
   flightMsMax = 0;
 
@@ -152,7 +171,7 @@ export class Recording {
     const { messages, calls, ownCalls, notes, stops, faults, maps, checkpoints, happenings } = this;
     const lists: Timed[][] = [
       messages, calls, ownCalls, notes, stops, faults, maps, checkpoints, happenings,
-      ...this.powerByProcess.values(), ...this.replicaTracks(),
+      ...this.powerByProcess.values(), ...this.replicaTracks(), this.regionChanges, ...this.regionItems.values(),
     ];
     for (const list of lists) list.length = countUntil(list, at);
     for (const call of calls) if (call.end !== undefined && call.end.at > at) call.end = undefined;
@@ -177,6 +196,13 @@ export class Recording {
     tracks.set(key, track);
   }
 
+  addRegionItem(item: RegionItem): void {
+    const track = this.regionItems.get(regionItemName(item)) ?? [];
+    this.regionItems.set(regionItemName(item), track);
+    track.push(item);
+    this.regionChanges.push(item);
+  }
+
   replicaTracks(): ReplicaState[][] {
     return [...this.replicas.values()].flatMap((byGroup) => [...byGroup.values()]);
   }
@@ -190,6 +216,10 @@ export class Recording {
 
 export function entryName(group: number, index: number, term: number): string {
   return `${group}/${index}/${term}`;
+}
+
+export function regionItemName({ region, table, name }: Pick<RegionItem, "region" | "table" | "name">): string {
+  return `${region}/${table}/${name}`;
 }
 
 /** Returns a name that all items and locks of one table on one node share. `key` is the engine key of any of them. */

@@ -5,6 +5,7 @@ import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import { defaultZones } from "@azimuth/model/topology.ts";
 import { bugs } from "../bugs/bugs.ts";
+import { labRegions } from "./regions.ts";
 
 export interface Experiment {
   readonly settings: Settings;
@@ -18,6 +19,8 @@ export interface Settings {
   readonly partitions: number;
   /** The write units per second that a partition serves. It serves three times as many read units. */
   readonly writeUnits: number;
+  /** The number of regions, if there is more than one (regions.ts). */
+  readonly regions?: number | undefined;
   /** The name of the deliberate bug to enable (bugs.ts). */
   readonly bug?: string | undefined;
   /** Whether the page hides the bug's name. */
@@ -54,7 +57,7 @@ export class ExperimentError extends Error {}
 
 export function parseSettings(value: unknown): Settings {
   const given: Record<string, unknown> = { ...defaultSettings, ...objectOf("The settings", value) };
-  const { seed, nodes, partitions, writeUnits, bug, isSecret, lesson, ...others } = given;
+  const { seed, nodes, partitions, writeUnits, regions = 1, bug, isSecret, lesson, ...others } = given;
   const [other] = Object.keys(others);
   if (other !== undefined) throw new ExperimentError(`There is no setting "${other}".`);
   const seedText = textOf("The seed", typeof seed === "number" ? String(seed) : seed);
@@ -66,6 +69,7 @@ export function parseSettings(value: unknown): Settings {
     nodes: choiceOf("The number of nodes", nodes, [3, 6]),
     partitions: integerOf("The number of partitions", partitions, 1, partitionsMax),
     writeUnits: integerOf("The write units of a partition", writeUnits, 1, 1000),
+    ...(choiceOf("The number of regions", regions, [1, labRegions.length]) > 1 && { regions: labRegions.length }),
     ...(bug === undefined ? {} : { bug: choiceOf("The bug", bug, bugs.map(({ name }) => name)) }),
     ...(isSecret === true ? { isSecret } : {}),
     ...(lesson === undefined ? {} : { lesson: textOf("The lesson", lesson) }),
@@ -78,7 +82,7 @@ export function parseAction(value: unknown): Action {
   switch (kind) {
     case "request":
       return {
-        kind, zone: choiceOf("The client's zone", given["zone"], defaultZones),
+        kind, zone: choiceOf("The client's zone", given["zone"], [...defaultZones, ...labRegions]),
         operation: textOf("The operation", given["operation"]), input: objectOf("A request", given["input"]),
       };
     case "load":

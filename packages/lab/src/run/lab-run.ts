@@ -6,6 +6,7 @@
 // after all events with its timestamp, and the run pauses only between two timestamps.
 import { describeFault, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { qualifiedName } from "@azimuth/regions/region-names.ts";
 import { DrillFaults, type InjectedFault } from "@azimuth/simulation/faults/drill-faults.ts";
 import { Invariants } from "@azimuth/simulation/checks/invariants.ts";
 import { drainMicrotasks } from "@azimuth/simulation/world/drain-microtasks.ts";
@@ -17,8 +18,9 @@ import type { Recording } from "../recording/recording.ts";
 import { Director } from "../lessons/director.ts";
 import { parseLesson } from "../lessons/lesson.ts";
 import type { Action, Experiment, Request } from "./experiment.ts";
-import { startWorld } from "./lab-world.ts";
+import { startWorld, type LabWorld } from "./lab-world.ts";
 import { Load } from "./load.ts";
+import { labRegions, regionAt } from "./regions.ts";
 import { routerFor, sendCall, type CallResult } from "./send-call.ts";
 
 const inspectEveryMs = 250;
@@ -37,7 +39,8 @@ export class LabRun {
   readonly #experiment: Experiment;
   /** The simulator's time at which the cluster was ready, which is time 0 of the run. */
   readonly #origin: number;
-  readonly #faults: DrillFaults;
+  readonly #regions: LabWorld["regions"];
+  readonly #faults: Pick<DrillFaults, "inject" | "placeNow">;
   readonly #faultsByName = new Map<string, InjectedFault & Readonly<Record<"fault" | "requested", FaultSpec>>>();
   readonly #invariants = new Invariants();
   readonly #director: Director | undefined;
@@ -47,21 +50,21 @@ export class LabRun {
   /** Starts a run. Actions that the run has not reached yet may still be changed. */
   static async start(experiment: Experiment, recording?: Recording): Promise<LabRun> {
     switchBugOn(undefined);
-    const { world, operator } = await startWorld(experiment.settings);
-    const run = new LabRun(experiment, world, operator);
+    const run = new LabRun(experiment, await startWorld(experiment.settings));
     if (recording !== undefined) run.recorder.insert(recording);
     await run.advance(0);
     return run;
   }
 
-  private constructor(experiment: Experiment, world: World, operator: Operator) {
+  private constructor(experiment: Experiment, { world, operator, regions }: LabWorld) {
+    this.#regions = regions;
     this.#experiment = experiment;
     this.world = world;
     this.operator = operator;
     this.#origin = world.now();
-    this.recorder = new Recorder(world, operator, () => this.now);
+    this.recorder = new Recorder(world, operator, () => this.now, regions);
     // The label seeds the generator: changing it would change the runs of existing links.
-    this.#faults = new DrillFaults(world, world.random.split("wished-faults"));
+    this.#faults = regions?.faults ?? new DrillFaults(world, world.random.split("wished-faults"));
     this.load = new Load(world, world.random.split("load"), (...call) => this.call(...call));
     const { lesson } = experiment.settings;
     this.#director = lesson === undefined ? undefined : new Director(parseLesson(lesson), this);
@@ -118,9 +121,12 @@ export class LabRun {
   }
 
   async call(client: string, zone: string, request: Request): Promise<CallResult> {
-    const router = routerFor(this.world, zone);
-    const id = this.recorder.callBegins({ client, zone, router, request });
-    const response = await sendCall(this.world, router, request, `call-${id}`);
+    const region = regionAt(zone);
+    const world = region === labRegions[0] ? this.world : this.#regions?.region(region);
+    const router = world && routerFor(world, zone);
+    const named = router && qualifiedName(labRegions, region, router);
+    const id = this.recorder.callBegins({ client, zone, router: named, request });
+    const response = await sendCall(world ?? this.world, router, request, `call-${id}`);
     this.recorder.callEnds(id, response);
     return response;
   }

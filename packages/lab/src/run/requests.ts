@@ -5,6 +5,7 @@ import type { Request } from "./experiment.ts";
 export const tableName = "Things";
 export const addExpression = "ADD v :n";
 export const expectExpression = "v = :expected";
+export const absentExpression = "attribute_not_exists(id)";
 const indexName = "ByColour";
 
 export const createThings: Request = {
@@ -25,13 +26,13 @@ type Amount = string | number;
 
 const keyed = (id: string) => ({ TableName: tableName, Key: { id: { S: id } } });
 
-/** Builds a PutItem. With `expected`, it is conditional on `v` having that value. */
+/** Builds a PutItem. With `expected`, it is conditional on `v` having that value, or on the item being "absent". */
 export function put(
   id: string, v: Amount, { colour, expected }: { colour?: string | undefined; expected?: string | undefined } = {},
 ): Request {
   const Item = { id: { S: id }, v: { N: String(v) }, ...(colour ? { colour: { S: colour } } : {}) };
-  const condition = expected
-    ? { ConditionExpression: expectExpression, ExpressionAttributeValues: { ":expected": { N: expected } } }
+  const condition = expected === "absent" ? { ConditionExpression: absentExpression }
+    : expected ? { ConditionExpression: expectExpression, ExpressionAttributeValues: { ":expected": { N: expected } } }
     : {};
   return { operation: "PutItem", input: { TableName: tableName, Item, ...condition } };
 }
@@ -56,6 +57,11 @@ export function findByColour(colour: string): Request {
 
 export function putTogether(puts: readonly Request[]): Request {
   return { operation: "TransactWriteItems", input: { TransactItems: puts.map(({ input }) => ({ Put: input })) } };
+}
+
+/** Returns the same request on one item for another table. */
+export function onTable({ operation, input }: Request, TableName: string): Request {
+  return { operation, input: { ...input, TableName } };
 }
 
 /** Returns the value at a path in JSON of any shape. */

@@ -22,6 +22,7 @@ const reasonByOperation = new Map([
   ["DeleteTable", "was deleted"], ["UpdateTimeToLive", "has a time to live"],
   ["RestoreTableFromBackup", "was restored"], ["RestoreTableToPointInTime", "was restored"],
 ]);
+const eventualReason = "is an eventually consistent global table, which promises no order across regions";
 /** The region and account of the simulated cluster. */
 const account = { region: "us-east-1", accountId: "000000000000" };
 
@@ -35,6 +36,7 @@ export class KnownTables {
   constructor(recording: Recording, at: number) {
     for (const table of between(recording.maps, 0, at).flatMap(({ tables }) => tables)) {
       this.#byName.set(table.name, { ...table, status: "ACTIVE" });
+      if (table.global?.consistency === "EVENTUAL") this.leftOut.set(table.name, eventualReason);
     }
     for (const call of between(recording.ownCalls, 0, at)) {
       const { operation, input } = call.request;

@@ -4,6 +4,7 @@ import { between, countUntil, endOf, latest, type Call, type Recording, type Mes
 import { cellsAt } from "./log-cells.ts";
 import { partitionLoads } from "./partition-loads.ts";
 import { loadWindowMs, type Bar, type Picture, type Replica } from "./picture.ts";
+import { regionValuesAt } from "./regions.ts";
 import { valuesAt } from "./values.ts";
 import { responseLabel, requestLabel } from "./words.ts";
 
@@ -38,6 +39,7 @@ export function pictureAt(recording: Recording, at: number, trailMs = 0): Pictur
     }).toSorted((one, other) => one.group - other.group),
     loads: partitionLoads(recording, at, loadWindowMs),
     partitions: latest(recording.maps, at)?.partitions ?? [],
+    regionValues: regionValuesAt(recording, at),
     faults: latest(recording.faults, at)?.faults ?? [],
     messages: messagesAt(recording, at, trailMs),
     ownCalls: lastOf(recording.ownCalls, ownCallsMax).map((call) =>

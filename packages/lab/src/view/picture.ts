@@ -4,6 +4,7 @@ import type { LabProcess } from "../run/processes.ts";
 import type { CallResult } from "../run/send-call.ts";
 import type { Cell } from "./log-cells.ts";
 import type { PartitionLoad } from "./partition-loads.ts";
+import type { RegionValue } from "./regions.ts";
 import type { Values } from "./values.ts";
 
 export interface Picture {
@@ -15,6 +16,8 @@ export interface Picture {
   readonly partitions: readonly PartitionState[];
   /** The load of each partition in the last `loadWindowMs`, by group. */
   readonly loads: Readonly<Record<number, PartitionLoad>>;
+  /** The items of the global tables in each region. */
+  readonly regionValues: readonly RegionValue[];
   readonly faults: readonly FaultState[];
   readonly messages: readonly Message[];
   /** The latest calls of the user or a lesson, as opposed to those of the load generator. */

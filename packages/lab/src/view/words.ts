@@ -1,7 +1,8 @@
 // Short names for what the lab shows, the same on the page, in explanations and on the command line.
 import type { Message } from "../recording/recording.ts";
 import type { Request } from "../run/experiment.ts";
-import { addExpression, expectExpression, idIn, textAt, valueAt } from "../run/requests.ts";
+import { strongTableName } from "../run/regions.ts";
+import { absentExpression, addExpression, expectExpression, idIn, textAt, valueAt } from "../run/requests.ts";
 import type { CallResult } from "../run/send-call.ts";
 
 /**
@@ -27,7 +28,8 @@ export function requestLabel({ operation, input }: Request): string {
   const parts = input["TransactItems"];
   const puts = Array.isArray(parts) ? parts.map((part) => itemLabel(valueAt(part, "Put"))).filter(Boolean) : [];
   const readMode = operation === "GetItem" && (input["ConsistentRead"] === true ? "(strong)" : "(eventual)");
-  return [operation, itemLabel(input), puts.join(", "), readMode].filter(Boolean).join(" ");
+  const table = input["TableName"] === strongTableName && `in ${strongTableName}`;
+  return [operation, itemLabel(input), puts.join(", "), table, readMode].filter(Boolean).join(" ");
 }
 
 /** Returns the item that a request names, with the value that it writes or adds and the value that it expects. */
@@ -35,7 +37,8 @@ function itemLabel(input: unknown): string {
   const operand = (name: string) => textAt(input, "ExpressionAttributeValues", name, "N");
   const value = textAt(input, "Item", "v", "N");
   const added = textAt(input, "UpdateExpression") === addExpression && operand(":n");
-  const expected = textAt(input, "ConditionExpression") === expectExpression && operand(":expected");
+  const condition = textAt(input, "ConditionExpression");
+  const expected = condition === absentExpression ? "absent" : condition === expectExpression && operand(":expected");
   return [idIn(input), value && `= ${value}`, added && `+ ${added}`, expected && `if ${expected}`]
     .filter(Boolean).join(" ");
 }

@@ -4,7 +4,6 @@
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { isNetworkFault, isReplicationFault, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
-import { assert } from "@azimuth/foundation/assert.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { isRegionName, qualifiedName, splitQualifiedName } from "@azimuth/regions/region-names.ts";
 import { DrillFaults, type InjectedFault } from "../faults/drill-faults.ts";
@@ -60,8 +59,9 @@ export class RegionFaults {
     const site = this.#sites.find((one) => one.name === (region ?? this.#names[0]));
     if (site === undefined) return [];
     const from = "from" in fault ? fault.from : undefined;
+    // The other side of a region is a region, and that of a zone or a process is in the same region.
+    if (from !== undefined && isRegionName(from) !== (name === undefined)) return [];
     if (name === undefined && isNetworkFault(fault.kind)) {
-      assert(from === undefined || isRegionName(from), "the other side of a region is a region");
       const peers = this.#names.filter((other) => other !== site.name && other === (from ?? other));
       return [this.#deliver(site, fault, peers)];
     }

@@ -1,6 +1,11 @@
 // Adds and removes the replicas of a global table, as an operator would: it repeats its request until DescribeTable
 // shows the result. No function here gives up, so a change that never completes fails the run's liveness check.
+import type { Client } from "../client.ts";
 import type { GlobalContext } from "./global-context.ts";
+
+export interface AdminContext extends Pick<GlobalContext, "time" | "regions" | "witness"> {
+  adminIn(region: string): Client;
+}
 
 interface Description {
   readonly TableStatus: string;
@@ -19,19 +24,19 @@ const pollMs = 200;
 const repeatAfterMs = 5000;
 
 /** Adds a replica. Returns false if a request had an unknown outcome, and so may still take effect later. */
-export function addReplica(context: GlobalContext, { table, source, region }: ReplicaChange): Promise<boolean> {
+export function addReplica(context: AdminContext, { table, source, region }: ReplicaChange): Promise<boolean> {
   const update = { ReplicaUpdates: [{ Create: { RegionName: region } }] };
   return updateUntil(context, { table, source, region }, update, "ACTIVE");
 }
 
 /** Deletes a replica. The result is that of `addReplica`. */
-export function removeReplica(context: GlobalContext, { table, source, region }: ReplicaChange): Promise<boolean> {
+export function removeReplica(context: AdminContext, { table, source, region }: ReplicaChange): Promise<boolean> {
   const update = { ReplicaUpdates: [{ Delete: { RegionName: region } }] };
   return updateUntil(context, { table, source, region }, update, "absent");
 }
 
 /** Turns an empty table of the first region into a strongly consistent global table. */
-export async function makeStrong(context: GlobalContext, table: string): Promise<void> {
+export async function makeStrong(context: AdminContext, table: string): Promise<void> {
   const { regions: [source = "", ...others], witness } = context;
   const update = {
     MultiRegionConsistency: "STRONG", ReplicaUpdates: others.map((RegionName) => ({ Create: { RegionName } })),
@@ -41,7 +46,7 @@ export async function makeStrong(context: GlobalContext, table: string): Promise
 }
 
 async function updateUntil(
-  context: GlobalContext, { table, source, region }: ReplicaChange, update: object, goal: "ACTIVE" | "absent",
+  context: AdminContext, { table, source, region }: ReplicaChange, update: object, goal: "ACTIVE" | "absent",
 ): Promise<boolean> {
   const { time } = context;
   let isCertain = true;
@@ -62,7 +67,7 @@ async function updateUntil(
 
 /** Returns undefined if the region did not respond. */
 async function describe(
-  context: GlobalContext, region: string, table: string,
+  context: AdminContext, region: string, table: string,
 ): Promise<Description | "absent" | undefined> {
   const result = await context.adminIn(region).call("DescribeTable", { TableName: table });
   if (result.kind === "ok") return result.body["Table"] as Description;

@@ -9,8 +9,8 @@ export const mutationsOfScrubs: readonly Mutation[] = [
   {
     name: "leave the values out of a digest",
     file: `${scrub}/state-digest.ts`,
-    from: ".update(key).update(value).digest();",
-    to: ".update(key).update(value.subarray(0, 0)).digest();",
+    from: "  input.set(value, 4 + key.length);",
+    to: "  input.fill(0, 4 + key.length);",
     ...judged,
   },
   {

@@ -1,7 +1,9 @@
 // Computes the digests of captured states, at a bounded rate for the whole node. A digest is the sum of the SHA-256 of
 // each key with its value, in plain text. A sum does not depend on the order of the pairs, which differs between
 // encrypted nodes for idempotency records. Reading for a digest also verifies RocksDB's own checksums.
-import { createHash } from "node:crypto";
+//
+// Nodes of different versions compare digests, so this definition must not change without a new message topic.
+import { hash } from "node:crypto";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { CapturedState } from "@azimuth/replication/state-capture.ts";
 import type { EngineIterator, KeyValue } from "@azimuth/storage/engine.ts";
@@ -19,7 +21,7 @@ const pairOverheadBytes = 256;
 const pauseMsMin = 5;
 /** The sum has 128 bits, in words that are added separately. */
 const sumWords = 4;
-const keyLength = Buffer.alloc(4);
+const scratch = Buffer.alloc(8 << 10);
 
 export class DigestReader {
   readonly #clock: Clock;
@@ -84,8 +86,13 @@ export class DigestReader {
   }
 }
 
+/** One call that returns a string costs a third of a Hash object or a Buffer. */
 function addPair(sum: Uint32Array, key: Uint8Array, value: Uint8Array): void {
-  keyLength.writeUInt32BE(key.length);
-  const hash = createHash("sha256").update(keyLength).update(key).update(value).digest();
-  for (let word = 0; word < sumWords; word++) sum[word] = sum[word]! + hash.readUInt32BE(4 * word);
+  const length = 4 + key.length + value.length;
+  const input = length <= scratch.length ? scratch.subarray(0, length) : Buffer.allocUnsafe(length);
+  input.writeUInt32BE(key.length);
+  input.set(key, 4);
+  input.set(value, 4 + key.length);
+  scratch.write(hash("sha256", input, "binary"), "binary");
+  for (let word = 0; word < sumWords; word++) sum[word] = sum[word]! + scratch.readUInt32BE(4 * word);
 }

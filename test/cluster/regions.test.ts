@@ -141,6 +141,16 @@ test("faults on connections act on the client's connection to the gateway", asyn
   await cluster.heal();
 });
 
+test("heal starts the process of a further region again, and its data is there", async () => {
+  await fetch(`${cluster.console}/api/kill`, {
+    method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ target: `agent-${ohio}` }),
+  });
+  await assert.rejects(tablesIn(ohio), { name: "ServiceUnavailableException" });
+  await cluster.heal();
+  await tryFor(20_000, async () => assert.deepEqual(await tablesIn(ohio), [`of-${ohio}`]));
+  await tryFor(20_000, async () => assert.equal(await states(), "up, up, up; up, up, up"));
+});
+
 test("one route has the metrics of all regions, each metric once", async () => {
   const text = await (await fetch(`${cluster.console}/metrics/all`)).text();
   assert.equal(text.match(/^azimuth_scrape_up\{region="[\w-]+",process="[^"]+"\} 1$/gm)?.length, 12);

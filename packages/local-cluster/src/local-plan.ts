@@ -167,7 +167,7 @@ export function planLocalCluster(input: PlanInput): LocalCluster {
     heldPorts: allPorts(ports),
     processes: [
       ...services.map((spec) => processOf(input, spec, isSingleProcess(options))),
-      ...regionAgents.map(({ region }) => regionProcess(input, region)),
+      ...regionAgents.map((agent) => regionProcess(input, agent)),
     ],
     ...(regionAgents.length > 0 && { regionAgents }),
   };
@@ -290,11 +290,12 @@ function processOf(input: PlanInput, spec: ServiceSpec, isEmbedded: boolean): Pr
 }
 
 /** Returns the process of a further region. It is in no region itself, so that it can restart a killed one. */
-function regionProcess({ node, sources, directory, restart = "on-crash" }: PlanInput, region: string): ProcessSpec {
+function regionProcess(input: PlanInput, { region, listen }: RegionAgent): ProcessSpec {
+  const { node, sources, directory, restart = "on-crash" } = input;
   const name = regionAgentName(region);
   const words = ["--manifest", join(directory, "cluster.json"), "--region", region];
   return {
-    name, zone: null, kind: "host-agent", command: node, restart, environment: processEnvironment,
+    name, zone: null, kind: "host-agent", admin: listen, command: node, restart, environment: processEnvironment,
     arguments: [...programArguments("single-process", sources), ...words],
     logFile: join(directory, "logs", `${name}.log`),
     pidFile: join(directory, "pids", `${name}.pid`),

@@ -71,8 +71,11 @@ export async function endFaults(
 ): Promise<HttpReply> {
   if (id !== undefined && typeof id !== "string") return failure(400, '"id" is the id of a fault that is listed.');
   const body = id === undefined ? {} : { id };
-  const { replies, problems } = await askAgents(deps.fetchJson, sources, { method: "POST", path: "/heal", body });
+  const { replies, ...first } = await askAgents(deps.fetchJson, sources, { method: "POST", path: "/heal", body });
   const processes = replies.flatMap((reply) => listAt(reply, "processes") as readonly ActedReport[]);
+  // The agent of a further region could not respond if it has only just been started.
+  const { problems } = processes.some(({ kind }) => kind === "host-agent")
+    ? await askAgents(deps.fetchJson, sources, { method: "GET", path: "/faults" }) : first;
   const reply: HealedReply = { faults: mergeFaults(replies.map(faultsIn)), processes, problems };
   if (id !== undefined && reply.faults.length === 0 && problems.length === 0) {
     return failure(404, `There is no fault "${id}" now.`);

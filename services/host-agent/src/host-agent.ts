@@ -85,7 +85,9 @@ class Agent implements HostAgent {
     this.#adminOf = adminOf(config.specs);
     const faultsOf = (name: string) => this.#manager.faultsOf(name);
     const { notify } = createFaultNotifier({
-      clock, fetchJson, faultsOf, adminAddressOf: (name) => this.#adminAddressOf(name),
+      clock, fetchJson, faultsOf,
+      // The agent of a further region takes faults for its processes, and injects none into itself.
+      adminAddressOf: (name) => (this.#isAgent(name) ? undefined : this.#adminAddressOf(name)),
     });
     this.#manager = new FaultManager({
       clock, log, notify,
@@ -163,6 +165,10 @@ class Agent implements HostAgent {
       await this.#waitForStartup(name);
     }));
     return { status: 200, body: this.#reply() };
+  }
+
+  #isAgent(name: string): boolean {
+    return this.#config.specs.some((spec) => spec.name === name && spec.kind === "host-agent");
   }
 
   #adminAddressOf(name: string): string | undefined {

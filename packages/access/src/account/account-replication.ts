@@ -3,7 +3,8 @@
 // which keep their copy while the first region is unreachable. KMS keys and trails stay in their region.
 //
 // A further region sends the digest of its copy. The first region responds as soon as its own differs, or with nothing
-// after a few seconds.
+// after a second. A request that takes longer does not hold up the next, so a healed link is used at once, and a slow
+// one still delivers.
 import { hash } from "node:crypto";
 import { pause, promised } from "@azimuth/cluster/client/outcomes.ts";
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
@@ -33,9 +34,13 @@ interface AccountUpdate extends SharedAccount {
   readonly revision: number;
 }
 
+/** The version of the newest update that has arrived. */
+type Newest = { -readonly [Name in "clusterId" | "revision"]: AccountUpdate[Name] };
+
 const service = "account";
 const sharedIds = /^(user|group|role|policy|seal)\//;
-const holdMs = 3_000;
+const holdMs = 1_000;
+const nextRequestMs = 1_500;
 const requestMs = 15_000;
 const retryMs = 100;
 const commandMs = 5_000;
@@ -43,15 +48,14 @@ const commandMs = 5_000;
 export function createAccountReplication(deps: AccountReplicationDeps, links: RegionLinks): Lifecycle {
   if (links.local === links.regions[0]) return { start: () => links.serve(service, (_, body) => serve(deps, body)) };
   let isStopped = false;
+  const newest: Newest = { clusterId: "", revision: 0 };
+  const attempt = (): Promise<void> => pull(deps, links, newest).catch((error: unknown) => {
+    if (!(error instanceof RegionLinkError)) deps.log.unexpected("account replication", error);
+    return pause(deps.clock, retryMs);
+  });
   const follow = async (): Promise<void> => {
-    let last: AccountUpdate | undefined;
     for (;;) {
-      try {
-        last = await pull(deps, links, last);
-      } catch (error) {
-        if (!(error instanceof RegionLinkError)) deps.log.unexpected("account replication", error);
-        await pause(deps.clock, retryMs);
-      }
+      await Promise.race([attempt(), pause(deps.clock, nextRequestMs)]);
       if (isStopped) return;
     }
   };
@@ -93,19 +97,17 @@ async function serve(deps: AccountReplicationDeps, body: Uint8Array): Promise<Ui
   return encodeBody(differs() ? { ...sharedAccountOf(deps), clusterId, revision } satisfies AccountUpdate : null);
 }
 
-/** Waits for one update and stores it. Returns the newest update so far. */
-async function pull(
-  deps: AccountReplicationDeps, links: RegionLinks, last: AccountUpdate | undefined,
-): Promise<AccountUpdate | undefined> {
+/** Waits for one update and stores it. */
+async function pull(deps: AccountReplicationDeps, links: RegionLinks, newest: Newest): Promise<void> {
   const { clock, follower, controlClient, accountStore } = deps;
   const digest = encodeBody(digestOf(sharedAccountOf(deps)));
   const response = await links.request(links.regions[0] as string, service, digest, requestMs);
   const update = decodeBody<AccountUpdate | null>(response);
-  if (update === null) return last;
-  if (follower.revision === 0 || (update.clusterId === last?.clusterId && update.revision < last.revision)) {
-    await pause(clock, retryMs);
-    return last;
-  }
+  if (update === null) return;
+  const { clusterId, revision } = update;
+  const isOld = clusterId === newest.clusterId && revision < newest.revision;
+  if (isOld || follower.revision === 0) return pause(clock, retryMs);
+  Object.assign(newest, { clusterId, revision });
   const wanted = new Set(update.entries.map(({ id }) => id));
   const changes = [
     ...update.entries.filter(({ id, text }) => follower.account.get(id)?.text !== text),
@@ -118,7 +120,6 @@ async function pull(
   const stored = result.status === "ok" ? result.outcome.accountVersion : undefined;
   if (stored === undefined) await pause(clock, commandMs);
   else await accountStore.follow(() => accountStore.copy.version >= stored, clock.now() + commandMs);
-  return update;
 }
 
 function sharedAccountOf({ follower }: AccountReplicationDeps): SharedAccount {

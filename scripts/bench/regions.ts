@@ -27,13 +27,15 @@ export async function measureRegions({ directory: parent, load, say }: RegionsBe
     const directory = join(parent, `regions-${count}`);
     mkdirSync(directory);
     const system = await startSystem("azimuth", directory, count === 1 ? {} : { regions: regions.join(",") });
-    const pids = recordedPids(directory).map(({ pid }) => pid);
+    const processes = recordedPids(directory);
+    const pids = processes.map(({ pid }) => pid);
     const report = (phase: string, comparedWith: string, more = ""): void => {
       const megabytes = Math.round(pids.reduce((sum, pid) => sum + memoryMegabytes(pid), 0));
       if (count === 1) oneRegion.set(phase, megabytes);
       const factor = megabytes / (oneRegion.get(comparedWith) ?? NaN);
       const ratio = count === 1 ? "" : ` (${factor.toFixed(2)} × one region)`;
       say(`${count === 1 ? "1 region" : `${count} regions`}, ${phase}: ${megabytes} MB${ratio}${more}`);
+      say(`  MB: ${processes.map(({ name, pid }) => `${name} ${Math.round(memoryMegabytes(pid))}`).join(", ")}`);
     };
     const reportPuts = async (phase: string): Promise<void> => {
       await load(system);

@@ -54,6 +54,21 @@ test("a snapshot and a reset cover the tables of every region", async () => {
   assert.deepEqual(await contents(), ["", "", ""]);
 });
 
+test("a strongly consistent table with a witness is restored and dropped", async () => {
+  await createTable(ohio, "Strong");
+  await addReplicas(ohio, "Strong", ["us-west-2"], {
+    MultiRegionConsistency: "STRONG", GlobalTableWitnessUpdates: [{ Create: { RegionName: "us-east-1" } }],
+  });
+  await put(west, "Strong", "a");
+  const snapshot = await cluster.snapshot();
+  await cluster.reset("drop");
+  assert.deepEqual(await contents(), ["", "", ""]);
+  await cluster.restore(snapshot);
+  assert.deepEqual(await contents(), ["", "Strong(a)", "Strong(a)"]);
+  assert.equal((await west.describeTable({ TableName: "Strong" })).Table?.GlobalTableWitnesses?.[0]?.RegionName, "us-east-1");
+  await cluster.reset("drop");
+});
+
 test("a restore undoes writes to a global table in any region, and brings back its replicas", async () => {
   await createGlobalTable();
   await put(west, "Global", "a");

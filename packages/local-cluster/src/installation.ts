@@ -39,7 +39,7 @@ const sourceByProgram: Readonly<Record<string, string>> = {
 
 /** Returns the arguments of `node` that start a service or one of those programs from the installation in `folder`. */
 export function programArguments(program: string, folder: string = root): readonly string[] {
-  const flags = ["storage-node", "request-router", "single-process"].includes(program) ? heapFlags : [];
+  const flags = ["storage-node", "request-router", "gateway", "single-process"].includes(program) ? heapFlags : [];
   if (isCheckout) {
     const file = sourceByProgram[program] ?? `services/${program}/src/main.ts`;
     const finder = join(root, "scripts", "find-sources.cjs");

@@ -22,7 +22,7 @@ import { loadRocksDb } from "./rocksdb-binding.ts";
 import { createRocksDbReader, type NativeCalls } from "./rocksdb-reader.ts";
 
 /** Larger than the data written between two flushes that the log requests, so that each flush makes one file. */
-const writeBufferBytes = 32 * 1024 * 1024;
+const defaultWriteBufferBytes = 32 * 1024 * 1024;
 const writeBuffersMax = 2;
 const tableBlockBytes = 8192;
 const bloomBitsPerKey = 10;
@@ -37,6 +37,8 @@ export interface RocksDbEngineOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly onFatal: (error: Error) => void;
+  /** The size of a memtable. A smaller one than the default saves memory, and costs more compactions. */
+  readonly writeBufferBytes?: number | undefined;
 }
 
 export interface RocksDbEngine extends Engine {
@@ -52,14 +54,14 @@ export function openRocksDbEngine(options: RocksDbEngineOptions, done: (engine: 
     options.log.debug("opened RocksDB", { path: options.path });
     done(createEngine(database, options));
   };
-  openDatabase(options.path).then(opened, (error: unknown) => options.onFatal(asError(error)));
+  openDatabase(options).then(opened, (error: unknown) => options.onFatal(asError(error)));
 }
 
-async function openDatabase(path: string): Promise<RocksDB> {
+async function openDatabase({ path, writeBufferBytes }: RocksDbEngineOptions): Promise<RocksDB> {
   const { default: RocksDB, BloomFilterPolicy } = await loadRocksDb();
   removeOwnLog(path);
   const database = new RocksDB(path, {
-    writeBufferSize: writeBufferBytes,
+    writeBufferSize: writeBufferBytes ?? defaultWriteBufferBytes,
     maxWriteBufferNumber: writeBuffersMax,
     maxBackgroundJobs: backgroundJobsMax,
     tableBlockSize: tableBlockBytes,

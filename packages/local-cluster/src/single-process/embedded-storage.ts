@@ -5,6 +5,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
 import type { Processes } from "@azimuth/host-agent/processes.ts";
 import { damageDirectory } from "@azimuth/host-agent/real-node-disk.ts";
+import { splitQualifiedName } from "@azimuth/regions/region-names.ts";
 import { openRealStorage, type NodeStorage, type StorageOptions } from "@azimuth/storage-node/process/real-storage.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import { withFileFaults } from "@azimuth/storage/faulty-disk.ts";
@@ -24,14 +25,21 @@ export interface EmbeddedStorage {
   readonly damageDisk: Processes["damageDisk"];
 }
 
+/** The size of the memtable and of the read cache of a further region's node, so that three regions fit on a laptop. */
+const furtherRegionBufferBytes = 4 << 20;
+
 /** `clock` must not belong to a node's scope, because a database is closed after its node has ended. */
 export function createDirectoryStorage(clock: Clock): EmbeddedStorage {
   return {
-    open: ({ scope }, options, done) => openRealStorage({
-      ...options,
-      openEngine: (engineOptions, opened) => openRocksDbWithin(scope, { ...engineOptions, clock }, opened),
-      openFiles: (fileOptions) => filesWithin(scope, createRealFiles(fileOptions)),
-    }, (storage) => scope.run(() => done(storage))),
+    open({ name, scope }, options, done) {
+      const bytes = splitQualifiedName(name).region === undefined ? undefined : furtherRegionBufferBytes;
+      openRealStorage({
+        ...options, cachedBytesMax: bytes,
+        openEngine: (engineOptions, opened) =>
+          openRocksDbWithin(scope, { ...engineOptions, clock, writeBufferBytes: bytes }, opened),
+        openFiles: (fileOptions) => filesWithin(scope, createRealFiles(fileOptions)),
+      }, (storage) => scope.run(() => done(storage)));
+    },
     keepOnly: () => undefined,
     damageDisk: damageDirectory,
   };

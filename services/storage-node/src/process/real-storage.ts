@@ -22,6 +22,8 @@ export interface StorageOptions extends NodeDataOptions {
   readonly faults: ActiveFaults;
   /** Replaces `createRealFiles`. */
   readonly openFiles?: typeof createRealFiles;
+  /** The size limit of the read cache, if not the default. */
+  readonly cachedBytesMax?: number | undefined;
 }
 
 export interface NodeStorage {
@@ -44,7 +46,7 @@ export function openRealStorage(options: StorageOptions, done: (storage: NodeSto
     onFatal(error);
   };
   openNodeData({ ...options, onFatal: onDatabaseFatal }, ({ database, databasePath, protect }) => {
-    const engine = new CachingEngine(new BufferingEngine(database, clock));
+    const engine = new CachingEngine(new BufferingEngine(database, clock), options.cachedBytesMax);
     // Open the log only now: RocksDB's lock keeps a second process off the directory, and recovery truncates the log.
     const files = protect(withFileFaults(openFiles({ directory, onFatal }), { clock, faults }));
     for (const folder of [directory, databasePath]) {

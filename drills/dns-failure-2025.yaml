@@ -5,18 +5,19 @@
 # Source: https://aws.amazon.com/message/101925/
 #
 # Simplified: one minute of the incident is one second. A new connection is closed, where real clients got a DNS error.
-# That open connections kept working is an assumption. The silent period is an addition, not a part of AWS's account:
-# it ends the open connections, and tests the client's timeouts. On a cluster with --regions, only the first region
-# is affected, and its replication pauses. docs/guides/incidents.md has the details.
+# The silence at the start is an addition, not a part of AWS's account: it tests the client's timeouts, and ends its
+# open connections. On a cluster with --regions, only the first region is affected, and its replication pauses.
+# docs/guides/incidents.md has the details.
 name: dns-failure-2025
 description: As in October 2025, clients cannot connect. They must time out, survive, and recover despite their backlog.
 load: { shop: 20, timeout: 2s }
 steady: 5s
 steps:
   # 23:48 the name stops resolving, 02:25 DNS is restored, 02:40 the last cached responses have expired.
-  - { at: 0s, fault: endpoint, target: region 1, effect: no-new-connections, for: 172s, rampDown: 15s }
-  - { at: 20s, fault: endpoint, target: region 1, effect: silent, for: 70s }
-  - { at: 0s, fault: pause-replication, target: region 1, for: 157s, if: regions }
+  - { at: 0s, fault: endpoint, target: region 1, effect: silent, for: 70s }
+  # An application may have moved to another region before the silence ends, or have no global table.
+  - { at: 0s, fault: endpoint, target: region 1, effect: no-new-connections, for: 172s, rampDown: 15s, optional: true }
+  - { at: 0s, fault: pause-replication, target: region 1, for: 157s, if: regions, optional: true }
 recovery: 10s
 assertions:
   - timeout: 5s

@@ -28,6 +28,9 @@ export interface DrillPlace {
 /** A network fault and a response fault. Neither waits for processes to start, which is slow on a busy machine. */
 const usualDrills = ["zone-cut-off", "lost-responses"];
 
+/** These take minutes, and run at a tenth of their length. */
+const longDrills = ["metadata-storm-2015", "dns-failure-2025"];
+
 /** Returns two of the built-in drills, or with AZIMUTH_DRILLS=all each that needs only one region. */
 export function drillsToTry(choice: string | undefined): readonly string[] {
   if (choice === undefined) return usualDrills;
@@ -36,7 +39,8 @@ export function drillsToTry(choice: string | undefined): readonly string[] {
 }
 
 export function runDrill(drill: string, place: DrillPlace): Promise<DrillRun> {
-  return runCommand(["drill", "run"], drill, place);
+  const speed = longDrills.includes(drill) ? ["--time-scale", "0.1"] : [];
+  return runCommand(["drill", "run"], drill, { ...place, where: [...speed, ...place.where] });
 }
 
 /** Runs `azimuth run --drill`, which starts a cluster of its own. */

@@ -52,12 +52,14 @@ export interface DrillStep {
   /** The start, counted from the end of the steady state. If undefined, the step follows the previous one. */
   readonly atMs: number | undefined;
   readonly fault: FaultSpec;
-  /** Set if the step is skipped on a cluster of one region. On any other it need not affect a request. */
+  /** Set if the step is skipped on a cluster of one region. */
   readonly needsRegions?: true;
   /** In a template, restricts the fault to the global tables that have these tags. */
   readonly tableTags?: Readonly<Record<string, string>>;
   /** In a template, the region that replaces the fault's target if the cluster has it. */
   readonly preferredRegion?: string;
+  /** Whether the drill can have a verdict although the step affected no request. */
+  readonly isOptional?: boolean;
 }
 
 /** A condition that must hold for the drill to pass. */

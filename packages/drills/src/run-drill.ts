@@ -259,7 +259,7 @@ class DrillRun {
     if (note !== undefined) this.#addNote(note);
     if (error !== undefined) this.#abort(error);
     await Promise.all(faults.map((fault) =>
-      this.#inject(withSeed(fault, this.seed, position), step.needsRegions === true)));
+      this.#inject(withSeed(fault, this.seed, position), step.isOptional === true)));
     this.stepTimes.set(position, { began, ended: this.#deps.clock.wallNow() });
   }
 

@@ -22,6 +22,8 @@ const recoveryMsDefault = 10_000;
 const durationExample = "a duration like 500ms, 10s or 2min";
 /** The longest drill. A longer one records more requests than can be checked. */
 export const drillMsMax = 3_600_000;
+/** The fields of a step that are not parameters of its fault. */
+const stepFields = ["at", "for", "fault", "rampUp", "rampDown", "if", "optional"];
 const perSecondMax = 2_000;
 
 export function readDrillFile(text: string): DrillFile {
@@ -75,7 +77,7 @@ function readApplication(fields: Fields): Pick<Drill, "setup" | "run" | "mayExit
     setup: fields.read("setup", "a shell command", readText),
     run: fields.read("run", "a shell command, or a list of words", (value) =>
       readText(value) ?? readWords(value)),
-    mayExit: fields.read("mayExit", "true or false", (value) => (typeof value === "boolean" ? value : undefined)),
+    mayExit: fields.read("mayExit", "true or false", readBoolean),
   });
 }
 
@@ -115,7 +117,7 @@ function readStep(fields: Fields): DrillStep {
   const atMs = fields.read("at", durationExample, parseDuration);
   const forMs = fields.read("for", durationExample, parseDuration);
   const kind = fields.require("fault", "the kind of a fault, such as kill", readText);
-  const others = fields.names().filter((name) => !["at", "for", "fault", "rampUp", "rampDown", "if"].includes(name));
+  const others = fields.names().filter((name) => !stepFields.includes(name));
   const details = Object.fromEntries(others.map((name) => [name, fields.value(name)]));
   const ramps = withoutUndefined({
     rampUpMs: fields.read("rampUp", durationExample, parseDuration),
@@ -127,7 +129,8 @@ function readStep(fields: Fields): DrillStep {
     throw fields.error("fault", `say how long the fault "${kind}" lasts, such as "for: 10s"`);
   }
   const needsRegions = fields.read("if", '"regions"', (value) => value === "regions" || undefined);
-  return { atMs, fault: parsed.spec, ...withoutUndefined({ needsRegions }) };
+  const isOptional = fields.read("optional", "true or false", readBoolean);
+  return { atMs, fault: parsed.spec, ...withoutUndefined({ needsRegions, isOptional }) };
 }
 
 const assertionReaders: Readonly<Record<string, (fields: Fields) => Assertion>> = {
@@ -175,6 +178,10 @@ function readAssertion(fields: Fields): Assertion {
   const assertion = read(fields);
   fields.end();
   return assertion;
+}
+
+function readBoolean(value: unknown): boolean | undefined {
+  return typeof value === "boolean" ? value : undefined;
 }
 
 function readPercent(value: unknown): number | undefined {

@@ -28,7 +28,7 @@ export function resilienceText(resilience: Resilience): readonly string[] {
   const stillWaiting = unexplainedWaits(resilience);
   const clauses = [
     ...(refusedConnections === 0 ? [] : [`${requestsText(refusedConnections)} could not open a connection`]),
-    ...(retries === null || retries.factor === 1 ? [] : [amplificationText(retries)]),
+    ...(retries === null || rounded(retries.factor) === 1 ? [] : [amplificationText(retries)]),
     ...(timedOut === null ? [] : [timedOutText(timedOut)]),
     ...(stillWaiting === null ? [] : [stillWaitingText(stillWaiting)]),
     ...(backlog === null || backlog.ms === 0 ? [] : [backlogText(backlog)]),

@@ -83,6 +83,15 @@ describe("a strongly consistent global table", () => {
     assert.equal((await regions.attempt(west, "PutItem", acquire)).status, 200);
   });
 
+  test("holds a strong read back until its region has applied a backlog", async () => {
+    const regions = await start("backlog");
+    const resume = regions.inject({ kind: "pause-replication", target: ohio });
+    await regions.run(count(regions, east, 40));
+    regions.inject({ kind: "slow-disk", target: ohio, ms: 30 });
+    resume();
+    assert.equal(await read(regions, ohio, "counter", "n"), "40");
+  });
+
   test("gives concurrent writers in different regions a conflict, which was never applied", async () => {
     const regions = await start("conflicts");
     const responses = (await regions.run(Promise.all(all.map((region) => count(regions, region, 15))))).flat();
@@ -305,9 +314,16 @@ describe("a strongly consistent global table", () => {
     assert.ok(requests > 0);
   });
 
+  test("is slow but available in a region whose round trip takes more than a second", async () => {
+    const regions = await start("far");
+    regions.inject({ kind: "delay", target: west, ms: 600 });
+    await regions.call(east, "PutItem", put("a", "one"));
+    assert.deepEqual((await regions.run(count(regions, west, 3))).map(({ status }) => status), [200, 200, 200]);
+  });
+
   test("serves a region again whose own requests timed out until the journal went to sleep", async () => {
     const regions = await start("asleep while isolated");
-    const heal = regions.inject({ kind: "delay", target: east, ms: 700 });
+    const heal = regions.inject({ kind: "delay", target: east, ms: 1400 });
     for (const text of ["one", "two", "three"]) {
       await regions.call(west, "PutItem", put("a", text));
       await regions.wait(1000);

@@ -8,14 +8,14 @@ import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { GlobalTablesDeps } from "../global-tables-deps.ts";
 import type { JournalMembers } from "./journal-members.ts";
 import { journalService, type JournalRequest, type LocalCall, type RemoteCall } from "./journal-messages.ts";
-import { backgroundTimeoutMs, envelopeTimeoutMs } from "./limits.ts";
+import { backgroundTimeoutMs, envelopeTimeoutMs, relayAfterMs } from "./limits.ts";
 
 type NetworkDeps = Pick<GlobalTablesDeps, "clock" | "faults" | "regionLinks">;
 
 export class JournalNetwork {
   readonly #deps: NetworkDeps;
   readonly #members: JournalMembers;
-  /** The regions to which the last direct request failed. */
+  /** The regions to which the last direct request failed or is overdue. */
   readonly #unreachable = new Set<string>();
   /** The router that runs a region's voter, as far as is known. Any other router would have to forward. */
   readonly #routerByRegion = new Map<string, string>();
@@ -50,20 +50,26 @@ export class JournalNetwork {
     const lagMs = replicationLagMs(faults, this.#pathTo(region));
     if (lagMs > 0) await pause(clock, lagMs);
     const isRelay = call.kind === "relay";
-    const timeoutMs = (isRelay ? call.call : call).kind === "scan" ? backgroundTimeoutMs : envelopeTimeoutMs;
+    const isScan = (isRelay ? call.call : call).kind === "scan";
     const router = this.#routerByRegion.get(region);
+    const suspect = (): void => {
+      // A relayed request may have failed on its second link.
+      if (isRelay) return;
+      this.#unreachable.add(region);
+      if (this.#routerByRegion.get(region) === router) this.#routerByRegion.delete(region);
+    };
+    const overdue = isScan ? undefined : clock.after(relayAfterMs, suspect);
     try {
       if (isReplicationPaused(faults, this.#pathTo(region))) throw new RegionLinkError("replication is paused");
+      const timeoutMs = isScan ? backgroundTimeoutMs : envelopeTimeoutMs;
       const response = await this.#request<Response>(region, call, timeoutMs, router);
       this.#unreachable.delete(region);
       return response;
     } catch (error) {
-      // A relayed request may have failed on its second link.
-      if (!isRelay) {
-        this.#unreachable.add(region);
-        if (this.#routerByRegion.get(region) === router) this.#routerByRegion.delete(region);
-      }
+      suspect();
       throw error;
+    } finally {
+      overdue?.cancel();
     }
   }
 

@@ -16,7 +16,9 @@ export const idleTicks = 15;
 export const writesBeforeHandover = 20;
 
 /** The timeout of a request that carries Raft messages to another region. */
-export const envelopeTimeoutMs = 1000;
+export const envelopeTimeoutMs = 2500;
+/** When such a request has had no response for this long, the following ones also travel through the third region. */
+export const relayAfterMs = 1000;
 /** A router takes over its region's voter if the router that runs it does not respond for this long. */
 export const pingTimeoutMs = 1000;
 /** A router forwards a write without a ping if the voter's router responded this recently. */

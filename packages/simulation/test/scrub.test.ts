@@ -224,3 +224,26 @@ test("a table whose partition has lost its majority can be deleted, and the clus
   assert.deepEqual(cluster.operator.map().tables.filter(({ name }) => name === "things"), []);
   assert.deepEqual(await waitForCopies(cluster.world, cluster.operator, false), []);
 });
+
+test("a corruption finds its item by partition key and sort key, and changes no key", async () => {
+  const cluster = await start();
+  const TableName = "numbers";
+  await call(cluster, "CreateTable", {
+    TableName, BillingMode: "PAY_PER_REQUEST",
+    AttributeDefinitions: [{ AttributeName: "id", AttributeType: "N" }, { AttributeName: "at", AttributeType: "S" }],
+    KeySchema: [{ AttributeName: "id", KeyType: "HASH" }, { AttributeName: "at", KeyType: "RANGE" }],
+  });
+  await pass(cluster, 2000);
+  for (const [id, at] of [["-5", "a"], ["5", "a"], ["5", "ab"]]) {
+    await call(cluster, "PutItem", { TableName, Item: { id: { N: id }, at: { S: at }, tags: { L: [{ BOOL: true }] } } });
+  }
+  await pass(cluster, 500);
+  for (const [choice, expected] of [
+    [{ key: "-5" }, /id = -5, at = "a" was \[true\] and is now \[false\]/], [{ key: "5", sortKey: "ab" }, /id = 5, at = "ab"/],
+    [{ key: "5", sortKey: "b" }, /no item with this key/], [{ key: "five" }, /no item with this key/],
+  ] as const) {
+    const fault = { kind: "corrupt", target: "node-1", table: TableName, ...choice } as const;
+    const changing = new Promise<object>((resolve) => damageValue(cluster.world, "node-1", fault, resolve));
+    assert.match(Object.values(await within(cluster.world, 5000, changing, "no result came")).join(), expected);
+  }
+});

@@ -67,11 +67,15 @@ function placesIn(table: TableDefinition, partitions: readonly Partition[], faul
   if (key === undefined || sort === undefined) return [];
   const { token, prefix } = partitionPrefix(key);
   const start = wholeKey(table.tableId, sort === null ? prefix : Buffer.concat([prefix, sortKeyBytes(sort)]));
-  // A delimited key ends with a zero byte, so the items of the partition key end where that byte is one.
-  const end = sort === null ? Buffer.concat([start.subarray(0, -1), Buffer.of((start.at(-1) ?? 0) + 1)])
-    : Buffer.concat([start, Buffer.of(0)]);
+  const end = sort === null ? afterPrefix(start) : Buffer.concat([start, Buffer.of(0)]);
   return own.filter(({ firstToken, lastToken }) => tokenInRange(token, firstToken, lastToken))
     .map(({ partition }) => ({ table, partition, start, end }));
+}
+
+/** Returns the first key that follows all keys with this prefix. */
+function afterPrefix(prefix: Uint8Array): Uint8Array {
+  const last = prefix.findLastIndex((byte) => byte !== 0xff);
+  return Buffer.concat([prefix.subarray(0, last), Buffer.of((prefix[last] ?? 0) + 1)]);
 }
 
 /** Returns undefined if the text is no value of this type. */

@@ -17,6 +17,7 @@ import { regionalSegments } from "../src/regions/regional-segments.ts";
 import { checkConvergence, checkRegionOrder, type ConvergenceDeps } from "../src/regions/replica-guarantees.ts";
 import { TrafficReader } from "../src/traffic-reader.ts";
 import type { Silence } from "../src/traffic/segments.ts";
+import { computeCallStats } from "../src/verdict/call-stats.ts";
 import { callsOf } from "../src/verdict/calls.ts";
 import { item, key, put, request, start } from "./fixtures.ts";
 import { analyse, east, tablesOf, west, write } from "./regional-fixtures.ts";
@@ -99,6 +100,15 @@ test("a region is down while all its routers are", () => {
     ({ fault: "", spec: { kind: "kill", target } as const, processes: [target], began, ended, until: ended });
   assert.deepEqual(findRegionOutages([kill("router-1", 0, 50), kill(west, 10, 20), kill("router-2", 30, 90)], layout),
     [{ region: east, began: 30, ended: 50 }, { region: west, began: 10, ended: 20 }]);
+});
+
+test("a region's downtime is an outage of its tables until any region serves them, although it recorded no call", () => {
+  const times = { began: start, faultsBegan: start + 1_000, faultsEnded: start + 9_000, ended: start + 10_000 };
+  const outageMs = (down: string, ...records: readonly RequestRecord[]) =>
+    computeCallStats(callsOf(records), times, [{ region: down, began: times.faultsBegan, ended: times.faultsEnded }]).outages[0]?.ms;
+  assert.equal(outageMs(east, read(east, 900, 1), read(east, 9_495, 1)), 8_500);
+  assert.equal(outageMs(east, read(east, 900, 1), read(west, 2_995, 1)), 2_000);
+  assert.equal(outageMs(west, read(east, 900, 1), read(east, 9_495, 1)), undefined);
 });
 
 function drillOf(text: string): Drill {

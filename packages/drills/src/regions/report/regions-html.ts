@@ -32,8 +32,8 @@ export function regionsHtml(summary: RegionsSummary): string {
 /** Returns the link to the discarded writes for the top of the report. */
 export function discardsLinks(summary: RegionsSummary | undefined): readonly ResultLine[] {
   const count = summary?.discardedWrites.length ?? 0;
-  const html = `<a href="#discarded">${countText(count, "acknowledged write")}</a>, by last-writer-wins`;
-  return count === 0 ? [] : [{ label: "discarded", tone: "open", html }];
+  const html = `<a href="#discarded">${countText(count, "acknowledged write")}</a> discarded by last-writer-wins`;
+  return count === 0 ? [] : [{ label: "conflict", tone: "open", html }];
 }
 
 function rowOf(each: DiscardedWrite): string {

@@ -73,8 +73,9 @@ describe("three regions on real processes", () => {
     });
     assert.deepEqual([await hitsIn(east, "Eventual"), await hitsIn(west, "Eventual")], [written + 1000, written + 1000]);
     const named = verdict.regions?.discardedWrites.map(({ discarded, replacedBy }) =>
-      [discarded, replacedBy].map(({ region, request }) => `${region}: ${request}`));
-    assert.deepEqual(named, [[`${east}: UpdateItem ADD hits 100`, `${west}: UpdateItem ADD hits 1000`]], verdict.text);
+      [discarded, replacedBy].map(({ region, request, item }) => [region, request, item]));
+    const adding = (region: string, n: number) => [region, `UpdateItem ADD hits ${n}`, `{hits: ${written + n}, id: "page"}`];
+    assert.deepEqual(named, [[adding(east, 100), adding(west, 1000)]], verdict.text);
     assert.deepEqual([verdict.outcome, verdict.findings.map(({ type }) => type)], ["failed", ["lost increment"]], verdict.text);
     assert.deepEqual(verdict.guarantees.map(({ result }) => result), ["held", "held"], verdict.text);
   });

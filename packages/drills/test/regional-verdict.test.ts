@@ -66,6 +66,11 @@ test("a write whose response was lost, and one that the winner repeats, do not c
   const winner = write(west, 100, "PutItem", put(1));
   assert.deepEqual(pairsOf(analyse([write(east, 0, "PutItem", put(2), { status: 0 }), winner])), []);
   assert.deepEqual(pairsOf(analyse([write(east, 0, "PutItem", put(1)), winner])), []);
+  const againstUnrecorded = (n: number) => {
+    const own = write(east, 0, "PutItem", put(n));
+    return pairsOf(analyse([own], [arrival(own, 200, "lost"), arrival(winner, 200)]));
+  };
+  assert.deepEqual([againstUnrecorded(1), againstUnrecorded(2)], [[], [["request-0", null]]]);
 });
 
 test("a write after the removal of a tombstone follows the deletion, and one that missed the deletion does not", () => {

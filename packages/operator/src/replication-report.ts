@@ -57,6 +57,8 @@ export interface Arrival {
   readonly isDeletion: boolean;
   /** The CRC-32 of the item's stored encoding; 0 for a deletion. */
   readonly checksum: number;
+  /** That encoding in base64. Present for an item of at most 1 KB, while the router records whole requests. */
+  readonly item?: string;
   /** The time at which the partition's response reached the router. */
   readonly at: number;
   /** "lost": a newer version was stored. "repeated": this version had arrived before. */

@@ -155,7 +155,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
   ];
   const { regionLinks } = deps;
   const metered = admission.before(reads.dispatcher);
-  const arrivals = new ArrivalLog(deps.clock, config);
+  const arrivals = new ArrivalLog(deps.clock, config, () => recorder.detail === "full");
   const globalTables = regionLinks && deps.createGlobalTables?.({
     ...shared, metrics, faults, regionLinks, findTableKey: access.findTableKey,
     heartbeats: readers.table, meteredDispatcher: metered,

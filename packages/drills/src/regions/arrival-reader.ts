@@ -7,7 +7,7 @@ import type { Silence } from "../traffic/segments.ts";
 import { oneRegion, type RegionAccess, type RegionLayout } from "./region-access.ts";
 import type { RegionArrival } from "./replication-log.ts";
 
-const arrivalsMax = 1_000_000;
+const arrivalsMax = 500_000;
 
 /** One start of a router. */
 interface RouterLog {

@@ -60,16 +60,17 @@ function mayBeAcknowledged({ write, version, arrivals, item }: Version, lacksReq
 
 /** Whether both writes put the same item or delete it, as after a retry in another region. Nothing is lost then. */
 function isRepetition(own: Version, other: Version): boolean {
-  if (other.after === undefined) return false;
-  if (own.write === undefined) {
-    // A killed region's last write may have been applied without a response. Only its arrival shows the item.
-    const [arrival] = own.arrivals.values();
-    return replacesItem(other) &&
-      (other.after === null ? arrival?.isDeletion === true : arrival?.checksum === crc32(other.after));
+  if (own.write === undefined || other.write === undefined) {
+    // An attempt that failed, or that a killed region did not record, may have been applied before or after its retry.
+    const [recorded, unrecorded] = own.write === undefined ? [other, own] : [own, other];
+    const [arrival] = unrecorded.arrivals.values();
+    return replacesItem(recorded) &&
+      (recorded.after ? arrival?.checksum === crc32(recorded.after) : arrival?.isDeletion === true);
   }
   const { invocation } = own.write.request;
-  const isSameCall = invocation !== null && invocation === other.write?.request.invocation;
-  const isSameItem = own.after !== undefined && itemText(own.after) === itemText(other.after);
+  const isSameCall = invocation !== null && invocation === other.write.request.invocation;
+  const isSameItem = own.after !== undefined && other.after !== undefined &&
+    itemText(own.after) === itemText(other.after);
   return isSameItem && (isSameCall || (replacesItem(own) && replacesItem(other)));
 }
 

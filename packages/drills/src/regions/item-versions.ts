@@ -121,6 +121,10 @@ function versionId(item: string, { time, region }: ItemVersion): string {
 /** Infers a missing parent, and computes the item's states. The earlier versions are complete. */
 function complete(own: Version, infer: () => Version["parent"]): void {
   const { write } = own;
+  const [arrival] = own.arrivals.values();
+  // The requests alone do not show the result of an update to an item from before the drill.
+  if (arrival?.isDeletion === true) own.after = null;
+  else if (arrival?.item !== undefined) own.after = Buffer.from(arrival.item, "base64");
   if (write === undefined) {
     own.parent = infer();
     return;

@@ -16,8 +16,10 @@ export interface EventualDeps extends GlobalTablesDeps {
   replicated(table: string, destination: string, latencyMs: number): void;
 }
 
-export interface ArrivedChange extends Omit<Arrival, "number" | "table" | "key" | "at"> {
+export interface ArrivedChange extends Omit<Arrival, "number" | "table" | "key" | "at" | "item" | "checksum"> {
   readonly table: TableDefinition;
   /** ItemPosition.key. */
   readonly key: Uint8Array;
+  /** Null for a deletion. */
+  readonly item: Uint8Array | null;
 }

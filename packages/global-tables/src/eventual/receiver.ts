@@ -1,6 +1,5 @@
 // Applies a batch of changes from another region to this region's partitions. The changes are independent: each is
 // stored if its version is the newest, so neither their order nor a repetition matters.
-import { crc32 } from "node:zlib";
 import { pause, promised } from "@azimuth/cluster/client/outcomes.ts";
 import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { memberIn } from "@azimuth/model/global-table.ts";
@@ -63,8 +62,7 @@ async function applyChange(delivery: Delivery, { key, item, version }: Versioned
     if (state !== "applied" && state !== "rejected") return false;
     const result = state === "applied" ? state : resultOfRejected(version, found);
     metrics.arrivals.labels({ table: table.name, source: from, result }).increment();
-    const checksum = item === null ? 0 : crc32(item);
-    deps.arrived({ table, key, from, version, isDeletion: item === null, checksum, result, found });
+    deps.arrived({ table, key, from, version, isDeletion: item === null, item, result, found });
     return true;
   }
   return false;

@@ -321,6 +321,17 @@ describe("a strongly consistent global table", () => {
     assert.deepEqual((await regions.run(count(regions, west, 3))).map(({ status }) => status), [200, 200, 200]);
   });
 
+  test("does not hold up other requests while many wait for a slow journal", async () => {
+    const regions = await start("shedding");
+    regions.inject({ kind: "replication-lag", target: west, ms: 600 });
+    await regions.call(east, "PutItem", put("a", "one"));
+    const strong = Array.from({ length: 300 }, () => regions.send(west, "GetItem", { ...keyOf("a"), ConsistentRead: true }));
+    const began = regions.now();
+    const ended = await regions.run(regions.send(west, "GetItem", keyOf("a")).then(() => regions.now()));
+    assert.ok(ended - began < 1000, `an eventually consistent read took ${ended - began} virtual ms`);
+    assert.deepEqual(new Set((await regions.run(Promise.all(strong))).map(({ status }) => status)), new Set([200]));
+  });
+
   test("serves a region again whose own requests timed out until the journal went to sleep", async () => {
     const regions = await start("asleep while isolated");
     const heal = regions.inject({ kind: "delay", target: east, ms: 1400 });

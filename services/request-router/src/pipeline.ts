@@ -139,6 +139,7 @@ async function runWithPermit(
         const deadline = deps.clock.now() + deadlineMs;
         return await execute(deps, plan, {
           trace, deadline, requestToken, firstAttempt, answeredBy, requestState, onRetry, mayPlanAgain, span,
+          onRemoteWait: permit?.onRemoteWait,
         });
       } catch (error) {
         const isNotFound = error instanceof DynamoDbException && error.type === "ResourceNotFoundException";

@@ -51,6 +51,8 @@ export interface DispatchContext {
   readonly takesLong?: boolean;
   /** Called each time the command has to wait for something other than a response, such as an election. */
   readonly onRetry?: () => void;
+  /** Called when the command has waited long for other regions, which says nothing about this cluster's load. */
+  readonly onRemoteWait?: (() => void) | undefined;
 }
 
 /** The replica that sent a response. */

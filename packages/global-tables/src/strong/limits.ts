@@ -25,6 +25,8 @@ export const pingTimeoutMs = 1000;
 export const pingValidMs = 200;
 /** The interval at which a router checks that a voter without traffic still runs. */
 export const checkMs = 10_000;
+/** A request that waits for the journal for this long stops counting towards the router's concurrency limit. */
+export const remoteWaitMs = 250;
 /** The pause before a failed step is retried. */
 export const retryMs = 100;
 /** The timeout of background work at a partition or in another region. */

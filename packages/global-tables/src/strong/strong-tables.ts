@@ -18,7 +18,7 @@ import { Journal } from "./journal.ts";
 import { journalMembersOf } from "./journal-members.ts";
 import { journalService, type JournalRequest, type Work, type WorkResult } from "./journal-messages.ts";
 import { JournalStore, journalsTableName } from "./journal-store.ts";
-import { backgroundTimeoutMs, checkMs, retryMs } from "./limits.ts";
+import { backgroundTimeoutMs, checkMs, remoteWaitMs, retryMs } from "./limits.ts";
 import { ReplicaTable } from "./replica-table.ts";
 
 /** The result of work for a table that is not strongly consistent, or no longer. */
@@ -92,6 +92,7 @@ export class StrongTables implements Lifecycle, StrongProgress {
 
   async #forClient(tableId: number, work: Work, context: DispatchContext): Promise<DispatchResult | typeof ordinary> {
     const span = context.span?.child("journal", { operation: work.kind });
+    const longWait = this.#deps.clock.after(remoteWaitMs, () => context.onRemoteWait?.());
     try {
       const result = await this.#execute(tableId, work, context.deadline, context.onRetry);
       span?.end({ result: result.kind });
@@ -104,6 +105,8 @@ export class StrongTables implements Lifecycle, StrongProgress {
       this.#deps.log.unexpected("request", error);
       const { type, message } = internalError();
       return { kind: "ok", outcome: { refused: { type, message } }, answeredBy: undefined, lastToken: undefined };
+    } finally {
+      longWait.cancel();
     }
   }
 

@@ -13,6 +13,8 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 export interface Permit {
   /** Releases the permit early, because the request is waiting to be retried and puts no load on the cluster. */
   readonly onRetry: () => void;
+  /** Releases the permit early, because the request is waiting for another region. The limit stays as it is. */
+  readonly onRemoteWait: () => void;
   end(): void;
 }
 
@@ -99,15 +101,16 @@ export class RequestQueue {
     const began = clock.now();
     let isInFlight = true;
     this.#inFlight += weight;
-    const leave = (): void => {
+    const release = (adapts: boolean): void => {
       if (!isInFlight) return;
       isInFlight = false;
       this.#inFlight -= weight;
       assert(this.#inFlight >= 0, "more requests have ended than begun");
-      this.#adapt(began, weight, clock.now() - began > this.#limits.slowMs(bytes));
+      if (adapts) this.#adapt(began, weight, clock.now() - began > this.#limits.slowMs(bytes));
       this.#admitNext();
     };
-    return { onRetry: leave, end: leave };
+    const leave = (): void => release(true);
+    return { onRetry: leave, onRemoteWait: () => release(false), end: leave };
   }
 
   #adapt(began: number, weight: number, isSlow: boolean): void {

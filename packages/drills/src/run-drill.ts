@@ -2,27 +2,23 @@
 // verdict. The command line, the console and `startCluster()` all call `startDrill` and watch its events.
 //
 // All faults are healed before the drill ends: after the last fault, when it is stopped, and after an exception.
-import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
-import type { FaultSpec } from "@azimuth/faults/fault.ts";
-import { rampOf } from "@azimuth/faults/ramp.ts";
-import { seedMax } from "@azimuth/faults/catalog.ts";
 import { commandText, type RunningProgram } from "@azimuth/operator/programs/program.ts";
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { AlarmWatch } from "./alarm-watch.ts";
 import { Application, runSetup } from "./application.ts";
-import { lastEndMs, type Drill, type DrillStep } from "./drill.ts";
+import { lastEndMs, type Drill } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
 import type { DrillEvent, DrillPhase, StepTimes, TimedEvent } from "./drill-events.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
 import { FaultLog } from "./fault-log.ts";
 import { durationText } from "./file/duration.ts";
-import { resolveTargets } from "./fis/resolve-targets.ts";
 import { LoadError } from "./load/load.ts";
 import { ServiceClient } from "./load/service-client.ts";
 import { startLoad, type RunningLoad } from "./load/run-load.ts";
 import { makeGlobal } from "./regions/make-global.ts";
 import { inOneRegion } from "./regions/one-region.ts";
-import { planRegions, RegionsError, withRegionNames, type RegionPlan } from "./regions/region-plan.ts";
+import { planRegions, RegionsError, type RegionPlan } from "./regions/region-plan.ts";
+import { randomSeeds, runSteps } from "./run-steps.ts";
 import { Ending, sleep } from "./sleep.ts";
 import { TrafficReader } from "./traffic-reader.ts";
 import { callsOf } from "./verdict/calls.ts";
@@ -53,21 +49,9 @@ const recordingReserveMs = 120_000;
 export const recordingMsMax = 3_600_000;
 /** The delay between the end of the last fault and the final heal. */
 const healAfterMs = 250;
-/** A fault's effect may outlast its planned end by this much. */
-const faultSlackMs = 250;
-const lastReadMsMax = 500;
 const progressEveryMs = 1_000;
 const firstRequestMsMax = 120_000;
-/** A random seed has at most six digits, so that it is easy to type. */
-export const randomSeeds = 1_000_000;
 const itemOperation = /Items?$|^(Query|Scan|GetRecords|SearchVectors)$|Execute/;
-
-/** Seeds a probabilistic fault, unless it has a seed. `position` is the fault's index in the drill. */
-export function withSeed(fault: FaultSpec, seed: number, position: number): FaultSpec {
-  const isRandom = (fault.kind === "answers" || fault.kind === "endpoint") && fault.seed === undefined &&
-    (fault.percent !== undefined || rampOf(fault) !== undefined);
-  return isRandom ? { ...fault, seed: (seed + position * randomSeeds) % (seedMax + 1) } : fault;
-}
 
 export function startDrill(deps: DrillDeps, drill: Drill, options: DrillOptions = {}): RunningDrill {
   const run = new DrillRun(deps, drill, options);
@@ -190,7 +174,7 @@ class DrillRun {
     }
     for (const table of this.ending.isOver ? [] : globalTables) {
       this.#enter("preparing", `Replicating ${table} to ${plan.regions.slice(1).join(" and ")}.`);
-      await makeGlobal(clock, new ServiceClient(this.#deps, service, checkerName), table, plan);
+      await makeGlobal(clock, this.#checker, table, plan);
     }
     this.#enter("preparing", run !== undefined ? `Starting ${commandText(run)}, and waiting for its first request.`
       : load === undefined ? "Watching your application's traffic." : `Starting the load ${load.name}.`);
@@ -221,20 +205,16 @@ class DrillRun {
 
   /** Resolves when the last fault has ended. */
   async #injectAll(): Promise<void> {
-    const { clock } = this.#deps;
     const steps = this.#drill.steps.map((step) => (this.#hasRegions ? step : inOneRegion(step)));
-    const { meanwhile } = this.#options;
     const { length: count } = steps.filter((step) => step !== undefined);
     if (count > 0) this.#enter("faults", `Injecting ${count} ${count === 1 ? "fault" : "faults"}.`);
-    const work = meanwhile?.().catch(() => undefined);
-    const began = clock.now();
-    let before: Promise<void> = Promise.resolve();
-    await Promise.all(steps.map((step, position) => {
-      if (step === undefined) return undefined;
-      const { atMs } = step;
-      const ready = atMs === undefined ? before : sleep(clock, began + atMs - clock.now(), this.#faultsEnding);
-      return (before = ready.then(() => (this.#faultsEnding.isOver ? undefined : this.#runStep(step, position))));
-    }));
+    const work = this.#options.meanwhile?.().catch(() => undefined);
+    await runSteps({
+      deps: this.#deps, drill: this.#drill, plan: this.#plan as RegionPlan, seed: this.seed, checker: this.#checker,
+      traffic: this.#traffic, faults: this.#faults, stepTimes: this.stepTimes, ending: this.#faultsEnding,
+      emitNote: (message) => this.#emitNote(message), addNote: (message) => this.#addNote(message),
+      abort: (reason) => this.#abort(reason),
+    }, steps);
     if (work !== undefined) await Promise.race([work, this.ending.over]);
   }
 
@@ -248,46 +228,6 @@ class DrillRun {
       `${isExtended ? ", until the alarms have been evaluated" : ""}.`);
     if (isExtended) await this.#deps.keepRequests(Math.min(recordingMsMax, watchMs + recordingReserveMs));
     await sleep(this.#deps.clock, watchMs, this.ending);
-  }
-
-  async #runStep(step: DrillStep, position: number): Promise<void> {
-    const began = this.#deps.clock.wallNow();
-    this.stepTimes.set(position, { began });
-    const plan = this.#plan as RegionPlan;
-    const { faults, note, error } = await resolveTargets(this.#checker, this.#drill, plan,
-      { ...step, fault: withRegionNames(step.fault, plan) });
-    if (note !== undefined) this.#addNote(note);
-    if (error !== undefined) this.#abort(error);
-    await Promise.all(faults.map((fault) =>
-      this.#inject(withSeed(fault, this.seed, position), step.isOptional === true)));
-    this.stepTimes.set(position, { began, ended: this.#deps.clock.wallNow() });
-  }
-
-  /** Resolves when the fault has ended. */
-  async #inject(spec: FaultSpec, isOptional: boolean): Promise<void> {
-    const { clock } = this.#deps;
-    const { forMs = 0, ...fault } = spec;
-    const isSingle = (fault.kind === "answers" || fault.kind === "endpoint") &&
-      (fault.nth ?? fault.times) !== undefined;
-    const span = isSingle ? ` (if it comes within ${durationText(forMs)})` : ` for ${durationText(forMs)}`;
-    const description = `${describeFault(fault)}${forMs === 0 ? "" : span}`;
-    // A killed region loses the records that have not been read, and they show what had not been replicated.
-    if (this.#plan?.regions.includes(fault.target ?? "") && /^(kill|stop|restart)$/.test(fault.kind)) {
-      await Promise.race([this.#traffic.read(), sleep(clock, lastReadMsMax, this.ending)]);
-    }
-    const began = clock.wallNow();
-    this.#faults.own(nameOf(fault));
-    const { hasBegun, faults, problems } = await this.#deps.inject(spec);
-    if (!hasBegun) return this.#abort(problems.join(" "));
-    const processes = faults.flatMap((begun) => begun.processes);
-    const others = processes.filter((name) => name !== fault.target);
-    this.#emitNote(`${description}${others.length === 0 ? "" : ` (${others.join(", ")})`}.`);
-    for (const problem of problems) this.#addNote(problem);
-    await sleep(clock, forMs - (clock.wallNow() - began), this.#faultsEnding);
-    const ended = clock.wallNow();
-    // A sync fails at the next write, whenever that comes.
-    const until = fault.kind === "failed-sync" && forMs === 0 ? Infinity : ended + faultSlackMs;
-    this.#faults.add({ fault: description, spec: fault, processes, began, ended, until, isOptional });
   }
 
   /** Ends the drill without a verdict, because a fault cannot be injected. */

@@ -11,7 +11,8 @@ import type { ProgramExit } from "@azimuth/operator/programs/program.ts";
 import { depsOfConsole } from "../src/cluster-deps.ts";
 import type { Drill } from "../src/drill.ts";
 import type { DrillDeps } from "../src/drill-deps.ts";
-import { startDrill, withSeed, type DrillOptions } from "../src/run-drill.ts";
+import { startDrill, type DrillOptions } from "../src/run-drill.ts";
+import { withSeed } from "../src/run-steps.ts";
 import { key, request, start } from "./fixtures.ts";
 
 const kill = (target: string, forMs: number): FaultSpec => ({ kind: "kill", target, forMs });

@@ -12,7 +12,8 @@ import type { Finding as DrillFinding } from "@azimuth/drills/findings/finding.t
 import { legacyGuarantee, withLegacyFindingNames } from "@azimuth/drills/legacy-names.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import { verdictText } from "@azimuth/drills/report/report-text.ts";
-import { startDrill, withSeed } from "@azimuth/drills/run-drill.ts";
+import { startDrill } from "@azimuth/drills/run-drill.ts";
+import { withSeed } from "@azimuth/drills/run-steps.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { isSeed } from "@azimuth/faults/parse-fault.ts";

@@ -90,6 +90,11 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_ROUTERS: "The routers that the console shows, as `NAME=ZONE=HOST:PORT,…` with their admin addresses.",
       AZIMUTH_AGENTS: "The host agents that the console controls, as `HOST:PORT,…`.",
       AZIMUTH_ENDPOINT_PORT: "The port at which the console reaches routers, if clients use another one.",
+      AZIMUTH_ALL_REGIONS: "The regions that a router links to, as `NAME,…` with the first region first.",
+      AZIMUTH_ALL_ROUTERS: "The routers of those regions, as `NAME=ZONE=HOST:PORT,…` with their admin addresses.",
+      AZIMUTH_GATEWAY_PORT: "The port of the gateway that routes requests by region on the router's machine.",
+      AZIMUTH_REGION_ENDPOINTS: "The regions that the console shows, as `NAME=URL,…`.",
+      AZIMUTH_FURTHER_MEMBERS: "The nodes that it shows for the regions after the first, as in AZIMUTH_MEMBERS.",
       AZIMUTH_PLAN: "The `cluster.json` from which the console reads the current nodes of a local cluster.",
     },
   },
@@ -98,6 +103,8 @@ export const variableSections: readonly VariableSection[] = [
     introduction: "Azimuth sets these for programs that it starts. [`azimuth env`](commands.md#env) prints the " +
       "variables for AWS tools.",
     variables: {
+      AZIMUTH_REGIONS: "The names of the cluster's regions, separated by commas, if it has several.",
+      AZIMUTH_ENDPOINT_US_EAST_2: "The endpoint of us-east-2 in such a cluster. Each region has a variable like it.",
       AZIMUTH_CONTROL_URL: "For the program of `azimuth run`: the URL of the control API.",
       AZIMUTH_EXIT_CODE: "For the --check command of `explore`: the program's exit code, or `killed`.",
       AZIMUTH_FAULT_SEARCH: "`1` for the commands of `explore`, so that a test's fixture uses the search's cluster.",

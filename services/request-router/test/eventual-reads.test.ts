@@ -13,7 +13,7 @@ import { createEventualReads } from "../src/eventual-reads.ts";
 function start(readMode: ReadMode, seed = 1) {
   const timers = new Set<() => void>();
   const clock = {
-    now: () => 0,
+    now: () => 0, wallNow: () => 0,
     after(_delayMs: number, run: () => void) {
       timers.add(run);
       return { cancel: () => timers.delete(run) };

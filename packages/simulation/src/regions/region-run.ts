@@ -152,6 +152,8 @@ export class RegionRun {
   async #checkOutage(): Promise<void> {
     const { outage, regions, mode } = this.#options;
     const { first } = this.#world;
+    // A replica that is behind the journal's start needs the other replica's table, because a witness has none.
+    if (mode === "mrsc-witness") await this.#untilAvailable(regions, "after the random faults had ended");
     const endsAt = first.now() + outageMs;
     const { target, end } = this.#nemesis.inject(outage);
     const isTargetAvailable = outage === "cut-link" || (outage === "cut-region" && mode === "mrec");

@@ -80,3 +80,10 @@ test("a request that names its router reaches only that one, unless their zones 
   regions.inject({ kind: "cut", target: "az-2" });
   assert.equal(await ask(east, "router-2"), "failed");
 });
+
+test("a fault that begins while its region is paused can end at the instant of the resumption", async () => {
+  const { regions, ping } = await startEchoes();
+  const ends = [regions.inject({ kind: "pause", target: ohio }), regions.inject({ kind: "cut", target: ohio })];
+  for (const end of ends) end();
+  assert.notEqual(await ping(east, ohio), "failed");
+});

@@ -38,8 +38,6 @@ export class SimulatedRegionClient extends SimulatedClient implements RegionClie
     const versions = this.#versions.take(invocation);
     if (result.kind !== "refused" || result.type !== "ReplicatedWriteConflictException") return { ...result, versions };
     probe("a write to a strongly consistent table lost a conflict");
-    // A batch that fails may have applied its other writes.
-    if (target === "BatchWriteItem") return { kind: "unknown", reason: result.type, versions };
     return { kind: "unreachable", versions };
   }
 }

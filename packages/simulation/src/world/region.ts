@@ -313,7 +313,8 @@ export class Region {
     assert(this.#settings.acceptsFaults === true, "no process listens");
     this.#injected.set(name, faults);
     const life = (this.nodes.get(name) ?? this.routers.get(name))?.life;
-    life?.clock.run(() => life.faults?.set(faults));
+    // A process that has just resumed may run this before the calls that waited for it, so each takes the newest list.
+    life?.clock.run(() => life.faults?.set(this.#injected.get(name) ?? []));
   }
 
   #faultsOf(name: string, clock: Clock): ActiveFaults | undefined {

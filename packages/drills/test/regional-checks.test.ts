@@ -131,7 +131,9 @@ test("a cluster without enough regions is refused with the option that helps, an
     { message: "The drill needs 2 regions, and the cluster has only us-east-1: start it with --regions us-east-1,us-east-2." });
   assert.throws(() => planRegions(drillOf("consistency: strong"), [east, west]), /Strong consistency needs 3 regions/);
   assert.throws(() => planRegions(drillOf(`regions: [${east}, eu-west-1]`), [east, west]), /needs the region eu-west-1/);
-  assert.throws(() => drillOf("regions: [us-east-1, mars]"), /regions must be a number from 2 to 6, or a list/);
+  assert.throws(() => drillOf("regions: [us-east-1, mars]"), /regions: "mars" is not the name of a region/);
+  assert.throws(() => drillOf("regions: [us-east-1, us-east-1]"), /regions: us-east-1 occurs twice/);
+  assert.throws(() => drillOf("regions: [us-east-1]"), /regions must be a number from 2 to 6, or a list/);
   assert.throws(() => drillOf("consistency: MRSC"), /consistency must be eventual or strong/);
   assert.throws(() => drillOf("globalTables: Orders"), /globalTables must be a list of table names/);
 });

@@ -87,8 +87,9 @@ function cluster({
       const count = isUsed ? Math.floor(Math.min(diesAt, clock.now()) / 100) : 0;
       const numbers = Array.from({ length: Math.max(0, count - after) }, (_, at) => after + at + 1)
         .filter((number) => !isGoneAt(number * 100));
+      const status = error === null ? 200 : error === "ValidationException" ? 400 : 500;
       const requests = numbers.map((number) =>
-        ({ ...request(number * 100 - 10, "UpdateItem", counting, { error, status: error === null ? 200 : 500 }), number }));
+        ({ ...request(number * 100 - 10, "UpdateItem", counting, { error, status }), number }));
       for (const each of requests) if (each.number * 100 >= cutOffAt) each.status = 0;
       return [{ router: "router-1", run: runAt(clock.now()), detail: "full", now: start + clock.now(), missed: 0, requests }];
     },
@@ -201,6 +202,12 @@ test("a verdict notes what it could not check", async () => {
   assert.match(unread.notes.join(), /^1 of 1 written items could not be read back \(InternalServerError: \), so the loss/);
   const unknown = await cluster({ failsAt: (_ms, operation) => operation === "DescribeTable" }).run(drillOf());
   assert.match(unknown.notes.join(), /^The table Things could not be described \(InternalServerError: \), so its requests/);
+});
+
+test("a verdict notes the calls that were rejected as invalid, which do not count as failed", async () => {
+  const { stats, notes } = await cluster({ error: "ValidationException" }).run(drillOf());
+  assert.equal(stats.failed, 0);
+  assert.match(notes.join(), /^The database rejected (\d+) of \1 calls with ValidationException \(UpdateItem\)/);
 });
 
 test("while no router runs, the tables that are in use are unavailable", async () => {

@@ -27,6 +27,7 @@ import { callsOf, type Call } from "./calls.ts";
 import { checkAssertion, resultOf, checkExit, type Evidence } from "./assertions.ts";
 import type { AssertionResult } from "./assertion-result.ts";
 import { countTouched } from "./fault-effects.ts";
+import { describeInvalidCalls } from "./invalid-calls.ts";
 import { describeTables, isOfApplication, readWrittenItems, type DescribedTables } from "./read-back.ts";
 import { computeTimeline } from "./time-buckets.ts";
 import { durationText } from "../file/duration.ts";
@@ -97,7 +98,10 @@ export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<D
     version: 1, drill, seed, outcome: why !== undefined ? "none" : hasFailed ? "failed" : "passed", why: why ?? null,
     times, faults, stats, resilience, findings, warnings, guarantees, assertions, application, events,
     ...(regions && { regions }), timeline: computeTimeline(calls, times),
-    notes: [...run.notes, ...limitsOf(traffic), ...notes, ...(overload === undefined ? [] : [overload])],
+    notes: [
+      ...run.notes, ...limitsOf(traffic), ...describeInvalidCalls(calls), ...notes,
+      ...(overload === undefined ? [] : [overload]),
+    ],
   };
 }
 

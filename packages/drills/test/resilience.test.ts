@@ -50,6 +50,16 @@ test("failing reads of a popular item are retries only as far as the rate rises"
   assert.deepEqual([factorAt(100), factorAt(80), factorAt(20)], [1, 1, 5]);
 });
 
+test("a handler that is repeated from its start also repeats the calls that had succeeded", () => {
+  const handler = (at: number, id: string, overrides = {}) => [get(at, "settings"), request(at + 2, "DeleteItem", key(id), overrides)];
+  const before = every(100, 0, 5_000).flatMap((at) => handler(at, `${at}`));
+  const attempts = (count: number) =>
+    every(100, 5_000, 15_000).flatMap((at) => every(10, at, at + 10 * count).flatMap((time) => handler(time, `${at}`, failure)));
+  assert.deepEqual([1, 3, 8].map((count) => measure(before, attempts(count)).retries?.factor), [1, 3, 8]);
+  const unrelatedReads = every(10, 5_005, 15_000).map((at) => get(at, "settings"));
+  assert.equal(measure(before, attempts(1), unrelatedReads).retries?.factor, 1);
+});
+
 test("a rate that rises with new work is not amplification", () => {
   assert.equal(measure(steady(), every(10, 5_000, 15_000).map((at) => get(at, `${at}`, failure))).retries?.factor, 1);
 });
@@ -63,7 +73,7 @@ test("a timeout is missing only if a client waited longer than the limit", () =>
   assert.match(checkWaits(waited(5_020, "ClientDisconnected"), waited(900, "NoResponse")), /^passed: after at most 5 s$/);
   assert.match(checkWaits(waited(8_000, "ClientDisconnected"), waited(7_000, "NoResponse")), /^failed: .+ after at most 8 s\. Shorten/);
   assert.match(checkWaits(waited(1_000, "ClientDisconnected"), waited(9_000, "NoResponse")),
-    /^failed: .+ for 9 s, so its timeout is longer/);
+    /^failed: .+ for 9 s, so its timeout is longer.+throwOnRequestTimeout/);
 });
 
 test("a backlog delays the recovery only if calls suffer while the database serves others", () => {

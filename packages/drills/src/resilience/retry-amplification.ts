@@ -3,6 +3,7 @@
 // An SDK marks its retries. An application's own retry is a new call, so it must be inferred: it repeats the operation
 // and the keys of a call that failed. That is no evidence for an operation that the application also repeats after a
 // success, such as the read of a popular item. Such repetitions count only as far as the call rate rose.
+// So do the successful calls that an application repeats with a failed one, when it restarts a whole handler.
 import { isFailure, type Call } from "../verdict/calls.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { baselineRate, raisedFactor } from "./baseline.ts";
@@ -12,7 +13,7 @@ export interface RetryAmplification {
   readonly factor: number;
   readonly requests: number;
   readonly sdkRetries: number;
-  /** The calls with which the application itself repeated a failed call. */
+  /** The calls with which the application itself repeated a failed call, or the calls that led to it. */
   readonly applicationRetries: number;
   /** The call rate before the faults, if it is known, and the highest request rate during them; both per second. */
   readonly rateBefore: number | null;
@@ -30,18 +31,22 @@ export function measureRetries(calls: readonly Call[], times: DrillTimes): Retry
   if (!requests.some(isFailure)) return null;
   const sdkRetries = calls.flatMap(({ attempts }) => attempts.slice(1)).filter(isDuring).length;
   const repeats = { certain: 0, routine: 0 };
+  const repeatedSuccesses: number[] = [];
   // A request that failed before it was parsed has no table, and cannot be told from others.
   const parsed = calls.filter(({ tables }) => tables.length > 0);
   for (const own of Map.groupBy(parsed, ({ operation, tables }) => `${operation} ${tables.join()}`).values()) {
     const sequences = [...Map.groupBy(own, identityOf).values()];
     const { length } = sequences.flatMap(repeatsOfFailures).filter(isDuring);
     repeats[isRoutine(sequences) ? "routine" : "certain"] += length;
+    repeatedSuccesses.push(sequences.flatMap(repeatsOfSuccesses).filter(isDuring).length);
   }
   const rateBefore = baselineRate(calls, times);
   const expected = ((rateBefore ?? Infinity) * (times.faultsEnded - times.faultsBegan)) / 1_000;
   const others = requests.length - sdkRetries - repeats.certain;
   const excess = others > raisedFactor * expected ? Math.floor(others - expected) : 0;
-  const applicationRetries = repeats.certain + Math.min(repeats.routine, excess);
+  // Each retry of a failed call accounts for at most one repeated success of each operation and table.
+  const accompanying = repeatedSuccesses.reduce((sum, count) => sum + Math.min(count, repeats.certain), 0);
+  const applicationRetries = repeats.certain + Math.min(repeats.routine + accompanying, excess);
   const bySecond = Map.groupBy(requests, ({ began }) => Math.floor((began - times.faultsBegan) / 1_000));
   return {
     factor: requests.length / Math.max(1, requests.length - sdkRetries - applicationRetries),
@@ -60,6 +65,10 @@ function isRoutine(sequences: readonly (readonly Call[])[]): boolean {
   const successes = (calls: readonly Call[]): number => calls.filter(({ outcome }) => outcome === "completed").length;
   const repeated = sequences.flatMap((sequence) => sequence.slice(0, -1));
   return successes(repeated) >= routineShare * successes(sequences.flat());
+}
+
+function repeatsOfSuccesses(sequence: readonly Call[]): readonly Call[] {
+  return sequence.filter((_call, at) => sequence[at - 1]?.outcome === "completed");
 }
 
 /** Returns the calls that began after another had failed. Each failure accounts for one of them. */

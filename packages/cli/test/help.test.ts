@@ -24,6 +24,10 @@ test("the top-level help is short, and leads to every command", async () => {
   }
 });
 
+test("a fault's summary is in the imperative", async () => {
+  assert.match(await outputOf("fault --help"), /^ {2}wipe +Kill the node, and delete its data$/m);
+});
+
 test("each command has its own help, with examples", async () => {
   for (const { name } of commandSet.commands) {
     const help = await outputOf(`${name} --help`);

@@ -214,7 +214,7 @@ export const faultCatalog = {
   wipe: defineFault({
     ...onNodeData,
     title: "Lost disk",
-    description: "Kills the node and deletes its data. The node returns empty, at once or after the given duration, " +
+    description: "Kills the node, and deletes its data. The node returns empty, at once or after the given duration, " +
       "and its replicas are rebuilt from the others.",
     impact: "The same as for a crash. A partition that loses two of its three replicas is lost permanently.",
     confirmation: "Delete all data of TARGET? This cannot be undone.",

@@ -34,6 +34,13 @@ test("a failed call counts whenever it comes, and so does slowness that lasts", 
   assert.equal(recoveryMs((at) => at >= 12_000), null);
 });
 
+test("conflicts between regions that write one item do not delay the recovery", () => {
+  const requests = Array.from({ length: 140 }, (_, number) =>
+    request(number * 100, "UpdateItem", key(), number % 3 === 0 ? { status: 400, error: "ReplicatedWriteConflictException" } : {}));
+  const { recoveryMs: ms, failed } = computeCallStats(callsOf(requests), times);
+  assert.deepEqual([ms, failed], [0, 47]);
+});
+
 test("rare calls that are all slow are one degradation", () => {
   assert.equal(recoveryMs((at) => at >= 6_000 && at <= 10_000, { periodMs: 2_000 }), 6_300);
 });

@@ -61,7 +61,8 @@ async function unknownTarget(cluster: ClusterClient, { from }: ProcessCommand, t
   const names = [...known.regions ?? [], ...inRegions, ...known.others].map(({ name }) => name);
   if (known.regions !== undefined && names.includes(target) && names.includes(from ?? "")) return undefined;
   const there = `there are ${names.join(", ")}`;
-  if (!names.includes(target)) return `There is no node or zone ${target}; ${there}.`;
+  const kinds = known.regions === undefined ? "node or zone" : "node, zone or region";
+  if (!names.includes(target)) return `There is no ${kinds} ${target}; ${there}.`;
   if (from === undefined) return `${target} cannot be cut off: it has no connections to nodes or routers.`;
   return `There is no process or zone ${from} outside ${target}; ${there}.`;
 }

@@ -1,5 +1,6 @@
 // Computes the statistics of the application's calls in a drill: failed and retried calls, latency before, during and
 // after the faults, the longest outage of each table, and the recovery time.
+import { replicatedWriteConflict } from "@azimuth/operator/signed-client.ts";
 import { isFailure, type Call } from "./calls.ts";
 import type { Silence } from "../traffic/segments.ts";
 import type { DrillTimes } from "./drill-times.ts";
@@ -125,7 +126,11 @@ export function slowLimitMs(usualMs: number): number {
 function recoveryOf(calls: readonly Call[], before: readonly Call[], times: DrillTimes): number | null {
   const usual = percentileOf(before.map(({ began, ended }) => ended - began), 99) ?? 0;
   const limit = slowLimitMs(usual);
-  const isBad = ({ began, ended, outcome }: Call): boolean => outcome === "failed" || ended - began > limit;
+  // Regions that write one item conflict without any fault, and the SDK's retries then make a call slow.
+  const isContended = ({ attempts }: Call): boolean => attempts.some(isFailure) &&
+    attempts.filter(isFailure).every(({ error }) => error === replicatedWriteConflict);
+  const isBad = (call: Call): boolean =>
+    (call.outcome === "failed" || call.ended - call.began > limit) && !isContended(call);
   const isOfFault = ({ began, ended, hasFailure }: Degradation): boolean =>
     hasFailure || began < times.faultsEnded + quietMs || ended - began >= quietMs;
   const last = degradationsOf(calls.filter(({ ended }) => ended > times.faultsEnded), isBad).findLast(isOfFault);

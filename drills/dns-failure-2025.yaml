@@ -11,6 +11,7 @@
 name: dns-failure-2025
 description: As in October 2025, clients cannot connect. They must time out, survive, and recover despite their backlog.
 load: { shop: 20, timeout: 2s }
+minTimeScale: 0.1
 steady: 5s
 steps:
   # 23:48 the name stops resolving, 02:25 DNS is restored, 02:40 the last cached responses have expired.

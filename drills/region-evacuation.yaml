@@ -2,6 +2,7 @@ name: region-evacuation
 description: The first region falls behind in replication, and then fails. The application must move to the second.
 regions: 2
 load: { orders: 20 }
+minTimeScale: 0.8
 steady: 5s
 steps:
   - { at: 0s, fault: replication-lag, target: region 1, ms: 2000, for: 5s }

@@ -10,6 +10,7 @@ name: two-zones-lost-2026
 description: As in March 2026, one zone is destroyed and a second fails. The application must move to another region.
 regions: 2
 load: { orders: 20 }
+minTimeScale: 0.5
 steady: 5s
 steps:
   # 1 March, 04:30 the first zone loses power; by 2 March, 00:52 the second is impaired.

@@ -63,8 +63,14 @@ describe("templates and the loss of two zones", { concurrency: true }, () => {
     assert.match(output, /Recovery point \(RPO\): [4-9](\.\d)? s/);
   });
 
+  test("a time scale at which an application would pass without failing over is refused", async () => {
+    const { code, output } = await runDrill("two-zones-lost-2026", { folder: tmpdir(), where: ["--time-scale", "0.2"] });
+    assert.equal(code, 2);
+    assert.match(output, /needs --time-scale 0\.5 or more/);
+  });
+
   test("when two zones are lost, the built-in load moves to the second region and loses no order", options, async (context) => {
-    const { code, output } = await rehearse(context, "two-zones-lost-2026", "two-zones-lost-2026", ["--time-scale", "0.25"]);
+    const { code, output } = await rehearse(context, "two-zones-lost-2026", "two-zones-lost-2026", ["--time-scale", "0.5"]);
     assert.equal(code, 0, output);
     assert.match(output, /moved from us-east-1 to us-east-2/);
     assert.match(output, /acknowledged orders are in us-east-1, us-east-2/);

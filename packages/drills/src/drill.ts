@@ -18,6 +18,8 @@ export interface Drill {
   readonly mayExit?: boolean | undefined;
   /** The seed of probabilistic faults and of the built-in load; random by default. */
   readonly seed?: number | undefined;
+  /** The lowest time scale at which the faults still last long enough for the assertions to fail. */
+  readonly minTimeScale?: number | undefined;
   /** The findings (detected bugs of the application) that are left out of the verdict. */
   readonly ignore?: readonly IgnoreRule[] | undefined;
   /** The regions that the drill needs: their number or their names. By default it uses all that the cluster has. */

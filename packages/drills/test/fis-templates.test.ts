@@ -92,5 +92,6 @@ test("an invalid template is rejected with its cause", () => {
     [{}, /has no actions/],
   ];
   for (const [actions, message] of cases) assert.throws(() => read(actions), message);
+  assert.throws(() => readFisTemplate('{ "targets": { "Subnet', "file"), /not valid JSON/);
   assert.throws(() => readFisTemplate('{ "stopConditions": [], }', "file"), /not valid JSON/);
 });

@@ -140,6 +140,10 @@ function writeReports(folder: string, verdict: DrillVerdict): string {
 function withTimeScale(drill: Drill, command: RunDrill): Drill {
   const { timeScale = drill.template && defaultTimeScale(drill) } = command;
   if (timeScale === undefined) return drill;
+  if (timeScale < (drill.minTimeScale ?? 0)) {
+    throw new CommandError(`The drill ${drill.name} needs --time-scale ${drill.minTimeScale} or more: ` +
+      "with shorter faults, a faulty application would pass.");
+  }
   const scaled = scaleTime(drill, timeScale);
   const totalMs = scaled.steadyMs + lastEndMs(scaled.steps) + scaled.recoveryMs;
   if (totalMs <= drillMsMax) return scaled;

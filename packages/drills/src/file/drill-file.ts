@@ -81,7 +81,7 @@ function readApplication(fields: Fields): Pick<Drill, "setup" | "run" | "mayExit
   });
 }
 
-function readChoices(fields: Fields, lines: LineCounter): Pick<Drill, "seed" | "ignore"> {
+function readChoices(fields: Fields, lines: LineCounter): Pick<Drill, "seed" | "ignore" | "minTimeScale"> {
   const ignore = fields.list("ignore").map((node): IgnoreRule => {
     const own = new Fields(node, "an ignore rule", lines, fields.line);
     const rule = parseIgnoreRule(Object.fromEntries(own.names().map((name) => [name, own.value(name)])));
@@ -91,6 +91,7 @@ function readChoices(fields: Fields, lines: LineCounter): Pick<Drill, "seed" | "
   return withoutUndefined({
     seed: fields.read("seed", `a whole number from 0 to ${seedMax}`, (value) => (isSeed(value) ? value : undefined)),
     ignore: ignore.length === 0 ? undefined : ignore,
+    minTimeScale: fields.read("minTimeScale", "a number, such as 0.5", readAmount),
   });
 }
 

@@ -45,7 +45,9 @@ const lengthMax = 1024 * 1024;
 
 /** Returns undefined if the text is not a template. Throws a TemplateError. */
 export function parseFisTemplate(text: string): FisTemplate | undefined {
-  if (!/^\s*\{/.test(text) || !/"actionId"|"stopConditions"|"AWS::FIS::/.test(text)) return undefined;
+  // The text is not parsed yet, so that a template with a syntax error is reported as a template.
+  const hasMembers = /"(actions|targets|stopConditions|roleArn|experimentTemplate)"\s*:|"AWS::FIS::/.test(text);
+  if (!/^\s*\{/.test(text) || !hasMembers || /"steps"\s*:\s*\[/.test(text)) return undefined;
   if (text.length > lengthMax) throw new TemplateError(`the file is longer than the limit of ${lengthMax} characters`);
   if (text.includes('"AWS::FIS::')) {
     throw new TemplateError("this is a CloudFormation file; use the output of `aws fis get-experiment-template`");

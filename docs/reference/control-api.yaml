@@ -21,6 +21,7 @@ x-internal-routes:
   - GET /api/nodes
   - POST /api/nodes
   - POST /api/heat
+  - POST /api/scrub
   - POST /api/split
   - POST /api/record
   - POST /api/requests

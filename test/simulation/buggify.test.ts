@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buggify, setBuggifyDecider } from "@azimuth/foundation/buggify.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { buggifySites, createBuggify } from "@azimuth/simulation/faults/seeded-buggify.ts";
+import { buggifySites, createBuggify, globalBuggifySites } from "@azimuth/simulation/faults/seeded-buggify.ts";
 import { sourceFiles } from "../../scripts/source-files.ts";
 
 const product = sourceFiles().filter(({ path }) =>
@@ -11,16 +11,16 @@ const product = sourceFiles().filter(({ path }) =>
 
 test("nobody but the simulator can make a site fire, and without it none does", () => {
   const deciders = product.filter(({ text }) => text.includes("setBuggifyDecider(")).map(({ path }) => path);
-  assert.deepEqual(deciders, ["packages/simulation/src/run-simulation.ts"]);
+  assert.deepEqual(deciders, ["packages/simulation/src/regions/region-run.ts", "packages/simulation/src/run-simulation.ts"]);
   for (const site of buggifySites) assert.equal(buggify(site), false, site);
 });
 
 test("a site is a constant sentence, so that it costs one comparison, and each is used once and listed", () => {
   const calls = product.flatMap(({ path, text }) =>
     [...text.matchAll(/\bbuggify\(([^)]*)\)/g)].map(([, argument]) => ({ path, argument: argument as string })));
-  for (const { path, argument } of calls) assert.match(argument, /^"[a-z -]+"$/, `${path} computes a site's name`);
+  for (const { path, argument } of calls) assert.match(argument, /^"(global: )?[a-z -]+"$/, `${path} computes a site's name`);
   const used = calls.map(({ argument }) => argument.slice(1, -1)).toSorted();
-  assert.deepEqual(used, buggifySites.toSorted());
+  assert.deepEqual(used, [...buggifySites, ...globalBuggifySites].toSorted());
 });
 
 test("a seed decides which sites are active and when they fire, each by a stream of its own", () => {

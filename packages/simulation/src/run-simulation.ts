@@ -250,7 +250,11 @@ class Run {
 
   #zoneToLeaveDown(nemesis: Nemesis, operator: Operator): number {
     const { zoneLeftDown } = this.#generated;
-    const isReplicated = zoneLeftDown !== 0 && !nemesis.isDamaged && isFullyReplicated(this.#world, operator);
+    // A partition whose replicas differed without a majority serves again only after a scrub of all three.
+    const isDisputed = (): boolean =>
+      [...this.#world.nodes.values()].some(({ life }) => (life?.node.status().scrub?.disputed.length ?? 0) > 0);
+    const isReplicated = zoneLeftDown !== 0 && !nemesis.isDamaged && !isDisputed() &&
+      isFullyReplicated(this.#world, operator);
     return isReplicated && canDoWithout(operator, `az-${zoneLeftDown}`) ? zoneLeftDown : 0;
   }
 }

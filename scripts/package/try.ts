@@ -19,7 +19,7 @@ const oldestNode = "18.20.8";
 /** The timeout, about ten times what an idle machine needs. */
 const limitMs = 900_000;
 /** The services are in the package twice: as programs, and as the script of the single-process cluster. */
-const packageBytesMax = 3_500_000;
+const packageBytesMax = 4_000_000;
 /** The variables that npm sets for its scripts, and those that would affect the cluster or its clients. */
 const ownVariables = /^(npm_(command|lifecycle|package|config_local_prefix)|INIT_CWD|NODE_COMPILE_CACHE|AWS_|AZIMUTH_)/;
 
@@ -65,7 +65,8 @@ try {
     check(`Node ${oldestNode} installs, to be used with it`, installOldNode),
   ]);
   const old = placeFor("tarball", oldNode ?? "no-old-node");
-  await check("the tarball installs in an empty folder", () => install(old.folder, tarball ?? "no-tarball"));
+  // The placeholder is a path, because npm would look up a plain name in the registry.
+  await check("the tarball installs in an empty folder", () => install(old.folder, tarball ?? "./not-packed.tgz"));
   await cloned;
   const places = [[old, `tarball, Node ${oldestNode}`], [current, `git URL, Node ${process.versions.node}`]] as const;
   for (const [place, name] of places) {

@@ -22,19 +22,24 @@ export interface Selection {
 
 /** These files take the longest. They run with `--all`, which `.ci/run` passes, or when a word names them. */
 export const longFiles: readonly string[] = [
+  "test/access/ports.test.ts",
   "test/access/strict-signatures.test.ts",
+  "test/cluster/encrypted-snapshots.test.ts",
   "test/cluster/encryption.test.ts",
   "test/cluster/lost-disks.test.ts",
+  "test/cluster/network-cuts.test.ts",
   "test/cluster/nodes-come-and-go.test.ts",
   "test/cluster/power-cuts.test.ts",
   "test/cluster/recovery.test.ts",
   "test/cluster/replacement.test.ts",
+  "test/cluster/single-process.test.ts",
   "test/cluster/splits.test.ts",
   "test/cluster/streams.test.ts",
   "test/cluster/table-operations.test.ts",
   "test/compatibility/in-memory.test.ts",
   "test/documents/documents.test.ts",
   "test/drills/incidents.test.ts",
+  "test/drills/planted-fault.test.ts",
   "test/drills/ready-drills.test.ts",
   "test/drills/regions.test.ts",
   "test/drills/templates.test.ts",
@@ -44,6 +49,9 @@ export const longFiles: readonly string[] = [
   "test/transfer/commands.test.ts",
   "test/upgrade/a6441abb/upgrade.test.ts",
 ];
+
+/** The folders of test/ whose results do not depend on how fast a cluster responds. */
+const toleratesLoad = /^test\/(compatibility|documents|lab|simulation|upgrade)\//;
 
 export function listTestFiles(): readonly string[] {
   const patterns = ["{packages,services}/*/test/**/*.test.ts", "{scripts,deploy}/test/*.test.ts", "test/**/*.test.ts"];
@@ -57,7 +65,7 @@ export function selectFiles(files: readonly string[], { words, all, changedPaths
       (!path.startsWith("test/") && changedPackages.has(packageOf(path))));
   const omitted = all || words.length > 0 ? [] : matching.filter((path) => longFiles.includes(path));
   const selected = matching.filter((path) => !omitted.includes(path));
-  const isSerial = (path: string): boolean => path.startsWith("test/") && !path.startsWith("test/simulation/");
+  const isSerial = (path: string): boolean => path.startsWith("test/") && !toleratesLoad.test(path);
   return { parallel: selected.filter((path) => !isSerial(path)), serial: selected.filter(isSerial), omitted };
 }
 

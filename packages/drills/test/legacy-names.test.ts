@@ -10,7 +10,7 @@ import { readDrillFile } from "../src/file/drill-file.ts";
 import { detectFindings } from "../src/findings/detect-findings.ts";
 import { checkGuarantees } from "../src/guarantees/check-guarantees.ts";
 import { builtInDrillAliases, verdictJson } from "../src/legacy-names.ts";
-import { resultOf } from "../src/verdict/assertions.ts";
+import { resultOf } from "../src/verdict/assertion-result.ts";
 import { measureResilience } from "../src/resilience/resilience.ts";
 import { computeCallStats } from "../src/verdict/call-stats.ts";
 import { callsOf } from "../src/verdict/calls.ts";

@@ -7,3 +7,11 @@ export interface AssertionResult {
   /** The measured value, or the reason why there is none. */
   readonly actual: string;
 }
+
+export function resultOf(name: string, passed: boolean, actual: string): AssertionResult {
+  return { name, result: passed ? "passed" : "failed", actual };
+}
+
+export function untested(name: string, actual: string): AssertionResult {
+  return { name, result: "untested", actual };
+}

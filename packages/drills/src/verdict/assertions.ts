@@ -12,7 +12,7 @@ import { checkRegionAssertion } from "../regions/region-assertions.ts";
 import type { RegionsSummary } from "../regions/regions-summary.ts";
 import { backlogFix, checkResilience } from "../resilience/check-resilience.ts";
 import { backlogText, type Resilience } from "../resilience/resilience.ts";
-import type { AssertionResult } from "./assertion-result.ts";
+import { resultOf, untested, type AssertionResult } from "./assertion-result.ts";
 import type { Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
 import { plainRow, sameRows } from "./plain-rows.ts";
@@ -33,14 +33,6 @@ export interface Evidence {
   /** The tables with successful writes that the detectors could not analyse. */
   readonly unanalysedTables: readonly string[];
   readonly regions?: RegionsSummary | undefined;
-}
-
-export function resultOf(name: string, passed: boolean, actual: string): AssertionResult {
-  return { name, result: passed ? "passed" : "failed", actual };
-}
-
-function untested(name: string, actual: string): AssertionResult {
-  return { name, result: "untested", actual };
 }
 
 export async function checkAssertion(

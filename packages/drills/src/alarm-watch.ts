@@ -9,7 +9,7 @@ import type { Assertion, Drill } from "./drill.ts";
 import { durationText } from "./file/duration.ts";
 import type { ServiceClient } from "./load/service-client.ts";
 import { Ending, sleep } from "./sleep.ts";
-import type { AssertionResult } from "./verdict/assertion-result.ts";
+import { resultOf, untested, type AssertionResult } from "./verdict/assertion-result.ts";
 
 export type AlarmAssertion = Extract<Assertion, { readonly kind: "alarm" | "alarm-state" }>;
 
@@ -43,6 +43,7 @@ export class AlarmWatch {
   readonly #results = new Map<Assertion, AssertionResult>();
   readonly #ending = new Ending();
   #assertions: readonly AlarmAssertion[];
+  /** The alarms as they were before the first fault. */
   #alarmsByName: ReadonlyMap<string, Alarm> = new Map();
   #watching: Promise<unknown> | undefined;
   #began = 0;
@@ -96,19 +97,18 @@ export class AlarmWatch {
     this.#ending.end();
     if (this.#watching === undefined) return [];
     await this.#watching;
-    const isRead = await this.#checkStopConditions(readMsMax);
-    return this.#assertions.map((assertion) => this.#results.get(assertion) ?? this.#resultIfQuiet(assertion, isRead));
+    const latest = await this.#checkStopConditions(readMsMax);
+    return this.#assertions.map((each) => this.#results.get(each) ?? this.#resultIfQuiet(each, latest?.get(each.name)));
   }
 
-  #resultIfQuiet(assertion: AlarmAssertion, isRead: boolean): AssertionResult {
+  /** `alarm` is the last reading; undefined if it failed, or the alarm has been deleted. */
+  #resultIfQuiet(assertion: AlarmAssertion, alarm: Alarm | undefined): AssertionResult {
     const name = describe(assertion);
-    const untested = (actual: string): AssertionResult => ({ name, result: "untested", actual });
-    const alarm = this.#alarmsByName.get(assertion.name);
-    if (alarm === undefined) return untested("the cluster has no such alarm");
-    if (assertion.kind === "alarm-state") return untested("the drill ended before that time");
-    if (!isRead) return untested("its state could not be read");
-    if (this.#faultsMs >= alarm.breachMs) return { name, result: "passed", actual: `it is ${alarm.state}` };
-    return untested(`it needs ${durationText(alarm.breachMs)} of data, and the faults lasted ` +
+    if (!this.#alarmsByName.has(assertion.name)) return untested(name, "the cluster has no such alarm");
+    if (assertion.kind === "alarm-state") return untested(name, "the drill ended before that time");
+    if (alarm === undefined) return untested(name, "its state could not be read");
+    if (this.#faultsMs >= alarm.breachMs) return resultOf(name, true, `it is ${alarm.state}`);
+    return untested(name, `it needs ${durationText(alarm.breachMs)} of data, and the faults lasted ` +
       `${durationText(this.#faultsMs)}; raise --time-scale`);
   }
 
@@ -119,19 +119,17 @@ export class AlarmWatch {
     }
   }
 
-  /** Returns false if the alarms could not be read. */
-  async #checkStopConditions(retryMs: number): Promise<boolean> {
+  /** Returns the alarms that it has read, if any. */
+  async #checkStopConditions(retryMs: number): Promise<ReadonlyMap<string, Alarm> | undefined> {
     const waiting = this.#stopConditions();
-    const alarms = waiting.length === 0 ? this.#alarmsByName : await this.#read(retryMs);
-    if (alarms === undefined) return false;
-    this.#alarmsByName = new Map([...this.#alarmsByName, ...alarms]);
+    const alarms = waiting.length === 0 ? undefined : await this.#read(retryMs);
     for (const assertion of waiting) {
-      const alarm = alarms.get(assertion.name);
+      const alarm = alarms?.get(assertion.name);
       if (alarm?.state !== "ALARM") continue;
       const after = durationText(this.#deps.clock.now() - this.#began);
       this.#fail(assertion, `it fired ${after} after the steady state: ${alarm.reason}`);
     }
-    return true;
+    return alarms;
   }
 
   async #checkState(assertion: Extract<AlarmAssertion, { readonly kind: "alarm-state" }>): Promise<void> {
@@ -140,11 +138,11 @@ export class AlarmWatch {
     if (this.#deps.clock.now() < this.#began + atMs - pollMs) return;
     const alarm = (await this.#read(readMsMax))?.get(name);
     if (alarm === undefined) return this.#record(assertion, "untested", "its state could not be read");
-    if (states.includes(alarm.state)) return this.#record(assertion, "passed", `it was ${alarm.state}`);
     if (atMs > 0 && atMs < alarm.breachMs + alarm.periodMs && alarm.state !== "ALARM") {
       const actual = `it was ${alarm.state}, but had no time to change; raise --time-scale`;
       return this.#record(assertion, "untested", actual);
     }
+    if (states.includes(alarm.state)) return this.#record(assertion, "passed", `it was ${alarm.state}`);
     this.#fail(assertion, `it was ${alarm.state}: ${alarm.reason}`);
   }
 

@@ -52,8 +52,8 @@ interface MockOptions {
   readonly isGoneAt?: (ms: number) => boolean;
   /** The id of the router's run, which changes with a restart. */
   readonly runAt?: (ms: number) => string;
-  /** The state of the cluster's only alarm, "errors", whose period is a minute. */
-  readonly alarmAt?: (ms: number) => string;
+  /** The state of the cluster's only alarm, "errors", whose period is a minute; undefined once it is deleted. */
+  readonly alarmAt?: (ms: number) => string | undefined;
 }
 
 function cluster({
@@ -69,7 +69,8 @@ function cluster({
     const operation = headers?.["x-amz-target"]?.split(".").at(-1) ?? "";
     if (failsAt(clock.now(), operation)) return { kind: "reply", status: 500, body: { __type: "x#InternalServerError" } };
     const alarm = { AlarmName: "errors", StateValue: alarmAt(clock.now()), StateReason: "Crossed.", Period: 60, EvaluationPeriods: 1 };
-    return { kind: "reply", status: 200, body: operation === "DescribeAlarms" ? { MetricAlarms: [alarm] } : replies[operation] ?? {} };
+    const MetricAlarms = alarm.StateValue === undefined ? [] : [alarm];
+    return { kind: "reply", status: 200, body: operation === "DescribeAlarms" ? { MetricAlarms } : replies[operation] ?? {} };
   };
   const deps: DrillDeps = {
     clock, fetchJson, random: createRealRandom(), runCommand: undefined,
@@ -340,4 +341,11 @@ test("an alarm's state is checked at its time, and does not fail before it could
   assert.equal(await resultAt(2_000, "OK", firesLater), "failed");
   assert.equal(await resultAt(8_000, "ALARM", firesLater), "passed");
   assert.equal(await resultAt(2_000, "ALARM", () => "OK"), "untested");
+});
+
+test("an alarm does not pass if it had no time to leave the expected state, or was deleted", async () => {
+  const early = await cluster().run(withAlarm(3_000, { kind: "alarm-state", name: "errors", states: ["OK"], atMs: 2_000 }));
+  assert.deepEqual([early.outcome, early.assertions[0]?.result], ["none", "untested"]);
+  const deleted = await cluster({ alarmAt: (ms) => (ms < 4_000 ? "OK" : undefined) }).run(withAlarm(60_000));
+  assert.deepEqual([deleted.outcome, deleted.assertions[0]?.actual], ["none", "its state could not be read"]);
 });

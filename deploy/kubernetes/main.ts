@@ -8,7 +8,6 @@
 // A failure is one sentence on standard error, which `kubectl describe pod` shows.
 import { checkTlsFolder } from "@azimuth/foundation/tls/real-certificates.ts";
 import { createRealProcessHost } from "@azimuth/operator/hosting/real-process-host.ts";
-import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { parseContainerArguments, type ContainerArguments } from "./arguments.ts";
 import { consoleArguments } from "./plan.ts";
 
@@ -29,7 +28,7 @@ async function run(config: ContainerArguments): Promise<void> {
       return (await import("./run-pod.ts")).runPod(host, config);
     case "console":
       return (await import("@azimuth/console/real-console.ts"))
-        .runConsole({ ...host, arguments: consoleArguments(release, size), openClient: createFetchJson });
+        .runConsole({ ...host, arguments: consoleArguments(release, size) });
     case "before-upgrade":
       return (await import("./before-upgrade.ts")).beforeUpgrade(host, config);
     case "test":

@@ -10,12 +10,13 @@ import { isLoopback } from "@azimuth/foundation/operators-port.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { checkTlsFolder, publicCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import { type Login, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
-import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
 import { createLazyMetrics } from "@azimuth/operator/hosting/agent-metrics.ts";
 import type { ProcessHost } from "@azimuth/operator/hosting/process-host.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
+import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts";
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
+import { createAddressBook } from "@azimuth/rpc/address-book.ts";
 import { parseConsoleArguments, type ConsoleArguments } from "./arguments.ts";
 import { createConsole, pageHeaders, type ConsoleConfig } from "./console.ts";
 import type { DrillText } from "./drill-manager.ts";
@@ -30,8 +31,8 @@ const pageDirectory = join(import.meta.dirname, "..", "page");
 const drillsDirectory = join(import.meta.dirname, "..", "..", import.meta.url.endsWith(".ts") ? ".." : "", "drills");
 
 export interface ConsoleHost extends ProcessHost {
-  /** Creates the client of the agents, nodes and routers. */
-  openClient(tls: PortTls, log: Logger): FetchJson;
+  /** The client of the agents, nodes and routers, if they run in this process. */
+  readonly fetchJson?: FetchJson;
 }
 
 export async function runConsole(host: ConsoleHost): Promise<void> {
@@ -91,7 +92,7 @@ async function start(host: ConsoleHost): Promise<void> {
  */
 function openFetchJson(host: ConsoleHost, flags: ConsoleArguments, log: Logger): FetchJson {
   const { tls, login: { given }, sources: { agents } } = flags;
-  const fetchJson = host.openClient(tls, log);
+  const fetchJson = host.fetchJson ?? createFetchJson(tls, log, createAddressBook());
   if (given === undefined || tls.folder !== undefined) return fetchJson;
   const headers = { authorization: `Basic ${Buffer.from(given).toString("base64")}` };
   return (url, options) =>

@@ -29,7 +29,7 @@ export function createServiceRunner(storage: EmbeddedStorage, calls: DirectCalls
     } else if (kind === "gateway") {
       runGateway(host);
     } else {
-      void runConsole({ ...host, openClient: () => calls.clientWithin(host.scope) });
+      void runConsole({ ...host, fetchJson: calls.clientWithin(host.scope) });
     }
   };
 }

@@ -100,7 +100,7 @@ export function endpointOf({ name, namespace }: Release): string {
 }
 
 /** Returns the names by which other pods reach a Service. */
-export function namesOfService({ namespace, clusterDomain }: Release, service: string): readonly string[] {
+function namesOfService({ namespace, clusterDomain }: Release, service: string): readonly string[] {
   const qualified = `${service}.${namespace}`;
   return [service, qualified, `${qualified}.svc`, `${qualified}.svc.${clusterDomain}`];
 }

@@ -5,8 +5,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { getCACertificates, setDefaultCACertificates } from "node:tls";
+import { defaultZones } from "@azimuth/model/topology.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import type { ProcessHost } from "@azimuth/operator/hosting/process-host.ts";
+import { loginHeaders } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { sendSigned } from "@azimuth/operator/signed-client.ts";
 import type { ContainerArguments } from "./arguments.ts";
@@ -44,9 +46,9 @@ export async function smokeTest(host: ProcessHost, { release, size, timeoutMs }:
     return text.includes(expected) ? undefined : `the response was ${text}`;
   };
 
-  const nodes = size.nodesPerZone * 3;
+  const nodes = size.nodesPerZone * defaultZones.length;
   await check(`the console accepts its login, and shows ${nodes} running nodes`, async () => {
-    const headers = { authorization: `Basic ${Buffer.from(variable("AZIMUTH_LOGIN")).toString("base64")}` };
+    const headers = loginHeaders(variable("AZIMUTH_LOGIN"));
     const url = `${variable("AZIMUTH_CONSOLE")}/api/status`;
     const result = await fetchJson(url, { headers, timeoutMs: requestTimeoutMs });
     if (result.kind === "unreachable") return result.reason;

@@ -1,6 +1,6 @@
 // Selects the cluster that a command acts on: a remote one through its console (--console or AZIMUTH_CONSOLE), or a
 // local one by its data directory (--data).
-import type { FetchJson } from "@azimuth/operator/http.ts";
+import { loginHeaders, type FetchJson } from "@azimuth/operator/http.ts";
 import type { Environment } from "./context.ts";
 
 export interface Where {
@@ -18,7 +18,7 @@ export function consoleOf(where: Where, environment: Environment): string | unde
 export function withConsoleLogin(fetchJson: FetchJson, console: string, environment: Environment): FetchJson {
   const login = environment["AZIMUTH_LOGIN"];
   if (!login || console.includes("@")) return fetchJson;
-  const authorization = `Basic ${Buffer.from(login).toString("base64")}`;
+  const headers = loginHeaders(login);
   return (url, options) => fetchJson(url,
-    url.startsWith(`${console}/api/`) ? { ...options, headers: { authorization, ...options.headers } } : options);
+    url.startsWith(`${console}/api/`) ? { ...options, headers: { ...headers, ...options.headers } } : options);
 }

@@ -40,6 +40,11 @@ export interface FetchOptions {
 /** Calls another process's HTTP API. It never rejects. */
 export type FetchJson = (url: string, options: FetchOptions) => Promise<FetchResult>;
 
+/** Returns the header for a console's or a host agent's login, NAME:PASSWORD, if there is one. */
+export function loginHeaders(login: string | undefined): Readonly<Record<string, string>> {
+  return login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` };
+}
+
 export function failure(status: number, error: string): HttpReply {
   return { status, body: { error } };
 }

@@ -12,7 +12,7 @@ import { checkTlsFolder, publicCertificates } from "@azimuth/foundation/tls/real
 import { type Login, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { createLazyMetrics } from "@azimuth/operator/hosting/agent-metrics.ts";
 import type { ProcessHost } from "@azimuth/operator/hosting/process-host.ts";
-import type { FetchJson } from "@azimuth/operator/http.ts";
+import { loginHeaders, type FetchJson } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts";
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
@@ -94,7 +94,7 @@ function openFetchJson(host: ConsoleHost, flags: ConsoleArguments, log: Logger):
   const { tls, login: { given }, sources: { agents } } = flags;
   const fetchJson = host.fetchJson ?? createFetchJson(tls, log, createAddressBook());
   if (given === undefined || tls.folder !== undefined) return fetchJson;
-  const headers = { authorization: `Basic ${Buffer.from(given).toString("base64")}` };
+  const headers = loginHeaders(given);
   return (url, options) =>
     fetchJson(url, agents.some((agent) => url.startsWith(`http://${agent}/`)) ? { ...options, headers } : options);
 }

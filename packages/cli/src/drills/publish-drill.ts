@@ -7,6 +7,7 @@ import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import type { RunningDrill } from "@azimuth/drills/run-drill.ts";
+import { loginHeaders } from "@azimuth/operator/http.ts";
 
 export interface ConsoleAddress {
   readonly url: string;
@@ -25,8 +26,7 @@ export async function publishDrill(
   drill: Drill, running: RunningDrill,
 ): Promise<void> {
   const id = `cli-${clock.wallNow()}-${random.integer(1_000_000)}`;
-  const headers: Record<string, string> = login === undefined ? {}
-    : { authorization: `Basic ${Buffer.from(login).toString("base64")}` };
+  const headers = loginHeaders(login);
   const post = async (path: string, body: object): Promise<boolean> => {
     const reply = await fetchJson(`${url}/api/drills/${path}`, { method: "POST", body, headers, timeoutMs });
     return reply.kind === "reply" && reply.status === 200;

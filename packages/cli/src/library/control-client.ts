@@ -3,6 +3,7 @@
 // process.
 import { request } from "node:http";
 import { text } from "node:stream/consumers";
+import { loginHeaders } from "@azimuth/operator/http.ts";
 
 export interface ControlAddress {
   readonly controlUrl: string;
@@ -24,7 +25,7 @@ export class ControlError extends Error {
 }
 
 export function controlClient({ controlUrl, login }: ControlAddress): CallControl {
-  const headers = login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` };
+  const headers = loginHeaders(login);
   return async <Reply>(path: string, body?: object) => {
     const { status, reply } = await exchangeJson(`${controlUrl}${path}`, headers, body).catch((error: Error) => {
       throw new ControlError(`The cluster does not respond at ${controlUrl}: ${error.message}.`);

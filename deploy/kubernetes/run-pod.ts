@@ -12,6 +12,7 @@ import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
 import type { ContainerArguments } from "./arguments.ts";
 import { awaitTurn } from "./await-turn.ts";
+import { makeBucketFolders } from "./bucket-folders.ts";
 import { isNameUnknown } from "./name-lookup.ts";
 import { everyHost, hostOf, planProcess, podsDomain, ports } from "./plan.ts";
 import { createProbes, type Supervised } from "./probes.ts";
@@ -29,6 +30,7 @@ export async function runPod(host: ProcessHost, { role, release, pod, timeoutMs 
   const fetchJson = createFetchJson(tls, log);
   const manifest = { run: randomUUID(), processes: [spec] };
   const stopRequested = new Promise<void>((resolve) => host.onStop(resolve));
+  makeBucketFolders(release, log);
   const agent = await startAgent(
     { clock, log, scope, fetchJson, processes: createRealProcesses(), readManifest: undefined },
     {

@@ -34,6 +34,7 @@ export async function smokeTest(host: ProcessHost, { release, size, timeoutMs }:
   const TableName = `helm-test-${randomUUID()}`;
   const credentials =
     { accessKeyId: variable("AWS_ACCESS_KEY_ID"), secretAccessKey: variable("AWS_SECRET_ACCESS_KEY") };
+  let response = "";
   /** Returns the problem if the request fails, or if its response lacks the `expected` text. */
   const call = async (endpoint: string, operation: string, input: object, expected = "") => {
     const result = await sendSigned(fetchJson, { endpoint, region: variable("AWS_REGION"), credentials }, {
@@ -42,8 +43,8 @@ export async function smokeTest(host: ProcessHost, { release, size, timeoutMs }:
     });
     if (result.kind === "unreachable") return result.reason;
     if (result.kind === "error") return `${result.type}: ${result.message}`;
-    const text = JSON.stringify(result.body);
-    return text.includes(expected) ? undefined : `the response was ${text}`;
+    response = JSON.stringify(result.body);
+    return response.includes(expected) ? undefined : `the response was ${response}`;
   };
 
   const nodes = size.nodesPerZone * defaultZones.length;
@@ -66,6 +67,13 @@ export async function smokeTest(host: ProcessHost, { release, size, timeoutMs }:
   try {
     await check(`an item can be written at ${http}`, () => call(http, "PutItem", { Item: Key }));
     await check(`it can be read at ${https}`, () => call(https, "GetItem", { Key, ConsistentRead: true }, Key.id.S));
+    if (release.options.archive !== undefined) {
+      await check("a backup can be started", () => call(http, "CreateBackup", { BackupName: "helm-test" }));
+      const backup = { BackupArn: JSON.parse(response).BackupDetails.BackupArn };
+      await check("the backup reaches the archive", async () =>
+        await call(http, "DescribeBackup", backup, '"AVAILABLE"') && "it is not AVAILABLE; the nodes' logs say why.");
+      await check("the backup can be deleted", () => call(http, "DeleteBackup", backup));
+    }
   } finally {
     await check("the table can be deleted", () => call(http, "DeleteTable", {}));
   }

@@ -63,7 +63,7 @@ describe("the Helm chart", needsHelm, () => {
   });
 
   test("gives every value to the process that reads it", () => {
-    const { nodes, routers, console: { login, endpointPort } } = readRelease(full);
+    const { pods, nodes, routers, console: { login, endpointPort } } = readRelease(full);
     assert.deepEqual(nodes.map(({ config }) => `${config.name} ${config.zone}`),
       ["node-1 az-1", "node-4 az-1", "node-2 az-2", "node-5 az-2", "node-3 az-3", "node-6 az-3"]);
     for (const { config, buckets, key, pod } of nodes) {
@@ -76,6 +76,7 @@ describe("the Helm chart", needsHelm, () => {
       [["router-1", "eu-west-1", false], ["router-2", "eu-west-1", false]]);
     assert.deepEqual(routers[0]?.pod.release.options.functions, everything.options.functions, "Kubernetes does not expand the user's text");
     for (const name of ["db.example.com", "db-azimuth.staging.svc.k8s.example"]) assert.ok(routers[0]?.httpNames.includes(name), name);
+    assert.equal(pods.find(({ role }) => role === "test")?.release.options.archive, "backups");
     assert.deepEqual([login.given, endpointPort], ["ada:secret", 8000]);
   });
 

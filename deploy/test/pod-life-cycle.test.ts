@@ -1,11 +1,15 @@
 // Tests what the chart's containers decide: the probes, a node's turn to stop, and the drain before an upgrade.
 import assert from "node:assert/strict";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { ProcessState } from "@azimuth/operator/agent-commands.ts";
 import type { FetchResult } from "@azimuth/operator/http.ts";
 import { parseContainerArguments } from "../kubernetes/arguments.ts";
 import { awaitTurn } from "../kubernetes/await-turn.ts";
+import { makeBucketFolders } from "../kubernetes/bucket-folders.ts";
 import { planProcess } from "../kubernetes/plan.ts";
 import { createProbes } from "../kubernetes/probes.ts";
 import { removeSurplus } from "../kubernetes/remove-surplus.ts";
@@ -93,6 +97,17 @@ test("a cluster that is down can be upgraded if it keeps its size", async () => 
   const { done, actions } = shrinking({ responds: false, hosts: [] });
   await done;
   assert.deepEqual(actions, []);
+});
+
+test("a pod creates the folders of its buckets, and only warns of one that it cannot create", (context) => {
+  const volume = mkdtempSync(join(tmpdir(), "azimuth-volume-"));
+  context.after(() => rmSync(volume, { recursive: true }));
+  writeFileSync(join(volume, "file"), "");
+  const buckets = { blocked: join(volume, "file", "blocked"), archive: join(volume, "archive"), files: join(volume, "files") };
+  const { release } = parseContainerArguments(["node", "--release=db", "--namespace=default", `--options=${JSON.stringify({ buckets })}`]);
+  const warned: unknown[] = [];
+  makeBucketFolders(release, { warn: (_: string, fields: { bucket: string }) => warned.push(fields.bucket) } as unknown as Logger);
+  assert.deepEqual([readdirSync(volume).toSorted(), warned], [["archive", "file", "files"], ["blocked"]]);
 });
 
 test("a pod beyond the limits, and options that a process would reject, are refused in one sentence", () => {

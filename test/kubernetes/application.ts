@@ -32,7 +32,10 @@ const TableName = "orders";
 const writesPerSecond = 20;
 // Without timeouts, a call to a machine that has lost power would wait for minutes.
 const timeouts = { connectionTimeout: 1000, requestTimeout: 6000, throwOnRequestTimeout: true };
-const client = new DynamoDBClient({ requestHandler: { ...timeouts, httpAgent: { maxSockets: 1000 } } });
+const newClient = () => new DynamoDBClient({ requestHandler: { ...timeouts, httpAgent: { maxSockets: 1000 } } });
+const client = newClient();
+// At this rate a client uses one connection. Many clients take turns, so that each router serves some of the load.
+const writers = Array.from({ length: 24 }, newClient);
 const acknowledged = new Set<string>();
 const inProgress = new Set<Promise<void>>();
 let interval = newInterval();
@@ -47,20 +50,20 @@ await client.send(new CreateTableCommand({
 await waitUntilTableExists({ client, maxWaitTime: 60, minDelay: 1 }, { TableName });
 acknowledgedAt = performance.now();
 setInterval(() => {
-  const work = writeAndRead(`order-${nextId++}`).finally(() => inProgress.delete(work));
+  const work = writeAndRead(writers[nextId % writers.length] ?? client, `order-${nextId++}`).finally(() => inProgress.delete(work));
   inProgress.add(work);
 }, 1000 / writesPerSecond);
 setInterval(tryConnection, 250);
 createServer((request, response) => void (request.url === "/verify" ? verify() : endInterval()).then(
   (result) => response.end(JSON.stringify(result)), (error) => response.writeHead(500).end(String(error)))).listen(8090);
 
-async function writeAndRead(id: string): Promise<void> {
+async function writeAndRead(writer: DynamoDBClient, id: string): Promise<void> {
   const Key = { id: { S: id } };
-  if (await call(() => client.send(new PutItemCommand({ TableName, Item: { ...Key, text: { S: id.repeat(20) } } }))) === undefined) return;
+  if (await call(() => writer.send(new PutItemCommand({ TableName, Item: { ...Key, text: { S: id.repeat(20) } } }))) === undefined) return;
   acknowledged.add(id);
   interval.longestGapMs = Math.max(interval.longestGapMs, performance.now() - acknowledgedAt);
   acknowledgedAt = performance.now();
-  const read = await call(() => client.send(new GetItemCommand({ TableName, Key, ConsistentRead: true })));
+  const read = await call(() => writer.send(new GetItemCommand({ TableName, Key, ConsistentRead: true })));
   if (read !== undefined && read.Item?.["text"]?.S !== id.repeat(20)) interval.staleReads++;
 }
 

@@ -50,14 +50,14 @@ async function step(name: string, work: () => Promise<string>): Promise<void> {
 
 async function install(): Promise<string> {
   await release.deploy("install", "options.partitionsPerTable=6", `routers.count=${routers}`, ...flags.set);
-  await release.helm("test", "db");
+  const tested = await release.helm("test", "db", "--logs");
   const pods = await release.pods();
   const zones = await Promise.all(nodesIn(pods).map(({ machine }) =>
     release.kubectl("get", "node", machine, "-o", "jsonpath={.metadata.labels.topology\\.kubernetes\\.io/zone}")));
   assert.equal(new Set(zones).size, 3);
   assert.ok(pods.every(({ isReady, restarts, secrets }) => isReady && restarts === 0 && !secrets.includes(`${prefix}-authority`)));
   await release.startApplication();
-  return `helm test passes, and the nodes are in ${zones.join(", ")}`;
+  return `helm test passes its ${tested.match(/^ok: /gm)?.length} checks, and the nodes are in ${zones.join(", ")}`;
 }
 
 async function upgrade(): Promise<string> {
@@ -100,7 +100,9 @@ async function power(): Promise<string> {
   }
   await awaitWhole(1);
   const shown = await findOnTimeline("no-response", began);
-  return `${shown} Kubernetes noticed it after ${seconds(noticedMs)}; ${await checkLoad({ mayFail: true })}`;
+  const interval = await release.askApplication("interval");
+  assert.ok(interval.retried > 0, "the load used the router that lost power");
+  return `${shown} Kubernetes noticed it after ${seconds(noticedMs)}; ${await checkLoad({ mayFail: true }, interval)}`;
 }
 
 async function grow(): Promise<string> {

@@ -93,7 +93,7 @@ containers:
       - --release={{ $name }}
       - --namespace={{ $root.Release.Namespace }}
       - --cluster-domain={{ $values.clusterDomain }}
-      {{- if $hasData }}
+      {{- if ne .role "console" }}
       {{- /* Kubernetes expands $(NAME) in arguments, and reads $$ as $. */}}
       - {{ printf "--options=%s" (include "azimuth.options" $root) | replace "$" "$$" | quote }}
       {{- end }}

@@ -157,6 +157,20 @@ test("a press on Cut off cuts the zone off, and one on Heal joins it again", nee
   assert.deepEqual(errors, []);
 });
 
+test("large figures stay inside the box of the clients", needsBrowser, async (context) => {
+  const { page } = await openPage(context);
+  await page.waitForSelector("#numbers dd");
+  for (const width of [360, 1050, 1400]) {
+    await page.setViewportSize({ width, height: 900 });
+    const excess = await page.evaluate(`{
+      const numbers = document.querySelector("#numbers");
+      for (const figure of numbers.querySelectorAll("dd")) figure.textContent = "1234567 ms";
+      numbers.scrollWidth - numbers.clientWidth;
+    }`);
+    assert.equal(excess, 0, `at ${width} px`);
+  }
+});
+
 test("on a phone Kill is on the first screen, and a tap on a link cuts and heals it", needsBrowser, async (context) => {
   const { page, errors } = await openPage(context);
   await page.setViewportSize({ width: 360, height: 640 });

@@ -34,8 +34,10 @@ const writesPerSecond = 20;
 const timeouts = { connectionTimeout: 1000, requestTimeout: 6000, throwOnRequestTimeout: true };
 const newClient = () => new DynamoDBClient({ requestHandler: { ...timeouts, httpAgent: { maxSockets: 1000 } } });
 const client = newClient();
-// At this rate a client uses one connection. Many clients take turns, so that each router serves some of the load.
-const writers = Array.from({ length: 24 }, newClient);
+// At this rate a client keeps one connection, and so never returns to a router that was restarted. Many clients take
+// turns and are replaced for each interval, so that each router serves some of the load.
+const newWriters = () => Array.from({ length: 24 }, newClient);
+let writers = newWriters();
 const acknowledged = new Set<string>();
 const inProgress = new Set<Promise<void>>();
 let interval = newInterval();
@@ -92,7 +94,10 @@ function tryConnection(): void {
 }
 
 async function endInterval(): Promise<Interval> {
+  const replaced = writers;
+  writers = newWriters();
   await Promise.all(inProgress);
+  for (const writer of replaced) writer.destroy();
   const ended = { ...interval, longestGapMs: Math.max(interval.longestGapMs, performance.now() - acknowledgedAt) };
   [interval, firstRetryAt] = [newInterval(), undefined];
   return ended;

@@ -121,6 +121,18 @@ describe("the Helm chart", needsHelm, () => {
     }
   });
 
+  test("gives the upgrade's hook every Secret of the user that a pod needs", () => {
+    for (const tls of [everything.tls, issued.tls]) {
+      const pods = podsOf(render({ ...everything, tls }));
+      const secretsOf = (some: readonly RenderedPod[]) => new Set(some.flatMap(({ spec, container }) => [
+        ...spec.volumes.filter(({ name }: Manifest) => container.volumeMounts.some((mount: Manifest) => mount.name === name))
+          .flatMap(({ secret }: Manifest) => secret?.secretName ?? []),
+        ...container.env.flatMap(({ valueFrom }: Manifest) => valueFrom?.secretKeyRef?.name ?? []),
+      ]));
+      assert.deepEqual(secretsOf(pods.filter(({ name }) => name.endsWith("before-upgrade"))), secretsOf(pods));
+    }
+  });
+
   test("restarts no node and no router when it is scaled", () => {
     const templates = (values: object) =>
       render({ ...issued, ...values }).filter(({ kind }) => kind === "StatefulSet").map(({ spec }) => spec.template);

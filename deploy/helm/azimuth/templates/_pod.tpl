@@ -50,6 +50,9 @@ Takes a dict: root, role, resources, and optionally flags (a list).
 {{- $isPublic := has .role (list "router" "console") -}}
 {{- $isClient := has .role (list "console" "test") -}}
 {{- $hasData := not $isClient -}}
+{{- /* The hook gets all of the user's Secrets, so that a missing Secret or key fails it before any pod changes. */ -}}
+{{- $isHook := eq .role "before-upgrade" -}}
+{{- $hasPublicTls := or (and $isPublic $endpointSecret) (and $isHook $values.tls.endpointSecret) -}}
 {{- $hasVolume := and $values.archive.volume.enabled (has .role (list "node" "router")) -}}
 automountServiceAccountToken: false
 # A Service named "azimuth" would set AZIMUTH_PORT.
@@ -70,8 +73,11 @@ volumes:
   {{- else }}
   - {name: member-tls, secret: {secretName: {{ include "azimuth.memberSecret" $root | quote }}}}
   {{- end }}
-  {{- if and $isPublic $endpointSecret }}
-  - {name: public-tls, secret: {secretName: {{ quote $endpointSecret }}}}
+  {{- if $hasPublicTls }}
+  - name: public-tls
+    secret:
+      secretName: {{ quote $endpointSecret }}
+      items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}]
   {{- end }}
   {{- if and $hasData $values.encryption.existingSecret }}
   - {name: encryption, secret: {secretName: {{ quote $values.encryption.existingSecret }}}}
@@ -124,10 +130,12 @@ containers:
     env:
       - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
       {{- $credentials := include "azimuth.credentialsSecret" $root }}
-      {{- if eq .role "node" }}
+      {{- if or (eq .role "node") (and $isHook $values.credentials.existingSecret) }}
       {{- include "azimuth.accessKey" (list "AZIMUTH_ROOT" $credentials) | nindent 6 }}
       {{- else if $isClient }}
       {{- include "azimuth.accessKey" (list "AWS" $credentials) | nindent 6 }}
+      {{- end }}
+      {{- if or $isClient (and $isHook $values.console.existingSecret) }}
       - name: AZIMUTH_LOGIN
         valueFrom: {secretKeyRef: {name: {{ include "azimuth.loginSecret" $root | quote }}, key: AZIMUTH_LOGIN}}
       {{- end }}
@@ -145,7 +153,7 @@ containers:
       {{- if ne .role "test" }}
       - {name: member-tls, mountPath: /secrets/member-tls, readOnly: true}
       {{- end }}
-      {{- if or (eq .role "test") (and $isPublic $endpointSecret) }}
+      {{- if or (eq .role "test") $hasPublicTls }}
       - {name: public-tls, mountPath: /secrets/public-tls, readOnly: true}
       {{- end }}
       {{- if and $hasData $values.encryption.existingSecret }}

@@ -10,6 +10,7 @@ import type { FetchResult } from "@azimuth/operator/http.ts";
 import { parseContainerArguments } from "../kubernetes/arguments.ts";
 import { awaitTurn } from "../kubernetes/await-turn.ts";
 import { makeBucketFolders } from "../kubernetes/bucket-folders.ts";
+import { checkTrust } from "../kubernetes/check-trust.ts";
 import { planProcess } from "../kubernetes/plan.ts";
 import { createProbes } from "../kubernetes/probes.ts";
 import { removeSurplus } from "../kubernetes/remove-surplus.ts";
@@ -97,6 +98,17 @@ test("a cluster that is down can be upgraded if it keeps its size", async () => 
   const { done, actions } = shrinking({ responds: false, hosts: [] });
   await done;
   assert.deepEqual(actions, []);
+});
+
+test("an upgrade is refused if nodes run and none of them accepts the new certificate", async () => {
+  const nodes = ["a", "b", "c"].map((name) => ({ name, zone: name, http: `${name}:1` }));
+  const responding = (hosts: string, reason: string) => async (url: string): Promise<FetchResult> =>
+    (hosts.includes(new URL(url).hostname) ? { kind: "reply", status: 503, body: {} } : { kind: "unreachable", reason });
+  const check = (running: string, trusting: string) =>
+    checkTrust({ fetchPlain: responding(running, "ENOTFOUND"), fetchMutual: responding(trusting, "UNKNOWN_CA") }, nodes);
+  await assert.rejects(check("bc", ""), /TLS handshake .* \(UNKNOWN_CA\), so no pod was changed/);
+  await check("abc", "c");
+  await check("", "");
 });
 
 test("a pod creates the folders of its buckets, and only warns of one that it cannot create", (context) => {

@@ -85,12 +85,18 @@ test("full disks reject writes until they have space", async () => {
   await put();
 });
 
-test("wrong clocks show in times, and in signatures", async () => {
+test("wrong clocks show in times, and in signatures until the SDK corrects its own", async () => {
   await during(zones.map((target) => ({ kind: "clock-jump", target, ms: hourMs })), () => createTable("Tomorrow"));
   const { Table } = await patient.send(new DescribeTableCommand({ TableName: "Tomorrow" }));
   assert.ok(Number(Table?.CreationDateTime) > Date.now() + hourMs / 2);
-  await during([{ kind: "clock-jump", target: "router-1", ms: -hourMs }], () =>
-    assert.rejects(put(client), /Signature not yet current/));
+  // The SDK adopts the time of each response, so this client is not shared with other tests.
+  const skewed = new DynamoDBClient({ ...cluster.clientOptions, maxAttempts: 1 });
+  await during([{ kind: "clock-jump", target: "router-1", ms: -hourMs }], async () => {
+    await assert.rejects(put(skewed), /Signature not yet current/);
+    await put(skewed);
+  });
+  await assert.rejects(put(skewed), /Signature expired/);
+  await put(skewed);
 });
 
 test("answers are lost, refused or partial, for the requests that are meant", async () => {

@@ -109,6 +109,14 @@ test("the other regions are served while the first is paused or killed", async (
   await tryFor(20_000, () => tablesIn(east));
 });
 
+test("the gateway relays a region's Date header, by which the SDK corrects its clock", async (context) => {
+  context.after(() => cluster.heal());
+  await cluster.fault({ kind: "clock-jump", target: `${west}/router-1`, ms: -3_600_000 });
+  const client = clientOf(west);
+  await assert.rejects(client.listTables(), /Signature not yet current/);
+  assert.deepEqual((await client.listTables()).TableNames, [`of-${west}`]);
+});
+
 test("a fault can target one link, or the routers, the clocks or a zone of one region", async () => {
   await cluster.cut(ohio, { from: west });
   await cluster.fault({ kind: "pause-replication", target: west, from: east });

@@ -24,6 +24,8 @@ export interface ConnectionOwner {
   readonly now: number;
   /** Whether connections close after their next response. */
   readonly isDraining: boolean;
+  /** The current value of the Date header. */
+  readonly date: string;
   /** The final header lines of a response, including the empty line: for keep-alive, and for closing. */
   readonly lastLines: { readonly keeping: string; readonly closing: string };
   requestsInFlight: number;
@@ -111,8 +113,7 @@ export class Connection implements ExchangeConnection, RequestEvents {
   /** Sends nothing while other requests are in flight, because the part could be mistaken for one of theirs. */
   sendPart(response: RawResponse): void {
     if (this.#inFlight > 1) return;
-    const { status, reason, fields } = response;
-    this.#socket.write(`HTTP/1.1 ${status} ${reason}\r\n${fields}${this.#owner.lastLines.keeping}`, "latin1");
+    this.#socket.write(this.#headOf(response, false), "latin1");
     this.#socket.write(firstHalfOf(response));
   }
 
@@ -283,10 +284,16 @@ export class Connection implements ExchangeConnection, RequestEvents {
     this.#sendContinue();
   }
 
-  #send({ status, reason, fields, body, bodyBytes }: RawResponse, isLast: boolean): void {
+  #headOf({ status, reason, fields, date = this.#owner.date }: RawResponse, isLast: boolean): string {
+    const { closing, keeping } = this.#owner.lastLines;
+    return `HTTP/1.1 ${status} ${reason}\r\n${fields}Date: ${date}\r\n${isLast ? closing : keeping}`;
+  }
+
+  #send(response: RawResponse, isLast: boolean): void {
+    const { body, bodyBytes } = response;
     const socket = this.#socket;
-    const { lastLines, limits, now } = this.#owner;
-    const head = `HTTP/1.1 ${status} ${reason}\r\n${fields}${isLast ? lastLines.closing : lastLines.keeping}`;
+    const { limits, now } = this.#owner;
+    const head = this.#headOf(response, isLast);
     const isShort = bodyBytes < longBytesMin && socket.writableLength === 0;
     const bytes = bodyBytes === body.length ? body : Buffer.from(body);
     const isFlushed = this.#writer.write(head, bytes, isShort ? ignore : this.#sent);

@@ -7,6 +7,8 @@ export interface RawResponse {
   readonly reason: string;
   /** The header lines, each with its CR LF, including Content-Length. */
   readonly fields: string;
+  /** The Date header of a relayed response. Any other response gets the server's own. */
+  readonly date?: string | undefined;
   readonly body: string | Buffer;
   /** The length of the body in UTF-8. */
   readonly bodyBytes: number;

@@ -9,6 +9,7 @@ import { firstHalfOf, type OnClosed, type RawResponse, type ReceivedRequest } fr
 export interface Http2Owner {
   readonly limits: HttpLimits;
   readonly now: number;
+  readonly date: string;
   requestsInFlight: number;
   receive(exchange: ReceivedRequest): void;
   rejectOversized(exchange: ReceivedRequest): void;
@@ -84,7 +85,7 @@ export class Http2Connection {
 
   #onStream(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
     const owner = this.#owner;
-    const exchange = new Http2Exchange(stream, headers, this.#socket, !this.#hasServed);
+    const exchange = new Http2Exchange(owner, stream, headers, this.#socket, !this.#hasServed);
     this.#open.add(exchange);
     this.#hasServed = true;
     owner.requestsInFlight++;
@@ -117,7 +118,10 @@ function bytesOf(headers: IncomingHttpHeaders): number {
   return Object.entries(headers).reduce((sum, [name, value]) => sum + name.length + String(value).length, 0);
 }
 
+type Http2Response = Pick<RawResponse, "status" | "fields" | "date" | "body">;
+
 class Http2Exchange implements ReceivedRequest {
+  readonly #owner: Http2Owner;
   readonly #stream: ServerHttp2Stream;
   readonly head: ReceivedRequest["head"];
   readonly remote: string;
@@ -129,7 +133,11 @@ class Http2Exchange implements ReceivedRequest {
   /** The listener, while the request is held without a response. */
   onClosed: OnClosed | undefined;
 
-  constructor(stream: ServerHttp2Stream, received: IncomingHttpHeaders, socket: Socket, isFirstRequest: boolean) {
+  constructor(
+    owner: Http2Owner, stream: ServerHttp2Stream, received: IncomingHttpHeaders, socket: Socket,
+    isFirstRequest: boolean,
+  ) {
+    this.#owner = owner;
     this.#stream = stream;
     this.isFirstRequest = isFirstRequest;
     this.remote = socket.remoteAddress ?? "";
@@ -160,19 +168,19 @@ class Http2Exchange implements ReceivedRequest {
     return Buffer.concat(this.#chunks);
   }
 
-  respond({ status, fields, body }: Pick<RawResponse, "status" | "fields" | "body">): void {
-    this.#sendHead(status, fields);
-    this.#stream.end(this.head.method === "HEAD" ? "" : body);
+  respond(response: Http2Response): void {
+    this.#sendHead(response);
+    this.#stream.end(this.head.method === "HEAD" ? "" : response.body);
   }
 
   sendPart(response: RawResponse): void {
-    this.#sendHead(response.status, response.fields);
+    this.#sendHead(response);
     this.#stream.write(firstHalfOf(response));
   }
 
-  #sendHead(status: number, fields: string): void {
+  #sendHead({ status, fields, date = this.#owner.date }: Http2Response): void {
     this.hasResponded = true;
-    const headers: Record<string, string | number> = { ":status": status };
+    const headers: Record<string, string | number> = { ":status": status, date };
     for (const line of fields.split("\r\n")) {
       const colon = line.indexOf(": ");
       if (colon > 0) headers[line.slice(0, colon).toLowerCase()] = line.slice(colon + 2);

@@ -1,11 +1,13 @@
 // Tests the HTTP server: headers, health, errors before any operation, keep-alive, pipelining and draining.
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { connect as connectHttp2 } from "node:http2";
 import { createServer, type AddressInfo } from "node:net";
 import { networkInterfaces } from "node:os";
 import { test } from "node:test";
 import { crc32 } from "node:zlib";
 import { measureBody } from "@azimuth/aws-protocol/crc32.ts";
+import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import type { Respond } from "@azimuth/request-router/http-server.ts";
 import { post, withServer } from "./http-client.ts";
 
@@ -41,6 +43,20 @@ test("a request is passed on complete, and its response has DynamoDB's headers",
     assert.deepEqual(request?.target, { api: "DynamoDB", operation: "GetItem" });
     assert.deepEqual([request?.method, request?.url, request?.remote], ["POST", "/?x=1", "127.0.0.1"]);
     assert.equal(request?.headers["host"], "localhost");
+  });
+});
+
+test("the Date header follows a clock jump immediately, over HTTP/1.1 and HTTP/2", timeouts, async () => {
+  let wallNow = 0;
+  const clock = { ...createRealClock(), wallNow: () => wallNow };
+  await withServer({ clock, limits: { timeoutCheckMs: 60_000 } }, async ({ connect, port }) => {
+    const session = connectHttp2(`http://127.0.0.1:${port}`).on("error", () => {});
+    for (const date of ["Tue, 01 Jan 2030 12:00:00 GMT", "Tue, 01 Jan 2030 11:00:00 GMT", "Tue, 01 Jan 2030 11:00:01 GMT"]) {
+      wallNow = Date.parse(date) + 999;
+      assert.equal((await connect().send(post("{}")).response()).headers["date"], date);
+      assert.equal((await once(session.request({ ":path": "/" }).resume(), "response"))[0].date, date);
+    }
+    session.destroy();
   });
 });
 

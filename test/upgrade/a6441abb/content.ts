@@ -86,15 +86,13 @@ export async function storeContent(options: ClientOptions): Promise<Handles> {
 }
 
 export async function readContent(options: ClientOptions, handles: Handles): Promise<object> {
-  const { db, streams, iam, kms, lambda, scaling, cloudWatch } = clientsOf(options);
-  // A Kinesis client resets `systemClockOffset` from the Date header of its first HTTP/2 response, which has the real time.
-  const kinesis = () => new Kinesis(options);
+  const { db, streams, iam, kms, kinesis, lambda, scaling, cloudWatch } = clientsOf(options);
   const { Table } = await db.describeTable({ TableName });
   const StreamArn = Table?.LatestStreamArn;
   const [shard] = (await streams.describeStream({ StreamArn })).StreamDescription?.Shards ?? [];
   const changes = await streams.getShardIterator({ StreamArn, ShardId: shard?.ShardId, ShardIteratorType: "TRIM_HORIZON" });
-  const [eventShard] = (await kinesis().listShards({ StreamName: "events" })).Shards ?? [];
-  const events = await kinesis()
+  const [eventShard] = (await kinesis.listShards({ StreamName: "events" })).Shards ?? [];
+  const events = await kinesis
     .getShardIterator({ StreamName: "events", ShardId: eventShard?.ShardId, ShardIteratorType: "TRIM_HORIZON" });
   const user = new DynamoDB({ ...options, credentials: handles.user });
   const outcomeOf = (call: Promise<unknown>): Promise<string> => call.then(() => "allowed", (error: Error) => error.name);
@@ -102,7 +100,7 @@ export async function readContent(options: ClientOptions, handles: Handles): Pro
   return JSON.parse(JSON.stringify({
     items: await itemsOf(db, TableName), stream: StreamArn,
     changes: (await streams.getRecords({ ShardIterator: changes.ShardIterator })).Records,
-    events: (await kinesis().getRecords({ ShardIterator: events.ShardIterator })).Records
+    events: (await kinesis.getRecords({ ShardIterator: events.ShardIterator })).Records
       ?.map(({ SequenceNumber, Data }) => [SequenceNumber, Buffer.from(Data ?? []).toString()]),
     backups: (await db.listBackups({}))
       .BackupSummaries?.map(({ BackupArn, BackupName, BackupStatus }) => [BackupArn, BackupName, BackupStatus]),

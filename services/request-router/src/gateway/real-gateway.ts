@@ -138,13 +138,13 @@ class Relay {
 }
 
 function rawResponseOf(response: IncomingMessage, body: Buffer): RawResponse {
-  const { statusCode = 502, statusMessage = "", rawHeaders } = response;
+  const { statusCode = 502, statusMessage = "", rawHeaders, headers: { date } } = response;
   let fields = "";
   for (let at = 0; at < rawHeaders.length; at += 2) {
     const name = (rawHeaders[at] as string).toLowerCase();
     if (!ownHeaders.has(name) && name !== "date") fields += `${rawHeaders[at]}: ${rawHeaders[at + 1]}\r\n`;
   }
-  return { status: statusCode, reason: statusMessage, fields, body, bodyBytes: body.length };
+  return { status: statusCode, reason: statusMessage, fields, date, body, bodyBytes: body.length };
 }
 
 function unavailable(region: string): HttpResponse {

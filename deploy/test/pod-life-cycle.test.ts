@@ -100,15 +100,16 @@ test("a cluster that is down can be upgraded if it keeps its size", async () => 
   assert.deepEqual(actions, []);
 });
 
-test("an upgrade is refused if nodes run and none of them accepts the new certificate", async () => {
+test("an upgrade is refused if nodes run and none of them accepts the new certificate, unless their own has expired", async () => {
   const nodes = ["a", "b", "c"].map((name) => ({ name, zone: name, http: `${name}:1` }));
   const responding = (hosts: string, reason: string) => async (url: string): Promise<FetchResult> =>
     (hosts.includes(new URL(url).hostname) ? { kind: "reply", status: 503, body: {} } : { kind: "unreachable", reason });
-  const check = (running: string, trusting: string) =>
-    checkTrust({ fetchPlain: responding(running, "ENOTFOUND"), fetchMutual: responding(trusting, "UNKNOWN_CA") }, nodes);
+  const check = (running: string, trusting: string, reason = "UNKNOWN_CA") =>
+    checkTrust({ fetchPlain: responding(running, "ENOTFOUND"), fetchMutual: responding(trusting, reason) }, nodes);
   await assert.rejects(check("bc", ""), /TLS handshake .* \(UNKNOWN_CA\), so no pod was changed/);
   await check("abc", "c");
   await check("", "");
+  await check("abc", "", "CERT_HAS_EXPIRED");
 });
 
 test("a pod creates the folders of its buckets, and only warns of one that it cannot create", (context) => {

@@ -60,7 +60,10 @@ const shown = [
   ["npm run sim", /ok/i],
 ];
 
-const tools = { sh: ["bash"], js: ["node"], python: ["python3", "-c", "import boto3"] };
+const tools = {
+  sh: ["bash", "--version"], js: ["node", "--version"], python: ["python3", "-c", "import boto3"], aws: ["aws", "--version"],
+};
+const missingTools = Object.values(tools).filter(([command, ...words]) => spawnSync(command, words, { stdio: "ignore" }).status !== 0);
 const blockLimitMs = 15 * 60_000;
 
 const folder = resolve(process.argv[2] ?? ".");
@@ -107,9 +110,8 @@ function placeOf(text, heading, file) {
 }
 
 function missingTool({ language, code }) {
-  const commands = [tools[language], ...(/^aws /m.test(code) ? [["aws", "--version"]] : [])];
-  return commands.find(([command, ...words]) =>
-    spawnSync(command, words.length > 0 ? words : ["--version"], { stdio: "ignore" }).status !== 0)?.join(" ");
+  const commands = [tools[language], ...(/^aws /m.test(code) ? [tools.aws] : [])];
+  return commands.find((command) => missingTools.includes(command))?.join(" ");
 }
 
 async function run({ language, code, line }) {
@@ -137,7 +139,8 @@ function atTerminal(line) {
 
 /** Returns an environment without the machine's AWS settings, which could affect the examples. */
 function startingEnvironment() {
-  const kept = Object.entries(process.env).filter(([name]) => /^(PATH|HOME|LANG|USER|TMPDIR|NODE_EXTRA_CA_CERTS|npm_config_.*)$/.test(name));
+  const kept = Object.entries(process.env)
+    .filter(([name]) => /^(PATH|HOME|LANG|USER|TMPDIR|NODE_COMPILE_CACHE|NODE_EXTRA_CA_CERTS|npm_config_.*)$/.test(name));
   const own = { AWS_CONFIG_FILE: join(scratch, "none"), AWS_EC2_METADATA_DISABLED: "true", AWS_PAGER: "" };
   const quoted = ([name, value]) => `export ${name}='${String(value).replaceAll("'", "'\\''")}'`;
   return [...kept, ...Object.entries(own)].map(quoted).join("\n");

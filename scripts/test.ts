@@ -7,7 +7,7 @@ import { parseArgs } from "node:util";
 import { unexpectedErrorsVariable } from "@azimuth/foundation/errors/real-error-counter.ts";
 import { Progress } from "./run-tests/progress.ts";
 import { TestRun } from "./run-tests/run-files.ts";
-import { findChangedPaths, listTestFiles, selectFiles, type Selection } from "./run-tests/selection.ts";
+import { findChangedPaths, listTestFiles, parts, selectFiles, type Selection } from "./run-tests/selection.ts";
 
 const help = `Usage: npm test -- [options] [WORD...]
 
@@ -18,6 +18,8 @@ Options:
   --quick    run only the unit tests of the packages with uncommitted changes
              (or of the last commit), and the changed test files
   --all      also run the long files, as .ci/run does
+  --part P   run only the files that need no real clock (cpu-bound), or only
+             the others (real-time)
   --list     print the selected files and run nothing
   --times    print the 30 slowest files
   --verbose  print the output of passing tests, as for a single file
@@ -29,7 +31,10 @@ Examples:
 `;
 
 const flag = { type: "boolean", default: false } as const;
-const options = { quick: flag, all: flag, list: flag, times: flag, verbose: flag, help: { ...flag, short: "h" } };
+const options = {
+  quick: flag, all: flag, part: { type: "string" }, list: flag, times: flag, verbose: flag,
+  help: { ...flag, short: "h" },
+} as const;
 const { values, positionals: words } = orExit(() => parseArgs({ options, allowPositionals: true }),
   (error) => `${error.message.split(". ")[0]}; \`npm test -- --help\` lists the options.`);
 
@@ -37,7 +42,9 @@ if (values.help) {
   process.stdout.write(help);
 } else {
   const changedPaths = values.quick ? orExit(findChangedPaths, () => "--quick needs git and a checkout.") : undefined;
-  const selection = selectFiles(listTestFiles(), { words, all: values.all, changedPaths });
+  const part = parts.find((name) => name === values.part);
+  if (part !== values.part) exit(`--part must be ${parts.join(" or ")}.`, 2);
+  const selection = selectFiles(listTestFiles(), { words, all: values.all, changedPaths, part });
   const files = [...selection.parallel, ...selection.serial];
   if (files.length === 0 && values.quick) process.stdout.write("No package with tests has changed.\n");
   else if (files.length === 0) exit(`no test file's path contains ${words.join(" or ")}.`, 1);

@@ -11,7 +11,13 @@ export interface Filter {
   readonly all: boolean;
   /** If present, only the tests of the packages that contain these paths are selected. */
   readonly changedPaths?: readonly string[];
+  /** If present, only the files of this part are selected. */
+  readonly part?: Part | undefined;
 }
+
+/** Each file is in one part. `.ci/run` runs the first at the lowest priority, beside the second. */
+export const parts = ["cpu-bound", "real-time"] as const;
+export type Part = (typeof parts)[number];
 
 export interface Selection {
   readonly parallel: readonly string[];
@@ -53,14 +59,22 @@ export const longFiles: readonly string[] = [
 /** The folders of test/ whose results do not depend on how fast a cluster responds. */
 const toleratesLoad = /^test\/(compatibility|documents|lab|simulation|upgrade)\//;
 
+/** The tests in these folders use no real timer or timeout, so they pass however little CPU time they get. */
+const cpuBoundFolders: readonly string[] = [
+  "packages/cluster/", "packages/control-plane/", "packages/expression/", "packages/global-tables/",
+  "packages/iam/", "packages/lab/", "packages/model/", "packages/operations/", "packages/partiql/",
+  "packages/partition/", "packages/raft/", "packages/replication/", "packages/transfer/", "test/simulation/",
+];
+
 export function listTestFiles(): readonly string[] {
   const patterns = ["{packages,services}/*/test/**/*.test.ts", "{scripts,deploy}/test/*.test.ts", "test/**/*.test.ts"];
   return globSync(patterns, { cwd: root, exclude: ["**/node_modules"] }).toSorted();
 }
 
-export function selectFiles(files: readonly string[], { words, all, changedPaths }: Filter): Selection {
+export function selectFiles(files: readonly string[], { words, all, changedPaths, part }: Filter): Selection {
   const changedPackages = changedPaths && new Set(changedPaths.map(packageOf));
   const matching = files.filter((path) => words.length === 0 || words.some((word) => path.includes(word)))
+    .filter((path) => part === undefined || partOf(path) === part)
     .filter((path) => changedPackages === undefined || changedPaths?.includes(path) === true ||
       (!path.startsWith("test/") && changedPackages.has(packageOf(path))));
   const omitted = all || words.length > 0 ? [] : matching.filter((path) => longFiles.includes(path));
@@ -75,6 +89,10 @@ export function findChangedPaths(): readonly string[] {
     execFileSync("git", words, { cwd: root, encoding: "utf8", stdio: "pipe" }).split("\n").filter(Boolean);
   const uncommitted = [...git("diff", "--name-only", "HEAD"), ...git("ls-files", "--others", "--exclude-standard")];
   return uncommitted.length > 0 ? uncommitted : git("show", "--name-only", "--format=");
+}
+
+function partOf(path: string): Part {
+  return cpuBoundFolders.some((folder) => path.startsWith(folder)) ? "cpu-bound" : "real-time";
 }
 
 function packageOf(path: string): string {

@@ -1,11 +1,11 @@
 // Tests which files `npm test` selects, and how it reports results.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { listTestFiles, longFiles, selectFiles } from "../run-tests/selection.ts";
+import { listTestFiles, longFiles, parts, selectFiles } from "../run-tests/selection.ts";
 import { root } from "../source-files.ts";
 
 const files = listTestFiles();
@@ -24,6 +24,16 @@ test("--quick selects the tests of changed packages and the changed test files",
   assert.deepEqual(selectFiles(files, { words: [], all: false, changedPaths }), {
     parallel: files.filter((path) => path.startsWith("packages/placement/")), serial: ["test/cluster/tls.test.ts"], omitted: [],
   });
+});
+
+test("the two parts contain each file once, and no CPU-bound file depends on real time", () => {
+  const [cpuBound = [], realTime = []] = parts.map((part) => selectFiles(files, { words: [], all: true, part }))
+    .map(({ parallel, serial }) => [...parallel, ...serial]);
+  assert.deepEqual([...cpuBound, ...realTime].toSorted(), files);
+  assert.ok(cpuBound.includes("test/simulation/corpus.test.ts"));
+  const realTimeUse = /\btimeout: \d|setTimeout|real-clock|performance\.now|Date\.now/;
+  assert.deepEqual(cpuBound.filter((path) => realTimeUse.test(readFileSync(join(root, path), "utf8"))), []);
+  assert.equal(node("scripts/test.ts", "--part", "fast").stderr, "azimuth: --part must be cpu-bound or real-time.\n");
 });
 
 test("--help prints the usage, and an unknown option is an error", () => {

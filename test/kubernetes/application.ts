@@ -19,8 +19,8 @@ export interface Interval {
   longestGapMs: number;
   /** The time from the start of the first call that needed a retry to the end of the last. */
   retriesSpanMs: number;
-  /** The times at which a new connection to the Service failed. The SDK reuses its connections, and rarely sees that. */
-  connectFailures: number[];
+  /** The new connections to the Service that failed. The SDK reuses its connections, and rarely sees that. */
+  connectFailures: { readonly began: number; readonly cause: string }[];
 }
 
 export interface Verification {
@@ -90,7 +90,9 @@ function tryConnection(): void {
   const { hostname: host, port } = new URL(process.env["AWS_ENDPOINT_URL_DYNAMODB"] ?? "");
   const began = performance.now();
   const socket = connect({ host, port: Number(port), timeout: 3000 }, () => socket.destroy());
-  socket.on("timeout", () => socket.destroy(new Error("timeout"))).on("error", () => interval.connectFailures.push(began));
+  let stage = "DNS";
+  socket.on("connectionAttempt", () => (stage = "TCP")).on("timeout", () => socket.destroy(new Error("timeout")));
+  socket.on("error", ({ code = "timeout" }: NodeJS.ErrnoException) => interval.connectFailures.push({ began, cause: `${stage} ${code}` }));
 }
 
 async function endInterval(): Promise<Interval> {

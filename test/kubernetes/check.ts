@@ -188,9 +188,10 @@ async function checkLoad({ mayFail }: { readonly mayFail: boolean }, given?: Int
   const interval = given ?? await release.askApplication("interval");
   const { acknowledged, lost } = await release.askApplication("verify");
   const { calls, retried, failed: errors, failuresByName, staleReads, longestCallMs, longestGapMs, retriesSpanMs } = interval;
-  const { connectFailures: times } = interval;
+  const times = interval.connectFailures.map(({ began }) => began);
+  const causes = [...new Set(interval.connectFailures.map(({ cause }) => cause))].join(", ");
   const connections = times.length === 0 ? ""
-    : `${times.length} new connections (of 4 per second) failed within ${seconds(Math.max(...times) - Math.min(...times))}; `;
+    : `${times.length} new connections (of 4 per second) failed within ${seconds(Math.max(...times) - Math.min(...times))} (${causes}); `;
   const summary = `${calls} calls, ${errors} failed${errors === 0 ? "" : ` ${JSON.stringify(failuresByName)}`}, ${retried} retried ` +
     `within ${seconds(retriesSpanMs)}; longest call ${seconds(longestCallMs)}, longest time without a write ${seconds(longestGapMs)}; ` +
     `${connections}${staleReads} stale reads; ${lost} of ${acknowledged} acknowledged writes lost`;

@@ -29,6 +29,20 @@ async function firstTrace(call: () => Parameters<TracedCluster["traceOf"]>[0], k
   }
 }
 
+/**
+ * Runs a test whose faults depend on the table's leader. Leader balancing can move it between the lookup and the fault,
+ * so a failed run is repeated once if the leader has changed.
+ */
+async function withLeader(run: (leader: Awaited<ReturnType<TracedCluster["leader"]>>) => Promise<void>): Promise<void> {
+  const leader = await traced.leader();
+  await run(leader).catch(async (error) => {
+    await traced.cluster.heal();
+    const current = await traced.leader();
+    if (current.node === leader.node) throw error;
+    await run(current);
+  });
+}
+
 const get = (id: string, ConsistentRead: boolean) =>
   traced.client.send(new GetItemCommand({ TableName, Key: { Id: { S: id } }, ConsistentRead }));
 const namesOf = ({ spans }: Trace): string[] => spans.map(({ depth, name }) => `${depth} ${name}`);
@@ -92,25 +106,23 @@ test("a lost response is found in the request log, and its write was executed", 
     ".*was executed, but router-1 dropped its response \\(injected fault: .*PutItem.*\\)");
 });
 
-test("a slow disk is named only when the commit waited for it", async () => {
-  const { followers: [first, second] } = await traced.leader();
+test("a slow disk is named only when the commit waited for it", () => withLeader(async ({ followers: [first, second] }) => {
   await traced.cluster.fault({ kind: "slow-disk", target: first!, ms: 400 });
   const spared = await firstTrace(traced.put, "healthy");
   assert.deepEqual([spared.causeKind, spared.faults.map(({ kind }) => kind)], ["healthy", ["slow-disk"]]);
   await traced.cluster.fault({ kind: "slow-disk", target: second!, ms: 200 });
   assertCause(await traced.traceOf(traced.put()), "disk",
     `waited ${time} for (node-\\d) to write its log to disk \\(injected fault: each write to the disk of \\1 takes \\d+ ms longer\\)`);
-});
+}));
 
-test("a network delay is found between the two processes that it affects, also under a clock fault", async () => {
-  const { node } = await traced.leader();
+test("a network delay is found between the two processes that it affects, also under a clock fault", () => withLeader(async ({ node }) => {
   await traced.cluster.fault({ kind: "clock-jump", target: node, ms: 60_000 });
   await traced.cluster.delay("router-1", 150, { from: node });
   const trace = await traced.traceOf(traced.put());
   assertCause(trace, "network", `spent ${time} in transit between router-1 and ${node} ` +
     `\\(injected fault: messages between router-1 and ${node} take 150 ms longer\\)`);
   assert.deepEqual(trace.notes, []);
-});
+}));
 
 test("a stale read names the replica and the write that it lacked, and a current read is not accused", async () => {
   await traced.cluster.fault({ kind: "stale-reads" });
@@ -144,14 +156,13 @@ test("requests beyond the router's concurrency limit wait in its queue", async (
 });
 
 for (const [fault, past] of [["pause", "was paused"], ["cut", "was cut off from the others"]] as const) {
-  test(`a write waits for an election after the leader ${past}`, async () => {
-    const { node, partition } = await traced.leader();
+  test(`a write waits for an election after the leader ${past}`, () => withLeader(async ({ node, partition }) => {
     await traced.cluster[fault](node);
     const { $metadata: { requestId } } = await traced.put();
     await traced.cluster.heal();
     assertCause(await traced.trace(requestId), "election",
       `waited ${time} for an election in partition ${partition} after ${node} ${past}`);
-  });
+  }));
 }
 
 test("after a zone is killed, the terminal explains the slowest request and says which spans are lost", async () => {

@@ -8,6 +8,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { ProcessReport } from "@azimuth/operator/agent-commands.ts";
 import type { FetchResult } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
+import type { Role } from "./arguments.ts";
 
 /** The process of this pod. */
 export interface Supervised {
@@ -22,12 +23,14 @@ export interface ProbeResponse {
 }
 
 /** Returns the handler of a probe's path. It logs each change of readiness, because the kubelet shows no reason. */
-export function createProbes(supervised: Supervised, log: Logger): (path: string) => Promise<ProbeResponse> {
+export function createProbes(
+  role: Role, supervised: Supervised, log: Logger,
+): (path: string) => Promise<ProbeResponse> {
   let lastProblem: string | undefined = "";
   return async (path) => {
     if (path === "/live") return responseOf(await findLivenessProblem(supervised));
     if (path !== "/ready") return { status: 404, text: "The probes are /live and /ready." };
-    const problem = await findReadinessProblem(supervised);
+    const problem = await findReadinessProblem(role, supervised);
     if (problem !== lastProblem) log.info(problem === undefined ? "ready" : "not ready", { reason: problem });
     lastProblem = problem;
     return responseOf(problem);
@@ -45,10 +48,14 @@ async function findLivenessProblem({ report, ask }: Supervised): Promise<string 
   return result.kind === "reply" ? undefined : `${name} does not respond (${result.reason}).`;
 }
 
-async function findReadinessProblem({ report, ask }: Supervised): Promise<string | undefined> {
+async function findReadinessProblem(role: Role, { report, ask }: Supervised): Promise<string | undefined> {
   const { name, state } = report();
   if (state !== "running") return describeDown(report());
   const result = await ask("GET", "/readiness");
+  if (result.kind === "unreachable" && result.reason === "CERT_HAS_EXPIRED") {
+    // A router still serves clients over its open connections to the nodes, or returns DynamoDB's errors.
+    return role === "router" ? undefined : `The member certificate of ${name} has expired; renew it in its Secret.`;
+  }
   if (result.kind === "unreachable") return `${name} does not respond (${result.reason}).`;
   if (result.status === 200) return undefined;
   return stringAt(result.body, "reason") ?? `${name} responded with status ${result.status}.`;

@@ -43,7 +43,7 @@ export async function runPod(host: ProcessHost, { role, release, pod, timeoutMs 
     report: () => agent.list()[0]!,
     ask: (method, path) => fetchJson(`http://${spec.admin}${path}`, { method, timeoutMs: 4000 }),
   };
-  const probe = createProbes(supervised, log);
+  const probe = createProbes(role, supervised, log);
   const server = createServer((request, response) => void probe(request.url ?? "").then(({ status, text }) =>
     response.writeHead(status, { "content-type": "text/plain; charset=utf-8" }).end(`${text}\n`)));
   await once(server.listen(ports.probes, everyHost), "listening");

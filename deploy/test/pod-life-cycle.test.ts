@@ -35,10 +35,17 @@ test("liveness fails only for a process that hangs or exits by itself, and readi
     ["killed", silent, "ok", "node-1 was killed by a command; `azimuth heal` ends that."],
     ["paused", silent, "ok", "node-1 was paused by a command; `azimuth heal` ends that."],
   ] as const) {
-    const probe = createProbes({ report: reportOf(state), ask: async () => response }, log);
+    const probe = createProbes("node", { report: reportOf(state), ask: async () => response }, log);
     assert.deepEqual([await probe("/live"), await probe("/ready")],
       [live, ready].map((text) => ({ status: text === "ok" ? 200 : 503, text })));
   }
+});
+
+test("an expired member certificate makes a node unready, and leaves a router in the Service", async () => {
+  const supervised = { report: reportOf("running"), ask: async () => ({ kind: "unreachable", reason: "CERT_HAS_EXPIRED" }) as const };
+  assert.deepEqual(await createProbes("node", supervised, log)("/ready"),
+    { status: 503, text: "The member certificate of node-1 has expired; renew it in its Secret." });
+  assert.equal((await createProbes("router", supervised, log)("/ready")).status, 200);
 });
 
 test("a terminating node waits for its turn, unless waiting cannot help", async () => {

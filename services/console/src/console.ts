@@ -35,6 +35,7 @@ import type { FaultSources } from "@azimuth/operator/send-fault.ts";
 import {
   listCopies, requestNodeAction, type NodeSources, type NodeActionBody,
 } from "@azimuth/operator/node-actions.ts";
+import { limitPage } from "@azimuth/operator/request-pages.ts";
 import { requestScrub } from "@azimuth/operator/scrub/request-scrub.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
 import { collectMetrics } from "./cluster-metrics.ts";
@@ -200,7 +201,7 @@ async function serveRecords(fetchJson: FetchJson, sources: RecordSources, body: 
   }
   if (typeof after !== "object" || after === null) return failure(400, 'Expected { "after": { "router-1": 17 } }.');
   const records = await collectRequests(fetchJson, sources, after as Readonly<Record<string, number>>);
-  return { status: 200, body: { records } };
+  return { status: 200, body: { records: records.map((page) => limitPage(page, records.length)) } };
 }
 
 function metricsReply(body: string): HttpReply {

@@ -1,6 +1,8 @@
 // Tests the console's HTTP interface, with scripted agents.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { TrafficReader } from "@azimuth/drills/traffic-reader.ts";
+import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { FetchJson, FetchOptions, FetchResult } from "@azimuth/operator/http.ts";
@@ -182,18 +184,37 @@ test("a drill elsewhere reads the record of all routers here, and makes them rec
   const asked: string[] = [];
   const fetchJson: FetchJson = async (url) => {
     asked.push(url);
-    return url.startsWith("http://r:") ? { kind: "reply", status: 200, body: { router: "router-1" } }
+    return url.startsWith("http://r:") ? { kind: "reply", status: 200, body: { router: "router-1", requests: [] } }
       : { kind: "unreachable", reason: "ECONNREFUSED" };
   };
   const handler = createConsole({ ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined }, {
     cluster: "c", nodes: [], agents: [], routers: parseMembers("router-1==r:1,router-2==s:1"), timeoutMs: 1, actionTimeoutMs: 1,
   });
   const post = (body: unknown) => handler({ method: "POST", path: "/api/record", headers: {}, body });
-  assert.deepEqual((await post({ after: { "router-1": 17 } })).body, { records: [{ router: "router-1" }] });
+  assert.deepEqual((await post({ after: { "router-1": 17 } })).body, { records: [{ router: "router-1", requests: [] }] });
   assert.deepEqual((await post({ forMs: 5_000 })).body, { problems: ["router-2 does not respond: ECONNREFUSED."] });
   assert.equal((await post({})).status, 400);
   assert.match(asked[0] ?? "", /after=17/);
   assert.match(asked[2] ?? "", /detail=full&forMs=5000/);
+});
+
+test("a drill elsewhere reads the full logs of three routers, in responses that its client accepts", async () => {
+  const all = Array.from({ length: 200 }, (_, index) => ({ number: index + 1, input: '"€'.repeat(8_000) }));
+  const fetchJson: FetchJson = async (url) => {
+    const { hostname: router, searchParams } = new URL(url);
+    const requests = all.slice(Number(searchParams.get("after")));
+    return { kind: "reply", status: 200, body: { router, run: "1", now: 0, missed: 0, newest: all.length, requests } };
+  };
+  const handler = createConsole({ ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined }, {
+    cluster: "c", nodes: [], agents: [], routers: parseMembers("a==a:1,b==b:1,c==c:1"), timeoutMs: 1, actionTimeoutMs: 1,
+  });
+  const reader = new TrafficReader({ async readRequests(after) {
+    const { body } = await handler({ method: "POST", path: "/api/record", headers: {}, body: { after } });
+    assert.ok(Buffer.byteLength(JSON.stringify(body)) < 16 << 20);
+    return (body as { records: RecordedRequests[] }).records;
+  } }, deps.clock);
+  await reader.read();
+  assert.deepEqual([reader.requests.length, reader.missed], [600, 0]);
 });
 
 test("a request on a table is signed and sent to a router that runs; others are rejected", async () => {

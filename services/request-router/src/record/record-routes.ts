@@ -3,6 +3,7 @@
 // packages/operator/src/replication-report.ts.
 import type { AdminResponse, AdminRoutes } from "@azimuth/foundation/admin-server.ts";
 import type { ReplicationReport } from "@azimuth/operator/replication-report.ts";
+import { limitPage } from "@azimuth/operator/request-pages.ts";
 import { recordDetails } from "@azimuth/operator/request-record.ts";
 import type { ArrivalLog } from "./arrival-log.ts";
 import type { Recorder } from "./recorder.ts";
@@ -24,7 +25,7 @@ export function recordRoutes(recorder: Recorder): AdminRoutes {
           `/requests?after=17&limit=1000`);
       }
       const isBrief = query.get("brief") === "true";
-      return { status: 200, json: isBrief ? recorder.readBrief(after, limit) : recorder.read(after, limit) };
+      return { status: 200, json: isBrief ? recorder.readBrief(after, limit) : limitPage(recorder.read(after, limit)) };
     },
     "POST /requests": ({ query }) => {
       const detail = recordDetails.find((each) => each === query.get("detail"));

@@ -35,7 +35,7 @@ import type { FaultSources } from "@azimuth/operator/send-fault.ts";
 import {
   listCopies, requestNodeAction, type NodeSources, type NodeActionBody,
 } from "@azimuth/operator/node-actions.ts";
-import { limitPage } from "@azimuth/operator/request-pages.ts";
+import { limitPage } from "@azimuth/operator/request-record.ts";
 import { requestScrub } from "@azimuth/operator/scrub/request-scrub.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
 import { collectMetrics } from "./cluster-metrics.ts";

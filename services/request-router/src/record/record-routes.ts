@@ -3,8 +3,7 @@
 // packages/operator/src/replication-report.ts.
 import type { AdminResponse, AdminRoutes } from "@azimuth/foundation/admin-server.ts";
 import type { ReplicationReport } from "@azimuth/operator/replication-report.ts";
-import { limitPage } from "@azimuth/operator/request-pages.ts";
-import { recordDetails } from "@azimuth/operator/request-record.ts";
+import { limitPage, recordDetails } from "@azimuth/operator/request-record.ts";
 import type { ArrivalLog } from "./arrival-log.ts";
 import type { Recorder } from "./recorder.ts";
 import { traceRoutes } from "./trace-routes.ts";

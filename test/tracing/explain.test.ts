@@ -29,20 +29,6 @@ async function firstTrace(call: () => Parameters<TracedCluster["traceOf"]>[0], k
   }
 }
 
-/**
- * Runs a test whose faults depend on the table's leader. Leader balancing can move it between the lookup and the fault,
- * so a failed run is repeated once if the leader has changed.
- */
-async function withLeader(run: (leader: Awaited<ReturnType<TracedCluster["leader"]>>) => Promise<void>): Promise<void> {
-  const leader = await traced.leader();
-  await run(leader).catch(async (error) => {
-    await traced.cluster.heal();
-    const current = await traced.leader();
-    if (current.node === leader.node) throw error;
-    await run(current);
-  });
-}
-
 const get = (id: string, ConsistentRead: boolean) =>
   traced.client.send(new GetItemCommand({ TableName, Key: { Id: { S: id } }, ConsistentRead }));
 const namesOf = ({ spans }: Trace): string[] => spans.map(({ depth, name }) => `${depth} ${name}`);
@@ -69,32 +55,10 @@ test("a long body is cut off, and requests to IAM are not recorded", async () =>
   assert.equal((await traced.post("trace", { requestId })).status, 404);
 });
 
-test("a batch and a transaction have a span for each of their commands", async () => {
-  const items = ["x", "y"].map((id) => ({ Item: { Id: { S: id } } }));
-  const batch = await traced.traceOf(traced.client.send(new BatchWriteItemCommand({
-    RequestItems: { [TableName]: items.map((PutRequest) => ({ PutRequest })) },
-  })));
-  assert.equal(batch.spans.filter(({ name }) => name === "apply").length, 2);
-  const { spans } = await traced.traceOf(traced.client.send(new TransactWriteItemsCommand({
-    TransactItems: items.map((item) => ({ Put: { TableName, ...item } })),
-  })));
-  assert.deepEqual(spans.filter(({ name }) => name === "write").map(({ detail }) => detail.split(",")[0]), [
-    "ledger: begin", "prepare an item", "prepare an item", "ledger: commit", "commit an item", "commit an item", "ledger: finish",
-  ]);
-  assert.ok(spans.some(({ name }) => name === "control plane"), "the first transaction creates the ledger");
-});
-
 test("a failed condition names the leader that evaluated it", async () => {
   const put = new PutItemCommand({ TableName, Item: { Id: { S: "new" } }, ConditionExpression: "attribute_exists(Id)" });
   assertCause(await traced.traceOf(traced.client.send(put)), "condition",
     ".*changed nothing, because node-\\d, the leader of partition \\d+, found that its condition was false");
-});
-
-test("a throttled request names the capacity that was used up", async () => {
-  await traced.createTable("Small", 1);
-  const put = new PutItemCommand({ TableName: "Small", Item: { Id: { S: "a" }, Text: { S: "x".repeat(300_000) } } });
-  assertCause(await firstTrace(() => traced.client.send(put), "throttled"), "throttled",
-    ".*was throttled by router-1, because table Small had used up its write capacity \\(TableWriteProvisionedThroughputExceeded\\)");
 });
 
 test("a lost response is found in the request log, and its write was executed", async () => {
@@ -106,23 +70,25 @@ test("a lost response is found in the request log, and its write was executed", 
     ".*was executed, but router-1 dropped its response \\(injected fault: .*PutItem.*\\)");
 });
 
-test("a slow disk is named only when the commit waited for it", () => withLeader(async ({ followers: [first, second] }) => {
+test("a slow disk is named only when the commit waited for it", async () => {
+  const { followers: [first, second] } = await traced.leader();
   await traced.cluster.fault({ kind: "slow-disk", target: first!, ms: 400 });
   const spared = await firstTrace(traced.put, "healthy");
   assert.deepEqual([spared.causeKind, spared.faults.map(({ kind }) => kind)], ["healthy", ["slow-disk"]]);
   await traced.cluster.fault({ kind: "slow-disk", target: second!, ms: 200 });
   assertCause(await traced.traceOf(traced.put()), "disk",
     `waited ${time} for (node-\\d) to write its log to disk \\(injected fault: each write to the disk of \\1 takes \\d+ ms longer\\)`);
-}));
+});
 
-test("a network delay is found between the two processes that it affects, also under a clock fault", () => withLeader(async ({ node }) => {
+test("a network delay is found between the two processes that it affects, also under a clock fault", async () => {
+  const { node } = await traced.leader();
   await traced.cluster.fault({ kind: "clock-jump", target: node, ms: 60_000 });
   await traced.cluster.delay("router-1", 150, { from: node });
   const trace = await traced.traceOf(traced.put());
   assertCause(trace, "network", `spent ${time} in transit between router-1 and ${node} ` +
     `\\(injected fault: messages between router-1 and ${node} take 150 ms longer\\)`);
   assert.deepEqual(trace.notes, []);
-}));
+});
 
 test("a stale read names the replica and the write that it lacked, and a current read is not accused", async () => {
   await traced.cluster.fault({ kind: "stale-reads" });
@@ -142,8 +108,9 @@ test("a stale read names the replica and the write that it lacked, and a current
 test("requests beyond the router's concurrency limit wait in its queue", async () => {
   await traced.cluster.delay("router-1", 150);
   const from = Date.now();
-  // Each of these counts as 3 MB of the 8 MB that large requests may have in flight.
-  const body = JSON.stringify({ TableName, Key: { Id: { S: "a" } } }).padEnd(3 << 20);
+  // Each of these counts as 3 MB of the 8 MB that large requests may have in flight. The reads are consistent, because
+  // the delay would use up the timeout of an eventually consistent attempt.
+  const body = JSON.stringify({ TableName, Key: { Id: { S: "a" } }, ConsistentRead: true }).padEnd(3 << 20);
   const padded = () => {
     const command = new GetItemCommand({ TableName, Key: { Id: { S: "a" } } });
     command.middlewareStack.add((next) => (args) => next({ ...args, request: Object.assign(args.request as object, { body }) }),
@@ -156,15 +123,18 @@ test("requests beyond the router's concurrency limit wait in its queue", async (
 });
 
 for (const [fault, past] of [["pause", "was paused"], ["cut", "was cut off from the others"]] as const) {
-  test(`a write waits for an election after the leader ${past}`, () => withLeader(async ({ node, partition }) => {
+  test(`a write waits for an election after the leader ${past}`, async () => {
+    const { node, partition } = await traced.leader();
     await traced.cluster[fault](node);
     const { $metadata: { requestId } } = await traced.put();
     await traced.cluster.heal();
     assertCause(await traced.trace(requestId), "election",
       `waited ${time} for an election in partition ${partition} after ${node} ${past}`);
-  }));
+  });
 }
 
+// The remaining tests create tables. They come last, because leader balancing then moves the leader that the tests above
+// aim their faults at.
 test("after a zone is killed, the terminal explains the slowest request and says which spans are lost", async () => {
   await traced.createTable("Busy");
   const put = () => traced.client.send(new PutItemCommand({ TableName: "Busy", Item: { Id: { S: "a" } } }));
@@ -200,6 +170,28 @@ test("after a zone is killed, the terminal explains the slowest request and says
   assert.deepEqual(await notesOfEarlier(), [false, `${node} does not respond, so any spans that it recorded are missing.`]);
   await traced.cluster.heal();
   assert.deepEqual(await notesOfEarlier(), [false, `${node} has restarted since, so any spans that it recorded are lost.`]);
+});
+
+test("a batch and a transaction have a span for each of their commands", async () => {
+  const items = ["x", "y"].map((id) => ({ Item: { Id: { S: id } } }));
+  const batch = await traced.traceOf(traced.client.send(new BatchWriteItemCommand({
+    RequestItems: { [TableName]: items.map((PutRequest) => ({ PutRequest })) },
+  })));
+  assert.equal(batch.spans.filter(({ name }) => name === "apply").length, 2);
+  const { spans } = await traced.traceOf(traced.client.send(new TransactWriteItemsCommand({
+    TransactItems: items.map((item) => ({ Put: { TableName, ...item } })),
+  })));
+  assert.deepEqual(spans.filter(({ name }) => name === "write").map(({ detail }) => detail.split(",")[0]), [
+    "ledger: begin", "prepare an item", "prepare an item", "ledger: commit", "commit an item", "commit an item", "ledger: finish",
+  ]);
+  assert.ok(spans.some(({ name }) => name === "control plane"), "the first transaction creates the ledger");
+});
+
+test("a throttled request names the capacity that was used up", async () => {
+  await traced.createTable("Small", 1);
+  const put = new PutItemCommand({ TableName: "Small", Item: { Id: { S: "a" }, Text: { S: "x".repeat(300_000) } } });
+  assertCause(await firstTrace(() => traced.client.send(put), "throttled"), "throttled",
+    ".*was throttled by router-1, because table Small had used up its write capacity \\(TableWriteProvisionedThroughputExceeded\\)");
 });
 
 test("an unknown request and an invalid query get one sentence", async () => {

@@ -1,6 +1,6 @@
 // Generates docs/reference/faults.md from the fault catalog.
 import { faultExample } from "@azimuth/cli/commands/fault.ts";
-import { durationText } from "@azimuth/drills/file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { catalogEntries, durationMsMax, type CatalogEntry } from "@azimuth/faults/catalog.ts";
 import type { Parameter } from "@azimuth/faults/fault-definition.ts";
 import { kebabCase } from "@azimuth/operator/options/declaration.ts";

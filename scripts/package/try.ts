@@ -12,7 +12,7 @@ import { delimiter, dirname, join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { CreateTableCommand, DynamoDBClient, GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { choosePorts } from "@azimuth/local-cluster/local-ports.ts";
-import { withoutColours } from "@azimuth/operator/programs/program.ts";
+import { withoutColours } from "@azimuth/harness/programs/program.ts";
 import { root } from "../source-files.ts";
 
 const oldestNode = "18.20.8";

@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
 import { shapeOf } from "@azimuth/explore/calls/call-shape.ts";
-import { partsOf } from "@azimuth/operator/data/request-parts.ts";
+import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { root } from "../../scripts/source-files.ts";
 
 const part = (word: string): string => `"${process.execPath}" counter.mjs ${word}`;

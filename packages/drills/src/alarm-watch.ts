@@ -8,9 +8,9 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { findMissingEvidence, metricsOf, type Metric } from "./alarm-evidence.ts";
 import type { Assertion, Drill } from "./drill.ts";
-import { durationText } from "./file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import type { ServiceClient } from "./load/service-client.ts";
-import { Ending, sleep } from "./sleep.ts";
+import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { resultOf, untested, type AssertionResult } from "./verdict/assertion-result.ts";
 
 export type AlarmAssertion = Extract<Assertion, { readonly kind: "alarm" | "alarm-state" }>;

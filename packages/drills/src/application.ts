@@ -3,9 +3,9 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import {
   commandText, exitText, lastLines, type CommandLine, type ProgramExit, type RunningProgram,
-} from "@azimuth/operator/programs/program.ts";
+} from "@azimuth/harness/programs/program.ts";
 import { LoadError } from "./load/load.ts";
-import { Ending, sleep } from "./sleep.ts";
+import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 
 export type StartApplication = (command: CommandLine) => RunningProgram;
 

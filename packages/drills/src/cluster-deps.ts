@@ -16,7 +16,7 @@ import type { AdminDeps, DrillDeps, Injected } from "./drill-deps.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import { collectArrivals, collectBacklogs } from "./regions/collect-replication.ts";
 import type { RegionAccess, RegionLayout } from "./regions/region-access.ts";
-import { sleep } from "./sleep.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
 
 export interface OutsideDeps {
   readonly clock: Clock;

@@ -2,7 +2,7 @@
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { Drill } from "./drill.ts";
 import type { DrillPhase, StepTimes, TimedEvent } from "./drill-events.ts";
-import { durationText } from "./file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 
 export const stageStates = ["waiting", "running", "done", "skipped"] as const;
 

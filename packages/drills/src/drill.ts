@@ -1,7 +1,7 @@
 // A drill is a chaos experiment: it states assertions, injects faults under load, and ends with a verdict. Drill files
 // (YAML) are parsed into this form, which the runner, the reports and the console use.
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
-import type { CommandLine } from "@azimuth/operator/programs/program.ts";
+import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import type { IgnoreRule } from "./findings/finding.ts";
 
 export interface Drill {

@@ -16,7 +16,7 @@ import type { DrillVerdict } from "./drill-verdict.ts";
 import { FaultLog } from "./fault-log.ts";
 import { recordingMsMax } from "./run-drill.ts";
 import { randomSeeds, withSeed } from "./run-steps.ts";
-import { Ending, sleep } from "./sleep.ts";
+import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { TrafficReader } from "./traffic-reader.ts";
 import { buildVerdict } from "./verdict/build-verdict.ts";
 import { gracePeriodMs, needsGracePeriod } from "./verdict/grace-period.ts";

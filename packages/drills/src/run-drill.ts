@@ -2,7 +2,7 @@
 // verdict. The command line, the console and `startCluster()` all call `startDrill` and watch its events.
 //
 // All faults are healed before the drill ends: after the last fault, when it is stopped, and after an exception.
-import { commandText, type RunningProgram } from "@azimuth/operator/programs/program.ts";
+import { commandText, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { AlarmWatch } from "./alarm-watch.ts";
 import { Application, runSetup } from "./application.ts";
@@ -11,7 +11,7 @@ import type { DrillDeps } from "./drill-deps.ts";
 import type { DrillEvent, DrillPhase, StepTimes, TimedEvent } from "./drill-events.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
 import { FaultLog } from "./fault-log.ts";
-import { durationText } from "./file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { LoadError } from "./load/load.ts";
 import { ServiceClient } from "./load/service-client.ts";
 import { startLoad, type RunningLoad } from "./load/run-load.ts";
@@ -19,7 +19,7 @@ import { makeGlobal } from "./regions/make-global.ts";
 import { inOneRegion } from "./regions/one-region.ts";
 import { planRegions, RegionsError, type RegionPlan } from "./regions/region-plan.ts";
 import { randomSeeds, runSteps } from "./run-steps.ts";
-import { Ending, sleep } from "./sleep.ts";
+import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { TrafficReader } from "./traffic-reader.ts";
 import { callsOf } from "./verdict/calls.ts";
 import { buildVerdict } from "./verdict/build-verdict.ts";

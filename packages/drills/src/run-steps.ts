@@ -8,11 +8,11 @@ import type { Drill, DrillStep } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
 import type { StepTimes } from "./drill-events.ts";
 import type { FaultLog } from "./fault-log.ts";
-import { durationText } from "./file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { resolveTargets, type ResolvedStep } from "./fis/resolve-targets.ts";
 import type { ServiceClient } from "./load/service-client.ts";
 import { withRegionNames, type RegionPlan } from "./regions/region-plan.ts";
-import { sleep, type Ending } from "./sleep.ts";
+import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import type { TrafficReader } from "./traffic-reader.ts";
 
 /** The parts of a running drill that its steps use. */

@@ -4,7 +4,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { PendingRequest, RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { DrillDeps } from "./drill-deps.ts";
 import { ArrivalReader } from "./regions/arrival-reader.ts";
-import { sleep, type Ending } from "./sleep.ts";
+import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import { estimateClockOffset, type Reading } from "./traffic/router-clock.ts";
 import type { Silence } from "./traffic/segments.ts";
 

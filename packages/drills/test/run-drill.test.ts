@@ -8,7 +8,7 @@ import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
-import type { ProgramExit } from "@azimuth/operator/programs/program.ts";
+import type { ProgramExit } from "@azimuth/harness/programs/program.ts";
 import { depsOfConsole } from "../src/cluster-deps.ts";
 import type { Drill } from "../src/drill.ts";
 import type { DrillDeps } from "../src/drill-deps.ts";

@@ -1,7 +1,7 @@
 // The dependencies of fault search: a clock, child processes, HTTP and temporary clusters. The command line supplies
 // the real ones.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { StartProgram } from "@azimuth/operator/programs/program.ts";
+import type { StartProgram } from "@azimuth/harness/programs/program.ts";
 
 export type Headers = Readonly<Record<string, string | string[] | undefined>>;
 

@@ -7,8 +7,8 @@
 //   search/   the baseline, the plan of runs, their evaluation and confirmation
 //   report/   the result as text, HTML and JUnit XML
 import { resolve } from "node:path";
-import { Ending } from "@azimuth/drills/sleep.ts";
-import { commandText, type Environment } from "@azimuth/operator/programs/program.ts";
+import { Ending } from "@azimuth/harness/sleep.ts";
+import { commandText, type Environment } from "@azimuth/harness/programs/program.ts";
 import { describeCall } from "./calls/describe-call.ts";
 import { checkOptions } from "./check-options.ts";
 import type { ExploreDeps } from "./explore-deps.ts";

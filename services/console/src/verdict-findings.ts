@@ -1,6 +1,6 @@
 // Summarizes the verdict of a drill (a chaos experiment) in a few sentences for the page. The report has the details.
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
-import { durationText } from "@azimuth/drills/file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { groupFindings } from "@azimuth/drills/findings/group-findings.ts";
 import { discardsHeadline, discardText, recoveryLines } from "@azimuth/drills/regions/report/regions-wording.ts";
 import { recoveryText, timesText } from "@azimuth/drills/report/report-wording.ts";

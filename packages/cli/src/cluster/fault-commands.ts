@@ -1,5 +1,5 @@
 // Injects, lists and ends faults, and prints a line for each fault with the time at which it ends.
-import { durationText } from "@azimuth/drills/file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";

@@ -1,6 +1,6 @@
 // The flags, arguments and value parsers that several commands share. `Where` selects the cluster: a local one by its
 // data directory, or a remote one by its web console.
-import { parseDuration } from "@azimuth/drills/file/duration.ts";
+import { parseDuration } from "@azimuth/harness/duration.ts";
 import { UsageError } from "../command-error.ts";
 import { dataDirectory } from "../invocation.ts";
 import type { Argument, FlagValues } from "../parser/definition.ts";

@@ -1,6 +1,6 @@
 // Declares the commands that inject, list and end faults. There is one command for each entry of the fault catalog,
 // with a flag for each parameter (`jitterMs` is --jitter-ms), so a new kind of fault needs no change here.
-import { durationText } from "@azimuth/drills/file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { catalogEntries, type CatalogEntry } from "@azimuth/faults/catalog.ts";
 import type { Parameter } from "@azimuth/faults/fault-definition.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";

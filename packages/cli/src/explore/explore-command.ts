@@ -2,7 +2,7 @@
 // progress and findings (bugs in the program) as they occur, prints the summary and writes the reports. Ctrl-C ends the
 // search, and the findings so far are still reported.
 import { join, resolve } from "node:path";
-import { durationText } from "@azimuth/drills/file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
 import type { ExploreOptions, ExploreProgress, ExploreReport } from "@azimuth/explore/explore-types.ts";
 import { explore } from "@azimuth/explore/explore.ts";
@@ -10,7 +10,7 @@ import { exploreHtml } from "@azimuth/explore/report/explore-html.ts";
 import { exploreJunit } from "@azimuth/explore/report/explore-junit.ts";
 import { findingText, summaryText, type TextOptions } from "@azimuth/explore/report/explore-text.ts";
 import { acceptedFileDefault } from "@azimuth/explore/search/accepted-file.ts";
-import { commandText } from "@azimuth/operator/programs/program.ts";
+import { commandText } from "@azimuth/harness/programs/program.ts";
 import type { CommandContext } from "../context.ts";
 import type { Invocation } from "../invocation.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";

@@ -5,8 +5,8 @@ import type { ExploreDeps } from "@azimuth/explore/explore-deps.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
 import { startRealProxy } from "@azimuth/explore/real-proxy.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import type { Environment } from "@azimuth/operator/programs/program.ts";
-import { startRealProgram } from "@azimuth/operator/programs/real-program.ts";
+import type { Environment } from "@azimuth/harness/programs/program.ts";
+import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { startCluster } from "../start-cluster.ts";
 
 const dayMs = 86_400_000;

@@ -1,6 +1,8 @@
 // Builds the environment of a program or a test that has a temporary cluster. It redirects every AWS service, also
 // those that the cluster does not provide, so that no call reaches AWS.
-import { applicationEnvironment, type ApplicationTarget } from "@azimuth/operator/programs/application-environment.ts";
+import {
+  applicationEnvironment, type ApplicationTarget,
+} from "@azimuth/harness/environment/application-environment.ts";
 import type { Environment } from "../context.ts";
 
 export function clusterEnvironment(

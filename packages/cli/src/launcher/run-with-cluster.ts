@@ -4,7 +4,7 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { isatty } from "node:tty";
-import type { CommandLine } from "@azimuth/operator/programs/program.ts";
+import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import type { CommandContext } from "../context.ts";
 import type { RunDrill } from "../drills/run-drill.ts";
 import { clusterEnvironment } from "./cluster-environment.ts";

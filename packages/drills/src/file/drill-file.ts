@@ -9,7 +9,7 @@ import { loadNames } from "../load/load-names.ts";
 import type { IgnoreRule } from "../findings/finding.ts";
 import { parseIgnoreRule } from "../findings/group-findings.ts";
 import { readRegionFields } from "../regions/region-fields.ts";
-import { parseDuration } from "./duration.ts";
+import { parseDuration } from "@azimuth/harness/duration.ts";
 import { Fields, DrillFileError, readAmount, readText } from "./yaml-fields.ts";
 import { excessOfYaml } from "./yaml-limits.ts";
 

@@ -3,8 +3,8 @@
 // response, and is otherwise unknown.
 import { itemToJson } from "@azimuth/model/attribute-json.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
-import { isJson, valueText, type Item } from "@azimuth/operator/data/item.ts";
-import { itemOf, type RequestPart } from "@azimuth/operator/data/request-parts.ts";
+import { isJson, valueText, type Item } from "@azimuth/harness/data/item.ts";
+import { itemOf, type RequestPart } from "@azimuth/harness/data/request-parts.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { wholeItem, type ItemHistory, type ItemWrite } from "../traffic/item-histories.ts";
 import type { ItemImage } from "../traffic/single-copy.ts";

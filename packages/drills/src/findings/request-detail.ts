@@ -1,9 +1,9 @@
 // Describes what a recorded request and its response contained, for the sequence diagram of a finding.
 // Placeholders are replaced by their values, and long values are truncated.
-import { isJson, itemText, shortened, type Item, type Json } from "@azimuth/operator/data/item.ts";
+import { isJson, itemText, shortened, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import {
   expressionText, objectsIn, partsOf, statementText, type RequestPart,
-} from "@azimuth/operator/data/request-parts.ts";
+} from "@azimuth/harness/data/request-parts.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { RequestDetail, Term } from "./finding.ts";
 

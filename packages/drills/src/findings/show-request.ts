@@ -1,6 +1,6 @@
 // Formats requests, times and item keys for the messages of findings.
-import { durationText } from "../file/duration.ts";
-import { shortened, visible } from "@azimuth/operator/data/item.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
+import { shortened, visible } from "@azimuth/harness/data/item.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { wasResponseLost, wasStoppedAtEndpoint } from "../traffic/injected-effects.ts";
 import type { ShownRequest } from "./finding.ts";

@@ -1,7 +1,7 @@
 // The interface of the built-in loads (shop, counter, bank), and their shared helpers. A load is a small application
 // that uses the database correctly, so any failure of its invariants is a bug in the cluster.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { sleep } from "../sleep.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
 import type { Answer, ServiceClient, ServiceDeps } from "./service-client.ts";
 
 export interface Load {

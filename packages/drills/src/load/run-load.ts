@@ -6,7 +6,7 @@ import { createLockLoad } from "../regions/load/lock.ts";
 import { createOrdersLoad } from "../regions/load/orders.ts";
 import { createProfilesLoad } from "../regions/load/profiles.ts";
 import type { RegionPlan } from "../regions/region-plan.ts";
-import { Ending, sleep } from "../sleep.ts";
+import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { createBankLoad } from "./bank.ts";
 import { createCounterLoad } from "./counter.ts";
 import type { Load, LoadAudit } from "./load.ts";

@@ -7,7 +7,7 @@ import type { FetchJson } from "@azimuth/operator/http.ts";
 import {
   isRetryable, isThrottling, replicatedWriteConflict, sendSigned, type Service,
 } from "@azimuth/operator/signed-client.ts";
-import { sleep } from "../sleep.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
 
 export interface ServiceDeps {
   readonly clock: Clock;

@@ -1,7 +1,7 @@
 // Waits until the eventually consistent global tables have replicated all writes so far. Only then is it known which
 // writes win, and only then must the regions agree. The application may keep writing meanwhile.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { sleep } from "../sleep.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
 import type { RegionAccess } from "./region-access.ts";
 import type { ReplicatedTable } from "./regional-tables.ts";
 

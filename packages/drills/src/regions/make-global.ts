@@ -3,7 +3,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { bodyOf, LoadError } from "../load/load.ts";
 import type { ServiceClient } from "../load/service-client.ts";
-import { sleep } from "../sleep.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
 import type { TableDescription } from "../traffic/table-definitions.ts";
 import type { RegionPlan } from "./region-plan.ts";
 

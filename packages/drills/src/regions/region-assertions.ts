@@ -1,7 +1,7 @@
 // Checks a drill's assertions on global tables: the number of discarded writes, and the replication lag. An assertion
 // that incomplete evidence does not already fail is untested.
 import type { Assertion } from "../drill.ts";
-import { durationText } from "../file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import type { AssertionResult } from "../verdict/assertion-result.ts";
 import type { RegionsSummary } from "./regions-summary.ts";
 import { countText, discardText } from "./report/regions-wording.ts";

@@ -2,8 +2,8 @@
 import { itemToJson } from "@azimuth/model/attribute-json.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import { microsecondsPerMs } from "@azimuth/model/item-version.ts";
-import { itemText, shortened, type Item } from "@azimuth/operator/data/item.ts";
-import { expressionText } from "@azimuth/operator/data/request-parts.ts";
+import { itemText, shortened, type Item } from "@azimuth/harness/data/item.ts";
+import { expressionText } from "@azimuth/harness/data/request-parts.ts";
 import { bindPlaceholders, type CommandPlaceholders } from "@azimuth/operations/request/expressions.ts";
 import type { Item as DecodedItem } from "@azimuth/model/attribute-value.ts";
 import { timeText } from "../findings/show-request.ts";

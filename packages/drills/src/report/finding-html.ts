@@ -1,13 +1,13 @@
 // Shows a group of equal findings (detected application bugs) in the HTML report: their fix, one example in full, and a
 // list of the others. An example is a sequence diagram of its requests, the item's states around its writes, and the
 // requests' bodies.
-import { durationText } from "../file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { unknownStates, type Finding, type ItemState, type ShownRequest } from "../findings/finding.ts";
 import type { FindingGroup } from "../findings/group-findings.ts";
 import { keyText, timeText } from "../findings/show-request.ts";
-import { escaped } from "./escape.ts";
+import { escaped } from "@azimuth/harness/report/escape.ts";
 import { timesText } from "./report-wording.ts";
-import { sequenceHtml, type SequenceMessage } from "./sequence-html.ts";
+import { sequenceHtml, type SequenceMessage } from "@azimuth/harness/report/sequence-html.ts";
 
 const othersListed = 20;
 /** Matches a string, the note on omitted members, or a word in the text of a value. */

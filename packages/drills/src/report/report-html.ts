@@ -2,14 +2,14 @@
 // it can be mailed, kept by continuous integration, and shown by the console. It begins with the result and what
 // failed; the evidence follows.
 import type { DrillVerdict } from "../drill-verdict.ts";
-import { durationText } from "../file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { groupFindings, type FindingGroup } from "../findings/group-findings.ts";
 import { resilienceText, resilienceTitle } from "../resilience/resilience.ts";
 import { discardsLinks, regionsHtml, regionsStyle } from "../regions/report/regions-html.ts";
 import type { Latency } from "../verdict/call-stats.ts";
-import { escaped } from "./escape.ts";
+import { escaped } from "@azimuth/harness/report/escape.ts";
 import { findingGroupHtml } from "./finding-html.ts";
-import { htmlPage, listHtml, resultsHtml, type ResultLine } from "./html-page.ts";
+import { htmlPage, listHtml, resultsHtml, type ResultLine } from "@azimuth/harness/report/html-page.ts";
 import { headlineText, recoveryText, timesText, touchedText } from "./report-wording.ts";
 import { timelineHtml, timelineStyle } from "./timeline-html.ts";
 

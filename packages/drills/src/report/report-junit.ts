@@ -3,7 +3,7 @@
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { resilienceText } from "../resilience/resilience.ts";
 import { regionsSections } from "../regions/report/regions-text.ts";
-import { junitXml, type JunitCase } from "./junit-xml.ts";
+import { junitXml, type JunitCase } from "@azimuth/harness/report/junit-xml.ts";
 
 export function reportJunit(verdict: DrillVerdict): string {
   const { drill, seed, assertions, guarantees, faults, outcome, why, times, application, regions } = verdict;

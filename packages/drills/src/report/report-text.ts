@@ -1,15 +1,15 @@
 // Writes the verdict of a drill as lines for a terminal, in colour if it can show them.
-import { visible } from "@azimuth/operator/data/item.ts";
-import { lastLines } from "@azimuth/operator/programs/program.ts";
+import { visible } from "@azimuth/harness/data/item.ts";
+import { lastLines } from "@azimuth/harness/programs/program.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
-import { durationText } from "../file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { groupFindings } from "../findings/group-findings.ts";
 import type { Finding } from "../findings/finding.ts";
 import { resilienceText, resilienceTitle } from "../resilience/resilience.ts";
 import { regionsSections } from "../regions/report/regions-text.ts";
 import type { Latency } from "../verdict/call-stats.ts";
 import { recoveryText, timesText, touchedText } from "./report-wording.ts";
-import { painter } from "./terminal-colours.ts";
+import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 
 export interface TextOptions {
   readonly colour: boolean;

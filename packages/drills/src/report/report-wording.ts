@@ -1,6 +1,6 @@
 // Messages that the text report, the HTML report and the console share.
 import type { DrillVerdict, InjectedFault } from "../drill-verdict.ts";
-import { durationText } from "../file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { lossText } from "../verdict/assertions.ts";
 
 export function recoveryText({ stats, times, faults }: DrillVerdict): readonly string[] {

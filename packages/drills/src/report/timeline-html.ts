@@ -2,8 +2,8 @@
 // latency. Horizontal positions are percentages and text keeps its size, so the charts fit any width. A fault's
 // description is text above its bar, where it can wrap.
 import type { DrillVerdict, InjectedFault } from "../drill-verdict.ts";
-import { durationText } from "../file/duration.ts";
-import { escaped } from "./escape.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
+import { escaped } from "@azimuth/harness/report/escape.ts";
 
 const chartHeight = 120;
 /** Further faults share one row. */

@@ -1,7 +1,7 @@
 // Checks the assertions `amplification`, `timeout` and `backlog` of a drill. A failure says what was measured and what
 // helps. Without evidence either way, an assertion is untested.
 import type { ResilienceAssertion } from "../drill.ts";
-import { durationText } from "../file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { amplificationText, backlogText, stillWaitingText, timedOutText, type Resilience } from "./resilience.ts";
 import { timeoutSlackMs, unexplainedWaits } from "./unanswered-requests.ts";
 

@@ -1,6 +1,6 @@
 // The part of a verdict that shows how an application behaves in an outage: its retries, its timeouts and its backlog.
 // This file gathers the three measurements and puts them into words for the reports and the assertions.
-import { durationText } from "../file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import type { CallStats } from "../verdict/call-stats.ts";
 import type { Call } from "../verdict/calls.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";

@@ -1,12 +1,12 @@
 // Checks the assertions of a drill file: limits on errors, latency and outages, and conditions on the final data. An
 // assertion without evidence is untested, never passed.
-import { exitText } from "@azimuth/operator/programs/program.ts";
+import { exitText } from "@azimuth/harness/programs/program.ts";
 import type { AlarmAssertion } from "../alarm-watch.ts";
 import type { ApplicationResult } from "../application.ts";
 import type { Assertion } from "../drill.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 import type { LoggedFault } from "../fault-log.ts";
-import { durationText } from "../file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import type { ServiceClient } from "../load/service-client.ts";
 import { findingTypes, singleRegionTypes, type Finding } from "../findings/finding.ts";
 import { checkRegionAssertion } from "../regions/region-assertions.ts";

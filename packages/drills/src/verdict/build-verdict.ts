@@ -30,7 +30,7 @@ import { countTouched } from "./fault-effects.ts";
 import { describeInvalidCalls } from "./invalid-calls.ts";
 import { describeTables, isOfApplication, readWrittenItems, type DescribedTables } from "./read-back.ts";
 import { computeTimeline } from "./time-buckets.ts";
-import { durationText } from "../file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import {
   describeOutsideLimits, effectsOf, gapsOfVanishedRouters, isEnvironment, isUndecided, longestSilenceIn, placeFaults,
 } from "./outside-faults.ts";

@@ -2,7 +2,7 @@
 // the faults. They can take a router's request log with them, so they also limit what the verdict may claim.
 import type { OutsideEffects } from "../drill-verdict.ts";
 import type { LoggedFault } from "../fault-log.ts";
-import { durationText } from "../file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import type { Silence } from "../traffic/segments.ts";
 import { computeCallStats, findOutages } from "./call-stats.ts";
 import { wasRetried, type Call } from "./calls.ts";

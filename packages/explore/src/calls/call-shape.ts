@@ -1,7 +1,7 @@
 // Computes the shape of a call: what stays the same when the same line of a program runs again with other values. It
 // has the operation, the tables, the words of the expressions and the attribute names of a put.
-import { digest, isJson } from "@azimuth/operator/data/item.ts";
-import { statementTable, type RequestPart } from "@azimuth/operator/data/request-parts.ts";
+import { digest, isJson } from "@azimuth/harness/data/item.ts";
+import { statementTable, type RequestPart } from "@azimuth/harness/data/request-parts.ts";
 
 const shapeLength = 6;
 

@@ -1,7 +1,7 @@
 // A call of the program under test: one SDK invocation with all its attempts, as the proxy saw it.
-import type { Table } from "@azimuth/operator/data/database.ts";
-import { canonical, type Item, type Json } from "@azimuth/operator/data/item.ts";
-import type { Access } from "@azimuth/operator/data/request-parts.ts";
+import type { Table } from "@azimuth/harness/data/database.ts";
+import { canonical, type Item, type Json } from "@azimuth/harness/data/item.ts";
+import type { Access } from "@azimuth/harness/data/request-parts.ts";
 
 /**
  * Identifies a call across runs. The shape is a digest of the operation, the tables and the expressions, without any

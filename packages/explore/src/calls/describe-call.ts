@@ -1,8 +1,8 @@
 // Describes a call for a report: its keys and expressions, with the placeholders replaced by names and values.
-import { isJson, itemText, shortened, type Item } from "@azimuth/operator/data/item.ts";
+import { isJson, itemText, shortened, type Item } from "@azimuth/harness/data/item.ts";
 import {
   expressionText, itemOf, partsOf, statementText, type RequestPart,
-} from "@azimuth/operator/data/request-parts.ts";
+} from "@azimuth/harness/data/request-parts.ts";
 import type { ExploreCall } from "../explore-types.ts";
 import type { Call } from "./call.ts";
 

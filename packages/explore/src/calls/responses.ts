@@ -1,7 +1,7 @@
 // Reads and builds HTTP responses in DynamoDB's form, for the faults that the proxy injects.
-import { isJson, type Json } from "@azimuth/operator/data/item.ts";
+import { isJson, type Json } from "@azimuth/harness/data/item.ts";
 import type { HttpResponse } from "../explore-deps.ts";
-import { objectsIn } from "@azimuth/operator/data/request-parts.ts";
+import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
 
 export function parseJson(body: Buffer): Json | undefined {
   try {

@@ -6,7 +6,7 @@
 // deterministic program this is plain equality. For a concurrent one it accepts any winner, but not two winners or a
 // lost increment.
 import type { Change } from "../data/change-tracker.ts";
-import { canonical, itemText, type Item } from "@azimuth/operator/data/item.ts";
+import { canonical, itemText, type Item } from "@azimuth/harness/data/item.ts";
 import type { ExploreItemChange } from "../explore-types.ts";
 import { Masks, wildcard, type MaskOptions } from "./masks.ts";
 

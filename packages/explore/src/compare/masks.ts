@@ -3,7 +3,7 @@
 // stays, so that seeded and random keys can share a table.
 import type { TableNaming } from "../calls/call.ts";
 import type { Change } from "../data/change-tracker.ts";
-import { canonical, type Item, type Value } from "@azimuth/operator/data/item.ts";
+import { canonical, type Item, type Value } from "@azimuth/harness/data/item.ts";
 
 export interface MaskOptions {
   readonly naming: TableNaming;

@@ -1,7 +1,7 @@
 // Decides whether the standard output of a run differs from that of the reference runs, which have no faults. Lines are
 // compared as a multiset, after words that differ between reference runs have been masked. A missing line is always a
 // difference. An additional line often only reports a retry, so the caller decides about those.
-import { withoutColours } from "@azimuth/operator/programs/program.ts";
+import { withoutColours } from "@azimuth/harness/programs/program.ts";
 import { wildcard } from "./masks.ts";
 
 export interface OutputComparison {

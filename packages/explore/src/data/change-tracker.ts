@@ -2,8 +2,8 @@
 // as much as the whole data set. The outcome of a run is its list of changes against the data after the user's setup
 // command.
 import type { Call } from "../calls/call.ts";
-import { writesBetween, type Database, type Items, type Table } from "@azimuth/operator/data/database.ts";
-import { canonical, type Item } from "@azimuth/operator/data/item.ts";
+import { writesBetween, type Database, type Items, type Table } from "@azimuth/harness/data/database.ts";
+import { canonical, type Item } from "@azimuth/harness/data/item.ts";
 
 export interface Change {
   readonly table: Table;

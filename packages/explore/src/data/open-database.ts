@@ -1,7 +1,7 @@
 // The client with which fault search itself reads and writes the temporary cluster, bypassing the proxy. The cluster
 // needs no signatures.
-import { Database } from "@azimuth/operator/data/database.ts";
-import type { Json } from "@azimuth/operator/data/item.ts";
+import { Database } from "@azimuth/harness/data/database.ts";
+import type { Json } from "@azimuth/harness/data/item.ts";
 import type { SendRequest } from "../explore-deps.ts";
 import { ExploreError } from "../explore-error.ts";
 

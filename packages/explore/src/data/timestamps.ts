@@ -1,7 +1,7 @@
 // Recognises timestamps in items, and moves them. Fault search uses them to wait for a lease, and to let time pass for
 // the data without waiting. A timestamp is a number of seconds or milliseconds since 1970, or an ISO 8601 string, that
 // lies within a year of now.
-import type { Item, Value } from "@azimuth/operator/data/item.ts";
+import type { Item, Value } from "@azimuth/harness/data/item.ts";
 
 const yearMs = 366 * 86_400_000;
 const isoTime = /^(\d{4}-\d\d-\d\d[T ])(\d\d:\d\d:\d\d)(\.\d+)?(Z|[+-]\d\d:?\d\d)?$/;

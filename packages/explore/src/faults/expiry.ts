@@ -1,10 +1,10 @@
 // Faults about time to live. DynamoDB removes an expired item within a few days, and returns it to reads until then. A
 // correct program behaves the same whether the item is still there or not, so both faults compare those two cases.
 import { mayShareItem, type Call } from "../calls/call.ts";
-import { objectsIn, partsOf } from "@azimuth/operator/data/request-parts.ts";
+import { objectsIn, partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { resultOf } from "../calls/responses.ts";
-import { expiryOf, type Table } from "@azimuth/operator/data/database.ts";
-import { canonical, isJson, keyOf, type Item, type Json } from "@azimuth/operator/data/item.ts";
+import { expiryOf, type Table } from "@azimuth/harness/data/database.ts";
+import { canonical, isJson, keyOf, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import { agedItem } from "../data/timestamps.ts";
 import type { Interceptor } from "../sandbox/session.ts";
 import type { FaultContext, FaultDefinition } from "./fault.ts";

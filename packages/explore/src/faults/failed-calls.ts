@@ -1,11 +1,11 @@
 // Faults that make one call fail or end the process: lost responses, server errors, throttling, a transaction conflict,
 // a kill after a write, and a leader failover.
-import { sleep } from "@azimuth/drills/sleep.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
 import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
 import { conflictError } from "@azimuth/operations/transact-plan.ts";
 import { transactionCancelled } from "@azimuth/operations/transactions/transact-reply.ts";
 import { isItemCall, type Call } from "../calls/call.ts";
-import { partsOf } from "@azimuth/operator/data/request-parts.ts";
+import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { errorResponse, parseJson, responseText } from "../calls/responses.ts";
 import type { HttpResponse, Reply } from "../explore-deps.ts";
 import type { FaultDefinition } from "./fault.ts";

@@ -2,7 +2,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Call } from "../calls/call.ts";
 import type { ChangeTracker } from "../data/change-tracker.ts";
-import type { Database } from "@azimuth/operator/data/database.ts";
+import type { Database } from "@azimuth/harness/data/database.ts";
 import type { TemporaryCluster } from "../explore-deps.ts";
 import type { Interceptor, Session } from "../sandbox/session.ts";
 

@@ -2,9 +2,9 @@
 // a batch of stream records that is delivered twice.
 import { withoutLiterals } from "../calls/call-shape.ts";
 import type { Call } from "../calls/call.ts";
-import { objectsIn } from "@azimuth/operator/data/request-parts.ts";
+import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
-import { canonical, type Item, type Json } from "@azimuth/operator/data/item.ts";
+import { canonical, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import type { Next } from "../sandbox/session.ts";
 import type { FaultDefinition } from "./fault.ts";
 

@@ -3,9 +3,9 @@
 // As on DynamoDB, at least one item of each request is processed.
 import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
 import type { Call } from "../calls/call.ts";
-import { objectsIn, partsOf } from "@azimuth/operator/data/request-parts.ts";
+import { objectsIn, partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
-import { isJson, type Json } from "@azimuth/operator/data/item.ts";
+import { isJson, type Json } from "@azimuth/harness/data/item.ts";
 import type { Reply } from "../explore-deps.ts";
 import type { Interceptor, Next } from "../sandbox/session.ts";
 import type { FaultContext, FaultDefinition } from "./fault.ts";

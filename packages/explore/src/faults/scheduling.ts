@@ -4,7 +4,7 @@
 // - `hold` is the fault: one call waits until the other workers have gone as far as they can.
 // - `overlapProbe` delays each call a little, to find out whether the program has concurrent workers at all.
 // - `serialSchedule` runs the workers one after the other. Its outcomes are the legal ones for a concurrent program.
-import { sleep } from "@azimuth/drills/sleep.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { isItemCall, type Call, type TableNaming } from "../calls/call.ts";
 import { timestampsIn } from "../data/timestamps.ts";

@@ -3,10 +3,10 @@
 // fills a scratch table with an earlier state and sends the read there, so the cluster itself evaluates keys, filters
 // and indexes.
 import { mayShareItem, type Call } from "../calls/call.ts";
-import { partsOf, statementTable } from "@azimuth/operator/data/request-parts.ts";
+import { partsOf, statementTable } from "@azimuth/harness/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
-import { writesBetween, type Database, type Items, type Table } from "@azimuth/operator/data/database.ts";
-import { canonical, type Item, type Json } from "@azimuth/operator/data/item.ts";
+import { writesBetween, type Database, type Items, type Table } from "@azimuth/harness/data/database.ts";
+import { canonical, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import type { Next } from "../sandbox/session.ts";
 import type { FaultDefinition } from "./fault.ts";
 

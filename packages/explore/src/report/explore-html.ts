@@ -1,9 +1,9 @@
 // Writes the report of a fault search as one HTML file that needs no other. It begins with the result and a list of
 // what was found. Findings with the same outcome share a card, which shows the first of them as a sequence diagram.
-import { escaped } from "@azimuth/drills/report/escape.ts";
-import { htmlPage, resultsHtml, type ResultLine } from "@azimuth/drills/report/html-page.ts";
-import { sequenceHtml, type SequenceMessage } from "@azimuth/drills/report/sequence-html.ts";
-import { durationText } from "@azimuth/drills/file/duration.ts";
+import { escaped } from "@azimuth/harness/report/escape.ts";
+import { htmlPage, resultsHtml, type ResultLine } from "@azimuth/harness/report/html-page.ts";
+import { sequenceHtml, type SequenceMessage } from "@azimuth/harness/report/sequence-html.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { attemptName, effortText, faultsText, plural, reasonsFor, resultText, type ReportOptions } from "./wording.ts";
 

@@ -1,5 +1,5 @@
 // Writes findings and the summary of a fault search for a terminal.
-import { painter } from "@azimuth/drills/report/terminal-colours.ts";
+import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { outputExcerpt } from "./output-excerpt.ts";
 import { attemptName, effortText, faultsText, plural, reasonsFor, resultText, type ReportOptions } from "./wording.ts";

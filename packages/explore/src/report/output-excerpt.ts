@@ -1,6 +1,6 @@
 // Shortens a program's output for the terminal. A stack trace hides the error's message among its frames, so frames and
 // runtime warnings are left out. The HTML and JSON reports keep them.
-import { lastLines } from "@azimuth/operator/programs/program.ts";
+import { lastLines } from "@azimuth/harness/programs/program.ts";
 
 const noise: readonly RegExp[] = [
   // Node.js: a warning, the source line of an uncaught error, its frames with the dump of its properties, the version.

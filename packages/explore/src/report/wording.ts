@@ -1,5 +1,5 @@
 // Sentences and tables that the text, HTML and JUnit reports of a fault search share.
-import { durationText } from "@azimuth/drills/file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import type { ExploreAttempt, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { notCompared } from "../search/evaluation.ts";
 

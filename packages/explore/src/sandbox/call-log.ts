@@ -2,9 +2,9 @@
 // finds the tables and keys, and gives each call a name that identifies it across runs (`CallName`).
 import type { Call, CallName } from "../calls/call.ts";
 import { shapeOf } from "../calls/call-shape.ts";
-import { accessOf, itemOf, partsOf } from "@azimuth/operator/data/request-parts.ts";
-import type { Database, Table } from "@azimuth/operator/data/database.ts";
-import { keyOf, type Json } from "@azimuth/operator/data/item.ts";
+import { accessOf, itemOf, partsOf } from "@azimuth/harness/data/request-parts.ts";
+import type { Database, Table } from "@azimuth/harness/data/database.ts";
+import { keyOf, type Json } from "@azimuth/harness/data/item.ts";
 
 /** A program that polls without a pause makes more calls than this. They are served, but not kept. */
 export const callsMax = 20_000;

@@ -3,8 +3,8 @@
 // repeating the requests of the setup.
 import type { Call } from "../calls/call.ts";
 import type { ChangeTracker, InitialData } from "../data/change-tracker.ts";
-import type { Database } from "@azimuth/operator/data/database.ts";
-import type { Json } from "@azimuth/operator/data/item.ts";
+import type { Database } from "@azimuth/harness/data/database.ts";
+import type { Json } from "@azimuth/harness/data/item.ts";
 import { requestBody } from "./session.ts";
 
 export interface SetupResult {

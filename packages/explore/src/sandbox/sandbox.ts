@@ -1,13 +1,13 @@
 // A sandbox is what one job of the search runs on: a temporary cluster, the proxy in front of it, and the means to run
 // the user's commands against them, to read what they changed and to reset the data.
-import { sleep, type Ending } from "@azimuth/drills/sleep.ts";
-import { applicationEnvironment } from "@azimuth/operator/programs/application-environment.ts";
+import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
+import { applicationEnvironment } from "@azimuth/harness/environment/application-environment.ts";
 import {
   exitText, lastLines, type CommandLine, type Environment, type ProgramExit, type RunningProgram,
-} from "@azimuth/operator/programs/program.ts";
+} from "@azimuth/harness/programs/program.ts";
 import type { Call } from "../calls/call.ts";
 import { ChangeTracker, type Change } from "../data/change-tracker.ts";
-import type { Database } from "@azimuth/operator/data/database.ts";
+import type { Database } from "@azimuth/harness/data/database.ts";
 import { openDatabase } from "../data/open-database.ts";
 import type { ExploreDeps, Proxy, TemporaryCluster } from "../explore-deps.ts";
 import { ExploreError, SearchStopped } from "../explore-error.ts";

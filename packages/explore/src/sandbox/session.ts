@@ -7,8 +7,8 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import { isItemCall, type Call } from "../calls/call.ts";
 import { parseJson, responseText } from "../calls/responses.ts";
 import type { ChangeTracker } from "../data/change-tracker.ts";
-import { expiryOf, type Database } from "@azimuth/operator/data/database.ts";
-import { digest, type Item, type Json } from "@azimuth/operator/data/item.ts";
+import { expiryOf, type Database } from "@azimuth/harness/data/database.ts";
+import { digest, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import type { HttpRequest, HttpResponse, Reply, SendRequest } from "../explore-deps.ts";
 import { CallLog } from "./call-log.ts";
 

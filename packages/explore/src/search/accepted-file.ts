@@ -1,7 +1,7 @@
 // The file of accepted differences: deviations from the runs without faults that the user has declared harmless. It is
 // meant for version control, so each entry says in words what it accepts; only its key is compared. A violation (a
 // failed check or a hang) can never be accepted.
-import { isJson } from "@azimuth/operator/data/item.ts";
+import { isJson } from "@azimuth/harness/data/item.ts";
 import { ExploreError } from "../explore-error.ts";
 import type { ExploreFinding } from "../explore-types.ts";
 

@@ -4,7 +4,7 @@ import { nameText, type Call, type TableNaming } from "../calls/call.ts";
 import { DataModel } from "../compare/data-model.ts";
 import { OutputModel } from "../compare/output-model.ts";
 import type { Change } from "../data/change-tracker.ts";
-import { expiryOf } from "@azimuth/operator/data/database.ts";
+import { expiryOf } from "@azimuth/harness/data/database.ts";
 import type { Pace } from "../faults/fault.ts";
 import type { SerialOrder } from "../faults/scheduling.ts";
 import type { Concurrency } from "./concurrency.ts";

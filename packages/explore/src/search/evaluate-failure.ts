@@ -1,10 +1,10 @@
 // Evaluates a run in which the command failed or was killed. That is acceptable if the fault explains it, the user's
 // check still holds, and running the command again leads to the data of a clean run (one without faults).
-import { exitText } from "@azimuth/operator/programs/program.ts";
+import { exitText } from "@azimuth/harness/programs/program.ts";
 import type { Call } from "../calls/call.ts";
 import { findPartialWork } from "../compare/partial-work.ts";
 import type { Change } from "../data/change-tracker.ts";
-import { canonical, type Item } from "@azimuth/operator/data/item.ts";
+import { canonical, type Item } from "@azimuth/harness/data/item.ts";
 import { agedItem, timestampsIn } from "../data/timestamps.ts";
 import { faultCatalog, type RunPlan } from "../faults/fault-catalog.ts";
 import type { Execution } from "../sandbox/sandbox.ts";

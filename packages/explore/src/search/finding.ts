@@ -1,8 +1,8 @@
 // Turns a run with a problem into a finding for the report: its faults, calls, changed items and a suggested fix.
-import { lastLines } from "@azimuth/operator/programs/program.ts";
+import { lastLines } from "@azimuth/harness/programs/program.ts";
 import { isItemCall, type TableNaming } from "../calls/call.ts";
 import { describeCall } from "../calls/describe-call.ts";
-import { digest } from "@azimuth/operator/data/item.ts";
+import { digest } from "@azimuth/harness/data/item.ts";
 import type { ExploreFaultKind, ExploreFinding } from "../explore-types.ts";
 import { faultCatalog, planId, type RunPlan } from "../faults/fault-catalog.ts";
 import type { Injection } from "./inject.ts";

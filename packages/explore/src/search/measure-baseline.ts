@@ -1,8 +1,8 @@
 // Makes the reference runs of a command: the runs without faults that all others are compared with. A sequential
 // program runs three times. A concurrent one runs with its workers one after the other in several orders, because its
 // ordinary runs may already contain the race that is being sought.
-import { sleep } from "@azimuth/drills/sleep.ts";
-import { commandText, exitText, lastLines, withoutColours } from "@azimuth/operator/programs/program.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
+import { commandText, exitText, lastLines, withoutColours } from "@azimuth/harness/programs/program.ts";
 import { isItemCall, type TableNaming } from "../calls/call.ts";
 import { ExploreError } from "../explore-error.ts";
 import { overlapProbe, serialSchedule } from "../faults/scheduling.ts";

@@ -1,6 +1,6 @@
 // Repeats the run of one finding. The command's output is shown and its input is the terminal's. The run is compared
 // with new runs without faults, unless the command is under a debugger, where it must start only once.
-import { commandText, exitText } from "@azimuth/operator/programs/program.ts";
+import { commandText, exitText } from "@azimuth/harness/programs/program.ts";
 import { ExploreError } from "../explore-error.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { ExploreFinding } from "../explore-types.ts";

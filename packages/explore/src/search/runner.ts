@@ -1,6 +1,6 @@
 // Runs the user's command and check in one sandbox (a temporary cluster and its proxy), with or without faults.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { CommandLine } from "@azimuth/operator/programs/program.ts";
+import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import type { Change } from "../data/change-tracker.ts";
 import type { Execution, ExecutionSpec, Sandbox } from "../sandbox/sandbox.ts";
 

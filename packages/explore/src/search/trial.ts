@@ -1,8 +1,8 @@
 // Runs and evaluates one plan (the faults of one run). A hang or a failed check is a violation. A command that
 // succeeded is compared with the reference runs (those without faults) here; one that failed is evaluated by
 // evaluate-failure.ts.
-import { durationText } from "@azimuth/drills/file/duration.ts";
-import { exitText } from "@azimuth/operator/programs/program.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
+import { exitText } from "@azimuth/harness/programs/program.ts";
 import type { Call } from "../calls/call.ts";
 import { callTitle } from "../calls/describe-call.ts";
 import { DataModel } from "../compare/data-model.ts";

@@ -1,7 +1,7 @@
 // Waits for the cluster during a reset or a snapshot restore between two tests. The next test must find a cluster that
 // serves requests, and none of its reads, not even an eventually consistent one or one of a global index, may see the
 // previous test's items.
-import { sleep } from "@azimuth/drills/sleep.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ClusterStatus, RegionDetails } from "@azimuth/operator/cluster-status.ts";
 import { collectRequests, type RecordSources } from "@azimuth/operator/collect-requests.ts";

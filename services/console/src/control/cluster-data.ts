@@ -1,6 +1,6 @@
 // Empties, drops, saves and restores the tables of all regions. A global table is read and written in one region, once
 // the writes of the others have arrived there, and replication carries the result to the others.
-import { writesBetween, type Database } from "@azimuth/operator/data/database.ts";
+import { writesBetween, type Database } from "@azimuth/harness/data/database.ts";
 import { awaitReplication, type AwaitDeps } from "./await-cluster.ts";
 import {
   createGlobalTable, dropGlobalTable, homeOf, listGlobalTables, type Databases, type GlobalTable,

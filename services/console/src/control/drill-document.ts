@@ -2,7 +2,7 @@
 // never runs a command for a caller, so it rejects the fields that would need one.
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { Expectations } from "@azimuth/drills/observation.ts";
-import { isJson } from "@azimuth/operator/data/item.ts";
+import { isJson } from "@azimuth/harness/data/item.ts";
 import { ControlError } from "./control-error.ts";
 
 const noFindings = { kind: "findings", max: 0 } as const;

@@ -1,8 +1,8 @@
 // Finds, deletes and creates global tables with ordinary requests, for the control API's reset and snapshots.
-import { sleep } from "@azimuth/drills/sleep.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { Database } from "@azimuth/operator/data/database.ts";
-import type { Json } from "@azimuth/operator/data/item.ts";
+import type { Database } from "@azimuth/harness/data/database.ts";
+import type { Json } from "@azimuth/harness/data/item.ts";
 import { ControlError } from "./control-error.ts";
 import { createTable, describe, type TableSettings } from "./table-settings.ts";
 

@@ -1,9 +1,9 @@
 // The client with which the control API reads and writes tables. It signs with the root access key, and retries through
 // failovers, throttling and busy tables until a deadline.
-import { sleep } from "@azimuth/drills/sleep.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
 import type { ServiceDeps } from "@azimuth/drills/load/service-client.ts";
-import { Database } from "@azimuth/operator/data/database.ts";
-import { isJson, type Json } from "@azimuth/operator/data/item.ts";
+import { Database } from "@azimuth/harness/data/database.ts";
+import { isJson, type Json } from "@azimuth/harness/data/item.ts";
 import { controlAgent } from "@azimuth/operator/request-record.ts";
 import { isRetryable, sendSigned, type Service } from "@azimuth/operator/signed-client.ts";
 import { ControlError } from "./control-error.ts";

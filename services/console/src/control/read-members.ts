@@ -1,6 +1,6 @@
 // Validates the bodies of the control API. An unknown member is an error, because most such members are misspelt, and a
 // test that ignored one would check something else than its author meant.
-import { isJson } from "@azimuth/operator/data/item.ts";
+import { isJson } from "@azimuth/harness/data/item.ts";
 import { ControlError } from "./control-error.ts";
 
 const textLengthMax = 1_000;

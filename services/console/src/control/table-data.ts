@@ -1,7 +1,7 @@
 // Empties, drops, saves and restores tables of one region, with ordinary requests. The writes are replicated, indexed
 // and written to streams like an application's. None of this is atomic: the application should be idle meanwhile.
-import { writesBetween, type Database, type Items } from "@azimuth/operator/data/database.ts";
-import { canonical, keyOf } from "@azimuth/operator/data/item.ts";
+import { writesBetween, type Database, type Items } from "@azimuth/harness/data/database.ts";
+import { canonical, keyOf } from "@azimuth/harness/data/item.ts";
 import { ControlError } from "./control-error.ts";
 import { createTable, describe, keyNamesOf, readSettings, type TableSettings } from "./table-settings.ts";
 

@@ -1,7 +1,7 @@
 // Reads the part of a table's definition that a snapshot keeps, and creates a table from it. Two tables with equal
 // settings can hold each other's items, so a restore recreates only the tables whose settings differ.
-import type { Database } from "@azimuth/operator/data/database.ts";
-import type { Json } from "@azimuth/operator/data/item.ts";
+import type { Database } from "@azimuth/harness/data/database.ts";
+import type { Json } from "@azimuth/harness/data/item.ts";
 
 export interface TableSettings {
   readonly name: string;

@@ -1,6 +1,6 @@
 // Finds failovers that came before the backlog: the application wrote in the new region while acknowledged writes of
 // the old one were still on their way. It is a finding if the two conflicted, and otherwise a warning.
-import { durationText } from "../../file/duration.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import type { Finding } from "../../findings/finding.ts";
 import { keyText, showOtherCall, showRequest, timeText } from "../../findings/show-request.ts";
 import type { Discard } from "../discarded-writes.ts";

@@ -3,7 +3,7 @@
 // on its own replica, so two workers can hold the lock at once, which the audit counts.
 import type { Load } from "../../load/load.ts";
 import type { Route, ServiceClient, ServiceDeps } from "../../load/service-client.ts";
-import { sleep } from "../../sleep.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
 import type { RegionPlan } from "../region-plan.ts";
 import { countText } from "../report/regions-wording.ts";
 import { globalTableName, homeRoutes, makeGlobalTable } from "./regional-load.ts";

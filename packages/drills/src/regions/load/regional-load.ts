@@ -2,7 +2,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { makeTable, type LoadAudit } from "../../load/load.ts";
 import type { Route, ServiceClient } from "../../load/service-client.ts";
-import { sleep } from "../../sleep.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
 import { makeGlobal } from "../make-global.ts";
 import type { RegionPlan } from "../region-plan.ts";
 

@@ -1,8 +1,8 @@
 // Writes the sections about regions of the HTML report: the traffic and the recovery, the replication lag, and a table
 // of the discarded writes.
 import { keyText, timeText } from "../../findings/show-request.ts";
-import { escaped } from "../../report/escape.ts";
-import { listHtml, type ResultLine } from "../../report/html-page.ts";
+import { escaped } from "@azimuth/harness/report/escape.ts";
+import { listHtml, type ResultLine } from "@azimuth/harness/report/html-page.ts";
 import type { DiscardedWrite, RegionsSummary, ShownWrite } from "../regions-summary.ts";
 import { clockText, countText, discardsHeadline, lagText, regionsLines } from "./regions-wording.ts";
 

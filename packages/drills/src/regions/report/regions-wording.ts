@@ -1,6 +1,6 @@
 // The messages about regions that the text, HTML and JUnit reports and the console share.
-import { visible } from "@azimuth/operator/data/item.ts";
-import { durationText } from "../../file/duration.ts";
+import { visible } from "@azimuth/harness/data/item.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { keyText, timeText } from "../../findings/show-request.ts";
 import type { DiscardedWrite, Failover, LinkLag, RegionsSummary, ShownWrite } from "../regions-summary.ts";
 

@@ -1,7 +1,11 @@
 // The environment variables that point AWS tools at the services of a cluster's endpoint. Other services are left
 // alone: an application may use the real S3 beside a local table.
 import { allAwsApis } from "@azimuth/model/aws-apis.ts";
-import type { RegionEndpoint } from "./regions/region-sources.ts";
+
+export interface RegionEndpoint {
+  readonly name: string;
+  readonly endpoint: string;
+}
 
 const variables = allAwsApis.flatMap(({ sdkId }) =>
   sdkId === undefined ? [] : `AWS_ENDPOINT_URL_${sdkId.toUpperCase().replaceAll(" ", "_")}`);

@@ -55,6 +55,35 @@ test("a test learns what its application got wrong while it broke the cluster", 
   await assert.rejects(cluster.verdict(() => Promise.reject(new Error("by the test"))), /by the test/);
 });
 
+test("a verdict has the result and the expectations of the test helpers, and knows the shortest fault", async (context) => {
+  await using cluster = await startCluster({ inMemory: true });
+  const client = new DynamoDBClient({ ...cluster.clientOptions, maxAttempts: 1 });
+  context.after(() => client.destroy());
+  await client.send(new CreateTableCommand({
+    TableName: "Visits", BillingMode: "PAY_PER_REQUEST", KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
+    AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
+  }));
+  const write = () => client.send(new UpdateItemCommand({ TableName: "Visits", Key: { id: { S: "home" } } }));
+  const failOnce = async (): Promise<void> => {
+    await cluster.failRequests();
+    await assert.rejects(write());
+    await cluster.heal();
+    await write();
+  };
+  const passed = await cluster.verdict(failOnce, { ignore: [{ kind: "own refusal" }] });
+  assert.deepEqual([passed.result, passed.faults.map(({ touched }) => touched)], ["passed", [1]], passed.text);
+  assert.equal((await cluster.verdict(failOnce, { expect: { errors: "0%" } })).result, "failed");
+  const idle = await cluster.verdict(() => undefined);
+  assert.deepEqual([idle.result, idle.outcome], ["inconclusive", "none"]);
+  const repaired = await cluster.verdict(async () => {
+    await cluster.kill("node-1");
+    await write().catch(write);
+    await cluster.restart("node-1");
+  });
+  assert.equal(repaired.result, "passed", repaired.text);
+  await assert.rejects(cluster.verdict(write, { expect: { speed: 1 } }), /speed/);
+});
+
 test("a cluster ends with the process that started it, also when that is killed", async () => {
   const program = `const { startCluster } = await import(${JSON.stringify(library)});
     process.stdout.write((await startCluster()).directory, () => process.kill(process.pid, "SIGKILL"));`;

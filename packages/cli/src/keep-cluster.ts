@@ -65,14 +65,17 @@ async function execute(verb: string, value: unknown): Promise<unknown> {
   const fetchJson = createFetchJson(cluster.tls);
   const sources = { ...cluster, timeoutMs: actMs };
   const status = () => collectStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, Date.now());
+  const traffic = await watched;
   if (verb === "fault") {
     const parsed = parseFault(value);
-    const fault = parsed.kind === "valid" ? (await watched)?.seeded(parsed.spec) : undefined;
-    return listAt(done(await sendFault({ fetchJson, status }, sources, fault ?? value)), "faults");
+    const send = (fault: unknown) => sendFault({ fetchJson, status }, sources, fault);
+    const reply = traffic !== undefined && parsed.kind === "valid" ? traffic.inject(parsed.spec, send) : send(value);
+    return listAt(done(await reply), "faults");
   }
   if (verb === "faults") return listAt(done(await listFaults({ fetchJson }, sources)), "faults");
-  if (verb === "heal" && value === undefined) return void done(await endFaults({ fetchJson }, sources));
-  return void done(await actOnProcesses(fetchJson, { ...sources, action: verb, target: value }));
+  const change = () => (verb === "heal" && value === undefined ? endFaults({ fetchJson }, sources)
+    : actOnProcesses(fetchJson, { ...sources, action: verb, target: value }));
+  return void done(await (traffic?.around(change) ?? change()));
 }
 
 async function explore(request: SearchRequest): Promise<unknown> {

@@ -132,6 +132,11 @@ export interface Finding {
 export interface VerdictOptions {
   /** The seed for the faults that `work` injects with a `percent`; a random one by default. */
   readonly seed?: number;
+  /**
+   * Assertions as in a drill file (docs/guides/drills.md), such as `{ errors: "1%", warnings: 0 }`. `findings` is 0
+   * unless it is given.
+   */
+  readonly expect?: Readonly<Record<string, unknown>> | readonly Readonly<Record<string, unknown>>[];
   /** Omits the findings that match all fields of one of these rules. */
   readonly ignore?: readonly {
     readonly type?: FindingType;
@@ -170,7 +175,12 @@ export interface RegionalWrite {
 
 /** What an application observed, its bugs, and whether the database kept its guarantees. */
 export interface Verdict {
-  /** "failed": there is a finding or a violated guarantee. "none": no request arrived, or a fault affected none. */
+  /**
+   * "failed": an assertion failed or a guarantee was violated. "inconclusive": no request arrived, a fault affected
+   * none, or an assertion is untested.
+   */
+  readonly result: "passed" | "failed" | "inconclusive";
+  /** The same as `result`, with "none" for "inconclusive", as in the JSON report of a drill. */
   readonly outcome: "passed" | "failed" | "none";
   /** The reason for the outcome "none". */
   readonly why: string | null;

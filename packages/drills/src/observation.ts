@@ -45,6 +45,7 @@ export class Observation {
   readonly #ending = new Ending();
   /** The IDs of the requests that were in progress at the start. They belong to whatever ran before. */
   #earlier: ReadonlySet<string> = new Set();
+  #notes: readonly string[] = [];
   #seededFaults = 0;
   /** The last poll of the faults. Concurrent polls would record them twice or out of order. */
   #faultsPoll = Promise.resolve();
@@ -60,10 +61,14 @@ export class Observation {
       this.#events.push({ at: clock.wallNow(), event: { kind: "note", message } }));
   }
 
-  /** Starts recording. Returns a message for each router that cannot record; then the observation has not begun. */
-  async begin(): Promise<readonly string[]> {
+  /**
+   * Starts recording. Returns a message for each router that cannot record; then the observation has not begun. Without
+   * `needsAllRouters` it always begins, and those messages become notes of the verdict.
+   */
+  async begin({ needsAllRouters = true } = {}): Promise<readonly string[]> {
     const [problems] = await Promise.all([this.#deps.keepRequests(recordingMsMax), this.pollFaults()]);
-    if (problems.length > 0) return problems;
+    if (problems.length > 0 && needsAllRouters) return problems;
+    this.#notes = problems;
     await this.#traffic.beginAtNewest();
     this.#earlier = new Set(this.#traffic.pending.map(({ requestId }) => requestId));
     void this.#follow();
@@ -88,7 +93,10 @@ export class Observation {
   /** Notes a restart, wipe or corruption that has just ended. The host agents do not list it as an active fault. */
   noteRestart(spec: Fault, processes: readonly string[], began: number): void {
     const ended = this.#deps.clock.wallNow();
-    this.#faults.add({ fault: describeFault(spec), spec, processes, began, ended, until: ended });
+    // A restart that ends a kill is a repair, and need not affect a request.
+    const isOptional = spec.kind === "restart" && this.#faults.faults.some((other) =>
+      other.until >= began && other.processes.some((name) => processes.includes(name)));
+    this.#faults.add({ fault: describeFault(spec), spec, processes, began, ended, until: ended, isOptional });
   }
 
   /** Returns the requests so far, and the number of those that were dropped before they could be read. */
@@ -107,7 +115,7 @@ export class Observation {
     this.close();
     await Promise.all([this.pollFaults(), this.#traffic.read()]);
     const faultsEnded = clock.wallNow();
-    const notes = await this.#deps.heal();
+    const notes = [...this.#notes, ...await this.#deps.heal()];
     const [service, pending] = await Promise.all([open(), this.#awaitPending(), this.pollFaults()]);
     if (typeof service === "string") return service;
     const deps = { ...this.#deps, service };

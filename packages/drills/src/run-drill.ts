@@ -1,5 +1,5 @@
 // Runs a drill (a fault experiment) through its phases: preparation, steady state, fault injection, recovery and
-// verdict. The command line, the console and `startCluster()` all call `startDrill` and watch its events.
+// verdict. The command line and the console call `startDrill` and watch its events.
 //
 // All faults are healed before the drill ends: after the last fault, when it is stopped, and after an exception.
 import { commandText, type RunningProgram } from "@azimuth/harness/programs/program.ts";

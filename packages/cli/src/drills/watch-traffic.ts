@@ -1,72 +1,79 @@
 // Records the traffic of a test's application and checks it when the test is done. This is the part of
-// `cluster.verdict()` that runs in the child process that owns the cluster (keep-cluster.ts). It uses a drill (a chaos
-// experiment) without steps, because the test itself injects the faults.
+// `cluster.verdict()` that runs in the child process that owns the cluster (keep-cluster.ts). It uses the same
+// observation as the control API, so the same traffic gets the same verdict in all test helpers.
+import { readExpectations } from "@azimuth/console/control/drill-document.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
-import { depsOfCluster } from "@azimuth/drills/cluster-deps.ts";
-import type { Drill } from "@azimuth/drills/drill.ts";
+import { adminDepsOfCluster } from "@azimuth/drills/cluster-deps.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
-import type { IgnoreRule } from "@azimuth/drills/findings/finding.ts";
 import { parseIgnoreRule } from "@azimuth/drills/findings/group-findings.ts";
 import type { Finding as DrillFinding } from "@azimuth/drills/findings/finding.ts";
 import { legacyGuarantee, withLegacyFindingNames } from "@azimuth/drills/legacy-names.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import { verdictText } from "@azimuth/drills/report/report-text.ts";
-import { startDrill } from "@azimuth/drills/run-drill.ts";
-import { withSeed } from "@azimuth/drills/run-steps.ts";
+import { Observation } from "@azimuth/drills/observation.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { isSeed } from "@azimuth/faults/parse-fault.ts";
-import type { FetchJson } from "@azimuth/operator/http.ts";
+import type { FetchJson, HttpReply } from "@azimuth/operator/http.ts";
+import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
+import { canonicalPlace, processesIn } from "@azimuth/operator/regions/fault-targets.ts";
 import type { StartedCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import type { Finding, Verdict, VerdictOptions } from "../start-cluster.ts";
 
 export interface WatchedTraffic {
-  /** Adds the verdict's seed to a fault that selects requests randomly. */
-  seeded(fault: FaultSpec): FaultSpec;
+  /** Injects a fault through `send`, with the verdict's seed if it selects requests randomly. */
+  inject(fault: FaultSpec, send: (seeded: FaultSpec) => Promise<HttpReply>): Promise<HttpReply>;
+  /** Runs a change of faults, and notes the active ones before and after it. */
+  around(change: () => Promise<HttpReply>): Promise<HttpReply>;
   /** Ends all faults and returns the verdict: whether the traffic shows a bug. */
   verdict(): Promise<Verdict>;
 }
-
-const drill: Drill = {
-  name: "Test", description: "A test injected faults while its application ran.", load: undefined,
-  steadyMs: 0, steps: [], recoveryMs: 1_500, assertions: [{ kind: "findings", max: 0 }],
-};
 
 /** Resolves when recording has begun. */
 export async function watchTraffic(
   fetchJson: FetchJson, { cluster }: StartedCluster, credentials: { accessKeyId: string; secretAccessKey: string },
   options: VerdictOptions,
 ): Promise<WatchedTraffic> {
-  const chosen = { ...drill, ...readOptions(options) };
-  let faults = 0;
+  checkOptions(options);
+  const expectations = await readExpectations(options.expect, options.ignore);
   const service = { endpoint: cluster.endpoint, region: cluster.region, credentials };
-  const outside = { clock: createRealClock(), random: createRealRandom(), fetchJson, runCommand: undefined };
-  const finished = Promise.withResolvers<void>();
-  const running = await new Promise<ReturnType<typeof startDrill>>((ready) => {
-    const started = startDrill(depsOfCluster(outside, cluster, service), chosen, {
-      meanwhile() {
-        ready(started);
-        return finished.promise;
-      },
-    });
-  });
+  const clock = createRealClock();
+  const deps = adminDepsOfCluster({ clock, random: createRealRandom(), fetchJson, runCommand: undefined }, cluster);
+  const observation = new Observation(deps, { name: "Test", seed: options.seed });
+  await observation.begin({ needsAllRouters: false });
+  const around: WatchedTraffic["around"] = async (change) => {
+    await observation.pollFaults();
+    const reply = await change();
+    await observation.pollFaults();
+    return reply;
+  };
   return {
-    seeded: (fault) => withSeed(fault, running.seed, faults++),
+    around,
+    inject: (fault, send) => around(async () => {
+      const began = clock.wallNow();
+      const reply = await send(observation.seeded(fault));
+      if (reply.status !== 200) return reply;
+      const { faults, damage = [] } = reply.body as FaultsReply;
+      const restarted = fault.kind === "restart" ? processesIn(cluster, canonicalPlace(cluster, fault.target)) : damage;
+      const hasEnded = fault.kind === "restart" || (damage.length > 0 && faults.length === 0);
+      if (hasEnded) observation.noteRestart(fault, restarted.map(({ name }) => name), began);
+      return reply;
+    }),
     async verdict() {
-      finished.resolve();
-      return summaryOf(await running.verdict);
+      const verdict = await observation.verdict(expectations, async () => service);
+      if (typeof verdict === "string") throw new Error(verdict);
+      return summaryOf(verdict);
     },
   };
 }
 
 /** Throws an Error for an invalid option. */
-function readOptions({ seed, ignore = [] }: VerdictOptions): Pick<Drill, "seed" | "ignore"> {
+function checkOptions({ seed, ignore = [] }: VerdictOptions): void {
   if (seed !== undefined && !isSeed(seed)) throw new Error(`"seed" is a whole number from 0 to ${seedMax}.`);
   const rules = [ignore].flat().map(parseIgnoreRule);
   const invalid = rules.find((rule) => typeof rule === "string");
   if (invalid !== undefined) throw new Error(`In "ignore", ${invalid}.`);
-  return { seed, ignore: rules as readonly IgnoreRule[] };
 }
 
 function summaryOf(verdict: DrillVerdict): Verdict {
@@ -76,6 +83,7 @@ function summaryOf(verdict: DrillVerdict): Verdict {
   const finding = ({ type, table, key, attributes, message, fix }: DrillFinding): Finding =>
     withLegacyFindingNames({ type, table, key, attributes, message, fix });
   return {
+    result: outcome === "none" ? "inconclusive" : outcome,
     outcome, why, seed, calls: stats.calls, failed: stats.failed, retried: stats.retried,
     longestOutageMs: stats.outages[0]?.ms ?? 0,
     retryAmplification: retries?.factor ?? null,

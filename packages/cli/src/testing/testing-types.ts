@@ -36,11 +36,6 @@ export interface TestCluster extends DataMethods, RequestFaultMethods,
 }
 
 export interface TestVerdictOptions extends VerdictOptions {
-  /**
-   * Assertions as in a drill file (docs/guides/drills.md), such as `{ errors: "1%", warnings: 0 }`. `findings` is 0
-   * unless it is given.
-   */
-  readonly expect?: Readonly<Record<string, unknown>> | readonly Readonly<Record<string, unknown>>[];
   /** Set to false to resolve with a verdict that has not passed, so that the test can examine it. */
   readonly check?: boolean;
 }

@@ -64,6 +64,7 @@ function schemaOf(option: ClusterOption): Schema {
     case "choice": return { enum: option.choices };
     case "string": return word;
     case "map": return texts;
+    case "list": return list(word);
   }
 }
 

@@ -35,7 +35,7 @@ function valuesOf(option: ClusterOption): string {
     case "integer":
       return option.max === Number.MAX_SAFE_INTEGER ? `from ${option.min}` : `${option.min} to ${option.max}`;
     case "choice": return option.choices.map(code).join(", ");
-    case "map": return "repeatable";
+    case "map": case "list": return "repeatable";
     case "boolean": case "string": return "";
   }
 }

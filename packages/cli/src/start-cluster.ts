@@ -39,6 +39,12 @@ export interface StartClusterOptions {
   readonly singleProcess?: boolean;
   /** Keeps all data in memory until the cluster stops, and needs no native module. It implies `singleProcess`. */
   readonly inMemory?: boolean;
+  /** Files that define tables, such as "template.yaml". The start creates the tables, and every reset restores them. */
+  readonly tables?: string | readonly string[];
+  /** The values of parameters and variables in the files of `tables`, such as `{ Stage: "test" }`. */
+  readonly parameters?: Readonly<Record<string, string | number | boolean>>;
+  /** The URL of an emulator, such as moto or LocalStack, that gets the requests for services that Azimuth lacks. */
+  readonly otherServices?: string;
   /** Listens for other machines on the endpoint and on the console, which then requires a login. */
   readonly shared?: boolean;
   /** Requires a client certificate on all ports but the endpoint and the console. A directory remembers this. */
@@ -53,6 +59,8 @@ export interface StartClusterOptions {
   readonly keyFile?: string;
   /** Set to false to report a new table as CREATING, as DynamoDB does, instead of waiting until it is ACTIVE. */
   readonly tableWait?: boolean;
+  /** Set to false to respond to DeleteTable before the table is gone, as DynamoDB and `tableWait: false` do. */
+  readonly deleteWait?: boolean;
   /** Set to false to stop the router from recording requests. */
   readonly record?: boolean;
   /** The random seed for the staleness of reads with `reads: "worst"`; 1 by default. */

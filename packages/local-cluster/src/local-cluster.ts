@@ -17,6 +17,7 @@ import { loadRocksDb, UnusableSystemError } from "@azimuth/storage/rocksdb-bindi
 import { ensureAuthority } from "@azimuth/foundation/tls/real-tls-folder.ts";
 import { instanceWithAuthority } from "@azimuth/foundation/tls/tls-flags.ts";
 import { awaitService, type AwaitOptions } from "./await-service.ts";
+import { createDeclaredTables, forgetDeclaredTables, readDeclaredTables } from "./declared-tables.ts";
 import { lockDirectory } from "./directory-lock.ts";
 import { keyFileOf, nodeFolders, rejectEncryptionInMemory, settleKeyOfStart } from "./local-key.ts";
 import { root } from "./installation.ts";
@@ -83,6 +84,22 @@ const inheritedFlags = {
 } as const;
 
 export async function startLocalCluster(options: StartOptions): Promise<StartedCluster> {
+  const { directory } = options;
+  const tables = await readDeclaredTables(directory, options);
+  const started = await startOrRepair(options);
+  if (!started.alreadyRan) forgetDeclaredTables(directory);
+  if (tables.length === 0) return started;
+  try {
+    await createDeclaredTables(directory, tables, started.cluster, started.credentials);
+    return started;
+  } catch (error) {
+    // The caller stops a cluster that runs in its own process.
+    if (!started.alreadyRan && options.embed === undefined) await stopLocalCluster(directory);
+    throw error;
+  }
+}
+
+async function startOrRepair(options: StartOptions): Promise<StartedCluster> {
   const { directory } = options;
   try {
     makeDirectory(directory);

@@ -25,6 +25,7 @@ export function resolvePaths(options: ClusterOptions, base: string): ClusterOpti
   for (const folder of Object.values(buckets ?? {})) makeFolders(folder);
   return {
     ...options, buckets, keyFile: options.keyFile && resolve(base, options.keyFile),
+    ...(options.tables && { tables: options.tables.map((file) => resolve(base, file)) }),
     functions: targets(options.functions, (file) => file), destinations: targets(options.destinations, dirname),
   };
 }

@@ -8,8 +8,8 @@ import { savedOptions } from "./saved-options.ts";
 /** Returns one entry for each difference, such as "--port 9000 (it has 8000)". */
 export function unappliedOptions(requested: ClusterOptions, cluster: LocalCluster): readonly string[] {
   const running = savedOptions(cluster);
-  // A start applies --key-file even to a running cluster, or fails (local-key.ts).
-  return clusterOptions.filter(({ name }) => name !== "keyFile")
+  // A start applies --key-file and --tables even to a running cluster, or fails (local-key.ts, declared-tables.ts).
+  return clusterOptions.filter(({ name }) => name !== "keyFile" && name !== "tables" && name !== "parameters")
     .flatMap((option) => differences(option, requested, running));
 }
 

@@ -12,6 +12,7 @@ import { FlagError, timerMsMax } from "@azimuth/foundation/flags.ts";
 import { checkRegions, regionsIn } from "@azimuth/regions/region-names.ts";
 import { rowOf, type OptionDeclaration, type OptionRow, type ValueOf } from "./options/declaration.ts";
 import { readModes } from "./read-mode.ts";
+import { parametersIn } from "./options/template-parameters.ts";
 import { vpcEndpointsIn } from "./options/vpc-endpoints.ts";
 
 const nodes = ["storage-node"] as const;
@@ -65,6 +66,18 @@ const declarations = {
     type: "boolean", default: false, group: "common",
     help: "Keep all data in memory until the cluster stops, without RocksDB; implies --single-process",
   },
+  tables: {
+    type: "list", placeholder: "FILE", group: "common",
+    help: "Create the tables of a CloudFormation, SAM, CDK, Serverless, CreateTable or Jest configuration file",
+  },
+  parameters: {
+    type: "map", flag: "parameter", placeholder: "NAME=VALUE", parse: parametersIn, group: "common",
+    help: "Value of a parameter or variable in the files of --tables",
+  },
+  otherServices: {
+    type: "string", placeholder: "URL", validate: validateOtherServices, group: "common", processes: routers,
+    help: "Forward requests for the AWS services that Azimuth lacks to an emulator, such as moto or LocalStack",
+  },
 
   shared: {
     type: "boolean", default: false,
@@ -95,6 +108,10 @@ const declarations = {
   tableWait: {
     type: "boolean", default: true, processes: routers,
     help: "Report a new table as CREATING, as DynamoDB does, instead of waiting briefly until it is ACTIVE",
+  },
+  deleteWait: {
+    type: "boolean", default: false, processes: routers, remembered: true,
+    help: "Respond to DeleteTable only when the table is gone, as temporary clusters do unless --no-table-wait is set",
   },
   record: {
     type: "boolean", default: true, processes: routers,
@@ -219,6 +236,15 @@ export const optionDefaults = Object.fromEntries(
 
 function validateS3Endpoint(text: string): void {
   if (!isS3Endpoint(text)) throw new FlagError(wrongEndpoint(text));
+}
+
+function validateOtherServices(text: string): void {
+  if (!/^https?:\/\/[^/?#@\s]+\/?$/.test(text) || !URL.canParse(text)) {
+    throw new FlagError(`--other-services must be a URL without a path, such as http://127.0.0.1:4566, not ${text}`);
+  }
+  if (/(^|\.)(amazonaws\.com(\.cn)?|aws)\.?$/.test(new URL(text).hostname)) {
+    throw new FlagError(`--other-services must be an emulator, but ${text} belongs to AWS`);
+  }
 }
 
 function validateRegions(text: string): void {

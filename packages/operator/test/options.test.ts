@@ -17,7 +17,9 @@ function sampleOf(option: ClusterOption): unknown {
     case "integer": return option.default === option.max ? option.min : option.max;
     case "choice": return option.choices.find((choice) => choice !== option.default);
     case "map": return { "vpce-a": "8001", "vpce-b": "8002" };
+    case "list": return ["one,two.yaml", "three.json"];
     case "string": return {
+      otherServices: "http://127.0.0.1:4566",
       partitionUnits: "30,10", s3Endpoint: "http://127.0.0.1:9000", regions: "us-east-1,us-west-2",
     }[option.name as string] ?? "123456789012";
   }

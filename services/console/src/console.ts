@@ -41,12 +41,13 @@ import { splitPartition } from "@azimuth/operator/split-partition.ts";
 import { collectMetrics } from "./cluster-metrics.ts";
 import { ClusterWatch } from "./cluster-watch.ts";
 import { createControlApi } from "./control/control-api.ts";
+import type { DeclaredTablesDeps } from "./control/data-manager.ts";
 import { DrillManager, type DrillManagerDeps } from "./drill-manager.ts";
 import { HostWatch } from "./host-watch.ts";
 import { createLabRoute, type LabFiles } from "./lab-route.ts";
 import { sendRequest, ServiceAccess } from "./service-access.ts";
 
-export interface ConsoleDeps extends DrillManagerDeps {
+export interface ConsoleDeps extends DrillManagerDeps, DeclaredTablesDeps {
   /** Returns a file of the page by its name, or undefined if there is none. */
   readonly pageFile: (name: string) => Uint8Array | undefined;
   /** The lab's files. Without them, /lab/ is not served. */

@@ -3,13 +3,15 @@
 // library is loaded at the first scrape.
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { isLoopback } from "@azimuth/foundation/operators-port.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { checkTlsFolder, publicCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import { type Login, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
+import { declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
+import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import { createLazyMetrics } from "@azimuth/operator/hosting/agent-metrics.ts";
 import type { ProcessHost } from "@azimuth/operator/hosting/process-host.ts";
 import { loginHeaders, type FetchJson } from "@azimuth/operator/http.ts";
@@ -64,6 +66,7 @@ async function start(host: ConsoleHost): Promise<void> {
   const handler = createConsole({
     clock, random: createRealRandom(), fetchJson: openFetchJson(host, flags, log), pageFile, labFiles, builtInDrills,
     metrics: () => metrics.expose(), background: { log, signal: stopping.signal },
+    declaredTables: () => (plan === undefined ? [] : declaredTablesBeside(plan)),
   }, config);
   const hosts = [splitAddress(listen).host, ...httpNames];
   const server = await startHttpServer({
@@ -117,6 +120,11 @@ function planFile(path: string): PlanFile {
     return `${ino} ${mtimeMs}`;
   };
   return { version, read: () => readFileSync(path, "utf8") };
+}
+
+function declaredTablesBeside(plan: string): readonly TableSetup[] {
+  const path = join(dirname(plan), declaredTablesFile);
+  return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) as TableSetup[] : [];
 }
 
 function pageFile(name: string): Uint8Array | undefined {

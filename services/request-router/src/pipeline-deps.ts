@@ -51,4 +51,6 @@ export interface PipelineDeps {
   readonly deadlineMs: number;
   /** How long a table operation waits for a table that is changing state. */
   readonly tableWaitMs: number;
+  /** Whether DeleteTable responds only when the table is gone. It has no effect if `tableWaitMs` is 0. */
+  readonly deleteWait?: boolean | undefined;
 }

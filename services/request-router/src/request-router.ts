@@ -90,6 +90,8 @@ export interface RequestRouterConfig {
   readonly deadlineMs?: number | undefined;
   /** If true, requests do not wait for a table that is being created or deleted: they see that state, or fail. */
   readonly noTableWait?: boolean | undefined;
+  /** If true, DeleteTable responds only when the table is gone. */
+  readonly deleteWait?: boolean | undefined;
   /**
    * Whether tables without their own setting are throttled beyond their capacity. The default, "count", only measures.
    */
@@ -175,7 +177,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
       globalTables ? withVersionsRecorded(admission.before(globalTables.strong.before(reads.dispatcher))) : metered),
     partitionsOf: (tableId) => follower.partitionsOf(tableId),
     loadShedder: createLoadShedder({ ...deps, clock }, deadlineMs),
-    recognisesRetries: config.recognisesRetries === true,
+    recognisesRetries: config.recognisesRetries === true, deleteWait: config.deleteWait,
     membership: globalTables?.membership,
     parseContext: { region, accountId, regions: regionLinks?.regions, tables: () => follower.map().tables },
   });

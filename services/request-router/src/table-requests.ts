@@ -2,6 +2,7 @@
 // waits briefly for a table that is about to be ready (packages/control-plane, wait-queue.ts).
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import type { DispatchContext } from "@azimuth/cluster/delivery/dispatch.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { TableCommand } from "@azimuth/model/table-commands.ts";
 import { chosenKeyIn } from "@azimuth/operations/tables/encryption-settings.ts";
 import type { ControlPlan } from "@azimuth/operations/plan.ts";
@@ -19,6 +20,9 @@ const reads: ReadonlySet<string> = new Set([
 const readsOfMap = /^(ListStreams|DescribeStream|ListContributorInsights|(Describe|List)(Export|Import)s?)$/;
 
 const followUpsMax = 2;
+/** A deletion takes milliseconds, unless a fault holds it up. */
+const deletionWaitMs = 3000;
+const deletionPollMs = 10;
 
 /** Whether the request could miss a change made through another router, such as a new stream or a new KMS key. */
 export function needsCurrentMap(operation: string, input: unknown): boolean {
@@ -45,7 +49,21 @@ export async function executeControl(
     if (later.status !== "ok" || later.outcome.refused !== undefined) break;
     outcome = later.outcome;
   }
+  const deleted = command.operation === "DeleteTable" && outcome.refused === undefined ? outcome.table : undefined;
+  if (deleted && deps.deleteWait === true && deps.tableWaitMs > 0) await awaitDeletion(deps, deleted, context);
   return reply(outcome);
+}
+
+/** Waits until the table is gone. The deletion has been accepted, so a wait that fails or times out is no error. */
+async function awaitDeletion(
+  deps: PipelineDeps, { name, tableId }: TableDefinition, context: DispatchContext,
+): Promise<void> {
+  const deadline = Math.min(context.deadline, deps.clock.now() + deletionWaitMs);
+  while (deps.clock.now() < deadline) {
+    const result = await send(deps, { operation: "DescribeTable", name }, { ...context, deadline });
+    if (result.status !== "ok" || result.outcome.table?.tableId !== tableId) return;
+    await pause(deps.clock, deletionPollMs);
+  }
 }
 
 function send(

@@ -107,7 +107,7 @@ function flagsOfOption(option: ClusterOption): readonly (readonly [string, Flag]
     description: defaultText === undefined ? help : `${help} (default: ${defaultText})`, aliases, ...section,
     ...(option.type === "boolean" ? {} : { value: option.placeholder }),
     ...(option.type === "choice" ? { choices: option.choices } : {}),
-    ...(option.type === "map" ? { repeatable: true } : {}),
+    ...(option.type === "map" || option.type === "list" ? { repeatable: true } : {}),
   };
   if (negatedFlag === undefined) return [[flag, own]];
   return [[flag, own], [negatedFlag, { description: `Turn off --${flag}, which is remembered`, ...section }]];

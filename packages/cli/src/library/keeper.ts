@@ -36,7 +36,7 @@ const errorCharactersMax = 4_000;
 export async function startKeptCluster(options: object): Promise<{ keeper: Keeper; facts: ClusterFacts }> {
   const keeper = startKeeper();
   try {
-    return { keeper, facts: (await keeper.ask("start", options)) as ClusterFacts };
+    return { keeper, facts: (await keeper.ask("start", { deleteWait: true, ...options })) as ClusterFacts };
   } catch (error) {
     await keeper.end().catch(() => undefined);
     throw error;

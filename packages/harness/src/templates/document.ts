@@ -4,32 +4,15 @@ import {
   isAlias, isMap, isScalar, isSeq, Lexer, LineCounter, parseAllDocuments, Parser, type ParsedNode, type YAMLMap,
 } from "yaml";
 import { templateLimits } from "./limits.ts";
+import { TemplateError, type Place } from "./template-error.ts";
 
-export interface Place {
-  readonly file: string;
-  /** The line, counted from 1. It is 0 for the file as a whole. */
-  readonly line: number;
-}
+export { TemplateError, type Place };
 
 export type SourceNode = Place & (
   /** `text` is the value as it was written, which keeps the zeros of 1.10 and 007. */
   | { readonly kind: "scalar"; readonly value: string | number | boolean | null; readonly text: string }
   | { readonly kind: "list"; readonly items: readonly SourceNode[] }
   | { readonly kind: "map"; readonly keys: readonly string[]; get(key: string): SourceNode | undefined });
-
-export class TemplateError extends Error {
-  override readonly name = "TemplateError";
-  readonly file: string;
-  readonly line: number;
-  readonly reason: string;
-
-  constructor({ file, line }: Place, reason: string) {
-    super(`${file}${line === 0 ? "" : `:${line}`}: ${reason}`);
-    this.file = file;
-    this.line = line;
-    this.reason = reason;
-  }
-}
 
 export const tooLarge = `the file is larger than the limit of ${templateLimits.bytesMax >> 20} MB`;
 const tooDeep = `the file is nested deeper than the limit of ${templateLimits.depthMax} levels`;

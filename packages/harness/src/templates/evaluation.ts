@@ -1,6 +1,6 @@
 // What the evaluation of CloudFormation's functions and of the Serverless Framework's variables share: the values that
 // come from outside the file, and the limits that stop circular or exponentially growing references.
-import { TemplateError, type Place } from "./document.ts";
+import { TemplateError, type Place } from "./template-error.ts";
 import { templateLimits } from "./limits.ts";
 
 export interface TemplateOptions {

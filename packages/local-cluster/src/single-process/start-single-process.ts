@@ -45,7 +45,7 @@ export async function startSingleProcess(options: SingleProcessOptions = {}): Pr
   let embedded: EmbeddedCluster | undefined;
   try {
     const started = await startLocalCluster({
-      freePorts: true, ...options, directory, singleProcess: true,
+      freePorts: true, ...options, directory, singleProcess: true, deleteWait: options.deleteWait ?? true,
       port: options.port || undefined, consolePort: options.consolePort || undefined,
       embed: async (cluster) => (embedded = await runEmbeddedCluster(directory, cluster)),
     });

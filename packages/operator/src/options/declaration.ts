@@ -61,7 +61,14 @@ interface MapType {
   readonly default?: undefined;
 }
 
-type OptionType = BooleanType | IntegerType | ChoiceType | StringType | MapType;
+/** A flag that is repeated, once for each value. No process receives it. */
+interface ListType {
+  readonly type: "list";
+  readonly placeholder: string;
+  readonly default?: undefined;
+}
+
+type OptionType = BooleanType | IntegerType | ChoiceType | StringType | MapType | ListType;
 
 export type OptionDeclaration = CommonFields & OptionType;
 
@@ -71,6 +78,7 @@ export type ValueOf<Declaration> =
   : Declaration extends { readonly type: "integer" } ? number
   : Declaration extends { readonly choices: readonly (infer Choice)[] } ? Choice
   : Declaration extends { readonly type: "map" } ? Readonly<Record<string, string>>
+  : Declaration extends { readonly type: "list" } ? readonly string[]
   : string;
 
 /** A declaration with all of its optional fields filled in. */

@@ -54,10 +54,13 @@ function parseOption(option: ClusterOption, flags: FlagInput): unknown {
   if (option.type === "boolean") return !option.default;
   if (given === true) throw new FlagError(`--${flag} needs a value`);
   if (option.type === "map") return Object.fromEntries(option.parse([given].flat().map(String)));
+  if (option.type === "list") return [given].flat().map(String);
   return parseText(option, String(given));
 }
 
-function parseText(option: Exclude<ClusterOption, { type: "boolean" | "map" }>, text: string): string | number {
+function parseText(
+  option: Exclude<ClusterOption, { type: "boolean" | "map" | "list" }>, text: string,
+): string | number {
   switch (option.type) {
     case "integer": {
       const value = Number(text);
@@ -87,6 +90,11 @@ function flagEntryOf(name: string, value: unknown): readonly [string, FlagInput[
   const flag = option.name === name ? option.flag : spelled;
   if (option.type === "map" && typeof value === "object" && value !== null) {
     return [flag, Object.entries(value).map(([key, each]) => `${key}=${each}`)];
+  }
+  if (option.type === "list") {
+    const values = [value].flat();
+    if (values.every((each) => typeof each === "string")) return [flag, values];
+    throw new FlagError(`${name} must be a path or a list of paths`);
   }
   if (option.type !== "boolean") return [flag, typeof value === "boolean" ? true : String(value)];
   if (typeof value !== "boolean") throw new FlagError(`${name} must be true or false, not ${value}`);

@@ -11,14 +11,14 @@ import { collectRequestLog, isSearch } from "@azimuth/tracing/request-log.ts";
 import type { DrillManager, DrillManagerDeps } from "../drill-manager.ts";
 import type { ServiceAccess } from "../service-access.ts";
 import { ControlError } from "./control-error.ts";
-import { DataManager } from "./data-manager.ts";
+import { DataManager, type DeclaredTablesDeps } from "./data-manager.ts";
 import { faultRoutes } from "./fault-routes.ts";
 import { Observations } from "./observations.ts";
 import { readMembers } from "./read-members.ts";
 import { serveRequestLog } from "./request-log.ts";
 import { verdictResponse } from "./verdict-response.ts";
 
-export interface ControlApiDeps extends DrillManagerDeps {
+export interface ControlApiDeps extends DrillManagerDeps, DeclaredTablesDeps {
   readonly access: ServiceAccess;
   readonly drills: DrillManager;
 }

@@ -1,8 +1,11 @@
 // Serves the control API's reset and snapshots, with which tests undo their writes, one request at a time. Snapshots
 // are kept in this process's memory.
+import { restoreDeclaredTables } from "@azimuth/harness/tables/create-tables.ts";
+import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { regionNamesOf } from "@azimuth/operator/regions/region-sources.ts";
 import { endFaults, type FaultSources, type HealedReply } from "@azimuth/operator/send-fault.ts";
+import type { Service } from "@azimuth/operator/signed-client.ts";
 import type { DrillManager } from "../drill-manager.ts";
 import { awaitReplicas, awaitRequests, awaitService } from "./await-cluster.ts";
 import { ClusterData, type SavedData } from "./cluster-data.ts";
@@ -12,7 +15,12 @@ import { openDatabase } from "./open-database.ts";
 import { readMembers, readOptionalText, readText } from "./read-members.ts";
 import { snapshotBytesMax } from "./table-data.ts";
 
-export interface DataManagerDeps extends ObservationsDeps {
+export interface DeclaredTablesDeps {
+  /** Returns the tables of `--tables`, which a reset brings back with their initial items. */
+  readonly declaredTables?: () => readonly TableSetup[];
+}
+
+export interface DataManagerDeps extends ObservationsDeps, DeclaredTablesDeps {
   readonly drills: DrillManager;
   readonly observations: Observations;
 }
@@ -71,7 +79,11 @@ export class DataManager {
       const tables = await data.listTables();
       if (action === "drop") await data.drop();
       const items = action === "empty" ? await data.empty() : 0;
-      if (action !== "drop" && tables.length > 0) await awaitReplicas(deps);
+      const declared = action === "keep" ? [] : deps.declaredTables?.() ?? [];
+      if (declared.length > 0) {
+        await restoreDeclaredTables(declared, openDatabase(deps, await this.#service(status)).call);
+      }
+      if (declared.length > 0 || (action !== "drop" && tables.length > 0)) await awaitReplicas(deps);
       return { tables: action === "keep" ? [] : tables, items, faults };
     });
   }
@@ -131,9 +143,14 @@ export class DataManager {
     }
   }
 
-  async #open(status?: ClusterStatus): Promise<ClusterData> {
+  async #service(status?: ClusterStatus): Promise<Service> {
     const service = await this.#deps.access.open(status);
     if (typeof service === "string") throw new ControlError(503, service);
+    return service;
+  }
+
+  async #open(status?: ClusterStatus): Promise<ClusterData> {
+    const service = await this.#service(status);
     const regions = this.#sources.regions === undefined ? [service.region] : regionNamesOf(this.#sources);
     const open = (region: string) =>
       openDatabase(this.#deps, region === service.region ? service : { ...service, region });

@@ -1,0 +1,45 @@
+// Runs a configuration of jest-dynamodb or jest-dynalite and returns its `tables`. It runs in a process of its own,
+// because it may print, change variables or never end. It gets placeholder credentials in place of the user's.
+import { spawn } from "node:child_process";
+import { devNull } from "node:os";
+import { dirname } from "node:path";
+import { pathToFileURL } from "node:url";
+import { TemplateError } from "../templates/document.ts";
+import { templateLimits } from "../templates/limits.ts";
+
+/** The configuration and its `tables` can each be a function. Compiled modules have two levels of default exports. */
+const loader = `
+const valueOf = (value) => (typeof value === "function" ? value() : value);
+import(process.argv[1])
+  .then((loaded) => valueOf(loaded.default?.default ?? loaded.default ?? loaded))
+  .then((configuration) => valueOf(Array.isArray(configuration) ? configuration : configuration?.tables))
+  .then((tables) => process.send({ tables }))
+  .catch((error) => process.send({ error: String(error) }));
+`;
+
+const withoutCredentials = {
+  AWS_ACCESS_KEY_ID: "any", AWS_SECRET_ACCESS_KEY: "any", AWS_SESSION_TOKEN: undefined, AWS_PROFILE: undefined,
+  AWS_CONFIG_FILE: devNull, AWS_SHARED_CREDENTIALS_FILE: devNull, AWS_EC2_METADATA_DISABLED: "true",
+};
+
+export function runTableScript(
+  file: string, environment: Readonly<Record<string, string | undefined>>,
+): Promise<readonly unknown[]> {
+  const { scriptMsMax } = templateLimits;
+  const child = spawn(process.execPath, ["--eval", loader, pathToFileURL(file).href], {
+    cwd: dirname(file), env: { NODE_ENV: "test", ...environment, ...withoutCredentials },
+    stdio: ["ignore", "ignore", "ignore", "ipc"], serialization: "advanced",
+    timeout: scriptMsMax, killSignal: "SIGKILL",
+  });
+  return new Promise((resolve, reject) => {
+    const fail = (reason: string): void => reject(new TemplateError({ file, line: 0 }, `the script ${reason}`));
+    child.once("message", ({ tables, error }: { readonly tables?: unknown; readonly error?: string }) => {
+      if (Array.isArray(tables)) resolve(tables);
+      else fail(error === undefined ? 'exports no list named "tables"' : `failed with ${error.split("\n", 1)[0]}`);
+      child.kill("SIGKILL");
+    });
+    child.once("error", ({ message }) => fail(`did not start: ${message}`));
+    child.once("close", (code, signal) => fail(child.killed ? `ran longer than the limit of ${scriptMsMax / 1000} s`
+      : `ended (${signal ?? `exit code ${code}`}) before it returned its tables`));
+  });
+}

@@ -1,0 +1,142 @@
+// Presents the `resources` of a serverless.yml as a CloudFormation template. The Serverless Framework's variables, such
+// as ${self:custom.name} and ${opt:stage, 'dev'}, are resolved only in the values that are read.
+import { dirname, isAbsolute, join } from "node:path";
+import { nodeAt, scalarNode, TemplateError, textAt, type Place, type SourceNode } from "../templates/document.ts";
+import {
+  defaultAccountId, defaultRegion, EvaluationBudget, joinTexts, suppliedValue, unresolvedError, type TemplateOptions,
+} from "../templates/evaluation.ts";
+import { splitAlternatives, splitVariables } from "./serverless-syntax.ts";
+
+export interface ServerlessOptions extends TemplateOptions {
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Parses a file that `${file(...)}` names. Returns undefined if it does not exist. */
+  readDocument(path: string): SourceNode | undefined;
+}
+
+export function isServerless(root: SourceNode): boolean {
+  return nodeAt(root, "service") !== undefined && (nodeAt(root, "provider") ?? nodeAt(root, "resources")) !== undefined;
+}
+
+export function serverlessTemplate(root: SourceNode, options: ServerlessOptions): SourceNode {
+  const resources = nodeAt(new VariableResolver(root, options).service, "resources") ?? scalarNode(root, null);
+  return resources.kind === "list" ? merge(resources.items) ?? resources : resources;
+}
+
+/** Merges mappings recursively. For other values the last one counts. */
+function merge(nodes: readonly SourceNode[]): SourceNode | undefined {
+  const maps = nodes.filter((node) => node.kind === "map");
+  if (maps[0] === undefined) return nodes.at(-1);
+  const keys = [...new Set(maps.flatMap((map) => map.keys))];
+  return { ...maps[0], keys, get: (key) => merge(maps.flatMap((map) => map.get(key) ?? [])) };
+}
+
+class VariableResolver {
+  /** The whole file, whose values are resolved when they are read. */
+  readonly service: SourceNode;
+  readonly #options: ServerlessOptions;
+  readonly #budget = new EvaluationBudget();
+
+  constructor(root: SourceNode, options: ServerlessOptions) {
+    this.#options = options;
+    this.service = this.#resolve(root);
+  }
+
+  #resolve(node: SourceNode): SourceNode {
+    const resolve = (child: SourceNode): SourceNode => this.#resolve(child);
+    switch (node.kind) {
+      case "scalar": return node.text.includes("${") ? this.#interpolate(node, node.text) : node;
+      case "list": return {
+        ...node,
+        get items() {
+          return node.items.map(resolve);
+        },
+      };
+      case "map": return {
+        ...node,
+        get(key) {
+          const child = node.get(key);
+          return child && resolve(child);
+        },
+      };
+    }
+  }
+
+  /** Replaces the variables in a text. A text that is a single variable can stand for a list or a mapping. */
+  #interpolate(place: Place, text: string): SourceNode {
+    return this.#budget.step(place, () => {
+      const parts = splitVariables(place, text)
+        .map((part) => (part.isVariable ? this.#variable(place, part.text) : scalarNode(place, part.text)));
+      if (parts.length === 1) return parts[0] as SourceNode;
+      return scalarNode(place, joinTexts(place, parts.map((part) => textOf(place, part))));
+    });
+  }
+
+  /** Returns the first of a variable's alternatives that has a value. */
+  #variable(place: Place, body: string): SourceNode {
+    let missing: string | undefined;
+    for (const alternative of splitAlternatives(body)) {
+      if (/^(["']).*\1$/s.test(alternative)) return this.#interpolate(place, alternative.slice(1, -1));
+      if (alternative === "null") return scalarNode(place, null);
+      if (!/^[a-z][\w.-]*[:(]/i.test(alternative)) return this.#interpolate(place, alternative);
+      const address = textOf(place, this.#interpolate(place, alternative)).replace(/^(\w+):\s+/, "$1:");
+      const name = address.replace(/^(opt|env|param):/, "");
+      const value = suppliedValue(this.#options, address) ?? suppliedValue(this.#options, name) ??
+        this.#lookUp(place, address);
+      if (typeof value === "string") return scalarNode(place, value);
+      if (value !== undefined && (value.kind !== "scalar" || value.value !== null)) return value;
+      missing ??= name;
+    }
+    throw unresolvedError(place, `\${${body}} has no value`, missing ?? body);
+  }
+
+  #lookUp(place: Place, address: string): SourceNode | string | undefined {
+    const [, source, argument = "", key = ""] = /^(\w+)(?:\((.*)\))?(?::(.*))?$/s.exec(address) ?? [];
+    const path = key === "" ? [] : key.split(".");
+    switch (source) {
+      case "self": return nodeAt(this.service, ...path) ?? this.#implicitSetting(key);
+      case "env": return this.#options.environment[key];
+      case "sls": return key === "stage" ? this.#stage() : undefined;
+      case "param": return this.#stageParameter(this.#stage(), key) ?? this.#stageParameter("default", key);
+      case "file": return nodeAt(this.#file(place, argument.trim().replaceAll(/^["']|["']$/g, ""), address), ...path);
+      case "strToBool": return scalarNode(place, /^["']?(true|1)["']?$/i.test(argument.trim()));
+      case "aws":
+        if (key === "accountId") return this.#options.accountId ?? defaultAccountId;
+        return key === "region" ? this.#region() : undefined;
+      default: return undefined;
+    }
+  }
+
+  /** Returns a setting that the framework fills in if the file omits it. */
+  #implicitSetting(key: string): string | undefined {
+    if (key === "provider.stage") return this.#stage();
+    if (key === "provider.region") return this.#region();
+    return key === "service.name" ? textAt(this.service, "service") : undefined;
+  }
+
+  #stage(): string {
+    return suppliedValue(this.#options, "stage") ?? textAt(this.service, "provider", "stage") ?? "dev";
+  }
+
+  #region(): string {
+    return suppliedValue(this.#options, "region") ?? textAt(this.service, "provider", "region") ??
+      this.#options.region ?? defaultRegion;
+  }
+
+  #stageParameter(stage: string, name: string): SourceNode | undefined {
+    return nodeAt(this.service, "stages", stage, "params", name) ?? nodeAt(this.service, "params", stage, name);
+  }
+
+  /** Paths are relative to the service's folder, also in an included file. */
+  #file(place: Place, path: string, address: string): SourceNode | undefined {
+    if (/\.[cm]?[jt]s$/.test(path)) throw unresolvedError(place, `\${${address}} is the result of a script`, address);
+    const root = this.#options.readDocument(isAbsolute(path) ? path : join(dirname(this.service.file), path));
+    return root && this.#resolve(root);
+  }
+}
+
+function textOf(place: Place, node: SourceNode): string {
+  // Older versions of the framework allow `service: { name: orders }`, for which ${self:service} is the name.
+  const text = node.kind === "scalar" ? node.text : textAt(node, "name");
+  if (text === undefined) throw new TemplateError(place, "a variable inside a text stands for a list or a mapping");
+  return text;
+}

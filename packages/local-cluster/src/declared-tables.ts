@@ -1,0 +1,43 @@
+// Applies `--tables` to a local cluster. The files are read before anything starts, and the tables are created as soon
+// as the cluster serves clients. The definitions are stored beside the plan, where the console finds them at a reset.
+// The code that does the work is loaded only by a start that has such files.
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createTables, declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
+import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
+import { TemplateError } from "@azimuth/harness/templates/template-error.ts";
+import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { createRealRandom } from "@azimuth/foundation/real-random.ts";
+import type { ClusterOptions } from "@azimuth/operator/options.ts";
+import { fetchJsonOf } from "./local-agent.ts";
+import { readLocalCluster, type Credentials } from "./local-files.ts";
+import type { LocalCluster } from "./local-plan.ts";
+import { withFirstRegion } from "./region-plan.ts";
+import { withRememberedOptions } from "./saved-options.ts";
+import { ClusterError } from "./start-failure.ts";
+
+export async function readDeclaredTables(directory: string, options: ClusterOptions): Promise<readonly TableSetup[]> {
+  const { tables = [], parameters } = options;
+  if (tables.length === 0) return [];
+  const { region, accountId } = withRememberedOptions(withFirstRegion(options), readLocalCluster(directory));
+  const { readTableFiles } = await import("@azimuth/harness/tables/real-table-files.ts");
+  return readTableFiles(tables, { parameters, region, accountId }).catch(throwAsClusterError);
+}
+
+export async function createDeclaredTables(
+  directory: string, tables: readonly TableSetup[], { endpoint, region }: LocalCluster,
+  credentials: Credentials = { accessKeyId: "any", secretAccessKey: "any" },
+): Promise<void> {
+  const { openDatabase } = await import("@azimuth/console/control/open-database.ts");
+  const deps = { clock: createRealClock(), random: createRealRandom(), fetchJson: fetchJsonOf(directory) };
+  await createTables(tables, openDatabase(deps, { endpoint, region, credentials }).call).catch(throwAsClusterError);
+  writeFileSync(join(directory, declaredTablesFile), JSON.stringify(tables), { mode: 0o600 });
+}
+
+export function forgetDeclaredTables(directory: string): void {
+  rmSync(join(directory, declaredTablesFile), { force: true });
+}
+
+function throwAsClusterError(error: unknown): never {
+  throw error instanceof TemplateError ? new ClusterError(error.message) : error;
+}

@@ -8,7 +8,8 @@ const jobsMax = 32;
 const timerMsMax = 2 ** 31 - 1;
 
 /** Throws an ExploreError of one sentence. */
-export function checkOptions({ command, jobs = 1, budgetMs, timeoutMs, faults = faultKinds, replay }: ExploreOptions) {
+export function checkOptions(options: ExploreOptions): void {
+  const { command, jobs = 1, budgetMs, timeoutMs, faults = faultKinds, replay, minCoverage = 0 } = options;
   const words: readonly unknown[] = Array.isArray(command) ? command : [command];
   if (words.length === 0 || words[0] === "" || words.some((word) => typeof word !== "string")) {
     throw new ExploreError("The command must be a string or a list of strings, and must not be empty.");
@@ -19,6 +20,22 @@ export function checkOptions({ command, jobs = 1, budgetMs, timeoutMs, faults = 
   for (const [name, ms] of [["budget", budgetMs], ["timeout", timeoutMs]] as const) {
     if (ms !== undefined && !(ms > 0 && ms <= timerMsMax)) {
       throw new ExploreError(`The ${name} must be longer than 0 and at most 24 days.`);
+    }
+  }
+  if (!(minCoverage >= 0 && minCoverage <= 100)) {
+    throw new ExploreError("The minimum coverage must be a percentage from 0 to 100.");
+  }
+  for (const name of ["versionAttributes", "exactAttributes", "ignoreOutput"] as const) {
+    const list: unknown = options[name] ?? [];
+    if (!Array.isArray(list) || list.some((each) => typeof each !== "string")) {
+      throw new ExploreError(`${name} must be a list of strings.`);
+    }
+  }
+  for (const source of options.ignoreOutput ?? []) {
+    try {
+      RegExp(source);
+    } catch (error) {
+      throw new ExploreError(`The pattern for ignored output cannot be used: ${(error as Error).message}.`);
     }
   }
   const unknown = faults.find((kind) => !faultKinds.includes(kind));

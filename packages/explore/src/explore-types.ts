@@ -5,7 +5,8 @@
 export type ExploreFaultKind =
   | "lost-response" | "lost-responses" | "errors" | "throttling" | "kill" | "partial-batch" | "partial-batches"
   | "short-page" | "empty-page" | "stale-read" | "conflict" | "hold" | "duplicate-records" | "expired-item"
-  | "early-expiry" | "failover";
+  | "early-expiry" | "failover" | "persistent-errors" | "persistent-throttling" | "persistent-conflicts"
+  | "table-creating";
 
 export interface ExploreOptions {
   /** The program under test: an executable with its arguments, or a command line for the shell. */
@@ -28,6 +29,16 @@ export interface ExploreOptions {
   readonly timeoutMs?: number | undefined;
   /** Tries only these kinds of fault; all by default. */
   readonly faults?: readonly ExploreFaultKind[] | undefined;
+  /** The search has no result if it has tried less than this percentage of the planned faults. */
+  readonly minCoverage?: number | undefined;
+  /** Whether the command is a test suite or a script. By default it is a suite if it starts a known test runner. */
+  readonly suite?: boolean | undefined;
+  /** Numeric attributes that may end higher than in a clean run, each as "name" or "Table.name". */
+  readonly versionAttributes?: readonly string[] | undefined;
+  /** Attributes that must equal those of a clean run, although conditions use them as versions. */
+  readonly exactAttributes?: readonly string[] | undefined;
+  /** Regular expressions for text in a line of output that is not compared. */
+  readonly ignoreOutput?: readonly string[] | undefined;
   /** Repeats only the run of the finding with this id. */
   readonly replay?: string | undefined;
   /** Records the differences that are found in `acceptedFile`. */
@@ -114,12 +125,22 @@ export interface ExploreAttempt {
   readonly result: "passed" | "clean-failure" | "set-aside" | "violation" | "difference" | "untested";
   /** Why the fault is untested, or what was set aside. */
   readonly reason: string | null;
+  /** Present on an untested fault that cannot affect its call, or whose result is already known. */
+  readonly isNeedless?: true;
+}
+
+/** A rule by which runs that differ from the clean runs were no findings. */
+export interface ExploreTolerance {
+  readonly name: string;
+  readonly description: string;
+  /** The first attributes, tables or lines that it applied to. */
+  readonly subjects: readonly string[];
 }
 
 export interface ExploreReport {
   readonly version: 1;
   readonly command: string;
-  /** "error": the search could not run, or it ended before it had tested anything. */
+  /** "error": the search could not run, tested nothing, or tested less than `minCoverage`. */
   readonly outcome: "passed" | "violations" | "differences" | "error";
   readonly exitCode: 0 | 1 | 2 | 3;
   readonly error: string | null;
@@ -127,6 +148,9 @@ export interface ExploreReport {
   readonly findings: readonly ExploreFinding[];
   /** Each call of a clean run, with the faults that were planned for it. */
   readonly coverage: readonly { readonly call: ExploreCall; readonly attempts: readonly ExploreAttempt[] }[];
+  /** Needless faults do not count as planned. */
+  readonly faultCounts: { readonly planned: number; readonly tried: number };
+  readonly tolerances: readonly ExploreTolerance[];
   /** Values that were left out of the comparison, because they differ between clean runs. */
   readonly masked: readonly string[];
   /** How the search was adapted to the program, and what it could not check. */

@@ -11,14 +11,17 @@ import { Ending } from "@azimuth/harness/sleep.ts";
 import { commandText, type Environment } from "@azimuth/harness/programs/program.ts";
 import { describeCall } from "./calls/describe-call.ts";
 import { checkOptions } from "./check-options.ts";
+import type { AppliedTolerance } from "./compare/tolerances.ts";
 import type { ExploreDeps } from "./explore-deps.ts";
 import { ExploreError, SearchStopped } from "./explore-error.ts";
 import type { ExploreFinding, ExploreOptions, ExploreProgress, ExploreReport } from "./explore-types.ts";
 import { faultKinds, parsePlanId, type RunPlan } from "./faults/fault-catalog.ts";
-import { coverageOf, maskedOf, notesOf, outcomeOf } from "./report/build-report.ts";
+import { baselineTolerances, coverageOf, maskedOf, notesOf, outcomeOf, tolerancesOf } from "./report/build-report.ts";
+import { coverageText } from "./report/wording.ts";
 import { Sandbox, sdkAttempts } from "./sandbox/sandbox.ts";
 import { acceptedFileDefault, acceptedText, parseAccepted, type AcceptedEntry } from "./search/accepted-file.ts";
 import type { Baseline } from "./search/baseline.ts";
+import { attemptOf, countFaults } from "./search/evaluation.ts";
 import { describeFinding } from "./search/finding.ts";
 import { measureBaseline } from "./search/measure-baseline.ts";
 import { replay, replayOnce, usesDebugger } from "./search/replay.ts";
@@ -46,6 +49,7 @@ class Exploration {
   readonly #sandboxes: Promise<Sandbox>[] = [];
   readonly #times = { commandMs: 0, overheadMs: 0 };
   readonly #counts = { runs: 0 };
+  readonly #tolerances: AppliedTolerance[] = [];
   readonly #notes: string[] = [];
   /** Findings that do not belong to the current search. */
   readonly #findings: ExploreFinding[] = [];
@@ -105,7 +109,7 @@ class Exploration {
     const measured = await measureBaseline(runner, mode, (activity) => this.#progress("baseline", activity));
     if (measured.kind === "baseline") return (this.#baseline = measured.baseline);
     const { execution, check } = measured.outcome;
-    const finding = describeFinding({ faults: [], isSerial: false }, { execution, faults: [], untested: undefined }, {
+    const finding = describeFinding({ faults: [], isSerial: false }, { execution, faults: [] }, {
       result: "violation", symptom: "check-failed", items: [], ...(check === undefined ? {} : { check }),
       summary: "The check passes before the command and fails after it, without any fault.",
     }, "name");
@@ -115,13 +119,13 @@ class Exploration {
 
   async #searchWith(runner: Runner, mode: Mode): Promise<void> {
     const { clock } = this.#deps;
-    const { faults = faultKinds, jobs = 1, onFinding } = this.#request;
+    const { faults = faultKinds, jobs = 1, minCoverage = 0, onFinding } = this.#request;
     const baseline = await this.#measure(runner, mode);
     if (baseline === undefined) return;
     const earlier = this.#search?.findings ?? [];
     this.#findings.push(...earlier);
     const began = clock.now();
-    const search: Search = new Search(baseline, faults, {
+    const search: Search = new Search(baseline, { kinds: faults, minCoverage }, {
       isAccepted: (key) => this.#accepted.some((entry) => entry.key === key),
       onFinding: (finding) => (earlier.some(({ key }) => key === finding.key) ? undefined : onFinding?.(finding)),
       onRun: (activity) => {
@@ -158,8 +162,8 @@ class Exploration {
     this.#progress("search", `replaying ${id}`, { done: 0, total: 1, remainingMs: null });
     const { finding, trial: { injection, evaluation } } = await (baseline === undefined
       ? replayOnce(runner, mode, plan, isInteractive) : replay(runner, baseline, plan, isInteractive));
-    const reason = "reason" in evaluation ? evaluation.reason : null;
-    const attempts = [{ id, faults: plan.faults.map(({ kind }) => kind), result: evaluation.result, reason }];
+    const attempts = [attemptOf(plan, evaluation)];
+    if ("tolerances" in evaluation) this.#tolerances.push(...evaluation.tolerances ?? []);
     const [call = injection.execution.calls[0]] = injection.faults.map((fault) => fault.call);
     this.#coverage = call === undefined ? [] : [{ call: describeCall(call), attempts }];
     if (finding !== undefined) this.#add(finding);
@@ -171,7 +175,9 @@ class Exploration {
     const opening =
       Sandbox.open(this.#deps, { folder, environment, setup, stopping: this.#stopping, times: this.#times });
     this.#sandboxes.push(opening);
-    const settings = { command, check, hasSetup: setup !== undefined, timeoutMs, counts: this.#counts };
+    const { suite, versionAttributes, exactAttributes, ignoreOutput } = this.#request;
+    const compare = { suite, versionAttributes, exactAttributes, ignoreOutput };
+    const settings = { command, check, compare, hasSetup: setup !== undefined, timeoutMs, counts: this.#counts };
     return new Runner(this.#deps.clock, await opening, settings);
   }
 
@@ -180,12 +186,10 @@ class Exploration {
     const [search, baseline, stopped] = [this.#search, this.#baseline, this.#stopped];
     const pending = stopped === "budget" ? "the budget ran out" : "the search ended early";
     const coverage = search === undefined ? this.#coverage : coverageOf(search, pending);
-    const isTested = coverage.some(({ attempts }) => attempts.some(({ result }) => result !== "untested"));
+    const faultCounts = countFaults(coverage.flatMap(({ attempts }) => attempts));
     let findings = [...new Map([...this.#findings, ...search?.findings ?? []].map((each) => [each.key, each])).values()]
       .sort((one, other) => Number(other.level === "violation") - Number(one.level === "violation"));
-    const error = failure ?? (stopped === "interrupt" ? "The search was interrupted."
-      : isTested || findings.length > 0 ? null
-        : stopped === "budget" ? "The budget ran out before any fault was tried." : "No fault applied to any call.");
+    const error = failure ?? this.#shortfall(faultCounts, findings.length > 0);
     if (accept && error === null) {
       const isComplete = stopped === null && faults === undefined && id === undefined;
       this.#deps.writeFile(this.#acceptedPath,
@@ -194,14 +198,30 @@ class Exploration {
     }
     if (baseline !== undefined) this.#notes.push(...notesOf(baseline, check !== undefined));
     if (baseline !== undefined && env["AWS_MAX_ATTEMPTS"] === undefined) {
-      this.#notes.push(`AWS_MAX_ATTEMPTS was set to ${sdkAttempts}, so that the SDK gives up quickly.`);
+      this.#notes.push(`AWS_MAX_ATTEMPTS was set to ${sdkAttempts}, so that the SDKs that read it give up quickly.`);
     }
     return {
       version: 1, command: commandText(command), ...outcomeOf(findings, error), error, stopped, findings, coverage,
+      faultCounts, tolerances: tolerancesOf([
+        ...(baseline === undefined ? [] : baselineTolerances(baseline)), ...search?.tolerances ?? this.#tolerances,
+      ]),
       masked: baseline === undefined ? [] : maskedOf(baseline), notes: this.#notes, runs: this.#counts.runs,
       durationMs: Math.round(durationMs), commandMs: Math.round(this.#times.commandMs),
       overheadMs: Math.round(this.#times.overheadMs),
     };
+  }
+
+  /** Returns why the search has tested too little for a result, or null. */
+  #shortfall(counts: ExploreReport["faultCounts"], hasFindings: boolean): string | null {
+    const { minCoverage = 0 } = this.#request;
+    if (this.#stopped === "interrupt") return "The search was interrupted.";
+    const isOutOfTime = this.#stopped === "budget";
+    if (counts.tried === 0 && !hasFindings) {
+      return isOutOfTime ? "The budget ran out before any fault was tried." : "No fault applied to any call.";
+    }
+    if (100 * counts.tried >= minCoverage * counts.planned) return null;
+    return `The search tried ${coverageText(counts)}, and --min-coverage is ${minCoverage}%.` +
+      (isOutOfTime ? " Raise --budget or --jobs." : "");
   }
 
   get #acceptedPath(): string {

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { DataModel } from "../src/compare/data-model.ts";
 import { OutputModel } from "../src/compare/output-model.ts";
 import { findPartialWork } from "../src/compare/partial-work.ts";
+import { versionTest } from "../src/compare/versions.ts";
 import type { Change } from "../src/data/change-tracker.ts";
 import { parsePlanId, planId } from "../src/faults/fault-catalog.ts";
 
@@ -17,7 +18,8 @@ function change(name: string, after: Plain, before?: Plain): Change {
   return { table, key: itemOf({ id: after["id"] as string }), before: before && itemOf(before), after: itemOf(after) };
 }
 
-const modelOf = (runs: readonly Change[][], workers = 1) => new DataModel(runs, { naming: "name", workers, counters: /^version$/ });
+const modelOf = (runs: readonly Change[][], workers = 1) =>
+  new DataModel(runs, { naming: "name", workers, isVersion: versionTest(new Set(), { versionAttributes: ["Docs.version"] }) });
 const differs = (model: DataModel, ...changes: Change[]): boolean => model.compare(changes).anomalies.length > 0;
 
 test("random ids are masked, but the other values and the number of items are not", () => {
@@ -51,10 +53,23 @@ test("half a transfer is half-done work, and a whole one is not", () => {
   assert.equal(findPartialWork(model, [debit, credit]), undefined);
 });
 
-test("output is compared without its random words, durations and lines about retries", () => {
-  const output = new OutputModel(["order x1 total 40 in 12 ms", "order y2 total 40 in 12 ms"]);
-  assert.deepEqual(output.compare("retrying\norder z3 total 40 in 95 ms"), { missing: [], additional: [], repeated: [] });
+test("output is compared without the words that differ between reference runs", () => {
+  const output = new OutputModel(["order x1 total 40 in 12 ms", "order y2 total 40 in 13 ms"]);
+  assert.deepEqual(output.compare("order z3 total 40 in 95 ms"), { missing: [], additional: [], repeated: [], isReordered: false });
   assert.deepEqual(output.compare("order z3 total 80 in 9 ms").additional, ["order z3 total 80 in 9 ms"]);
+});
+
+test("no word and no form of a value excuses a difference in the output", () => {
+  const pairs = [
+    ...["pages", "calls", "attempts", "seconds", "ms", "orders"].map((word) => [`billed 40 ${word}`, `billed 20 ${word}`]),
+    ["version: 2", "version: 3"], ["total 1500000000", "total 1600000000"], ["due 10:00:00", "due 11:00:00"], ["paid ✓", "paid ✗"],
+    ["id 00000000-0000-4000-8000-000000000001", "id 00000000-0000-4000-8000-000000000002"], ["[{}]", "[]"],
+  ];
+  for (const [clean = "", found = ""] of pairs) assert.deepEqual(new OutputModel([clean, clean]).compare(found).missing, [clean]);
+  for (const line of ["already paid", "page 2", "expired"]) {
+    assert.deepEqual(new OutputModel(["ok", "ok"]).compare(`ok\n${line}`).additional, [line]);
+  }
+  assert.deepEqual(new OutputModel(["7\n8", "7\n8"]).compare("7\n8\n8").repeated, ["8"]);
 });
 
 test("an id names its run", () => {

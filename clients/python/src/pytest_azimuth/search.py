@@ -15,22 +15,27 @@ from .child import start_child, stop_child
 from .errors import AzimuthError
 
 MARKER = "azimuth_explore"
-_FLAGS = ("budget", "faults", "jobs", "timeout", "check")
+_FLAGS = ("budget", "faults", "jobs", "timeout", "check", "min_coverage")
+_LIST_FLAGS = {"version_attributes": "--version-attribute", "exact_attributes": "--exact-attribute"}
 # These variables describe the outer run.
 _OUTER_PREFIXES = ("PYTEST_XDIST_", "PYTEST_CURRENT_TEST", "COV_CORE_")
 
 
 def search_arguments(item: pytest.Item, marker: pytest.Mark) -> list[str]:
     """Returns the arguments of `azimuth explore`. Raises AzimuthError if the marker is invalid."""
-    names = (*_FLAGS, "pytest_args")
+    names = (*_FLAGS, *_LIST_FLAGS, "pytest_args")
     if marker.args or not marker.kwargs.keys() <= set(names):
         raise AzimuthError(f"The marker {MARKER} takes only the keyword arguments {', '.join(names)}.")
-    flags = [f"--{name}={_text_of(marker.kwargs[name])}" for name in _FLAGS if name in marker.kwargs]
+    given = marker.kwargs
+    flags = [f"--{name.replace('_', '-')}={_text_of(given[name])}" for name in _FLAGS if name in given]
+    for name, flag in _LIST_FLAGS.items():
+        values = given.get(name, [])
+        flags += [f"{flag}={value}" for value in ([values] if isinstance(values, str) else values)]
     accept = ["--accept"] if item.config.getoption("azimuth_accept") else []
     more = marker.kwargs.get("pytest_args", [])
     if isinstance(more, str):
         raise AzimuthError(f"The pytest_args of the marker {MARKER} must be a list of strings.")
-    return [*flags, *accept, "--", *_pytest_command(item), *more]
+    return [*flags, *accept, "--suite", "--", *_pytest_command(item), *more]
 
 
 def run_search(command: Sequence[str], arguments: Sequence[str], *, folder: Path, reports: Path) -> tuple[int, str]:

@@ -6,6 +6,7 @@ import { defineCommand } from "../parser/definition.ts";
 import { parseDurationFlag, parseProgram } from "./common.ts";
 
 const findings = "Findings";
+const comparison = "Comparison";
 const reports = "Reports";
 
 export const explore = defineCommand({
@@ -19,13 +20,27 @@ export const explore = defineCommand({
   flags: {
     setup: { value: "COMMAND", description: "Creates the tables and their first items; it runs once" },
     check: { value: "COMMAND", description: "Exits with 0 if the data is correct; it runs after each run" },
-    budget: { value: "DURATION", description: "Stop after this time and list the untested faults (default: 2min)" },
+    budget: { value: "DURATION", description: "Stop after this time and list the untested faults (default: none)" },
     jobs: { value: "N", description: "The number of concurrent runs, each on its own cluster (default: 1)" },
     faults: { value: "KIND,...", description: "Inject only these faults, for example lost-response,kill" },
     timeout: {
       value: "DURATION", description: "Report a hang if a run has not exited this long after its fault (default: 30s)",
     },
     "setup-each-run": { description: "Run the setup before every run, for programs that keep state in files" },
+    "min-coverage": { value: "PERCENT", description: "Exit with 2 if a smaller part of the planned faults was tried" },
+    suite: { section: comparison, description: "PROGRAM is a test suite (default: if it starts a known test runner)" },
+    script: { section: comparison, description: "PROGRAM is no test suite: compare its output, and kill it" },
+    "version-attribute": {
+      section: comparison, value: "[TABLE.]NAME", repeatable: true,
+      description: "This number may end higher than in a clean run",
+    },
+    "exact-attribute": {
+      section: comparison, value: "[TABLE.]NAME", repeatable: true,
+      description: "This number must be exact, although conditions use it as a version",
+    },
+    "ignore-output": {
+      section: comparison, value: "REGEX", repeatable: true, description: "Do not compare output that matches REGEX",
+    },
     replay: { section: findings, value: "ID", description: "Repeat the run of one finding on this terminal" },
     debug: { section: findings, description: "With --replay: start the program only once and without a time limit" },
     accept: { section: findings, description: "Record the differences, so that later searches report only new ones" },
@@ -46,6 +61,8 @@ export const explore = defineCommand({
   parse({ flags, program }): ExploreCommand {
     const { setup, check, replay, accept, html, json, junit } = flags;
     if (flags.debug && replay === undefined) throw new UsageError("--debug needs --replay ID");
+    if (flags.suite && flags.script) throw new UsageError("Give --suite or --script, not both");
+    const coverage = flags["min-coverage"];
     return {
       kind: "explore", reports: flags.reports,
       files: Object.fromEntries(Object.entries({ html, json, junit }).filter(([, file]) => file !== undefined)),
@@ -54,6 +71,9 @@ export const explore = defineCommand({
         setupEachRun: flags["setup-each-run"], debug: flags.debug === true,
         budgetMs: parseDurationFlag("budget", flags.budget), timeoutMs: parseDurationFlag("timeout", flags.timeout),
         jobs: flags.jobs === undefined ? undefined : Number(flags.jobs),
+        minCoverage: coverage === undefined ? undefined : Number(coverage.replace(/%$/, "") || NaN),
+        suite: flags.script ? false : flags.suite, ignoreOutput: flags["ignore-output"],
+        versionAttributes: flags["version-attribute"], exactAttributes: flags["exact-attribute"],
         faults: flags.faults?.split(",").map((kind) => kind.trim() as ExploreFaultKind),
       },
     };

@@ -84,12 +84,16 @@ function reportFiles({ options, reports, files }: ExploreCommand, report: Explor
 }
 
 export function replayCommand({ line, defaultData }: Invocation, options: ExploreOptions, id: string): string {
-  const { setup, check, setupEachRun, timeoutMs, command } = options;
+  const { setup, check, setupEachRun, timeoutMs, suite, command } = options;
+  const each = (flag: string, values: readonly string[] = []) => values.flatMap((value) => [flag, value]);
   const words = [
     "--replay", id, ...(setup === undefined ? [] : ["--setup", setup]),
     ...(check === undefined ? [] : ["--check", check]),
     ...(setupEachRun === true ? ["--setup-each-run"] : []),
     ...(timeoutMs === undefined ? [] : ["--timeout", `${timeoutMs}ms`]),
+    ...(suite === undefined ? [] : [suite ? "--suite" : "--script"]),
+    ...each("--version-attribute", options.versionAttributes), ...each("--exact-attribute", options.exactAttributes),
+    ...each("--ignore-output", options.ignoreOutput),
     "--", ...(typeof command === "string" ? [command] : command),
   ];
   return line(`explore ${commandText(words)}`, defaultData);

@@ -54,6 +54,16 @@ export function isItemCall({ access, isExempt }: Call): boolean {
   return !isExempt && (access === "read" || access === "write");
 }
 
+/** Whether the program under test created a table with this call. */
+export function createsTable({ operation, isExempt, response }: Call): boolean {
+  return !isExempt && operation === "CreateTable" && response !== undefined;
+}
+
+/** Returns a text that a program's own retry shares with the call. The SDK gives each a new idempotency token. */
+export function requestIdentity({ operation, request: { ClientRequestToken: _token, ...rest } }: Call): string {
+  return `${operation} ${canonical(rest as Item)}`;
+}
+
 /** Whether the two calls may concern the same item. */
 export function mayShareItem(one: Call, other: Call): boolean {
   if (one.items === undefined || other.items === undefined) {

@@ -1,6 +1,6 @@
 // Reads and builds HTTP responses in DynamoDB's form, for the faults that the proxy injects.
-import { isJson, type Json } from "@azimuth/harness/data/item.ts";
-import type { HttpResponse } from "../explore-deps.ts";
+import { isJson, type Item, type Json } from "@azimuth/harness/data/item.ts";
+import type { HttpResponse, Reply } from "../explore-deps.ts";
 import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
 
 export function parseJson(body: Buffer): Json | undefined {
@@ -15,6 +15,21 @@ export function parseJson(body: Buffer): Json | undefined {
 /** Returns the document of a successful response. */
 export function resultOf({ status, body }: HttpResponse): Json | undefined {
   return status === 200 ? parseJson(body) : undefined;
+}
+
+/** Returns the items of a table that the response of a read contains. A transaction does not name their tables. */
+export function itemsIn({ Item, Items, Responses }: Json = {}, table: string): readonly Item[] {
+  const listed = isJson(Responses) ? objectsIn(Responses[table]) : objectsIn(Responses).map((each) => each["Item"]);
+  return objectsIn([Item, ...objectsIn(Items), ...listed]) as readonly Item[];
+}
+
+const retryableErrors =
+  /#(ProvisionedThroughputExceededException|ThrottlingException|RequestLimitExceeded|TransactionInProgressException)$/;
+
+/** Whether the SDKs send the request again after this reply. */
+export function isRetryable(reply: Reply): boolean {
+  if (reply === "reset" || reply.status >= 500) return true;
+  return reply.status === 400 && retryableErrors.test(String(parseJson(reply.body)?.["__type"]));
 }
 
 export function jsonResponse(document: Json, status = 200): HttpResponse {

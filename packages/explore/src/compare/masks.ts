@@ -4,13 +4,14 @@
 import type { TableNaming } from "../calls/call.ts";
 import type { Change } from "../data/change-tracker.ts";
 import { canonical, type Item, type Value } from "@azimuth/harness/data/item.ts";
+import type { IsVersion } from "./versions.ts";
 
 export interface MaskOptions {
   readonly naming: TableNaming;
   /** How many calls the program makes at the same time; 1 for a sequential program. */
   readonly workers: number;
-  /** Numbers in attributes with such names may legally be higher than in the reference runs. */
-  readonly counters: RegExp;
+  /** Numbers in these attributes may legally be higher than in the reference runs. */
+  readonly isVersion: IsVersion;
 }
 
 /** A scalar of an item. `path` is for example "Orders.lines[].price"; the keys of a map are scalars at "path{}". */
@@ -25,7 +26,7 @@ type Rule = { readonly kind: "all" } | { readonly kind: "unshared"; readonly sha
 
 export const wildcard = "*";
 /** A value with a constant prefix, such as ORDER#…, keeps the prefix. */
-const prefixPattern = /^[A-Za-z]+[#:/_|-]/;
+const prefixPattern = /^\p{L}+[#:/_|-]/u;
 
 export class Masks {
   readonly #options: MaskOptions;
@@ -60,7 +61,8 @@ export class Masks {
   }
 
   isCounter({ path, type }: Leaf): boolean {
-    return type === "N" && this.#options.counters.test(path.slice(path.lastIndexOf(".") + 1));
+    const end = path.indexOf("\0.");
+    return type === "N" && this.#options.isVersion(path.slice(0, end), path.slice(end + 2));
   }
 
   /** Returns the item as it is compared. */

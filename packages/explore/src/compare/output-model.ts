@@ -1,32 +1,28 @@
 // Decides whether the standard output of a run differs from that of the reference runs, which have no faults. Lines are
-// compared as a multiset, after words that differ between reference runs have been masked. A missing line is always a
-// difference. An additional line often only reports a retry, so the caller decides about those.
+// compared as a multiset, after words that differ between reference runs have been masked. What a word means plays no
+// part. The caller decides which differences matter.
 import { withoutColours } from "@azimuth/harness/programs/program.ts";
 import { wildcard } from "./masks.ts";
 
 export interface OutputComparison {
   /** Lines that every reference run printed and this run did not. */
   readonly missing: readonly string[];
-  /** Lines that this run printed and no reference run did. Without a missing line, those about retries are left out. */
+  /** Lines that this run printed and no reference run did. */
   readonly additional: readonly string[];
   /** Lines of the reference runs that this run printed more often, as when both workers report that they have won. */
   readonly repeated: readonly string[];
+  /** Whether the run printed the expected lines, but not in the order that all reference runs have. */
+  readonly isReordered: boolean;
 }
 
-/**
- * The patterns in `volatile` match text that varies between runs, or with the number of requests, even if three runs
- * happen to agree.
- */
-const counterNames = "(?:attempts?|tries|retr(?:y|ies)|resends?|pages?|rounds?|polls?|conflicts?|batches|calls|version|fence)";
-const volatile: readonly RegExp[] = [
-  /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/gi,
-  /\b(?:\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d(?:[.,]\d+)?Z?/g,
-  /\b1\d{9}(?:\d{3})?(?:\.\d+)?\b/g,
-  /\b\d+(?:\.\d+)? ?(?:[mµn]?s|secs?|seconds?)\b/g,
-  new RegExp(`\\b\\d+(?= ${counterNames}\\b)`, "gi"),
-  new RegExp(`(?<=\\b${counterNames}["']?[:= ] ?)\\d+\\b`, "gi"),
-];
-const aboutRetries = /retr[yi]|again|wait|not yet|back.?off|attempt|conflict|page|unprocessed|duplicate|already|skip/i;
+export const sameOutput: OutputComparison = { missing: [], additional: [], repeated: [], isReordered: false };
+
+/** A UUID and a time of day are one word each, because runs share their parts by chance. */
+const wordPattern = new RegExp([
+  /[\dA-Fa-f]{8}(?:-[\dA-Fa-f]{4}){3}-[\dA-Fa-f]{12}/u,
+  /(?:\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d(?:[.,]\d+)?Z?/u,
+  /-?[\p{L}\p{M}\p{N}_]+(?:\.\d+)?|[\p{So}\p{Sc}]/u,
+].map(({ source }) => source).join("|"), "gu");
 const linesMax = 5_000;
 
 type Line = readonly string[];
@@ -38,15 +34,21 @@ export class OutputModel {
   /** Words that every reference run prints equally often, in whichever line. */
   readonly #wordCounts: ReadonlyMap<string, number>;
   readonly #first: readonly string[];
+  /** The masked lines in their order, for each reference run. */
+  readonly #orders: ReadonlySet<string>;
+  readonly #ignored: readonly RegExp[];
 
-  constructor(references: readonly string[]) {
-    const runs = references.map(linesOf);
+  /** `ignored` are regular expressions for text that is removed from each line. */
+  constructor(references: readonly string[], ignored: readonly string[] = []) {
+    this.#ignored = ignored.map((source) => new RegExp(source, "g"));
+    const runs = references.map((stdout) => this.#linesOf(stdout));
     const wordCounts = runs.map((lines) => countsOf(lines.flatMap(wordsOf)));
     const shared = [...wordCounts[0] ?? []].filter(([word]) => wordCounts.every((counts) => counts.has(word)));
     this.#sharedWords = new Set(shared.map(([word]) => word));
     this.#wordCounts = new Map(shared.filter(([word, count]) =>
-      /^\p{L}{2,}$/u.test(word) && wordCounts.every((counts) => counts.get(word) === count)));
+      !/^-?\d/.test(word) && wordCounts.every((counts) => counts.get(word) === count)));
     this.#first = runs[0] ?? [];
+    this.#orders = new Set(runs.map((lines) => this.#orderOf(lines)));
     const lineCounts = runs.map((lines) => countsOf(lines.map((text) => this.#masked(text).join(" "))));
     for (const text of runs.flat()) {
       const line = this.#masked(text);
@@ -59,8 +61,12 @@ export class OutputModel {
     return [...this.#counts.values()].some(({ line, least, most }) => least !== most || line.includes(wildcard));
   }
 
+  get isTruncated(): boolean {
+    return this.#first.length >= linesMax;
+  }
+
   compare(stdout: string): OutputComparison {
-    const lines = linesOf(stdout);
+    const lines = this.#linesOf(stdout);
     const patterns = [...this.#counts.values()].filter(({ line }) => line.includes(wildcard));
     const seen = new Map<string, number>();
     const additional = lines.filter((text) => {
@@ -73,13 +79,26 @@ export class OutputModel {
     });
     const missing = [...this.#counts].filter(([key, { least }]) => (seen.get(key) ?? 0) < least)
       .map(([, { text }]) => text);
-    if (missing.length > 0) return { missing, additional, repeated: [] };
-    const known = lines.filter((text) => this.#counts.has(this.#masked(text).join(" ")) && !aboutRetries.test(text));
+    if (missing.length > 0) return { ...sameOutput, missing, additional };
+    const expected = (text: string) => this.#counts.get(this.#masked(text).join(" "));
+    const known = lines.filter((text) => expected(text) !== undefined);
+    const surplus = additional.filter((text) => expected(text) && expected(text)?.least === expected(text)?.most);
     return {
       missing: this.#linesWithWord(this.#first, lines, -1),
-      additional: additional.filter((text) => !aboutRetries.test(text) && !known.includes(text)),
-      repeated: this.#linesWithWord(known, known, 1),
+      additional: additional.filter((text) => expected(text) === undefined),
+      repeated: surplus.length > 0 ? surplus : this.#linesWithWord(known, known, 1),
+      isReordered: additional.length === 0 && this.#orders.size === 1 && !this.#orders.has(this.#orderOf(lines)),
     };
+  }
+
+  #linesOf(stdout: string): readonly string[] {
+    return withoutColours(stdout).split("\n")
+      .map((line) => this.#ignored.reduce((text, pattern) => text.replaceAll(pattern, ""), line).trim())
+      .filter((line) => line !== "").slice(-linesMax);
+  }
+
+  #orderOf(lines: readonly string[]): string {
+    return lines.map((text) => this.#masked(text).join(" ")).join("\n");
   }
 
   /** Returns the candidates with a word that `lines` has less often (-1) or more often (1) than the reference runs. */
@@ -97,13 +116,16 @@ export class OutputModel {
   }
 }
 
-function linesOf(stdout: string): readonly string[] {
-  return withoutColours(stdout).split("\n").map((line) => line.trim()).filter((line) => line !== "").slice(-linesMax);
+/** Whether each missing line has a counterpart with the same words, apart from those that contain a digit. */
+export function differOnlyInNumbers(missing: readonly string[], additional: readonly string[]): boolean {
+  const pattern = (line: string): string => wordsOf(line).map((word) => (/\d/.test(word) ? wildcard : word)).join(" ");
+  const found = new Set(additional.map(pattern));
+  return missing.length > 0 && missing.every((line) => found.has(pattern(line)));
 }
 
+/** A line of punctuation is one word. */
 function wordsOf(line: string): Line {
-  const plain = volatile.reduce((text, pattern) => text.replaceAll(pattern, ` ${wildcard} `), line);
-  return plain.match(/-?[\p{L}\p{N}_]+(?:\.\d+)?|\*/gu) ?? [];
+  return line.match(wordPattern) ?? [line];
 }
 
 /** A wildcard stands for any one word, also one that the reference runs share. */

@@ -4,7 +4,7 @@ import { sleep } from "@azimuth/harness/sleep.ts";
 import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
 import { conflictError } from "@azimuth/operations/transact-plan.ts";
 import { transactionCancelled } from "@azimuth/operations/transactions/transact-reply.ts";
-import { isItemCall, type Call } from "../calls/call.ts";
+import { createsTable, isItemCall, type Call } from "../calls/call.ts";
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { errorResponse, parseJson, responseText } from "../calls/responses.ts";
 import type { HttpResponse, Reply } from "../explore-deps.ts";
@@ -16,7 +16,7 @@ const isTransaction = ({ operation }: Call): boolean => /^(Transact|ExecuteTrans
 export const lostResponse: FaultDefinition = {
   description: "the write is applied, its response is lost, and the SDK retries it",
   visibility: "retry",
-  appliesTo: isWrite,
+  appliesTo: (call) => isWrite(call) || createsTable(call),
   fix: retriedWriteFix,
   inject: ({ isTarget, injected }) => async (call, next, attempt) => {
     if (!isTarget(call) || attempt > 1) return next();
@@ -132,6 +132,10 @@ function outcomeText({ operation }: Call, reply: Reply): string {
 }
 
 function retriedWriteFix({ operation, request, attempts }: Call): string {
+  if (operation === "CreateTable") {
+    return "The retry gets ResourceInUseException, because the first attempt created the table. Treat that error " +
+      "as success, and wait until the table is ACTIVE.";
+  }
   if (attempts.some((attempt) => /ConditionalCheckFailed|DuplicateItem/.test(attempt))) {
     return "The retry failed the condition because the first attempt had succeeded. Store a unique id of this " +
       "operation in the item. When the condition fails, read the item (ReturnValuesOnConditionCheckFailure: " +

@@ -6,8 +6,10 @@ import { conflict, errors, failover, kill, lostResponse, lostResponses, throttli
 import type { FaultDefinition } from "./fault.ts";
 import { duplicateRecords, emptyPage, shortPage } from "./pages.ts";
 import { partialBatch, partialBatches } from "./partial-batches.ts";
+import { persistent } from "./persistent.ts";
 import { hold } from "./scheduling.ts";
 import { staleRead } from "./stale-read.ts";
+import { tableCreating } from "./table-creation.ts";
 
 /** The search tries the kinds in this order. The first ones apply to few calls and find the most per run. */
 export const faultCatalog: Readonly<Record<ExploreFaultKind, FaultDefinition>> = {
@@ -23,13 +25,22 @@ export const faultCatalog: Readonly<Record<ExploreFaultKind, FaultDefinition>> =
   kill,
   "lost-responses": lostResponses,
   errors,
+  "persistent-errors": persistent(errors, "fail with InternalServerError"),
+  "persistent-conflicts": persistent(conflict, "are rejected with a transaction conflict"),
   "empty-page": emptyPage,
   "partial-batches": partialBatches,
+  "table-creating": tableCreating,
   throttling,
+  "persistent-throttling": persistent(throttling, "are throttled"),
   failover,
 };
 
 export const faultKinds = Object.keys(faultCatalog) as readonly ExploreFaultKind[];
+
+/** If the program itself retries after one of these faults, its persistent form is tried too. */
+export const persistentForms: Partial<Readonly<Record<ExploreFaultKind, ExploreFaultKind>>> = {
+  errors: "persistent-errors", throttling: "persistent-throttling", conflict: "persistent-conflicts",
+};
 
 export interface PlannedFault {
   readonly kind: ExploreFaultKind;

@@ -1,6 +1,7 @@
 // The interface of one kind of fault: which calls it applies to, how it is injected, and how a report explains it.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Call } from "../calls/call.ts";
+import type { ToleranceName } from "../compare/tolerances.ts";
 import type { ChangeTracker } from "../data/change-tracker.ts";
 import type { Database } from "@azimuth/harness/data/database.ts";
 import type { TemporaryCluster } from "../explore-deps.ts";
@@ -11,7 +12,7 @@ export interface FaultDefinition {
   readonly description: string;
   /** The usual fix for a finding with this fault at this call. */
   fix(call: Call): string;
-  /** `calls` are all calls of the run that `call` belongs to. */
+  /** Exempt calls are never passed. `calls` are all calls of the run that `call` belongs to. */
   appliesTo(call: Call, calls: readonly Call[]): boolean;
   inject(context: FaultContext): Interceptor;
   /**
@@ -33,6 +34,8 @@ export interface FaultContext {
   injected(call: Call, attempt?: string): void;
   /** Reports why the fault turned out not to apply to its call. */
   skipped(reason: string): void;
+  /** Reports that the run checks less than the fault is meant to. */
+  tolerated(name: ToleranceName): void;
   kill(): void;
 }
 

@@ -1,6 +1,6 @@
 // Faults that change how a read is divided into pages: a page that ends early, an empty page that is not the last, and
 // a batch of stream records that is delivered twice.
-import { withoutLiterals } from "../calls/call-shape.ts";
+import { parseStatement } from "@azimuth/partiql/statement-parser.ts";
 import type { Call } from "../calls/call.ts";
 import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
@@ -10,7 +10,7 @@ import type { FaultDefinition } from "./fault.ts";
 
 /** A program that reads a fixed number of pages is wrong too, so the following pages are also short. */
 const shortPagesMax = 3;
-const partiqlWords = /^(and|between|in|begins_with|order|by|asc|desc)$/i;
+const filterMembers = ["FilterExpression", "QueryFilter", "ScanFilter"];
 
 export const shortPage: FaultDefinition = {
   description: "the page ends early, as it does when the items reach 1 MB",
@@ -118,12 +118,22 @@ function isTopN(call: Call, calls: readonly Call[]): boolean {
   return call.request["Limit"] === scannedCount(call.response) && !isFiltered(call) && !isContinued;
 }
 
-function isFiltered({ request, tables }: Call): boolean {
-  if (typeof request["Statement"] !== "string") return /"(FilterExpression|\w+Filter)"/.test(JSON.stringify(request));
+function isFiltered({ request, response, tables }: Call): boolean {
+  if (typeof request["Statement"] !== "string") return filterMembers.some((name) => name in request);
+  // Only a statement that the cluster has executed is known to be valid.
+  if (response === undefined) return false;
+  const { statement } = parseStatement(request["Statement"]);
   // The keys of an index are not known here, so a statement on an index counts as unfiltered.
-  const [source = "", condition = ""] = withoutLiterals(request["Statement"]).split(/\bWHERE\b/i);
-  return !/FROM\s+\./i.test(source) && (condition.match(/[A-Za-z_]\w*/g) ?? [])
-    .some((word) => !partiqlWords.test(word) && tables[0]?.keyNames.includes(word) !== true);
+  return statement.kind === "select" && statement.index === undefined &&
+    attributesIn(statement.where).some((name) => tables[0]?.keyNames.includes(name) !== true);
+}
+
+/** Returns the top-level attributes that a part of a PartiQL syntax tree refers to. */
+function attributesIn(node: unknown): readonly string[] {
+  if (typeof node !== "object" || node === null) return [];
+  const { kind, path } = node as Json;
+  if (kind === "literal") return [];
+  return kind === "path" ? [String((path as unknown[])[0])] : Object.values(node).flatMap(attributesIn);
 }
 
 async function read(next: Next, request: Json): Promise<Json | undefined> {

@@ -64,7 +64,8 @@ const probeTotalMsMax = 10_000;
 export function overlapProbe(clock: Clock, clean: readonly Call[]): Interceptor {
   const items = clean.filter(isItemCall);
   let [position, leftMs] = [0, probeTotalMsMax];
-  return async (_call, next) => {
+  return async (call, next) => {
+    if (!isItemCall(call)) return next();
     const [own, following] = [items[position], items[++position]];
     const gapMs = own === undefined || following === undefined ? 0 : Math.max(0, following.began - own.began);
     const ms = Math.min(probeMsMax, probeMsMin + 1.2 * gapMs + (position === 1 ? startSkewMs : 0));
@@ -116,6 +117,7 @@ export function serialSchedule(clock: Clock, session: Session, order: SerialOrde
   };
   let hasBegun = false;
   return async (call, next) => {
+    if (!isItemCall(call)) return next();
     lastActive = clock.now();
     const startsGroup = waiting.length === 0 && running === 0 && order.firstShapes.has(call.names[order.naming].shape);
     // While others wait, a call that arrives between two calls of the running worker is that worker's next one.

@@ -1,12 +1,15 @@
 // Assembles the report of a search: its outcome, which calls were tried with which faults, and which random values were
 // left out of the comparison (masked).
-import { isItemCall } from "../calls/call.ts";
+import { isItemCall, type Call } from "../calls/call.ts";
 import { describeCall } from "../calls/describe-call.ts";
+import { tolerances, type AppliedTolerance, type ToleranceName } from "../compare/tolerances.ts";
 import type { ExploreAttempt, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { planId } from "../faults/fault-catalog.ts";
 import { callsMax } from "../sandbox/call-log.ts";
 import type { Baseline } from "../search/baseline.ts";
 import type { Search } from "../search/search.ts";
+
+const subjectsMax = 8;
 
 export function outcomeOf(
   findings: readonly ExploreFinding[], error: string | null,
@@ -20,7 +23,8 @@ export function outcomeOf(
 /** `pending` is the reason for the runs that the search did not reach. */
 export function coverageOf({ baseline, planned, attempts }: Search, pending: string): ExploreReport["coverage"] {
   const runsByCall = Map.groupBy(planned, ({ call }) => call);
-  return baseline.profile.sample.execution.calls.filter(isItemCall).map((call) => ({
+  const isShown = (call: Call): boolean => isItemCall(call) || runsByCall.has(call);
+  return baseline.profile.sample.execution.calls.filter(isShown).map((call) => ({
     call: describeCall(call),
     attempts: (runsByCall.get(call) ?? []).map((run): ExploreAttempt => attempts.get(run) ?? {
       id: planId({ faults: run.faults, isSerial: false }), faults: run.faults.map(({ kind }) => kind),
@@ -35,10 +39,32 @@ export function maskedOf({ data, output, profile }: Baseline): readonly string[]
   return [...paths, ...(output.isMasked && !profile.isTestSuite ? ["words of the output"] : [])];
 }
 
+/** Returns the tolerances that apply to all runs. */
+export function baselineTolerances(baseline: Baseline): readonly AppliedTolerance[] {
+  const { data, output, profile: { isTestSuite, ignoreOutput = [], concurrency } } = baseline;
+  const each = (name: ToleranceName, subjects: Iterable<string>) => [...subjects].map((subject) => ({ name, subject }));
+  const when = (name: ToleranceName, applies: boolean) => (applies ? [{ name }] : []);
+  const hasList = baseline.reference.changes.some((change) =>
+    data.masks.leaves(change, change.after).some(({ path }) => path.includes("[]")));
+  return [
+    ...each("random-values", maskedOf(baseline)), ...when("varying-items", !data.isExact),
+    ...when("list-order", concurrency.workers > 1 && hasList), ...each("expiring-items", baseline.expiringTables),
+    ...when("test-suite", isTestSuite), ...each("ignored-output", ignoreOutput),
+    ...when("long-output", !isTestSuite && output.isTruncated),
+  ];
+}
+
+export function tolerancesOf(applied: readonly AppliedTolerance[]): ExploreReport["tolerances"] {
+  return [...Map.groupBy(applied, ({ name }) => name)].map(([name, own]) => {
+    const subjects = [...new Set(own.flatMap(({ subject }) => subject ?? []))];
+    const more = subjects.length > subjectsMax ? [`and ${subjects.length - subjectsMax} more`] : [];
+    return { name, description: tolerances[name], subjects: [...subjects.slice(0, subjectsMax), ...more] };
+  });
+}
+
 export function notesOf(baseline: Baseline, hasCheck: boolean): readonly string[] {
-  const { mode, naming, concurrency: { workers }, isSerial, isTestSuite, isCheckInvariant, sample } = baseline.profile;
+  const { mode, naming, concurrency: { workers }, isSerial, isCheckInvariant, sample } = baseline.profile;
   const notes: readonly (readonly [boolean, string])[] = [
-    [isTestSuite, "The command is a test suite: its output is not compared, and it is not killed."],
     [naming === "schema", "Table names differ between runs, so tables are identified by their key schema."],
     [mode.runsSetup, "The setup ran before every run."],
     [!mode.removesExpired, "The command fails if expired items are removed immediately, so no run removed them."],
@@ -46,10 +72,6 @@ export function notesOf(baseline: Baseline, hasCheck: boolean): readonly string[
       "workers one after the other."],
     [workers > 1 && !isSerial, "The command's workers cannot run one after the other, so a race in its clean runs " +
       "counts as legal."],
-    [!baseline.data.isExact, "The items differ between clean runs in more than single values, so only their common " +
-      "part was compared."],
-    [!isTestSuite && !baseline.isRepeatable, "A second run of the command is a new operation, so the data after a " +
-      "failure was only searched for half-done work. A --check that states your invariant checks it fully."],
     [hasCheck && !isCheckInvariant, "The check fails before the command has run, so it was run only after the " +
       "command had succeeded."],
     [sample.execution.otherRequests > 0,

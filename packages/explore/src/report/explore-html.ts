@@ -5,7 +5,9 @@ import { htmlPage, resultsHtml, type ResultLine } from "@azimuth/harness/report/
 import { sequenceHtml, type SequenceMessage } from "@azimuth/harness/report/sequence-html.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
-import { attemptName, effortText, faultsText, plural, reasonsFor, resultText, type ReportOptions } from "./wording.ts";
+import {
+  attemptName, effortText, faultsText, plural, reasonsFor, resultText, toleranceLines, type ReportOptions,
+} from "./wording.ts";
 
 type Group = readonly [ExploreFinding, ...ExploreFinding[]];
 
@@ -45,6 +47,7 @@ ${pre(error)}${resultsHtml(groups.map(summaryLine))}
 </section>
 ${cards.length === 0 ? "" : `<h2>Findings</h2>\n${cards.join("\n")}`}
 ${coverageHtml(report)}
+${listHtml("Tolerances that applied", toleranceLines(report))}
 ${listHtml("Masked, because clean runs differ there", masked)}
 ${listHtml("Set aside", reasonsFor(report, "set-aside"))}
 ${listHtml("Untested", reasonsFor(report, "untested"))}

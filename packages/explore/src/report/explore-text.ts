@@ -2,7 +2,9 @@
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { outputExcerpt } from "./output-excerpt.ts";
-import { attemptName, effortText, faultsText, plural, reasonsFor, resultText, type ReportOptions } from "./wording.ts";
+import {
+  attemptName, effortText, faultsText, plural, reasonsFor, resultText, toleranceLines, type ReportOptions,
+} from "./wording.ts";
 
 export interface TextOptions extends ReportOptions {
   readonly colour: boolean;
@@ -55,11 +57,11 @@ export function summaryText(report: ExploreReport, { colour }: TextOptions): str
     const more = lines.length > shown ? [`and ${lines.length - shown} more, in the report`] : [];
     return lines.length === 0 ? [] : [paint(title, "bold"), ...[...lines.slice(0, shown), ...more].map(indented), ""];
   };
-  const { findings, masked, notes, outcome } = report;
+  const { findings, notes, outcome } = report;
   const tone = ({ passed: "green", violations: "red", differences: "yellow", error: "yellow" } as const)[outcome];
   return [
     ...section("Calls and faults (! violation, ~ difference, ? untested)", coverageLines(report), rowsShown),
-    ...section("Masked, because clean runs differ there", masked.length === 0 ? [] : wrapped(masked.join(", "))),
+    ...section("Tolerances that applied", toleranceLines(report).flatMap(wrapped)),
     ...section("Set aside", reasonsFor(report, "set-aside"), reasonsShown),
     ...section("Untested", reasonsFor(report, "untested"), reasonsShown),
     ...section("Notes", notes.flatMap(wrapped)),

@@ -16,8 +16,23 @@ export function attemptsOf({ coverage }: ExploreReport): readonly ExploreAttempt
   return coverage.flatMap(({ attempts }) => attempts);
 }
 
-/** For example "1 violation, 2 differences" or "No violation and no difference". */
+/** For example "1 violation, 2 differences" or "No violation and no difference in 15 of 606 faults (2%)". */
 export function resultText(report: ExploreReport): string {
+  const { faultCounts, outcome } = report;
+  const isPartial = outcome !== "error" && faultCounts.tried < faultCounts.planned;
+  return `${outcomeText(report)}${isPartial ? ` in ${coverageText(faultCounts)}` : ""}`;
+}
+
+export function coverageText({ tried, planned }: ExploreReport["faultCounts"]): string {
+  return `${tried} of ${plural(planned, "fault")} (${Math.floor((100 * tried) / planned)}%)`;
+}
+
+export function toleranceLines({ tolerances }: ExploreReport): readonly string[] {
+  return tolerances.map(({ name, description, subjects }) =>
+    `${name}: ${description}${subjects.length === 0 ? "" : ` (${subjects.join("; ")})`}`);
+}
+
+function outcomeText(report: ExploreReport): string {
   const { findings, outcome } = report;
   if (outcome === "error") return "No result";
   if (attemptsOf(report).some(({ reason }) => reason === notCompared)) return "The check passed";
@@ -33,10 +48,9 @@ export function resultText(report: ExploreReport): string {
 export function effortText(report: ExploreReport): string {
   const { coverage, runs, durationMs, stopped } = report;
   const isTried = ({ result }: ExploreAttempt): boolean => result !== "untested";
-  const attempts = attemptsOf(report);
-  const tried = attempts.filter(isTried).length;
+  const { tried, planned } = report.faultCounts;
   const calls = coverage.filter((each) => each.attempts.some(isTried)).length;
-  const untested = tried === attempts.length ? "" : `; ${attempts.length - tried} untested`;
+  const untested = tried === planned ? "" : `; ${planned - tried} untested`;
   const end = stopped === null ? "" : stopped === "budget" ? "; the budget ran out" : "; interrupted";
   return `${plural(tried, "fault")} tried at ${calls} of ${plural(coverage.length, "call")}, ` +
     `in ${plural(runs, "run")} and ${durationText(durationMs)}${untested}${end}`;

@@ -1,13 +1,17 @@
 // Turns the requests of one execution of a command into calls: it groups an SDK's attempts by their invocation id,
 // finds the tables and keys, and gives each call a name that identifies it across runs (`CallName`).
+//
+// Older SDKs send no invocation id. There, a request that equals one that has just failed is that call's next attempt.
 import type { Call, CallName } from "../calls/call.ts";
 import { shapeOf } from "../calls/call-shape.ts";
 import { accessOf, itemOf, partsOf } from "@azimuth/harness/data/request-parts.ts";
 import type { Database, Table } from "@azimuth/harness/data/database.ts";
-import { keyOf, type Json } from "@azimuth/harness/data/item.ts";
+import { canonical, keyOf, type Item, type Json } from "@azimuth/harness/data/item.ts";
 
 /** A program that polls without a pause makes more calls than this. They are served, but not kept. */
 export const callsMax = 20_000;
+/** The SDKs without an invocation id retry a DynamoDB request ten times by default. */
+const attemptsMax = 11;
 
 export interface Arrival {
   readonly operation: string;
@@ -20,6 +24,8 @@ export interface Arrival {
 export class CallLog {
   readonly #database: Database;
   readonly #callByInvocation = new Map<string, Call>();
+  /** The calls without an invocation id whose last attempt has failed, by their request. */
+  readonly #failedByRequest = new Map<string, Call[]>();
   readonly #countByShape = new Map<string, number>();
   readonly calls: Call[] = [];
   /** The calls that wait for a response. */
@@ -31,7 +37,8 @@ export class CallLog {
 
   /** Returns the call that the request belongs to, and marks it as pending. */
   async enter({ operation, request, invocation, isExempt, at }: Arrival): Promise<Call> {
-    const known = invocation === undefined ? undefined : this.#callByInvocation.get(`${operation} ${invocation}`);
+    const known = invocation === undefined ? this.#takeFailed(operation, request)
+      : this.#callByInvocation.get(`${operation} ${invocation}`);
     if (known !== undefined) {
       this.pending.add(known);
       return known;
@@ -63,9 +70,25 @@ export class CallLog {
     return call;
   }
 
+  /** Notes that an attempt without an invocation id has failed in a way that SDKs retry. */
+  expectRetry(call: Call): void {
+    if (call.attempts.length >= attemptsMax) return;
+    const text = requestText(call.operation, call.request);
+    this.#failedByRequest.set(text, [...this.#failedByRequest.get(text) ?? [], call]);
+  }
+
+  #takeFailed(operation: string, request: Json): Call | undefined {
+    if (this.#failedByRequest.size === 0) return undefined;
+    return this.#failedByRequest.get(requestText(operation, request))?.shift();
+  }
+
   #name(operation: string, shape: string): CallName {
     const occurrence = (this.#countByShape.get(shape) ?? 0) + 1;
     this.#countByShape.set(shape, occurrence);
     return { operation, shape, occurrence };
   }
+}
+
+function requestText(operation: string, request: Json): string {
+  return `${operation} ${canonical(request as Item)}`;
 }

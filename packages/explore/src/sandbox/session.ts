@@ -5,7 +5,7 @@
 // its table. The fault "expired-item" switches that off, which is what DynamoDB does for up to a few days.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { isItemCall, type Call } from "../calls/call.ts";
-import { parseJson, responseText } from "../calls/responses.ts";
+import { isRetryable, parseJson, responseText } from "../calls/responses.ts";
 import type { ChangeTracker } from "../data/change-tracker.ts";
 import { expiryOf, type Database } from "@azimuth/harness/data/database.ts";
 import { digest, type Item, type Json } from "@azimuth/harness/data/item.ts";
@@ -77,12 +77,13 @@ export class Session {
     const call = await this.log.enter({ operation, request, invocation, isExempt, at: clock.now() });
     const attempt = call.attempts.push("no response yet");
     const pass = (position: number, document: Json): Promise<Reply> => {
-      const interceptor = isItemCall(call) ? this.interceptors[position] : undefined;
+      const interceptor = call.isExempt ? undefined : this.interceptors[position];
       if (interceptor === undefined) return this.#forward(call, http, document);
       return interceptor(call, (other = document) => pass(position + 1, other), attempt);
     };
     try {
       const reply = await pass(0, request);
+      if (invocation === undefined && isRetryable(reply)) this.log.expectRetry(call);
       if (reply === "reset") return reply;
       if (call.attempts[attempt - 1] === "no response yet") {
         call.attempts[attempt - 1] = responseText(operation, reply.status, parseJson(reply.body));

@@ -2,7 +2,8 @@
 // whether it can be run twice. Runs with faults are compared with it. measure-baseline.ts makes the reference runs.
 import { nameText, type Call, type TableNaming } from "../calls/call.ts";
 import { DataModel } from "../compare/data-model.ts";
-import { OutputModel } from "../compare/output-model.ts";
+import { OutputModel, sameOutput, type OutputComparison } from "../compare/output-model.ts";
+import { findVersions, versionTest, type AttributeRoles } from "../compare/versions.ts";
 import type { Change } from "../data/change-tracker.ts";
 import { expiryOf } from "@azimuth/harness/data/database.ts";
 import type { Pace } from "../faults/fault.ts";
@@ -10,7 +11,12 @@ import type { SerialOrder } from "../faults/scheduling.ts";
 import type { Concurrency } from "./concurrency.ts";
 import type { Mode, Outcome } from "./runner.ts";
 
-export interface Profile {
+/** What the user says about the comparison. */
+export interface CompareOptions extends AttributeRoles {
+  readonly ignoreOutput?: readonly string[] | undefined;
+}
+
+export interface Profile extends CompareOptions {
   readonly mode: Mode;
   readonly naming: TableNaming;
   readonly pace: Pace;
@@ -24,12 +30,12 @@ export interface Profile {
   readonly sample: Outcome;
 }
 
-/**
- * The names of version attributes. A retry raises such a number once more, and no correct program depends on its exact
- * value.
- */
-const versions = /^_*(\w*_)?(v|ver|version|rev|revision|fence|fencing\w*|token|epoch|generation)(_?(number|no))?$|Version$/i;
-const versionsAndAttempts = new RegExp(`${versions.source}|^(attempts?|tries|retries|runs)(_?count)?$`, "i");
+interface DataModels {
+  readonly data: DataModel;
+  /** The model for the data after a failure and a second run. It covers only the `repeatable` changes. */
+  readonly afterRerun: DataModel;
+}
+
 /** An item that expires this soon may or may not have been removed when the snapshot is taken. */
 const expiryMarginMs = 10_000;
 
@@ -39,10 +45,13 @@ export class Baseline {
   readonly #now: () => number;
   /** The outcome of running the command twice without a reset; undefined if it cannot be run again. */
   readonly twice: Outcome | undefined;
-  data!: DataModel;
+  /** The standard output of runs that were slowed down, in which durations differ. */
+  readonly #slowOutputs: string[] = [];
+  /** The tables in which an item was not compared because it was about to expire. */
+  readonly expiringTables = new Set<string>();
   output!: OutputModel;
-  /** The model for the data after a failure and a second run. It covers only the `repeatable` changes. */
-  afterRerun!: DataModel;
+  #models!: DataModels;
+  #versions: ReadonlySet<string> = new Set();
   /** The tables that a second run changes again, by their ids. */
   #unrepeatable: ReadonlySet<string> = new Set();
   #callNames: ReadonlySet<string> = new Set();
@@ -52,6 +61,29 @@ export class Baseline {
     this.#references = [...references];
     this.twice = twice;
     this.#now = now;
+    this.#learn();
+  }
+
+  get data(): DataModel {
+    return this.#models.data;
+  }
+
+  get reference(): Outcome {
+    return this.#references[0] as Outcome;
+  }
+
+  /** Returns the models for a run with these calls. Its error handling may show a version that no clean run does. */
+  modelsFor(calls: readonly Call[]): DataModels {
+    const versions = new Set([...this.#versions, ...findVersions(calls, this.profile.naming, this.#now())]);
+    return versions.size === this.#versions.size ? this.#models : this.#modelsWith(versions);
+  }
+
+  compareOutput(stdout: string): OutputComparison {
+    return this.profile.isTestSuite ? sameOutput : this.output.compare(stdout);
+  }
+
+  addSlowOutput(stdout: string): void {
+    this.#slowOutputs.push(stdout);
     this.#learn();
   }
 
@@ -86,6 +118,7 @@ export class Baseline {
     return changes.flatMap((change) => {
       const [before, after] = [change.before, change.after].map((item) =>
         (item !== undefined && expiryOf(change.table, item) > soon ? item : undefined));
+      if (after !== change.after) this.expiringTables.add(change.table.name);
       return before === undefined && after === undefined ? [] : [{ ...change, before, after }];
     });
   }
@@ -95,21 +128,38 @@ export class Baseline {
   }
 
   #learn(): void {
-    const { naming, concurrency: { workers }, sample } = this.profile;
+    const { naming, sample, ignoreOutput } = this.profile;
     const references = this.#references.map(({ changes }) => this.comparable(changes));
-    this.data = new DataModel(references, { naming, workers, counters: versions });
-    this.output = new OutputModel(this.#references.map(({ execution }) => execution.stdout));
+    const executions = this.#references.map(({ execution }) => execution);
+    const secondCalls = this.twice?.execution.calls ?? [];
+    this.#versions =
+      new Set(executions.flatMap(({ calls }) => findVersions([...calls, ...secondCalls], naming, this.#now())));
+    this.output = new OutputModel([...executions.map(({ stdout }) => stdout), ...this.#slowOutputs], ignoreOutput);
     this.#callNames = new Set([sample, ...this.#references].flatMap(({ execution }) =>
       execution.calls.map(({ names }) => nameText(names[naming]))));
-    const lenient = { naming, workers, counters: versionsAndAttempts };
+    const options = this.#maskOptions(this.#versions);
     const twice = this.comparable(this.twice?.changes ?? []);
     const ids = new Set([twice, ...references].flat().map(({ table }) => table[naming]));
     this.#unrepeatable = new Set([...ids].filter((id) => {
       const own = (changes: readonly Change[]): readonly Change[] =>
         changes.filter(({ table }) => table[naming] === id);
-      return new DataModel(references.map(own), lenient).compare(own(twice)).anomalies.length > 0;
+      return new DataModel(references.map(own), options).compare(own(twice)).anomalies.length > 0;
     }));
-    this.afterRerun = new DataModel(references.map((changes) => this.repeatable(changes)), lenient);
+    this.#models = this.#modelsWith(this.#versions);
+  }
+
+  #modelsWith(versions: ReadonlySet<string>): DataModels {
+    const references = this.#references.map(({ changes }) => this.comparable(changes));
+    const options = this.#maskOptions(versions);
+    return {
+      data: new DataModel(references, options),
+      afterRerun: new DataModel(references.map((changes) => this.repeatable(changes)), options),
+    };
+  }
+
+  #maskOptions(versions: ReadonlySet<string>): DataModel["options"] {
+    const { naming, concurrency: { workers } } = this.profile;
+    return { naming, workers, isVersion: versionTest(versions, this.profile) };
   }
 }
 

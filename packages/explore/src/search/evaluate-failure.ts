@@ -1,16 +1,17 @@
 // Evaluates a run in which the command failed or was killed. That is acceptable if the fault explains it, the user's
 // check still holds, and running the command again leads to the data of a clean run (one without faults).
 import { exitText } from "@azimuth/harness/programs/program.ts";
-import type { Call } from "../calls/call.ts";
 import { findPartialWork } from "../compare/partial-work.ts";
+import type { AppliedTolerance } from "../compare/tolerances.ts";
 import type { Change } from "../data/change-tracker.ts";
-import { canonical, type Item } from "@azimuth/harness/data/item.ts";
+import { canonical } from "@azimuth/harness/data/item.ts";
 import { agedItem, timestampsIn } from "../data/timestamps.ts";
-import { faultCatalog, type RunPlan } from "../faults/fault-catalog.ts";
+import type { RunPlan } from "../faults/fault-catalog.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { Baseline } from "./baseline.ts";
-import { executePlan, type InjectedFault, type InjectOptions, type Injection } from "./inject.ts";
-import type { Evaluation, Problem } from "./evaluation.ts";
+import { decideFailure, failureCause, type FailureDecision } from "./decide-failure.ts";
+import { executePlan, type InjectOptions, type Injection } from "./inject.ts";
+import { isProblem, setAside, type Evaluation, type Problem } from "./evaluation.ts";
 import type { Runner } from "./runner.ts";
 
 export interface FailedRun {
@@ -29,7 +30,7 @@ export interface FailedRun {
 
 /** A lease of at most this length counts as one that expires by itself. */
 export const leaseWaitMs = 15 * 60_000;
-const crash = /AssertionError|KeyError|IndexError|AttributeError|TypeError|NullPointerException|^panic:/m;
+const partlyChecked: Evaluation = { result: "clean-failure", tolerances: [{ name: "new-operation" }] };
 
 export async function evaluateFailure(run: FailedRun): Promise<Evaluation> {
   const { baseline, injection, changes } = run;
@@ -43,39 +44,43 @@ export async function evaluateFailure(run: FailedRun): Promise<Evaluation> {
     result: "difference", symptom: "command-failed", items: isTestSuite ? [] : baseline.data.differences(changes),
     summary: isTestSuite ? `A test failed, although ${reason}.` : `The command ${end}, although ${reason}.`,
   });
-  const isRetried = injection.faults.length > 0 && injection.faults.every((fault) => wasRetried(fault, execution));
-  const isLegal = injection.faults.every(({ kind }) => faultCatalog[kind].visibility === "response");
-  if (isLegal && (isTestSuite || crash.test(execution.output))) return failed("DynamoDB's responses were all legal");
-  if (isTestSuite && isRetried) return failed("the call was retried");
-  if (changes.length === 0 && !isRetried) return { result: "clean-failure" };
-  if (baseline.twice === undefined) return isRetried ? failed("the call was retried") : evaluateUnrepeatable(run, end);
-  const { rerun, evaluation } = await evaluateRerun(run, end);
-  if (evaluation.result !== "clean-failure" || !isRetried) return evaluation;
-  return baseline.isRepeatable && rerun?.code === 0
-    ? { result: "set-aside", reason: "the command failed after a retried call, and a second run completed it" }
+  const cause = failureCause(injection.faults, execution.calls);
+  const facts = { cause, isTestSuite, hasChanges: changes.length > 0, canRunAgain: baseline.twice !== undefined };
+  const decision = decideFailure(facts);
+  if (decision === "finding" && cause === "retried") return failed("the call was retried");
+  if (decision === "finding") {
+    // The data that the failure left may show a violation, which is the more serious finding.
+    const { evaluation: also } = await evaluateData(run, end, decideFailure({ ...facts, cause: "error" }));
+    if (also.result === "violation") return also;
+    return { ...failed("DynamoDB's responses were all legal"), ...(isProblem(also) && { also }) };
+  }
+  const { rerun, evaluation } = await evaluateData(run, end, decision);
+  if (evaluation.result !== "clean-failure" || cause !== "retried") return evaluation;
+  return baseline.isRepeatable && rerun?.code === 0 ? setAside([{ name: "second-run" }, ...evaluation.tolerances ?? []])
     : failed("its write had been applied and was retried");
 }
 
-/** Whether the SDK or the program itself sent the call again and received a response. */
-function wasRetried({ kind, call }: InjectedFault, { calls }: Execution): boolean {
-  if (kind === "failover" || faultCatalog[kind].visibility === "response") return kind === "failover";
-  if (kind === "lost-response" && call.hasResponse) return true;
-  const text = ({ request: { ClientRequestToken: _token, ...rest } }: Call): string => canonical(rest as Item);
-  // An equal read may come from another worker or another test, so only a write counts as the program's own retry.
-  const next = calls.slice(call.index + 1).find(({ access }) => access === "write");
-  return next !== undefined && next.hasResponse && text(next) === text(call);
+interface DataEvaluation {
+  readonly evaluation: Evaluation;
+  readonly rerun?: Execution;
+}
+
+async function evaluateData(run: FailedRun, end: string, decision: FailureDecision): Promise<DataEvaluation> {
+  if (decision === "rerun") return evaluateRerun(run, end);
+  return { evaluation: decision === "inspect" ? evaluateUnrepeatable(run, end) : { result: "clean-failure" } };
 }
 
 function evaluateUnrepeatable({ baseline, changes }: FailedRun, end: string): Evaluation {
-  const partial = baseline.profile.isTestSuite ? undefined : findPartialWork(baseline.data, changes);
-  if (partial === undefined) return { result: "clean-failure" };
+  const partial = findPartialWork(baseline.data, changes);
+  if (partial === undefined) return partlyChecked;
   const summary = `The command ${end} with its work half done: ${partial}.`;
   return { result: "difference", symptom: "not-recoverable", summary, items: baseline.data.differences(changes) };
 }
 
-async function evaluateRerun(run: FailedRun, end: string): Promise<{ rerun?: Execution; evaluation: Evaluation }> {
+async function evaluateRerun(run: FailedRun, end: string): Promise<DataEvaluation> {
   const { baseline, runner } = run;
-  const { afterRerun, data, twice, profile } = baseline;
+  const { data, twice, profile } = baseline;
+  let { afterRerun } = baseline.modelsFor(run.injection.execution.calls);
   const problemIn = (changes: readonly Change[]): string | undefined =>
     (afterRerun.compare(baseline.repeatable(changes)).anomalies.length > 0
       ? "running it again does not lead to the data of a clean run"
@@ -84,11 +89,14 @@ async function evaluateRerun(run: FailedRun, end: string): Promise<{ rerun?: Exe
   const duplicates = profile.isCheckInvariant && (twice?.check?.code ?? 0) !== 0 &&
     Number(twice?.changes.length) > profile.sample.changes.length;
   if (!baseline.isRepeatable && !duplicates && problemIn(run.changes) === undefined) {
-    return { evaluation: { result: "clean-failure" } };
+    return { evaluation: partlyChecked };
   }
   const canAge = run.changes.some(({ after }) => timestampsIn(after, runner.clock.wallNow()).length > 0);
   let { rerun, changes } = await runAgain(run, canAge);
+  ({ afterRerun } = baseline.modelsFor([...run.injection.execution.calls, ...rerun.calls]));
+  const tolerances: AppliedTolerance[] = baseline.isRepeatable ? [] : [{ name: "new-operation" }];
   if (canAge && (rerun.hasHung || problemIn(changes) !== undefined)) {
+    tolerances.push({ name: "aged-timestamps" });
     await letTimePass(runner, changes);
     ({ rerun, changes } = await runAgain(run, false));
   }
@@ -100,7 +108,9 @@ async function evaluateRerun(run: FailedRun, end: string): Promise<{ rerun?: Exe
   const violation = checksAgain || duplicates ? await run.check(rerun, changes, when) : undefined;
   if (violation !== undefined) return withRerun(checksAgain ? violation : { ...violation, result: "difference" });
   const problem = problemIn(changes);
-  if (problem === undefined) return { rerun, evaluation: { result: "clean-failure" } };
+  const { higherCounters } = afterRerun.compare(baseline.repeatable(changes));
+  for (const subject of higherCounters) tolerances.push({ name: "higher-version", subject });
+  if (problem === undefined) return { rerun, evaluation: { result: "clean-failure", tolerances } };
   const items = baseline.isRepeatable ? afterRerun.differences(changes) : data.differences(run.changes);
   const summary = `The command ${end}, and ${problem}.`;
   return withRerun({ result: "difference", symptom: "not-recoverable", summary, items });

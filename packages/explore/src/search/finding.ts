@@ -15,6 +15,7 @@ const outputLines = 200;
 
 const sameCauseAs: Partial<Readonly<Record<ExploreFaultKind, ExploreFaultKind>>> = {
   "lost-responses": "lost-response", failover: "lost-response", throttling: "errors",
+  "persistent-errors": "errors", "persistent-throttling": "errors", "persistent-conflicts": "conflict",
   "partial-batches": "partial-batch",
   "empty-page": "short-page",
 };
@@ -24,10 +25,11 @@ const raceFix = "The workers race even without a fault: the result differs from 
 const hangFix = "Give every lock an expiry and every wait a deadline.";
 
 export function describeFinding(
-  plan: RunPlan, { execution, faults }: Injection, problem: Problem, naming: TableNaming,
+  plan: RunPlan, { execution, faults }: Pick<Injection, "execution" | "faults">, problem: Problem, naming: TableNaming,
 ): ExploreFinding {
   const { result: level, symptom, summary, items, lines = { expected: [], found: [] }, check, rerun } = problem;
-  const following = execution.calls.slice((faults[0]?.call.index ?? -1) + 1).filter(isItemCall);
+  const following = execution.calls.slice((faults[0]?.call.index ?? -1) + 1)
+    .filter((call) => isItemCall(call) || (faults[0]?.call.access === "definition" && !call.isExempt));
   const last = faults.at(-1);
   const fix = last === undefined ? raceFix : faultCatalog[last.kind].fix(last.call);
   const second = rerun === undefined || rerun.output.trim() === "" ? "" : `\n(second run)\n${rerun.output}`;
@@ -50,7 +52,8 @@ export function describeFinding(
  * Faults with one cause at calls of one shape (call-shape.ts), with the same symptom in the same attributes, are one
  * finding.
  */
-function effectKey(faults: Injection["faults"], { result, symptom, items }: Problem, naming: TableNaming): string {
+export function effectKey(faults: Injection["faults"], problem: Problem, naming: TableNaming): string {
+  const { result, symptom, items } = problem;
   const causes = faults.map(({ kind, call }) => [sameCauseAs[kind] ?? kind, call.names[naming].shape]);
   const attributes = result === "violation" ? [] : [...new Set(items.flatMap((item) => item.attributes))].sort();
   return digest(JSON.stringify([causes, result, symptom, attributes]), 10);

@@ -2,6 +2,7 @@
 // command counts as hung: the limit runs from the last effect of a fault, and is extended while a lease that the
 // command has written is about to expire.
 import { nameText, type Call } from "../calls/call.ts";
+import type { AppliedTolerance, ToleranceName } from "../compare/tolerances.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { faultCatalog, type RunPlan } from "../faults/fault-catalog.ts";
 import type { FaultContext, FaultDefinition } from "../faults/fault.ts";
@@ -32,11 +33,14 @@ export interface Injection {
   readonly faults: readonly InjectedFault[];
   /** Why a fault of the plan had no effect; undefined if all had. */
   readonly untested: string | undefined;
+  readonly tolerances: readonly AppliedTolerance[];
 }
 
 export const callNotMade = "the run did not make this call";
 /** A program may wait this long for a lease without counting as hung. */
 const leaseMsMax = 120_000;
+/** With exponential back-off and jitter, the next pause can be this many times the longest one so far. */
+const backOffGrowth = 4;
 
 export async function executePlan(runner: Runner, plan: RunPlan, options: InjectOptions): Promise<Injection> {
   const { clock, sandbox } = runner;
@@ -44,18 +48,21 @@ export async function executePlan(runner: Runner, plan: RunPlan, options: Inject
   const { waitsForLeases = runner.settings.timeoutMs === undefined } = options;
   const states = plan.faults.map(({ kind, target }) =>
     ({ kind, target: nameText(target), call: undefined as Call | undefined, reason: callNotMade }));
-  let lastEffect = -Infinity;
+  const tolerated = new Set<ToleranceName>();
+  let [lastEffect, backOffMs] = [-Infinity, 0];
   let leaseEnd: number | undefined;
   const contextOf = (state: (typeof states)[number], session: Session, kill: () => void): FaultContext => ({
     clock, session, kill, pace: profile.pace,
     database: sandbox.database, tracker: sandbox.tracker, cluster: sandbox.cluster,
     isTarget: ({ names }) => nameText(names.name) === state.target || nameText(names.schema) === state.target,
     injected(call, attempt) {
+      if (state.call !== undefined) backOffMs = Math.max(backOffMs, clock.now() - lastEffect);
       state.call ??= call;
       lastEffect = clock.now();
       if (attempt !== undefined) call.attempts[call.attempts.length - 1] = attempt;
     },
     skipped: (reason) => void (state.reason = reason),
+    tolerated: (name) => void tolerated.add(name),
   });
   try {
     const execution = await runner.execute(profile.mode, {
@@ -68,7 +75,7 @@ export async function executePlan(runner: Runner, plan: RunPlan, options: Inject
         ];
       },
       deadline({ log: { calls } }, began) {
-        const limit = Math.max(began, lastEffect) + hangAfterMs(calls.at(-1));
+        const limit = Math.max(began, lastEffect) + backOffGrowth * backOffMs + hangAfterMs(calls.at(-1));
         if (clock.now() < limit || !waitsForLeases) return limit;
         const leaseMs = leaseEnd === undefined ? msUntilDeadline(calls, clock.wallNow(), leaseMsMax) : 0;
         return (leaseEnd ??= leaseMs === 0 ? limit : clock.now() + leaseMs + hangAfterMs(calls.at(-1)));
@@ -78,6 +85,7 @@ export async function executePlan(runner: Runner, plan: RunPlan, options: Inject
       execution,
       faults: states.flatMap(({ kind, call }) => (call === undefined ? [] : [{ kind, call }])),
       untested: states.find(({ call }) => call === undefined)?.reason,
+      tolerances: [...tolerated].map((name) => ({ name })),
     };
   } finally {
     if (plan.faults.some(({ kind }) => kind === "failover")) await sandbox.cluster.heal();

@@ -2,7 +2,7 @@
 // program runs three times. A concurrent one runs with its workers one after the other in several orders, because its
 // ordinary runs may already contain the race that is being sought.
 import { sleep } from "@azimuth/harness/sleep.ts";
-import { commandText, exitText, lastLines, withoutColours } from "@azimuth/harness/programs/program.ts";
+import { commandText, exitText, lastLines } from "@azimuth/harness/programs/program.ts";
 import { isItemCall, type TableNaming } from "../calls/call.ts";
 import { ExploreError } from "../explore-error.ts";
 import { overlapProbe, serialSchedule } from "../faults/scheduling.ts";
@@ -10,6 +10,7 @@ import type { Execution } from "../sandbox/sandbox.ts";
 import { Baseline, serialOrder, type Profile } from "./baseline.ts";
 import { findConcurrency, measurePace } from "./concurrency.ts";
 import { hasPassed, type Mode, type Outcome, type Runner } from "./runner.ts";
+import { startsTestRunner } from "./test-command.ts";
 
 export type Measured =
   | { readonly kind: "baseline"; readonly baseline: Baseline }
@@ -20,9 +21,6 @@ const referencesMin = 3;
 const serialRunsMax = 6;
 /** The reference runs must span more than a second, or a timestamp in seconds looks constant. */
 const spreadMs = 1_100;
-const testCommand = /(^|[\s/])(pytest|py\.test|unittest|vitest|jest|mocha|ava|rspec|phpunit|--test)(\.m?js)?(\s|$)|\b(npm|pnpm|yarn|bun|deno|go|cargo|dotnet|mvnw?|gradlew?)( run)? test\b/;
-const testOutput =
-  /^(=+ .*\d+ passed.* in [\d.]+s|\d+ passed.* in [\d.]+s|Ran \d+ tests? in|[ℹ#] tests \d+|\s*Tests:?\s+\d+ passed)/m;
 
 export async function measureBaseline(
   runner: Runner, mode: Mode, report: (activity: string) => void,
@@ -75,10 +73,9 @@ export async function measureBaseline(
   if (failed === first && first.execution.code === 0 && isCheckInvariant) return { kind: "violation", outcome: first };
   if (failed !== undefined) throw failure(runner, failed, failed !== first);
 
-  const isTestSuite = testCommand.test(commandText(settings.command)) ||
-    testOutput.test(withoutColours(first.execution.output));
+  const isTestSuite = settings.compare.suite ?? startsTestRunner(settings.command);
   const sample = hasPassed(first) ? first : references[0] as Outcome;
-  const profile: Profile = { ...schedule, mode, isSerial, isTestSuite, isCheckInvariant, sample };
+  const profile: Profile = { ...settings.compare, ...schedule, mode, isSerial, isTestSuite, isCheckInvariant, sample };
   report("second run on the same data");
   const twice = isTestSuite || sandbox.tracker.hasDeletedOwnTable ? undefined : await runAgain(runner, profile);
   return { kind: "baseline", baseline: new Baseline(profile, references, twice, () => clock.wallNow()) };

@@ -1,9 +1,9 @@
 // Decides which faults are tried at which calls, and in which order. A loop makes many calls of one shape (the same
 // request with other values); its first, second and last call come early, and at most `occurrencesMax` of them are
 // tried.
-import { isItemCall, nameText, type Call } from "../calls/call.ts";
+import { isItemCall, nameText, requestIdentity, type Call } from "../calls/call.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
-import { faultCatalog, faultKinds, type PlannedFault } from "../faults/fault-catalog.ts";
+import { faultCatalog, faultKinds, persistentForms, type PlannedFault } from "../faults/fault-catalog.ts";
 import type { Baseline } from "./baseline.ts";
 import type { Injection } from "./inject.ts";
 
@@ -32,8 +32,13 @@ const rounds = { first: 0, pairs: 1, ends: 2, lastResorts: 3, rest: 4 } as const
 
 export function planRuns(baseline: Baseline, kinds: readonly ExploreFaultKind[]): readonly PlannedRun[] {
   const { naming, concurrency, isSerial, sample: { execution: { calls } } } = baseline.profile;
-  const runs = kinds.filter((kind) => isUseful(baseline, kind)).flatMap((kind) => {
-    const targets = calls.filter((call) => isItemCall(call) && faultCatalog[kind].appliesTo(call, calls) &&
+  const isSelected = (kind: ExploreFaultKind): boolean =>
+    kinds.includes(kind) || kinds.includes(persistentForms[kind] ?? kind);
+  // Unless a test suite marks its fixtures, the tables that it creates count as fixtures.
+  const hasOwnTables = !baseline.profile.isTestSuite || calls.some(({ isExempt }) => isExempt);
+  const candidates = calls.filter((call) => isItemCall(call) || (hasOwnTables && !call.isExempt));
+  const runs = faultKinds.filter((kind) => isSelected(kind) && isUseful(baseline, kind)).flatMap((kind) => {
+    const targets = candidates.filter((call) => faultCatalog[kind].appliesTo(call, calls) &&
       (kind !== "hold" || concurrency.shapes.has(call.names[naming].shape)));
     const groups = [...Map.groupBy(targets, ({ names }) => names[naming].shape).values()];
     return groups.slice(0, kind === "failover" ? failoversMax : Infinity).flatMap((same) =>
@@ -68,6 +73,17 @@ export function planPairs(
     .map((kind) => ({
       faults: [first, { kind, target: call.names[naming] }], call: run.call, priority: priorityOf(kind, rounds.pairs),
     })));
+}
+
+/** Plans the persistent form of the fault of `run`, if the program itself has retried the call. */
+export function planPersistent(baseline: Baseline, run: PlannedRun, injection: Injection): readonly PlannedRun[] {
+  const [[planned, second], [fault]] = [run.faults, injection.faults];
+  const kind = planned && persistentForms[planned.kind];
+  if (planned === undefined || second !== undefined || fault === undefined || kind === undefined) return [];
+  const later = injection.execution.calls.slice(fault.call.index + 1)
+    .filter(({ names }) => names[baseline.profile.naming].shape === planned.target.shape);
+  const isRetried = later.some((call) => baseline.isNew(call) || requestIdentity(call) === requestIdentity(fault.call));
+  return isRetried ? [{ faults: [{ kind, target: planned.target }], call: run.call, priority: run.priority }] : [];
 }
 
 /** Runs with the same key differ only in the occurrences of their calls. */

@@ -18,12 +18,16 @@ export interface Replayed {
   readonly finding: ExploreFinding | undefined;
 }
 
-const debuggers = /(^|[\s/])(--inspect(-brk|-wait)?(=\S*)?|inspect|i?pdb|--pdb|--trace|pudb|debugpy|dlv|jdb|rdbg|gdb)(\s|$)|-agentlib:jdwp/;
+/** A debugger is the executable, or an option of the interpreter or test runner; a program's arguments do not count. */
+const debuggers = new RegExp([
+  /^(\S*\/)?(i?pdb3?|pudb|debugpy|dlv|jdb|rdbg|gdb)\s/, /\s-m\s?(i?pdb|pudb|debugpy)\s/, /\bnode\s+inspect\s/,
+  /\s--inspect(-brk|-wait)?[=\s]/, /\bpy\.?test\b.*\s--(pdb|trace)\s/, /-agentlib:jdwp/,
+].map(({ source }) => source).join("|"));
 /** A person at a breakpoint is slow, so a held call waits longer for the other clients. */
 const debugPace = { quietMs: 2_000, spanMs: 5_000 };
 
 export function usesDebugger({ settings }: Runner, environment: Readonly<Record<string, string | undefined>>): boolean {
-  return debuggers.test(`${commandText(settings.command)} ${environment["NODE_OPTIONS"] ?? ""}`);
+  return debuggers.test(`${commandText(settings.command)} ${environment["NODE_OPTIONS"] ?? ""} `);
 }
 
 export async function replay(runner: Runner, baseline: Baseline, plan: RunPlan, isInteractive: boolean) {

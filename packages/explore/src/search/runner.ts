@@ -2,12 +2,14 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import type { Change } from "../data/change-tracker.ts";
+import type { ExploreOptions } from "../explore-types.ts";
 import type { Execution, ExecutionSpec, Sandbox } from "../sandbox/sandbox.ts";
 
 export interface RunnerSettings {
   readonly command: CommandLine;
   readonly check: string | undefined;
   readonly hasSetup: boolean;
+  readonly compare: Pick<ExploreOptions, "suite" | "versionAttributes" | "exactAttributes" | "ignoreOutput">;
   /** The user's limit for any run. */
   readonly timeoutMs: number | undefined;
   /** Counts the starts of the command. */

@@ -2,17 +2,29 @@
 // Confirmation has three steps. The run is repeated. A pair of faults is reduced to one if that is enough. Then a run
 // without faults must still agree with the baseline (the earlier runs without faults), because the clock or chance may
 // have changed the outcome.
+import { sleep } from "@azimuth/harness/sleep.ts";
+import { nameText } from "../calls/call.ts";
 import { callTitle } from "../calls/describe-call.ts";
+import { differOnlyInNumbers } from "../compare/output-model.ts";
+import type { AppliedTolerance } from "../compare/tolerances.ts";
 import type { ExploreAttempt, ExploreFaultKind, ExploreFinding } from "../explore-types.ts";
-import { planId, type RunPlan } from "../faults/fault-catalog.ts";
+import type { RunPlan } from "../faults/fault-catalog.ts";
 import { serialSchedule } from "../faults/scheduling.ts";
 import { serialOrder, type Baseline } from "./baseline.ts";
-import { describeFinding } from "./finding.ts";
+import { describeFinding, effectKey } from "./finding.ts";
 import { callNotMade } from "./inject.ts";
-import { isProblem, type Evaluation, type Problem, type Trial } from "./evaluation.ts";
-import { planPairs, planRuns, shapeKey, type PlannedRun } from "./plan-runs.ts";
+import {
+  attemptOf, countFaults, isProblem, setAside, type Evaluation, type Problem, type Trial,
+} from "./evaluation.ts";
+import { planPairs, planPersistent, planRuns, shapeKey, type PlannedRun } from "./plan-runs.ts";
 import { hasPassed, type Runner } from "./runner.ts";
 import { runTrial } from "./trial.ts";
+
+export interface SearchScope {
+  readonly kinds: readonly ExploreFaultKind[];
+  /** Runs that are normally omitted are made too, as far as this percentage needs them. */
+  readonly minCoverage: number;
+}
 
 export interface SearchListener {
   isAccepted(key: string): boolean;
@@ -28,10 +40,14 @@ export class BaselineOutdated extends Error {
 const repetitionsMax = 2;
 /** After this many extensions of the baseline for one run, its outcome counts as too variable to compare. */
 const extensionsMax = 3;
+/** A slowed run takes at least this much longer, so that a duration in whole seconds changes. */
+const slowdownMsMin = 1_100;
 
 export class Search {
   readonly baseline: Baseline;
   readonly #kinds: readonly ExploreFaultKind[];
+  readonly #minCoverage: number;
+  readonly #omitted: PlannedRun[];
   readonly #listener: SearchListener;
   readonly #waiting: PlannedRun[];
   readonly #stuckShapes = new Set<string>();
@@ -41,14 +57,17 @@ export class Search {
   readonly #findingByKey = new Map<string, ExploreFinding>();
   readonly planned: PlannedRun[];
   readonly attempts = new Map<PlannedRun, ExploreAttempt>();
+  readonly tolerances: AppliedTolerance[] = [];
   #hasRace = false;
 
-  constructor(baseline: Baseline, kinds: readonly ExploreFaultKind[], listener: SearchListener) {
+  constructor(baseline: Baseline, { kinds, minCoverage }: SearchScope, listener: SearchListener) {
     this.baseline = baseline;
     this.#kinds = kinds;
+    this.#minCoverage = minCoverage;
     this.#listener = listener;
     this.planned = [...planRuns(baseline, kinds)];
     this.#waiting = this.planned.filter(({ omitted }) => omitted === undefined);
+    this.#omitted = this.planned.filter(({ omitted }) => omitted !== undefined);
   }
 
   get findings(): readonly ExploreFinding[] {
@@ -56,7 +75,7 @@ export class Search {
   }
 
   get total(): number {
-    return this.planned.filter(({ omitted }) => omitted === undefined).length;
+    return this.planned.length - this.#omitted.length;
   }
 
   /** Resolves when no run is waiting. Several jobs may work at the same time, each with its own runner. */
@@ -69,17 +88,18 @@ export class Search {
       const known = kinds.length === 0 && this.#hasRace ? "a race is already reported"
         : this.#violated.has(shapeKey(run)) ? "a call of this shape already has a violation" : undefined;
       const evaluation: Evaluation = known === undefined ? await this.#try(runner, run, plan)
-        : { result: "untested", reason: known };
+        : { result: "untested", reason: known, isNeedless: true };
       if (evaluation.result === "violation") this.#violated.add(shapeKey(run));
       if (isRace && isProblem(evaluation) && this.baseline.profile.isSerial) this.#hasRace = true;
-      const reason = "reason" in evaluation ? evaluation.reason : null;
-      this.attempts.set(run, { id: planId(plan), faults: kinds, result: evaluation.result, reason });
+      if ("tolerances" in evaluation) this.tolerances.push(...evaluation.tolerances ?? []);
+      this.attempts.set(run, attemptOf(plan, evaluation));
     }
   }
 
   /** Lets every job end after its current run. */
   abandon(): void {
     this.#waiting.length = 0;
+    this.#omitted.length = 0;
   }
 
   /** Runs the command without faults. Returns false if the baseline did not expect the outcome, and extends it. */
@@ -92,7 +112,7 @@ export class Search {
     });
     if (!hasPassed(outcome)) throw new BaselineOutdated();
     const isExpected = baseline.data.compare(baseline.comparable(outcome.changes)).anomalies.length === 0 &&
-      (profile.isTestSuite || baseline.output.compare(outcome.execution.stdout).missing.length === 0);
+      baseline.compareOutput(outcome.execution.stdout).missing.length === 0;
     if (!isExpected && profile.concurrency.workers === 1 && runner.settings.hasSetup && !profile.mode.runsSetup) {
       throw new BaselineOutdated();
     }
@@ -101,7 +121,9 @@ export class Search {
   }
 
   #next(): PlannedRun | undefined {
-    return this.#waiting.sort((one, other) => one.priority - other.priority).shift();
+    if (this.#waiting.length > 0) return this.#waiting.sort((one, other) => one.priority - other.priority).shift();
+    const { tried, planned } = countFaults([...this.attempts.values()]);
+    return 100 * tried < this.#minCoverage * (planned + this.#omitted.length) ? this.#omitted.shift() : undefined;
   }
 
   async #try(runner: Runner, run: PlannedRun, plan: RunPlan): Promise<Evaluation> {
@@ -128,7 +150,7 @@ export class Search {
       this.#findingByKey.set(known.key, { ...known, sameEffect: [...new Set([...known.sameEffect, finding.id])] });
       return problem;
     }
-    if (!await this.control(runner)) return undefined;
+    if (!await this.control(runner) || await this.#learnDurations(runner, trial, problem)) return undefined;
     const repeat = async (other: RunPlan): Promise<ExploreFinding | undefined> => {
       const { injection, evaluation } = await this.#trial(runner, other);
       const isSame = isProblem(evaluation) && evaluation.symptom === problem.symptom;
@@ -136,15 +158,41 @@ export class Search {
     };
     let repeated: ExploreFinding | undefined;
     for (let count = 0; count < repetitionsMax && repeated === undefined; count++) repeated = await repeat(plan);
-    if (repeated === undefined) return { result: "set-aside", reason: `it did not recur: ${problem.summary}` };
+    if (repeated === undefined) return setAside([{ name: "not-repeated", subject: problem.summary }]);
     // The first fault of a pair is known to be harmless alone.
     if (plan.faults.length > 1) finding = await repeat({ ...plan, faults: plan.faults.slice(1) }) ?? finding;
     if (!this.#findingByKey.has(finding.key)) {
-      finding = { ...finding, isAccepted: finding.level === "difference" && this.#listener.isAccepted(finding.key) };
+      const keys = [finding.key, ...(problem.also ? [effectKey(trial.injection.faults, problem.also, naming)] : [])];
+      finding = { ...finding, isAccepted: finding.level === "difference" && keys.some(this.#listener.isAccepted) };
       this.#findingByKey.set(finding.key, finding);
       this.#listener.onFinding(finding);
     }
     return problem;
+  }
+
+  /**
+   * A number in the output may be a duration, which the fault has lengthened. This makes a run in which the call is
+   * only slow. If it changes numbers too, the baseline masks them, and the result is true.
+   */
+  async #learnDurations(runner: Runner, { injection }: Trial, { symptom, lines }: Problem): Promise<boolean> {
+    const { baseline } = this;
+    const { mode, naming, concurrency } = baseline.profile;
+    const target = injection.faults[0]?.call.names[naming];
+    // Among concurrent workers a delay is a fault itself.
+    if (symptom !== "output-differs" || target === undefined || concurrency.workers > 1) return false;
+    if (!differOnlyInNumbers(lines?.expected ?? [], lines?.found ?? [])) return false;
+    const delayMs = slowdownMsMin + Math.max(0, injection.execution.durationMs - baseline.cleanMs);
+    const outcome = await runner.runClean(mode, (session) => {
+      session.interceptors = [async ({ names }, next, attempt) => {
+        if (attempt === 1 && nameText(names[naming]) === nameText(target)) await sleep(runner.clock, delayMs);
+        return next();
+      }];
+    });
+    const { missing, additional } = baseline.compareOutput(outcome.execution.stdout);
+    const isOnlySlow = hasPassed(outcome) && differOnlyInNumbers(missing, additional) &&
+      baseline.data.compare(baseline.comparable(outcome.changes)).anomalies.length === 0;
+    if (isOnlySlow) baseline.addSlowOutput(outcome.execution.stdout);
+    return isOnlySlow;
   }
 
   #trial(runner: Runner, plan: RunPlan): Promise<Trial> {
@@ -152,7 +200,9 @@ export class Search {
   }
 
   #addPairs(run: PlannedRun, { injection }: Trial): void {
-    for (const pair of planPairs(this.baseline, this.#kinds, run, injection)) {
+    const { baseline } = this;
+    const pairs = planPairs(baseline, this.#kinds, run, injection);
+    for (const pair of [...planPersistent(baseline, run, injection), ...pairs]) {
       if (this.#plannedPairs.has(shapeKey(pair))) continue;
       this.#plannedPairs.add(shapeKey(pair));
       this.planned.push(pair);

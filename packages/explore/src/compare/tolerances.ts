@@ -1,0 +1,36 @@
+// The tolerances of fault search: every rule by which a run may differ from the clean runs and still be no finding.
+// None depends on a name or a word of the user's. The report lists each one that applied.
+
+export const tolerances = {
+  "random-values": "Values that differ between clean runs were not compared.",
+  "varying-items": "The clean runs differ in whole items, so only their common part was compared.",
+  "list-order": "The command has concurrent workers, so the order of lists was not compared.",
+  "expiring-items": "Items that expire within ten seconds were not compared.",
+  "higher-version": "A version was higher than in the clean runs; --exact-attribute makes that a difference.",
+  "expiring-lease": "A failed DeleteItem left an item whose timestamp is less than 15 minutes ahead.",
+  "test-suite": "The command is a test suite: its output was not compared and it was not killed; --script does both.",
+  "ignored-output": "Text that matches --ignore-output was not compared.",
+  "long-output": "Only the end of the output was compared.",
+  "line-order": "The same lines were printed in another order.",
+  "added-lines": "The command printed further lines when a call failed or was repeated, and its data was correct.",
+  "failed-write-output": "The command printed other lines after a write had failed, and its data was correct.",
+  "noticed-expiry": "The output for an expired item differs from that for a missing one, but also from a valid one.",
+  "outlasted-errors": "The command was still retrying when the errors ended, so what it does on giving up is unknown.",
+  "second-run": "The command failed after a retried call, and a second run completed its work.",
+  "aged-timestamps": "A second run succeeded only after the timestamps of the failed run were moved back 15 minutes.",
+  "new-operation": "A second run is a new operation, so the data after a failure was only searched for half-done " +
+    "work; a --check that states your invariant checks it fully.",
+  "not-repeated": "A difference did not recur when its run was repeated.",
+} as const;
+
+export type ToleranceName = keyof typeof tolerances;
+
+export interface AppliedTolerance {
+  readonly name: ToleranceName;
+  /** The attribute or the line that it applied to. */
+  readonly subject?: string | undefined;
+}
+
+export function toleranceText({ name, subject }: AppliedTolerance): string {
+  return subject === undefined ? name : `${name} (${subject})`;
+}

@@ -1,0 +1,67 @@
+// The decisions about one run, as tables.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { sameOutput, type OutputComparison } from "../src/compare/output-model.ts";
+import type { ExploreFaultKind } from "../src/explore-types.ts";
+import { decideFailure, type FailureFacts } from "../src/search/decide-failure.ts";
+import { decideSuccess, type SuccessFacts } from "../src/search/decide-success.ts";
+import { startsTestRunner } from "../src/search/test-command.ts";
+
+const successes: readonly [ExploreFaultKind, string, Partial<SuccessFacts & OutputComparison>, string][] = [
+  ["lost-response", "PutItem", {}, ""],
+  ["lost-response", "PutItem", { data: "different", higherVersions: ["T.v"] }, "data-differs"],
+  ["lost-response", "PutItem", { higherVersions: ["T.v"], additional: ["a"] }, "higher-version added-lines"],
+  ["lost-response", "PutItem", { missing: ["a"], additional: ["b"] }, "output-differs"],
+  ["lost-response", "DeleteItem", { data: "leases" }, "data-differs"],
+  ["errors", "PutItem", { data: "leases" }, "data-differs"],
+  ["errors", "DeleteItem", { data: "leases" }, "expiring-lease"],
+  ["errors", "PutItem", { missing: ["a"], additional: ["b"] }, "failed-write-output"],
+  ["errors", "PutItem", { missing: ["a 40"], additional: ["a 20"] }, "output-differs"],
+  ["errors", "Query", { missing: ["a"], additional: ["b"] }, "output-differs"],
+  ["errors", "Query", { additional: ["b"] }, "added-lines"],
+  ["stale-read", "Query", { additional: ["a"] }, "output-differs"],
+  ["stale-read", "Query", { additional: ["a"], addedCalls: 1 }, "added-lines"],
+  ["stale-read", "Query", { additional: ["a"], addedCalls: 1, addedWrites: 1 }, "output-differs"],
+  ["short-page", "Query", { additional: ["a", "b"], addedCalls: 1 }, "output-differs"],
+  ["short-page", "Query", { repeated: ["a"], addedCalls: 1 }, "output-differs"],
+  ["short-page", "Query", { isReordered: true }, "line-order"],
+  ["hold", "PutItem", { repeated: ["a"] }, "output-differs"],
+  ["hold", "PutItem", { repeated: ["a"], addedCalls: 2 }, "added-lines"],
+  ["hold", "PutItem", { repeated: ["a"], addedCalls: 2, addedWrites: 1 }, "output-differs"],
+];
+
+for (const [kind, operation, facts, expected] of successes) {
+  test(`a success after ${kind} at ${operation} with ${JSON.stringify(facts)} gives "${expected}"`, () => {
+    const decision = decideSuccess({
+      faults: [{ kind, operation, access: operation === "Query" ? "read" : "write" }], data: "equal", higherVersions: [],
+      addedCalls: 0, addedWrites: 0, printed: { ...sameOutput, ...facts }, ...facts,
+    });
+    assert.equal(decision.symptom ?? decision.tolerances.map(({ name }) => name).join(" "), expected);
+  });
+}
+
+const failures: readonly [Partial<FailureFacts>, string][] = [
+  [{ cause: "legal" }, "finding"],
+  [{ cause: "legal", hasChanges: true, canRunAgain: true }, "finding"],
+  [{ cause: "retried" }, "finding"],
+  [{ cause: "retried", canRunAgain: true }, "rerun"],
+  [{ canRunAgain: true }, "clean-failure"],
+  [{ hasChanges: true }, "inspect"],
+  [{ hasChanges: true, canRunAgain: true }, "rerun"],
+  [{ hasChanges: true, isTestSuite: true }, "clean-failure"],
+];
+
+for (const [facts, expected] of failures) {
+  test(`a failure with ${JSON.stringify(facts)} gives "${expected}"`, () => {
+    assert.equal(decideFailure({ cause: "error", isTestSuite: false, hasChanges: false, canRunAgain: false, ...facts }), expected);
+  });
+}
+
+test("a test runner is recognised as the executable, and never in the arguments of a script", () => {
+  const suites = [
+    "pytest -k a", "/opt/venv/bin/python3.12 -m pytest", "uv run pytest", "cd api && CI=1 npx -y jest", "npm run test:db", "go test ./...",
+    "./mvnw -q clean verify", "node --import tsx --test a.ts", "node node_modules/jest/bin/jest.js", ["/a b/node", "--test"],
+  ];
+  const scripts = ["python pay.py ava", "node order.mjs mocha", "node pay.mjs --test", "node mocha.js", ["./say", "go test"], "go run ."];
+  assert.deepEqual([...suites, ...scripts].filter(startsTestRunner), suites);
+});

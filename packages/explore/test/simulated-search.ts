@@ -1,0 +1,107 @@
+// Runs a whole fault search on virtual time: the cluster is the simulator's, and the program is a function with a
+// small SDK of its own. A search of many runs then takes a fraction of a second, and does not depend on the machine.
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import type { ProgramExit } from "@azimuth/harness/programs/program.ts";
+import { ProcessClock } from "@azimuth/simulation/world/virtual-time.ts";
+import { World } from "@azimuth/simulation/world/world.ts";
+import type { ExploreDeps, HttpRequest, Reply } from "../src/explore-deps.ts";
+import type { ExploreOptions, ExploreReport } from "../src/explore-types.ts";
+import { explore } from "../src/explore.ts";
+
+// oxlint-disable-next-line typescript/no-explicit-any -- the programs read DynamoDB's responses without checking them
+export type Document = Record<string, any>;
+
+export interface Process {
+  /** Throws an error whose message is the type of DynamoDB's. */
+  db(operation: string, input: object, headers?: Record<string, string>): Promise<Document>;
+  print(line: string): void;
+  sleep(ms: number): Promise<void>;
+  now(): number;
+  newId(): string;
+}
+
+export interface SimulatedProgram {
+  readonly setup?: (process: Process) => Promise<unknown>;
+  readonly run: (process: Process) => Promise<unknown>;
+  /** The SDK sends no invocation id, and makes eleven attempts with the back-off of the SDK for Go v1. */
+  readonly hasOldSdk?: boolean;
+}
+
+type Handle = (request: HttpRequest) => Promise<Reply>;
+
+export async function simulatedSearch(program: SimulatedProgram, options: Partial<ExploreOptions> = {}): Promise<ExploreReport> {
+  const random = createSeededRandom("search");
+  const world = new World({ random, zones: 3, nodesPerZone: 1, routers: 1, partitionsPerTable: 1, reads: "latest", ttlSweepMs: 1e8 });
+  world.startAll();
+  while (world.routers.get("router-1")?.life?.router.isReady() !== true) await world.advance(world.now() + 100);
+  const { setup } = program;
+  let report: ExploreReport | undefined;
+  void explore(simulatedDeps(world, program), { command: "run", setup: setup && "setup", ...options, cwd: "/", env: {} })
+    .then((result) => (report = result));
+  for (;;) {
+    await world.advance(world.now() + 200);
+    if (world.failure !== undefined) throw world.failure;
+    if (report !== undefined) return report;
+  }
+}
+
+function simulatedDeps(world: World, program: SimulatedProgram): ExploreDeps {
+  let [handle, ids]: [Handle | undefined, number] = [undefined, 100_000];
+  const unsupported = (): never => {
+    throw new Error("The simulated search does not support this.");
+  };
+  const request = (operation: string, input: Document) => world.request("router-1", operation, input, {});
+  return {
+    clock: new ProcessClock(world.time, (run) => run()), readFile: () => undefined, writeFile: unsupported,
+    startCluster: async () =>
+      ({ endpoint: "http://127.0.0.1:1", region: "us-east-1", delay: unsupported, kill: unsupported, heal: unsupported, async stop() {} }),
+    async startProxy(_upstream, given) {
+      handle = given;
+      return {
+        endpoint: "http://127.0.0.1:2", async close() {},
+        async send({ headers, body }) {
+          const [operation, input] = [String(headers["x-amz-target"]).split(".")[1] ?? "", JSON.parse(body.toString())];
+          const response = await request(operation, input);
+          // The temporary cluster of a real search responds to these when the change is complete.
+          while (/^(Create|Delete)Table$/.test(operation) && /"(CREAT|DELET)ING"/.test((await request("DescribeTable", input)).body)) {
+            await world.sleep(20);
+          }
+          return { status: response.status, headers: {}, body: Buffer.from(response.body) };
+        },
+      };
+    },
+    startProgram({ command }) {
+      const { promise: exit, resolve } = Promise.withResolvers<ProgramExit>();
+      let [stdout, isOver] = ["", false];
+      const end = (code: number | null, stderr = ""): void => {
+        isOver = true;
+        resolve({ code, signal: code === null ? "SIGKILL" : null, stdout, output: stdout + stderr });
+      };
+      const send: Handle = (http) => (isOver ? new Promise(() => undefined) : (handle as Handle)(http));
+      const process: Process = {
+        db: (operation, input, headers) => invoke(process, send, program.hasOldSdk === true, { operation, input, headers }),
+        print: (line) => void (stdout += `${line}\n`), sleep: (ms) => world.sleep(ms), now: () => world.wallNow(),
+        newId: () => `x${ids++}`,
+      };
+      world.sleep(10).then(() => (command === "setup" ? program.setup : program.run)?.(process))
+        .then(() => end(0), (error: unknown) => end(1, String(error)));
+      return { exit, signal: () => end(null) };
+    },
+  };
+}
+
+async function invoke(process: Process, send: Handle, isOld: boolean, { operation, input, headers: more }: Document) {
+  const invocation = !isOld && { "amz-sdk-invocation-id": process.newId() };
+  const headers = { "x-amz-target": `DynamoDB_20120810.${operation}`, ...invocation, ...more };
+  const token = operation === "TransactWriteItems" && { ClientRequestToken: process.newId() };
+  const body = Buffer.from(JSON.stringify({ ...token, ...input }));
+  for (let attempt = 1; ; attempt++) {
+    const reply = await send({ method: "POST", path: "/", headers, body });
+    const document: Document = reply === "reset" ? { __type: "Reset" } : JSON.parse(reply.body.toString());
+    const type: string | undefined = document["__type"]?.split("#").at(-1);
+    if (type === undefined) return document;
+    const isRetryable = /^(Reset|InternalServerError|ProvisionedThroughput)/.test(type);
+    if (!isRetryable || attempt === (isOld ? 11 : 2)) throw new Error(type, { cause: document });
+    await process.sleep(40 * 2 ** attempt);
+  }
+}

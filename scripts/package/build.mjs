@@ -144,6 +144,8 @@ async function buildPackage(esbuild) {
     }),
   ]);
   writeTypes();
+  cpSync(join(root, "packages", "harness", "hooks"), join(target, "hooks"),
+    { recursive: true, filter: (path) => basename(path) !== "__pycache__" });
   cpSync(join(root, "services", "console", "page"), join(target, "page"), { recursive: true });
   const files = [...results.flatMap(({ metafile }) => Object.keys(metafile.inputs)), ...await writeLab(esbuild)];
   writeFileSync(join(target, "licences.txt"), licencesOf(files));

@@ -2,7 +2,7 @@
 // profile, a session, a proxy) would take precedence over an endpoint and a key, so the shell script clears them.
 // Services that the cluster does not provide keep their AWS endpoints, unless `allServices` is set.
 import { endpointVariables, regionVariables } from "@azimuth/harness/environment/endpoint-variables.ts";
-import { conflictingVariables } from "@azimuth/harness/environment/application-environment.ts";
+import { conflictingVariables, endpointSettings } from "@azimuth/harness/environment/application-environment.ts";
 import type { RegionEndpoint } from "@azimuth/operator/regions/region-sources.ts";
 import type { Credentials } from "@azimuth/local-cluster/local-files.ts";
 
@@ -38,9 +38,13 @@ export function clientEnvironment(cluster: ClientCluster, options: EnvironmentOp
   const host = new URL(cluster.endpoint).hostname;
   return [
     `unset ${conflictingVariables.join(" ")}`,
-    ...Object.entries(clientVariables(cluster, options))
+    ...Object.entries({ ...clientVariables(cluster, options), ...endpointSettings })
       .map(([name, value]) => `export ${name}='${value.replaceAll("'", "'\\''")}'`),
-    `export NO_PROXY="${host}\${NO_PROXY:+,$NO_PROXY}" no_proxy="${host}\${no_proxy:+,$no_proxy}"`,
+    // Programs differ in which spelling they prefer, and some understand `*` only if it stands alone.
+    '[ "${NO_PROXY-}" != "${no_proxy-}" ] || no_proxy=',
+    `NO_PROXY="${host}\${NO_PROXY:+,$NO_PROXY}\${no_proxy:+,$no_proxy}"`,
+    `case "$NO_PROXY," in *",*,"*) NO_PROXY="*" ;; esac`,
+    'export NO_PROXY no_proxy="$NO_PROXY"',
     "",
   ].join("\n");
 }

@@ -31,7 +31,9 @@ test("a shell's AWS tools find the cluster, whatever was set for the real AWS", 
   assert.equal(after["AWS_PROFILE"], undefined);
   assert.equal(after["AWS_SESSION_TOKEN"], undefined);
   assert.equal(after["NO_PROXY"], "127.0.0.1,intranet");
-  assert.equal(after["no_proxy"], "127.0.0.1");
+  assert.equal(after["no_proxy"], "127.0.0.1,intranet");
+  assert.equal(shellWith({ no_proxy: "*" }, clientEnvironment(cluster))["NO_PROXY"], "*");
+  assert.equal(after["AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"], "false");
 });
 
 test("a cluster without authentication still gets signed requests", () => {

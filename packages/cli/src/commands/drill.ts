@@ -3,6 +3,7 @@ import { seedMax } from "@azimuth/faults/catalog.ts";
 import { UsageError } from "../command-error.ts";
 import { defineCommand, type FlagValues, type ParentCommand } from "../parser/definition.ts";
 import { jsonFlag, parseDurationFlag, parseProgram, parseWhere, parseWholeNumber, whereFlags } from "./common.ts";
+import { parseProgramFlags, programFlags } from "./program-flags.ts";
 
 export const drill: ParentCommand = {
   name: "drill",
@@ -40,7 +41,13 @@ export const drillRun = defineCommand({
     complete: async () => (await import("../drills/drill-files.ts")).builtInDrills().map(({ name }) => name),
   }],
   program: "optional",
-  flags: { ...drillFlags, ...whereFlags },
+  flags: {
+    ...drillFlags,
+    port: { value: "PORT", description: "Also serve the endpoint on this port of localhost during the drill" },
+    env: programFlags.env,
+    isolate: { description: "Keep the application away from your AWS profiles and from AWS, as `run` does" },
+    ...whereFlags,
+  },
   examples: [
     ["azimuth drill run zone-loses-power", "Run a built-in drill"],
     ["azimuth drill run zone-loses-power --setup ./create-tables.sh -- python app.py", "Run it with your application"],
@@ -48,7 +55,8 @@ export const drillRun = defineCommand({
   errorExitCode: 2,
   parse: ({ flags, args: [file = ""], program }) => ({
     kind: "run-drill", file, where: parseWhere(flags), run: program.length === 0 ? undefined : parseProgram(program),
-    ...parseDrillFlags(flags),
+    ...parseDrillFlags(flags), ...parseProgramFlags(flags), ...(flags.isolate && { isolate: true }),
+    ...(flags.port !== undefined && flags.port !== "0" && { port: parseWholeNumber("port", flags.port, 0, 65_535) }),
   }),
   run: async (context, input) => (await import("../drills/run-drill.ts")).runDrill(context, input),
 });

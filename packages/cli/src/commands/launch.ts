@@ -6,6 +6,7 @@ import { defineCommand, type Flag, type FlagValues } from "../parser/definition.
 import { optionFlags, parseStartOptions } from "./cluster.ts";
 import { parseProgram } from "./common.ts";
 import { drillFlags, parseDrillFlags } from "./drill.ts";
+import { parseProgramFlags, programFlags } from "./program-flags.ts";
 
 const portFlags = ["port", "console-port"];
 const servePorts = { port: "8000", "console-port": "8080" };
@@ -19,13 +20,14 @@ export const serve = defineCommand({
   flags: {
     ...launchFlags({ port: "8000", console: "8080, or 0 if --port is given" }),
     "ignore-stdin": { description: "Keep running when standard input is closed, as in a container or after &" },
+    guard: { description: "Add to the JSON the variables that keep the harness's process away from AWS" },
   },
   examples: [
     ["azimuth serve --port 0", "Serve on free ports until standard input closes"],
     ["azimuth serve --ignore-stdin --no-auth > cluster.json &", "Serve in the background, and accept any access key"],
   ],
   parse: ({ flags }) => ({
-    kind: "serve", ignoreStdin: flags["ignore-stdin"] === true,
+    kind: "serve", ignoreStdin: flags["ignore-stdin"] === true, ...(flags.guard && { guard: true }),
     launch: parseLaunch({ reads: "latest", ...("port" in flags ? {} : servePorts), ...flags }),
   }),
   run: async (context, input) => (await import("../launcher/serve.ts")).serve(context, input),
@@ -40,23 +42,26 @@ export const run = defineCommand({
   program: "required",
   flags: {
     ...launchFlags({ port: "0", console: "0" }),
+    ...programFlags,
     drill: { section: "Drills", value: "DRILL", description: "Run this drill file or built-in drill with PROGRAM" },
     ...Object.fromEntries(Object.entries(drillFlags).map(([name, flag]) => [name, { ...flag, section: "Drills" }])),
   },
   examples: [
     ["azimuth run -- go test ./...", "Run a test suite"],
+    ["azimuth run --port 8000 --no-auth -- npm test", "Run a suite that has a port and a dummy key in its code"],
     ["azimuth run --drill zone-loses-power --setup ./create-tables.sh -- python app.py", "Run a drill"],
   ],
   errorExitCode: 2,
   parse({ flags, program }) {
     const command = parseProgram(program);
+    const common = { kind: "run", command, ...parseProgramFlags(flags) } as const;
     if (flags.drill !== undefined) {
       const drill = { file: flags.drill, ...parseDrillFlags(flags as FlagValues<typeof drillFlags>) };
-      return { kind: "run", command, drill, launch: parseLaunch(flags) };
+      return { ...common, drill, launch: parseLaunch(flags) };
     }
     const misplaced = Object.keys(drillFlags).find((name) => name in flags);
     if (misplaced !== undefined) throw new UsageError(`--${misplaced} needs --drill`);
-    return { kind: "run", command, drill: undefined, launch: parseLaunch({ reads: "latest", ...flags }) };
+    return { ...common, drill: undefined, launch: parseLaunch({ reads: "latest", ...flags }) };
   },
   run: async (context, input) => (await import("../launcher/run-with-cluster.ts")).runWithCluster(context, input),
 });

@@ -22,7 +22,7 @@ import { startDrill, type DrillOptions, type RunningDrill } from "@azimuth/drill
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { scaleTime } from "@azimuth/drills/time-scale.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
-import { applicationEnvironment } from "@azimuth/harness/environment/application-environment.ts";
+import type { GuardSpec, ProgramOptions } from "@azimuth/harness/guard/guard.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { findDrill, observingDrill } from "./drill-files.ts";
 import { publishDrill, type ConsoleAddress } from "./publish-drill.ts";
@@ -33,10 +33,12 @@ import { readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.
 import { CommandError } from "../command-error.ts";
 import { dataDirectory } from "../invocation.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
-import type { CommandContext } from "../context.ts";
+import type { CommandContext, Environment } from "../context.ts";
+import { checkProgram, explainOutcome, withGuard } from "../launcher/guarded-program.ts";
+import type { ClusterFacts } from "../library/keeper.ts";
 import { consoleOf, withConsoleLogin, type Where } from "../where.ts";
 
-export interface RunDrill extends Pick<Drill, "consistency" | "globalTables"> {
+export interface RunDrill extends Pick<Drill, "consistency" | "globalTables">, ProgramOptions {
   /** A path, or the name of a built-in drill. */
   readonly file: string;
   /** The folder for the reports; undefined for the default. */
@@ -50,6 +52,10 @@ export interface RunDrill extends Pick<Drill, "consistency" | "globalTables"> {
   /** The factor for the times and durations of the steps. */
   readonly timeScale?: number;
   readonly where: Where;
+  /** Whether the application is kept away from AWS although the cluster is not a temporary one. */
+  readonly isolate?: boolean;
+  /** The cluster that `azimuth run` has started for this drill. */
+  readonly temporary?: ClusterFacts;
 }
 
 export interface ObserveTraffic extends Pick<RunDrill, "reports" | "where"> {
@@ -75,13 +81,40 @@ const agentTimeoutMs = 6_000;
 export async function runDrill(context: CommandContext, command: RunDrill): Promise<number> {
   const { invocation, print } = context;
   const drill = withFlags(withTimeScale(findDrill(invocation.folder, command.file), command), command);
+  const keepsOtherEndpoints = command.temporary === undefined && !command.isolate;
+  const allowAws = command.temporary === undefined ? keepsOtherEndpoints : command.allowAws;
+  const programs = [drill.setup, drill.run].filter((program) => program !== undefined);
+  for (const program of programs) checkProgram(context, program, allowAws);
   const opened = await openDeps(context, command);
-  const deps = await withCommands(opened.deps, drill, context);
   const interrupt = (running: RunningDrill): void => {
     print("\nEnding the drill and healing its faults.\n");
     void running.stop();
   };
-  return runAndReport(context, { ...opened, deps }, { drill, options: {}, interrupt, reports: command.reports });
+  const plan = { drill, options: {}, interrupt, reports: command.reports };
+  const runWith = (environment: Environment): Promise<number> =>
+    runAndReport(context, { ...opened, deps: withCommands(opened.deps, { ...context, environment }) }, plan);
+  const { env, port, isolate, temporary } = command;
+  // If the drill starts no application, the commands of its assertions keep the user's environment.
+  if (programs.length === 0 && (env ?? port ?? isolate) === undefined) return runWith(context.environment);
+  const target = temporary ?? await targetOf(opened.deps);
+  return withGuard(context, { target, allowAws, keepsOtherEndpoints, env, port }, async (guard) => {
+    if (keepsOtherEndpoints) {
+      print("The application can reach other AWS services and your AWS profiles; --isolate prevents that.\n");
+    }
+    const since = opened.deps.clock.wallNow();
+    const code = await runWith(guard.environment);
+    const { url: controlUrl, login } = opened.console;
+    const hasFailed = code !== exitCodes.passed;
+    const control = hasFailed ? { controlUrl, login } : undefined;
+    const tableFlags = "--setup COMMAND";
+    await explainOutcome(context, { control, since, hasFailed, events: guard.takeEvents(), tableFlags });
+    return code;
+  });
+}
+
+async function targetOf(deps: DrillDeps): Promise<GuardSpec["target"]> {
+  const { regions = [] } = await deps.regions?.layout() ?? {};
+  return { ...deps.service, ...(regions.length > 0 && { regions }) };
 }
 
 /** Runs a drill without steps, whose verdict comes when its time is over or at Ctrl-C. Returns the exit code. */
@@ -91,7 +124,7 @@ export async function observeTraffic(context: CommandContext, command: ObserveTr
   const { forMs = limitMs, reports } = command;
   if (forMs > drillMsMax) throw new CommandError("An observation lasts an hour at most.");
   const opened = await openDeps(context, command);
-  const deps = await withCommands(opened.deps, drill, context);
+  const deps = withCommands(opened.deps, context);
   const ending = new Ending();
   const options = {
     meanwhile: () => sleep(deps.clock, Math.min(forMs, limitMs), ending), needsFault: true,
@@ -208,19 +241,13 @@ function withFlags(drill: Drill, { run, setup, seed, mayExit, consistency, globa
   throw new CommandError("--consistency applies to the drill's global tables: name one with --global-table.");
 }
 
-/** Lets the drill run the user's commands. If it runs the application, its assertions get the AWS variables too. */
-async function withCommands(
-  deps: DrillDeps, drill: Drill, { invocation, environment }: CommandContext,
-): Promise<DrillDeps> {
-  const { folder } = invocation;
-  const { regions = [] } = await deps.regions?.layout() ?? {};
-  const forCluster = applicationEnvironment(environment, { ...deps.service, ...(regions.length > 0 && { regions }) });
-  const startsCommands = drill.run !== undefined || drill.setup !== undefined;
+/** Lets the drill run the user's commands. */
+function withCommands(deps: DrillDeps, { invocation: { folder }, environment }: CommandContext): DrillDeps {
   return {
     ...deps,
-    startApplication: (command) => startRealProgram({ command, folder, environment: forCluster }),
+    startApplication: (command) => startRealProgram({ command, folder, environment }),
     async runCommand(command) {
-      const program = startRealProgram({ command, folder, environment: startsCommands ? forCluster : environment });
+      const program = startRealProgram({ command, folder, environment });
       const removeHandlers = onInterrupt(() => program.signal("SIGKILL"));
       const { code, output } = await program.exit.finally(removeHandlers);
       return { exitCode: code ?? 1, output: output.slice(-outputCharactersMax).trim() };

@@ -1,16 +1,17 @@
 // Runs `azimuth run`: starts a cluster, runs the user's program or a drill (a chaos experiment) with it, and stops the
 // cluster. Without a drill the program has this process's terminal, and its signals and exit code are passed on as a
 // shell would.
-import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { isatty } from "node:tty";
+import type { ProgramOptions } from "@azimuth/harness/guard/guard.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
+import { spawnProgram, startErrorText } from "@azimuth/harness/programs/real-program.ts";
 import type { CommandContext } from "../context.ts";
 import type { RunDrill } from "../drills/run-drill.ts";
-import { clusterEnvironment } from "./cluster-environment.ts";
+import { checkProgram, explainOutcome, withGuard } from "./guarded-program.ts";
 import { launchCluster, type LaunchedCluster, type LaunchRequest } from "./launch-cluster.ts";
 
-export interface RunCommand {
+export interface RunCommand extends Pick<ProgramOptions, "allowAws" | "env"> {
   readonly launch: LaunchRequest;
   readonly command: CommandLine;
   readonly drill: Omit<RunDrill, "run" | "where"> | undefined;
@@ -19,7 +20,9 @@ export interface RunCommand {
 const signals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 
 /** Returns the exit code. */
-export async function runWithCluster(context: CommandContext, { launch, command, drill }: RunCommand): Promise<number> {
+export async function runWithCluster(context: CommandContext, run: RunCommand): Promise<number> {
+  const { launch, command, drill, allowAws, env } = run;
+  if (drill === undefined) checkProgram(context, command, allowAws);
   // An invalid drill is reported before a cluster is started for it.
   const request = drill === undefined ? launch : await withRegionsFor(context, drill, launch);
   let interruptedBy: NodeJS.Signals | undefined;
@@ -29,10 +32,10 @@ export async function runWithCluster(context: CommandContext, { launch, command,
   try {
     cluster = await launchCluster(context, request);
     if (interruptedBy !== undefined) return exitCodeOf(interruptedBy);
-    const inner = { ...context, environment: clusterEnvironment(context.environment, cluster) };
-    if (drill === undefined) return await runProgram(inner, command);
+    if (drill === undefined) return await runGuarded(context, run, cluster, () => interruptedBy);
     const { runDrill } = await import("../drills/run-drill.ts");
-    return await runDrill(inner, { ...drill, run: command, where: { console: undefined, data: cluster.directory } });
+    const where = { console: undefined, data: cluster.directory };
+    return await runDrill(context, { ...drill, run: command, where, allowAws, env, temporary: cluster });
   } finally {
     await cluster?.stop();
     removeHandlers();
@@ -53,11 +56,25 @@ async function withRegionsFor(
   return isChosen ? launch : { data, options: { ...options, regions: regions.join(",") } };
 }
 
-function runProgram({ invocation, environment, warn }: CommandContext, command: CommandLine): Promise<number> {
-  const [file = "", ...words] = typeof command === "string" ? [command] : command;
-  const child = spawn(file, words, {
-    shell: typeof command === "string", cwd: invocation.folder, env: { ...environment }, stdio: "inherit",
+function runGuarded(
+  context: CommandContext, { command, allowAws, env }: RunCommand, cluster: LaunchedCluster,
+  interruptedBy: () => NodeJS.Signals | undefined,
+): Promise<number> {
+  return withGuard(context, { target: cluster, allowAws, env }, async ({ environment, takeEvents }) => {
+    const signal = interruptedBy();
+    if (signal !== undefined) return exitCodeOf(signal);
+    const since = Date.now();
+    const code = await runProgram({ ...context, environment }, command);
+    const events = takeEvents();
+    const wasNotStarted = (code === 126 || code === 127) && events.refusedHosts.length === 0;
+    const hasFailed = code !== 0 && interruptedBy() === undefined;
+    if (!wasNotStarted) await explainOutcome(context, { control: cluster, events, hasFailed, since });
+    return code;
   });
+}
+
+function runProgram({ invocation, environment, warn }: CommandContext, command: CommandLine): Promise<number> {
+  const child = spawnProgram({ command, folder: invocation.folder, environment }, { stdio: "inherit" });
   const removeHandlers = onSignals((signal) => {
     // A terminal sends these to the program too, and many programs treat a second Ctrl-C as an order to abort.
     const isFromTerminal = (signal === "SIGINT" || signal === "SIGQUIT") && isatty(0);
@@ -65,9 +82,9 @@ function runProgram({ invocation, environment, warn }: CommandContext, command: 
   });
   return new Promise<number>((resolve) => {
     child.once("exit", (code, signal) => resolve(signal === null ? code ?? 1 : exitCodeOf(signal)));
-    child.on("error", ({ code, message }: NodeJS.ErrnoException) => {
-      warn(`${file}: ${code === "ENOENT" ? "command not found" : code === "EACCES" ? "permission denied" : message}`);
-      resolve(code === "ENOENT" ? 127 : 126);
+    child.on("error", (error: NodeJS.ErrnoException) => {
+      warn(startErrorText(child, error));
+      resolve(error.code === "ENOENT" ? 127 : 126);
     });
   }).finally(removeHandlers);
 }

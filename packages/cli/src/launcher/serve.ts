@@ -3,18 +3,20 @@
 // to standard input, which the system closes however the harness ends.
 import { fstatSync } from "node:fs";
 import { isatty } from "node:tty";
-import type { CommandContext } from "../context.ts";
+import type { CommandContext, Environment } from "../context.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
+import { withGuard } from "./guarded-program.ts";
 import { launchCluster, type LaunchedCluster, type LaunchRequest } from "./launch-cluster.ts";
 
 export interface ServeCommand {
   readonly launch: LaunchRequest;
   readonly ignoreStdin: boolean;
+  readonly guard?: boolean;
 }
 
 const dayMs = 86_400_000;
 
-export async function serve(context: CommandContext, { launch, ignoreStdin }: ServeCommand): Promise<void> {
+export async function serve(context: CommandContext, { launch, ignoreStdin, guard }: ServeCommand): Promise<void> {
   const ended = Promise.withResolvers<void>();
   // A harness that has died no longer reads, and a failed write must not prevent the clean-up.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
@@ -24,9 +26,11 @@ export async function serve(context: CommandContext, { launch, ignoreStdin }: Se
   const keepAlive = setInterval(() => undefined, dayMs);
   try {
     const cluster = await launchCluster(context, launch);
-    announce(context, cluster, launch);
-    await Promise.race([ended.promise, cluster.ended]);
-    await cluster.stop();
+    const serveUntilEnd = async (guarded?: { readonly environment: Environment }): Promise<void> => {
+      announce(context, cluster, launch, guarded?.environment);
+      await Promise.race([ended.promise, cluster.ended]);
+    };
+    await (guard ? withGuard(context, { target: cluster }, serveUntilEnd) : serveUntilEnd()).finally(cluster.stop);
   } finally {
     clearInterval(keepAlive);
     stopReading?.();
@@ -34,7 +38,10 @@ export async function serve(context: CommandContext, { launch, ignoreStdin }: Se
   }
 }
 
-function announce({ print, warn, environment }: CommandContext, cluster: LaunchedCluster, launch: LaunchRequest): void {
+function announce(
+  { print, warn, environment }: CommandContext, cluster: LaunchedCluster, launch: LaunchRequest,
+  guarded: Environment | undefined,
+): void {
   const { endpoint, controlUrl, region, regions, credentials, login } = cluster;
   if (launch.options.auth === false) {
     warn("AUTHENTICATION IS OFF: any credentials work, and anyone who reaches the port has full access.");
@@ -42,7 +49,14 @@ function announce({ print, warn, environment }: CommandContext, cluster: Launche
   if (login !== undefined && login !== environment["AZIMUTH_LOGIN"]) {
     warn(`The console and the control API ask for the login ${login}; AZIMUTH_LOGIN sets another.`);
   }
-  print(`${JSON.stringify({ endpoint, controlUrl, region, regions, credentials, pid: process.pid })}\n`);
+  const changes = guarded && { environment: changesTo(environment, guarded) };
+  print(`${JSON.stringify({ endpoint, controlUrl, region, regions, credentials, pid: process.pid, ...changes })}\n`);
+}
+
+/** Returns the variables that differ, with null for one to remove. */
+function changesTo(before: Environment, after: Environment): Readonly<Record<string, string | null>> {
+  const names = Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name]);
+  return Object.fromEntries(names.map((name) => [name, after[name] ?? null]));
 }
 
 /** Returns a function that stops reading. */

@@ -14,18 +14,27 @@ export interface ApplicationTarget {
 /** These variables would send an SDK to the real AWS, or sign with another identity. */
 export const conflictingVariables: readonly string[] = [
   "AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_SESSION_TOKEN", "AWS_SECURITY_TOKEN",
-  "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS",
+  "AWS_CREDENTIAL_EXPIRATION", "AWS_ENABLE_ENDPOINT_DISCOVERY", "AWS_ENDPOINT_DISCOVERY_ENABLED",
 ];
 
-export function applicationEnvironment(
+/** These override the settings of ~/.aws/config with which an SDK ignores or rejects a custom endpoint. */
+export const endpointSettings = {
+  AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "false", AWS_USE_FIPS_ENDPOINT: "false", AWS_USE_DUALSTACK_ENDPOINT: "false",
+};
+
+export function applicationEnvironment(inherited: Environment, target: ApplicationTarget): Environment {
+  return withVariables(inherited, applicationVariables(inherited, target));
+}
+
+/** Returns the changes to `inherited`, with undefined for a variable to remove. */
+export function applicationVariables(
   inherited: Environment, { endpoint, region, credentials, regions }: ApplicationTarget,
 ): Environment {
-  const host = new URL(endpoint).hostname;
-  const withHost = (name: string): string => [host, inherited[name]].filter(Boolean).join(",");
   return {
     // Python buffers output to a pipe, and the buffer is lost when the process is killed.
-    PYTHONUNBUFFERED: "1",
-    ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !isConflicting(name))),
+    PYTHONUNBUFFERED: inherited["PYTHONUNBUFFERED"] ?? "1",
+    ...Object.fromEntries(Object.keys(inherited).filter(isConflicting).map((name) => [name, undefined])),
+    ...endpointSettings,
     ...endpointVariables(endpoint),
     ...regionVariables(regions),
     AWS_ACCESS_KEY_ID: credentials.accessKeyId,
@@ -33,9 +42,23 @@ export function applicationEnvironment(
     AWS_REGION: region,
     AWS_DEFAULT_REGION: region,
     AWS_EC2_METADATA_DISABLED: "true",
-    NO_PROXY: withHost("NO_PROXY"),
-    no_proxy: withHost("no_proxy"),
+    ...noProxyVariables([new URL(endpoint).hostname, ...noProxyEntries(inherited)]),
   };
+}
+
+export function withVariables(inherited: Environment, changes: Environment): Environment {
+  return Object.fromEntries(Object.entries({ ...inherited, ...changes }).filter(([, value]) => value !== undefined));
+}
+
+/** Returns the entries of both spellings, because programs differ in which one they prefer. */
+export function noProxyEntries({ NO_PROXY: upper = "", no_proxy: lower = "" }: Environment): readonly string[] {
+  return `${upper},${lower}`.split(/[\s,]+/).filter(Boolean);
+}
+
+/** Sets both spellings. Python and curl understand `*` only if it stands alone. */
+export function noProxyVariables(entries: readonly string[]): Environment {
+  const value = entries.includes("*") ? "*" : [...new Set(entries)].join(",");
+  return { NO_PROXY: value, no_proxy: value };
 }
 
 /** The regions of another cluster, from `azimuth env`, would send the application there. */

@@ -1,7 +1,10 @@
 // Runs a user's program as a child process in its own process group, so that one signal reaches everything that the
 // program started. Output is captured up to a limit; beyond it the start is dropped.
-import { spawn } from "node:child_process";
+import { spawn, type ChildProcess, type SpawnOptions } from "node:child_process";
+import { join } from "node:path";
+import { hooksFolder } from "../guard/real-hooks.ts";
 import { commandText, type ProgramExit, type ProgramSpec, type RunningProgram } from "./program.ts";
+import { withGradleScript } from "./runner-settings.ts";
 
 const outputCharactersMax = 1 << 20;
 /** A background process may keep the pipes open after the program's exit. Its output is awaited this long. */
@@ -10,12 +13,9 @@ const drainMs = 200;
 /** Process groups that may still have members. They are killed if this process exits first. */
 const groups = new Set<number>();
 
-export function startRealProgram({ command, folder, environment, isInteractive = false }: ProgramSpec): RunningProgram {
-  const [file = "", ...words] = typeof command === "string" ? [command] : command;
-  const child = spawn(file, words, {
-    shell: typeof command === "string", cwd: folder, env: { ...environment }, detached: true,
-    stdio: [isInteractive ? "inherit" : "ignore", "pipe", "pipe"],
-  });
+export function startRealProgram(spec: ProgramSpec): RunningProgram {
+  const { isInteractive = false } = spec;
+  const child = spawnProgram(spec, { detached: true, stdio: [isInteractive ? "inherit" : "ignore", "pipe", "pipe"] });
   const captured = { stdout: "", output: "" };
   child.stdout?.setEncoding("utf8").on("data", (text: string) => {
     captured.stdout = appended(captured.stdout, text);
@@ -29,9 +29,8 @@ export function startRealProgram({ command, folder, environment, isInteractive =
   const { pid } = child;
   if (pid !== undefined) track(pid);
   const exit = new Promise<ProgramExit>((resolve) => {
-    child.once("error", ({ code, message }: NodeJS.ErrnoException) => {
-      const reason = code === "ENOENT" ? "command not found" : code === "EACCES" ? "permission denied" : message;
-      resolve({ code: 127, signal: null, stdout: "", output: `${commandText([file])}: ${reason}\n` });
+    child.once("error", (error) => {
+      resolve({ code: 127, signal: null, stdout: "", output: `${startErrorText(child, error)}\n` });
     });
     child.once("exit", (code, signal) => {
       const finish = (): void => {
@@ -50,6 +49,19 @@ export function startRealProgram({ command, folder, environment, isInteractive =
       if (!signalGroup(pid, signal) || signal === "SIGKILL") groups.delete(pid);
     },
   };
+}
+
+/** Starts a user's program, for a caller that handles its streams and signals itself. */
+export function spawnProgram(spec: ProgramSpec, options: Pick<SpawnOptions, "detached" | "stdio">): ChildProcess {
+  const command = withGradleScript(spec.command, join(hooksFolder, "gradle", "rerun-tests.gradle"));
+  const shell = typeof command === "string";
+  const [file = "", ...words] = shell ? [command] : command;
+  return spawn(file, words, { ...options, shell, cwd: spec.folder, env: { ...spec.environment } });
+}
+
+export function startErrorText({ spawnfile }: ChildProcess, { code, message }: NodeJS.ErrnoException): string {
+  const reason = code === "ENOENT" ? "command not found" : code === "EACCES" ? "permission denied" : message;
+  return `${commandText([spawnfile])}: ${reason}`;
 }
 
 function appended(captured: string, text: string): string {

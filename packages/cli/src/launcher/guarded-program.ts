@@ -1,0 +1,59 @@
+// What `azimuth run` and drills do around a user's program: they check its command, open the guard that keeps it away
+// from AWS, and afterwards explain a failure from what the guard and the cluster saw.
+import { diagnose, type Evidence, type SeenCall } from "@azimuth/harness/guard/diagnosis.ts";
+import { GuardError, type Guard, type GuardSpec } from "@azimuth/harness/guard/guard.ts";
+import { checkCommand } from "@azimuth/harness/guard/real-check-command.ts";
+import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
+import type { CommandLine } from "@azimuth/harness/programs/program.ts";
+import { CommandError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+import { controlClient, type ControlAddress } from "../library/control-client.ts";
+
+const requestsMax = 20_000;
+
+/** Prints the warnings about a command. Throws a CommandError if it must not be started. */
+export function checkProgram(context: CommandContext, command: CommandLine, allowAws: boolean | undefined): void {
+  const { invocation: { folder }, environment, warn } = context;
+  try {
+    for (const warning of checkCommand({ command, folder, environment, allowAws })) warn(warning);
+  } catch (error) {
+    throwForUser(error);
+  }
+}
+
+export async function withGuard<Result>(
+  { environment, warn }: CommandContext, spec: Omit<GuardSpec, "environment">, work: (guard: Guard) => Promise<Result>,
+): Promise<Result> {
+  const guard = await openGuard({ ...spec, environment }).catch(throwForUser);
+  for (const warning of guard.warnings) warn(warning);
+  return work(guard).finally(guard.close);
+}
+
+export interface ProgramOutcome extends Omit<Evidence, "calls"> {
+  /** The cluster whose requests are examined, if any. */
+  readonly control: ControlAddress | undefined;
+  /** The wall-clock time at which the program started. */
+  readonly since: number;
+}
+
+export async function explainOutcome({ warn }: CommandContext, outcome: ProgramOutcome): Promise<void> {
+  // The program may have stopped a part of the cluster.
+  const calls = await readCalls(outcome).catch(() => undefined);
+  for (const message of diagnose({ ...outcome, calls })) warn(message);
+}
+
+interface RequestLog {
+  readonly requests: readonly (SeenCall & { readonly began: number })[];
+  readonly missed: number;
+}
+
+async function readCalls({ control, hasFailed, since }: ProgramOutcome): Promise<readonly SeenCall[] | undefined> {
+  if (control === undefined) return undefined;
+  const limit = hasFailed ? requestsMax : 1;
+  const { requests, missed } = await controlClient(control)<RequestLog>("/api/request-log", { limit });
+  return requests.length === 0 && missed > 0 ? undefined : requests.filter(({ began }) => began >= since);
+}
+
+function throwForUser(error: unknown): never {
+  throw error instanceof GuardError ? new CommandError(error.message) : error;
+}

@@ -1,0 +1,7 @@
+// The entry point that NODE_OPTIONS loads into every Node process of a user's program. It runs on the user's version of
+// Node, so the hooks are plain CommonJS and use only Node's own modules.
+// @ts-check
+"use strict";
+
+const folder = process.env["AZIMUTH_GUARD"];
+if (folder) require("./guard.cjs").guardProcess(folder);

@@ -1,0 +1,35 @@
+// Reads and writes the files through which a guard (../../src/guard/real-guard.ts) and its hooks communicate.
+// @ts-check
+"use strict";
+const { appendFileSync, readFileSync } = require("node:fs");
+const { join } = require("node:path");
+
+/** @typedef {import("../../src/guard/guard.ts").HookSettings} HookSettings */
+
+/**
+ * Reads a guard's settings. A process that has outlived its guard still refuses AWS.
+ * @param {string} folder
+ * @returns {HookSettings}
+ */
+function readSettings(folder) {
+  try {
+    return JSON.parse(readFileSync(join(folder, "settings.json"), "utf8"));
+  } catch {
+    return { folder, allowAws: false, allowedHosts: [], variables: {}, replaced: {}, prefixes: [], addedProxies: [] };
+  }
+}
+
+/**
+ * @param {string} folder
+ * @param {"refused" | "closed"} kind
+ * @param {string | number} value a refused host, or a closed port
+ */
+function recordEvent(folder, kind, value) {
+  try {
+    appendFileSync(join(folder, "events"), `${kind} ${value}\n`);
+  } catch {
+    // The guard has closed, so nobody reads the event.
+  }
+}
+
+module.exports = { readSettings, recordEvent };

@@ -1,0 +1,90 @@
+// Refuses connections to AWS, and records connections to closed loopback ports. node:http, node:http2, node:tls and
+// fetch all connect through net.Socket. Mocks such as nock respond before that, so their requests are not refused.
+// @ts-check
+"use strict";
+const { errorMonitor } = require("node:events");
+const { Socket } = require("node:net");
+const { isLoopbackHost, isRefusedHost, plainHost, refusalMessage } = require("./aws-hosts.cjs");
+const { recordEvent } = require("./settings.cjs");
+
+/** @typedef {import("./settings.cjs").HookSettings} HookSettings */
+
+const { nextTick } = process;
+const proxyRequestLine = /^(?:CONNECT |[A-Z]+ https?:\/\/)(\[[^\]]+\]|[^\s:/]+)/;
+const requestLineBytesMax = 300;
+
+/** @param {() => HookSettings} currentSettings */
+function guardSockets(currentSettings) {
+  const { connect } = Socket.prototype;
+  Socket.prototype.connect = function (/** @type {unknown[]} */ ...words) {
+    const settings = currentSettings();
+    const { host, port } = destinationOf(words);
+    const error = maybeRefuse(settings, host);
+    if (error !== undefined) {
+      // A connecting socket buffers writes. The caller adds its listeners in this tick or the next.
+      Reflect.set(this, "connecting", true);
+      nextTick(() => nextTick(() => this.destroy(error)));
+      return this;
+    }
+    if (isLoopbackHost(host) && port > 0) watchForClosedPort(settings, this, port);
+    checkFirstWrite(settings, this);
+    return Reflect.apply(connect, this, words);
+  };
+}
+
+/**
+ * Reads the arguments of `connect`, which Node's own modules pass as one list.
+ * @param {unknown[]} words
+ */
+function destinationOf(words) {
+  const [first, second] = Array.isArray(words[0]) ? words[0] : words;
+  const { host, port, path } = typeof first === "object" && first !== null ? first : { port: first, host: second };
+  if (path) return { host: "", port: 0 };
+  return { host: typeof host === "string" ? host : "localhost", port: Number(port) };
+}
+
+/**
+ * Records a refusal and returns its error, whose code no SDK retries.
+ * @param {HookSettings} settings
+ * @param {string} host
+ */
+function maybeRefuse({ folder, allowAws, allowedHosts }, host) {
+  if (allowAws || !isRefusedHost(host, allowedHosts)) return undefined;
+  recordEvent(folder, "refused", plainHost(host));
+  return Object.assign(new Error(`${refusalMessage(host)}.`), { code: "ERR_AZIMUTH_AWS_REFUSED" });
+}
+
+/**
+ * @param {HookSettings} settings
+ * @param {import("node:events").EventEmitter} socket
+ * @param {number} port
+ */
+function watchForClosedPort({ folder }, socket, port) {
+  if (socket.listenerCount(errorMonitor) > 0) return;
+  socket.once(errorMonitor, (error) => {
+    const causes = [error, ...(error?.errors ?? [])];
+    if (causes.some((cause) => cause?.code === "ECONNREFUSED")) recordEvent(folder, "closed", port);
+  });
+}
+
+/**
+ * Refuses a request that asks a proxy for an AWS host, because the program may name a proxy in its code.
+ * @param {HookSettings} settings
+ * @param {import("node:net").Socket} socket
+ */
+function checkFirstWrite(settings, socket) {
+  const { write } = socket;
+  let isFirst = true;
+  socket.write = function (/** @type {unknown[]} */ ...words) {
+    if (isFirst) {
+      isFirst = false;
+      const [data] = words;
+      const start = Buffer.isBuffer(data) ? data.toString("latin1", 0, requestLineBytesMax) : data;
+      const error = typeof start === "string" && maybeRefuse(settings, proxyRequestLine.exec(start)?.[1] ?? "");
+      if (error) socket.destroy(error);
+    }
+    return Reflect.apply(write, this, words);
+  };
+}
+
+module.exports = { guardSockets };

@@ -1,0 +1,17 @@
+"""Installs the guard in this process. sitecustomize and the pytest plugin both call it; the later one applies."""
+
+from __future__ import annotations
+
+from azimuth_children import patch_subprocess
+from azimuth_imports import after_import
+from azimuth_settings import settings
+from azimuth_sockets import patch_http, patch_socket
+
+
+def install(folder: str) -> None:
+    is_installed = bool(settings.folder)
+    settings.use(folder)
+    if not is_installed:
+        after_import("socket", patch_socket)
+        after_import("http.client", patch_http)
+        after_import("subprocess", patch_subprocess)

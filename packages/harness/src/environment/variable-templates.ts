@@ -1,0 +1,23 @@
+// Expands the variables of `--env`, such as `DYNAMO_URL={endpoint}`, for programs that do not read the AWS variables.
+import { GuardError } from "../guard/guard.ts";
+import type { Environment } from "../programs/program.ts";
+
+const placeholder = /(?<!\$)\{(\w+)\}/g;
+
+/** Throws a GuardError if a template is invalid. */
+export function expandVariables(templates: readonly string[], endpoint: string): Environment {
+  const { hostname: host, port, protocol } = new URL(endpoint);
+  const values = { endpoint, host, port: port || (protocol === "https:" ? "443" : "80") };
+  return Object.fromEntries(templates.map((template) => {
+    const problem = templateProblem(template);
+    if (problem !== undefined) throw new GuardError(problem);
+    const [name = "", value = ""] = template.split(/=(.*)/s);
+    return [name, value.replaceAll(placeholder, (_whole, key: keyof typeof values) => values[key])];
+  }));
+}
+
+export function templateProblem(template: string): string | undefined {
+  if (!/^[^\s={}]+=/.test(template)) return `--env takes NAME=VALUE, such as 'DYNAMO_URL={endpoint}', not ${template}`;
+  const unknown = template.match(placeholder)?.find((each) => !["{endpoint}", "{host}", "{port}"].includes(each));
+  return unknown && `--env knows {endpoint}, {host} and {port}, but not ${unknown}`;
+}

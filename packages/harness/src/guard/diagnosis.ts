@@ -1,0 +1,76 @@
+// Explains why a user's program failed or made no call, and names the flag that helps. Every sentence rests on what the
+// guard or the cluster saw; the program's output is never read.
+import type { GuardEvents } from "./guard.ts";
+
+export interface Evidence {
+  readonly hasFailed: boolean;
+  readonly events: GuardEvents;
+  /** The requests that the cluster received; undefined if they are not known. */
+  readonly calls: readonly SeenCall[] | undefined;
+  /** The flags with which this command creates tables. */
+  readonly tableFlags?: string;
+}
+
+export interface SeenCall {
+  readonly operation: string;
+  readonly tables: readonly string[];
+  /** An exception's name, such as "ResourceNotFoundException". */
+  readonly error: string | null | undefined;
+}
+
+const namesMax = 5;
+const keyErrors = new Set(["UnrecognizedClientException", "MissingAuthenticationTokenException"]);
+/** Programs call these to learn whether a table exists, or to make sure that it does not. */
+const probes = new Set(["DescribeTable", "DeleteTable"]);
+
+/** Returns the messages for the user. Refused hosts and the absence of calls are reported after a success too. */
+export function diagnose({ hasFailed, events, calls, tableFlags = "--tables FILE" }: Evidence): string[] {
+  const { refusedHosts, closedPorts } = events;
+  const messages = refusedHosts.length > 0 ? [refusalText(refusedHosts)] : [];
+  if (calls?.length === 0) return [...messages, noRequestText(events)];
+  if (!hasFailed) return messages;
+  if (closedPorts.length > 0) messages.push(closedPortText(closedPorts));
+  if (calls?.some(({ error }) => keyErrors.has(error ?? ""))) {
+    messages.push("The cluster rejected requests that were not signed with one of its keys. " +
+      "If the program has a dummy key of its own, start the cluster with --no-auth.");
+  }
+  const missing = missingTables(calls ?? []);
+  if (missing.length > 0) {
+    messages.push(`The program used ${missing.length === 1 ? "a table that does" : "tables that do"} not exist: ` +
+      `${listText(missing)}. You can create the tables with ${tableFlags}.`);
+  }
+  return messages;
+}
+
+export function refusalText(hosts: readonly string[]): string {
+  return `Azimuth refused the program's connections to AWS: ${listText(hosts)}. Give the client the endpoint in ` +
+    "AWS_ENDPOINT_URL, or in a variable of its own with --env 'NAME={endpoint}'. --allow-aws permits calls to AWS.";
+}
+
+function noRequestText({ refusedHosts, closedPorts }: GuardEvents): string {
+  const fact = "The cluster received no DynamoDB request.";
+  if (closedPorts.length > 0) return `${fact} ${closedPortText(closedPorts)}`;
+  if (refusedHosts.length > 0) return fact;
+  return `${fact} If the program has a port in its code, add --port PORT; if it reads a variable of its own, add ` +
+    "--env 'NAME={endpoint}'. If a wrapper removed the environment, the program may have called AWS.";
+}
+
+function closedPortText(ports: readonly number[]): string {
+  const [noun, value] = ports.length === 1 ? ["port", ports[0]] : ["ports", "PORT"];
+  return `The program tried to connect to the local ${noun} ${listText(ports)}, where nothing listened. ` +
+    `If it expects DynamoDB there, add --port ${value}.`;
+}
+
+/** Returns the tables that were not found, and that no successful call shows to have existed at some time. */
+function missingTables(calls: readonly SeenCall[]): readonly string[] {
+  const existing = new Set(calls.filter(({ error }) => !error).flatMap(({ tables }) => tables));
+  const failed = calls.filter(({ operation, error }, index) => error === "ResourceNotFoundException" &&
+    (!probes.has(operation) || (operation === "DescribeTable" && index === calls.length - 1)));
+  const candidates = failed.map(({ tables }) => tables.filter((table) => !existing.has(table)));
+  // The error of a batch or a transaction does not say which of its tables is missing.
+  return [...new Set(candidates.filter(({ length }) => length > 0).map((tables) => tables.join(" or ")))];
+}
+
+function listText(names: readonly (string | number)[]): string {
+  return names.slice(0, namesMax).join(", ") + (names.length > namesMax ? ` and ${names.length - namesMax} more` : "");
+}

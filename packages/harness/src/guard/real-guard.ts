@@ -1,0 +1,105 @@
+// Opens a guard (guard.ts): a temporary folder with the generated AWS files and the hooks' settings, a proxy that
+// refuses AWS hosts, and the environment that makes a program use them. The layers do not depend on each other.
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { plainHost } from "../../hooks/node/aws-hosts.cjs";
+import { readSettings, recordEvent } from "../../hooks/node/settings.cjs";
+import { applicationVariables, withVariables } from "../environment/application-environment.ts";
+import { expandVariables } from "../environment/variable-templates.ts";
+import type { Environment } from "../programs/program.ts";
+import { storedGoFlags } from "../programs/real-go-flags.ts";
+import { runnerVariables } from "../programs/runner-settings.ts";
+import { allowsAws, type Guard, type GuardSpec, type HookSettings } from "./guard.ts";
+import { proxyNames, proxyVariables, userProxies } from "./proxy-settings.ts";
+import { otherProviderVariables, writeAwsFiles } from "./real-aws-files.ts";
+import { eventReader } from "./real-events.ts";
+import { hookPrefixes, prefixVariables } from "./real-hooks.ts";
+import { forwardPort, type Listener } from "./real-listeners.ts";
+import { startGuardProxy } from "./real-proxy.ts";
+
+/** Throws a GuardError if the port is taken or a variable is invalid. */
+export async function openGuard(given: GuardSpec): Promise<Guard> {
+  const spec = { ...given, environment: withoutOuterGuard(given.environment) };
+  const folder = mkdtempSync(resolve(spec.parentFolder ?? tmpdir(), "azimuth-guard-"));
+  const listeners: Listener[] = [];
+  const close = async (): Promise<void> => {
+    await Promise.all(listeners.map((listener) => listener.close()));
+    rmSync(folder, { recursive: true, force: true });
+  };
+  try {
+    if (spec.port !== undefined) listeners.push(...await forwardPort(spec.port, spec.target.endpoint));
+    const isolation = allowsAws(spec) ? noIsolation : await isolate(spec, folder);
+    if (isolation.proxy !== undefined) listeners.push(isolation.proxy);
+    const settings = hookSettings(spec, folder, isolation);
+    writeFileSync(join(folder, "settings.json"), JSON.stringify(settings));
+    const environment = withVariables(spec.environment, settings.variables);
+    return { environment, warnings: isolation.warnings, takeEvents: eventReader(folder), close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/** Restores the user's files and proxies, as for a search that a guarded test starts. */
+function withoutOuterGuard(environment: Environment): Environment {
+  const folder = environment["AZIMUTH_GUARD"];
+  if (!folder) return environment;
+  const { variables, replaced } = readSettings(folder);
+  const unchanged = Object.entries(replaced).filter(([name]) => environment[name] === variables[name]);
+  return withVariables(environment, Object.fromEntries(unchanged.map(([name, value]) => [name, value ?? undefined])));
+}
+
+interface Isolation extends Pick<HookSettings, "variables" | "addedProxies">, Pick<Guard, "warnings"> {
+  readonly proxy?: Listener;
+}
+
+const noIsolation: Isolation = { variables: {}, addedProxies: [], warnings: [] };
+
+async function isolate(spec: GuardSpec, folder: string): Promise<Isolation> {
+  const { environment, target } = spec;
+  const files = writeAwsFiles(folder, environment, target);
+  const own = userProxies(environment);
+  if (own === undefined) {
+    const warning = "Your proxy is not an HTTP proxy, so Azimuth refuses AWS hosts only in Node and Python programs.";
+    return { variables: files, addedProxies: [], warnings: [warning] };
+  }
+  const onRefusal = (host: string): void => recordEvent(folder, "refused", host);
+  const proxy = await startGuardProxy({ own, allowedHosts: allowedHostsOf(spec), onRefusal });
+  const variables = { ...files, ...proxyVariables(environment, target.endpoint, proxy.port) };
+  return { variables, proxy, addedProxies: own.http ?? own.https ? [] : proxyNames, warnings: [] };
+}
+
+/** The cluster itself may run behind a load balancer of AWS. */
+function allowedHostsOf({ environment, target }: GuardSpec): readonly string[] {
+  const own = [target, ...target.regions ?? []].map(({ endpoint }) => new URL(endpoint).hostname);
+  return [...own, ...environment["AZIMUTH_ALLOW_HOSTS"]?.match(/[^\s,]+/g) ?? []].map(plainHost);
+}
+
+function hookSettings(spec: GuardSpec, folder: string, isolation: Isolation): HookSettings {
+  const { environment, target } = spec;
+  const { endpoint, credentials, controlUrl } = target;
+  const allowAws = allowsAws(spec);
+  const variables = {
+    ...applicationVariables(environment, target),
+    ...(!spec.keepsOtherEndpoints && { AWS_ENDPOINT_URL: endpoint }),
+    ...(controlUrl && { AZIMUTH_CONTROL_URL: controlUrl, AZIMUTH_CONSOLE: controlUrl }),
+    // Test suites often overwrite the AWS variables.
+    AZIMUTH_CLUSTER_ENDPOINT: endpoint,
+    AZIMUTH_ACCESS_KEY_ID: credentials.accessKeyId,
+    AZIMUTH_SECRET_ACCESS_KEY: credentials.secretAccessKey,
+    AZIMUTH_GUARD: folder,
+    AZIMUTH_ALLOW_AWS: allowAws ? "1" : undefined,
+    ...runnerVariables(environment, storedGoFlags(environment)),
+    ...(!allowAws && otherProviderVariables(environment)),
+    ...isolation.variables,
+    ...spec.variables,
+    ...expandVariables(spec.env ?? [], endpoint),
+  };
+  const prefixes = hookPrefixes(environment);
+  return {
+    folder, allowAws, prefixes, allowedHosts: allowedHostsOf(spec), addedProxies: isolation.addedProxies,
+    variables: { ...variables, ...prefixVariables({ ...environment, ...variables }, prefixes) },
+    replaced: Object.fromEntries(Object.keys(isolation.variables).map((name) => [name, environment[name] ?? null])),
+  };
+}

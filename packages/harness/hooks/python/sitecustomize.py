@@ -13,8 +13,10 @@ _OLDEST_VERSION = (3, 7)
 def _install():
     # type: () -> None
     import azimuth_guard
+    import azimuth_moto
 
     azimuth_guard.install(os.environ["AZIMUTH_GUARD"])
+    azimuth_moto.install()
 
 
 def _run_hidden_module():

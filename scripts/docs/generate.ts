@@ -1,19 +1,22 @@
-// npm run docs: writes the reference pages and the Helm chart's schema, which are derived from tables in the source.
+// npm run docs: writes the reference pages and the JSON schemas, which are derived from tables in the source.
 // scripts/test/docs.test.ts fails when one of them is out of date.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { settingsSchemaPath } from "@azimuth/cli/settings/settings-flags.ts";
 import { root } from "../source-files.ts";
 import { chartSchema } from "./chart-schema.ts";
 import { commandsPage } from "./commands-page.ts";
 import { environmentPage } from "./environment-page.ts";
 import { faultsPage } from "./faults-page.ts";
 import { optionsPage } from "./options-page.ts";
+import { settingsSchema } from "./settings-schema.ts";
 
 /** Returns the text of each generated page by its path. */
 export function generatedPages(): ReadonlyMap<string, string> {
   const pages = { commands: commandsPage, options: optionsPage, environment: environmentPage, faults: faultsPage };
   return new Map(Object.entries(pages).map(([name, page]) => [`docs/reference/${name}.md`, page()]))
-    .set("deploy/helm/azimuth/values.schema.json", chartSchema());
+    .set("deploy/helm/azimuth/values.schema.json", chartSchema())
+    .set(settingsSchemaPath, settingsSchema());
 }
 
 if (import.meta.main) {

@@ -7,7 +7,8 @@ import { commandSet, type CommandInput } from "./commands/all-commands.ts";
 import type { CommandContext } from "./context.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
 import { helpText } from "./parser/help.ts";
-import { parseWords, type ParsedLine } from "./parser/parse-words.ts";
+import { parseInput, parseWords, type ParsedLine } from "./parser/parse-words.ts";
+import { findSettingsFile, readsSettings } from "./settings/settings-flags.ts";
 
 interface InvalidLine {
   readonly kind: "usage-error";
@@ -16,16 +17,20 @@ interface InvalidLine {
 
 export type Command = CommandInput | InvalidLine | Exclude<ParsedLine, { readonly kind: "command" }>;
 
-/** Returns what a command line asks for, without running it. */
+/** Returns what a command line asks for, without running it or reading the settings file. */
 export function parseCommandLine(words: readonly string[]): Command {
-  const line = parse(words);
-  return line.kind === "command" ? line.input as CommandInput : line;
+  try {
+    const line = parseWords(commandSet, words);
+    return line.kind === "command" ? parseInput(line.command, line.words) as CommandInput : line;
+  } catch (error) {
+    return invalidLine(error);
+  }
 }
 
 /** Runs a command line, reports any error, and resolves to the exit code. */
 export async function runCommandLine(context: CommandContext, words: readonly string[]): Promise<number> {
   const usageExitCode = context.invocation.isNpmScript ? 1 : 2;
-  const line = parse(words);
+  const line = await parseWithSettings(context.invocation.folder, words).catch(invalidLine);
   if (line.kind === "usage-error") {
     context.warn(line.message);
     return usageExitCode;
@@ -44,13 +49,21 @@ export async function runCommandLine(context: CommandContext, words: readonly st
   }
 }
 
-function parse(words: readonly string[]): ParsedLine | InvalidLine {
-  try {
-    return parseWords(commandSet, words);
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    return { kind: "usage-error", message: /[.?]$/.test(error.message) ? error.message : `${error.message}.` };
-  }
+async function parseWithSettings(folder: string, typed: readonly string[]) {
+  const line = parseWords(commandSet, typed);
+  if (line.kind !== "command") return line;
+  const { command } = line;
+  const file = readsSettings(command) ? findSettingsFile(folder, line.words.flags) : undefined;
+  if (file === undefined) return { ...line, input: parseInput(command, line.words) };
+  const { applySettings } = await import("./settings/apply-settings.ts");
+  const { words, names } = applySettings(commandSet, { command, words: line.words, folder, file });
+  const notices = names.length === 0 ? [] : [`${file} sets ${names.join(", ")}.`];
+  return { ...line, input: parseInput(command, words), warnings: [...line.warnings, ...notices] };
+}
+
+function invalidLine(error: unknown): InvalidLine {
+  if (!(error instanceof UsageError)) throw error;
+  return { kind: "usage-error", message: /[.?]$/.test(error.message) ? error.message : `${error.message}.` };
 }
 
 function version(): string {

@@ -1,5 +1,6 @@
 // The list of all commands. To add one, declare it in this folder, and name it in `commands` and `groups` below.
 import type { CommandSet } from "../parser/definition.ts";
+import { withSettings } from "../settings/settings-flags.ts";
 import { certificate, explainAccess, replaceRootKey, trail } from "./access.ts";
 import { env, reset, start, stop } from "./cluster.ts";
 import { whereFlags } from "./common.ts";
@@ -8,6 +9,7 @@ import { drill, drillList, drillNew, drillObserve, drillRun } from "./drill.ts";
 import { explain } from "./explain.ts";
 import { explore } from "./explore.ts";
 import { fault, faultCommands, faults, faultShortcuts, heal, resume } from "./fault.ts";
+import { init } from "./init.ts";
 import { capacity, cost, logs, status } from "./inspect.ts";
 import { run, serve } from "./launch.ts";
 import { addNode, drain, encrypt, removeNode, scrub, split } from "./operate.ts";
@@ -16,11 +18,11 @@ import { exportTable, importTable, replicate } from "./transfer.ts";
 // Before the command's name, whether a flag takes a value depends on the first command in the list that declares it.
 // `explore` comes last for that reason: its --json takes a file.
 const commands = [
-  start, stop, reset, env, status, logs, explain, capacity, cost, resume, heal, faults,
+  withSettings(start), stop, reset, env, status, logs, explain, capacity, cost, resume, heal, faults,
   ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,
   split, addNode, drain, removeNode, encrypt, scrub, exportTable, importTable, replicate,
-  explainAccess, trail, certificate, replaceRootKey, drillList, drillRun, drillObserve, drillNew, serve, run,
-  completionCommand((): CommandSet => commandSet), explore,
+  explainAccess, trail, certificate, replaceRootKey, drillList, withSettings(drillRun), drillObserve, drillNew,
+  init, withSettings(serve), withSettings(run), completionCommand((): CommandSet => commandSet), withSettings(explore),
 ] as const;
 
 export type CommandInput = ReturnType<(typeof commands)[number]["parse"]>;
@@ -37,7 +39,7 @@ export const commandSet: CommandSet = {
     "Run a cluster": ["start", "stop", "reset", "env", "completion"],
     "Inspect": ["status", "logs", "explain", "capacity", "cost"],
     "Inject faults": ["kill", "restart", "pause", "resume", "cut", "fault", "faults", "heal"],
-    "Test an application": ["explore", "drill", "run", "serve"],
+    "Test an application": ["init", "explore", "drill", "run", "serve"],
     "Move data": ["import", "export", "replicate"],
     "Operate": ["split", "add-node", "drain", "remove-node", "encrypt", "scrub"],
     "Control access": ["explain-access", "trail", "certificate", "replace-root-key"],

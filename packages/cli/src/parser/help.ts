@@ -64,8 +64,8 @@ function programHelp(set: CommandSet, { heading, list, paragraph }: Layout): rea
     ["-V, --version", "Print the version"],
   ];
   return [
-    "azimuth: a local DynamoDB-compatible cluster for fault injection and chaos testing",
-    `${heading("Usage")} azimuth COMMAND [options]`,
+    "azimuth: a local DynamoDB-compatible cluster for fault injection and chaos testing\n" +
+      `${heading("Usage")} azimuth COMMAND [options]`,
     ...Object.entries(set.groups).map(([title, names]) =>
       list(title, names.map((name) => [name, summaryOf(name)]), width)),
     list("Options", options, width),

@@ -13,7 +13,7 @@ export type ParsedLine =
   | {
     readonly kind: "command";
     readonly command: CommandDefinition;
-    readonly input: unknown;
+    readonly words: ParsedWords;
     readonly warnings: readonly string[];
   };
 
@@ -30,15 +30,30 @@ export function parseWords(set: CommandSet, words: readonly string[]): ParsedLin
   if (command === undefined) throw unknownCommand(set, split);
   // The value of a mistyped flag looks like an argument, so such a flag is reported first, by `readFlags`.
   const hasKnownFlags = split.flags.every((flag) => findAnyFlag(set, nameOf(flag)) !== undefined);
-  if (command.program === "required" && hasKnownFlags && (program.length === 0 || args.length > 0)) {
-    throw new UsageError(`Put the program after two dashes: ${usageOf(command)}`);
-  }
+  if (command.program === "required" && hasKnownFlags && args.length > 0) throw misplacedProgram(command);
   const bare = split.flags.find((flag) => findFlag(command, flag)?.value !== undefined);
   if (bare !== undefined) throw new UsageError(`${bare} needs a value: ${bare} ${findFlag(command, bare)?.value}`);
   const ignored = split.flags.filter((flag) => isIgnored(set, command, flag));
   const flags = readFlags(set, command, [...split.flags.filter((flag) => !ignored.includes(flag)), "--", ...args]);
   const warnings = ignored.map((flag) => `${nameOf(flag)} has no effect on \`${command.name}\`.`);
-  return { kind: "command", command, input: command.parse({ flags, args, program }), warnings };
+  return { kind: "command", command, words: { flags, args, program }, warnings };
+}
+
+/** Returns a command's input. It is a separate step, because the settings file may supply flags and the program. */
+export function parseInput(command: CommandDefinition, words: ParsedWords): unknown {
+  if (command.program === "required" && words.program.length === 0) throw misplacedProgram(command);
+  return command.parse(words);
+}
+
+/** Returns a question such as "Did you mean port?", or undefined if no name is similar. */
+export function similarName(typed: string, names: readonly string[]): string | undefined {
+  const parser = silentCommand().helpCommand(false);
+  for (const name of names) parser.command(name);
+  return suggest(parser, ["--", typed]);
+}
+
+function misplacedProgram(command: CommandDefinition): UsageError {
+  return new UsageError(`Put the program after two dashes: ${usageOf(command)}`);
 }
 
 function isIgnored(set: CommandSet, command: CommandDefinition, flag: string): boolean {

@@ -1,0 +1,63 @@
+// Finds the emulators that a project uses: moto in the test's process, LocalStack, and the steps that start a server.
+import { findLines, type LineMatch, type Project } from "./project-files.ts";
+import type { Proposal } from "./proposal.ts";
+
+const localStackPort = 4566;
+const placesShownMax = 3;
+
+/** The ways to start an emulator. A file is reported under the first one that it matches. */
+const starters: readonly { readonly pattern: RegExp; readonly advice: string }[] = [
+  {
+    pattern: /(Container|DockerImageName|Image:).*dynamodb-local|testcontainers-go\/modules\/dynamodb/,
+    advice: "Testcontainers starts DynamoDB Local. Use Azimuth's image there, or skip the container when " +
+      "AWS_ENDPOINT_URL_DYNAMODB is set",
+  },
+  {
+    pattern: /DynamoDBEmbedded\.create|ServerRunner\.createServer/,
+    advice: "The tests embed DynamoDB Local. Give them an ordinary client for AWS_ENDPOINT_URL_DYNAMODB instead",
+  },
+  {
+    pattern: /preset\W+(@shelf\/jest-dynamodb|jest-dynalite)/,
+    advice: "A Jest preset manages an emulator and its tables. Remove the preset",
+  },
+  {
+    pattern: /amazon\/dynamodb-local|DynamoDBLocal\.jar|\bdynamodb start\b|dynamo_?db_?local\.(spawn|launch)/i,
+    advice: "The project starts DynamoDB Local. Skip that step, because Azimuth takes its place",
+  },
+  {
+    pattern: /(?<![\w-])dynalite(\(| --)|ThreadedMotoServer\(|\bmoto_server -/,
+    advice: "The project starts dynalite or moto's server. Skip that step, or name the server in `other-services`",
+  },
+];
+
+export function findMoto({ files }: Project): LineMatch | undefined {
+  const users = files.filter(({ path, text }) => path.endsWith(".py") && /(from|import) moto\b/.test(text));
+  return findLines(users, /\bmock_(?:aws|all|dynamodb)\b/)[0];
+}
+
+export function proposeSkippedSteps({ files }: Project): Proposal {
+  // A step of continuous integration does not affect a local run.
+  const remaining = new Set(files.filter(({ path }) => !/^\.(github|circleci|travis|gitlab|devcontainer)/.test(path)));
+  const steps: string[] = [];
+  for (const { pattern, advice } of starters) {
+    const firstOfEachFile = findLines([...remaining], pattern).filter(({ file }) => remaining.delete(file));
+    const places = firstOfEachFile.slice(0, placesShownMax).map(({ place }) => place);
+    if (firstOfEachFile.length > places.length) places.push(`${firstOfEachFile.length - places.length} more`);
+    if (places.length > 0) steps.push(`${advice} (${places.join(", ")}).`);
+  }
+  return { steps };
+}
+
+/** Keeps LocalStack for the other services. `clusterPort` is the port that the cluster will take. */
+export function proposeLocalStack({ files }: Project, clusterPort: number | undefined): Proposal {
+  const [use] = findLines(files, /localstack\/localstack|\blocalstack start\b|localstack\.cloud|localhost:4566/);
+  if (use === undefined) return {};
+  const published = Number(findLines([use.file], /\b(\d{4,5}):4566\b/)[0]?.value ?? localStackPort);
+  const port = published === clusterPort ? published + 1 : published;
+  const step = port === published ? `Start LocalStack on port ${port} as before`
+    : `Azimuth takes port ${published}, so publish LocalStack as "${port}:${localStackPort}"`;
+  return {
+    settings: [{ name: "other-services", value: `http://127.0.0.1:${port}`, reason: `${use.place} uses LocalStack.` }],
+    steps: [`${step}. If the tests use only DynamoDB, stop LocalStack and remove \`other-services\`.`],
+  };
+}

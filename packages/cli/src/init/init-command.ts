@@ -1,0 +1,96 @@
+// Runs `azimuth init`: inspects the project, writes the settings file, and reports the source of each setting. What it
+// finds is a guess from the text of the project's files, which the user can correct in the settings file.
+import { existsSync, lstatSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { CommandError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+import type { Invocation } from "../invocation.ts";
+import { settingsFileNames, settingsSchemaPath } from "../settings/settings-flags.ts";
+import { findMoto, proposeLocalStack, proposeSkippedSteps } from "./emulators.ts";
+import { findEndpointVariables } from "./endpoint-variables.ts";
+import { findFixedPorts } from "./fixed-port.ts";
+import { projectLimits, readProject, type Project } from "./project-files.ts";
+import { settingLine, settingsText, type Proposal, type ProposedSetting } from "./proposal.ts";
+import { proposeTables } from "./table-files.ts";
+import { proposeCommand } from "./test-command.ts";
+
+export interface InitCommand {
+  readonly force: boolean;
+  readonly dryRun: boolean;
+  readonly command: string | readonly string[] | undefined;
+}
+
+const anyAccessKey: ProposedSetting = {
+  name: "no-auth", value: true, reason: "Tests that were written for an emulator often use made-up access keys.",
+};
+
+export async function runInit({ invocation, print }: CommandContext, input: InitCommand): Promise<void> {
+  const { folder } = invocation;
+  const existing = settingsFileNames.find((name) => lstatSync(join(folder, name), { throwIfNoEntry: false }));
+  if (existing !== undefined && !input.force && !input.dryRun) {
+    throw new CommandError(`${existing} already exists. Use --dry-run to see a new one, or --force to replace it.`);
+  }
+  const proposal = await inspect(readProject(folder), input);
+  // The file is committed, so it names the schema only by a path that is the same on every machine.
+  const schemaPath = `./node_modules/azimuth-db/${settingsSchemaPath}`;
+  const text = settingsText(proposal.settings, existsSync(join(folder, schemaPath)) ? schemaPath : undefined);
+  if (input.dryRun) return print(text);
+  const file = existing ?? settingsFileNames[0];
+  try {
+    // Writing through a symbolic link would change another file.
+    if (existing !== undefined) rmSync(join(folder, file));
+    writeFileSync(join(folder, file), text, { flag: "wx" });
+  } catch (error) {
+    throw new CommandError(`${file} cannot be written: ${(error as Error).message}`);
+  }
+  print(reportText(invocation, file, proposal));
+}
+
+async function inspect(project: Project, { command }: InitCommand): Promise<Required<Proposal>> {
+  const parts: readonly Proposal[] = [
+    command === undefined ? proposeCommand(project)
+      : { settings: [{ name: "command", value: command, reason: "This command was given to `azimuth init`." }] },
+    ...proposeConnection(project),
+    { settings: [anyAccessKey], notes: notesOnProject(project) },
+    await proposeTables(project),
+    proposeSkippedSteps(project),
+  ];
+  return {
+    settings: parts.flatMap(({ settings = [] }) => settings),
+    notes: parts.flatMap(({ notes = [] }) => notes),
+    steps: parts.flatMap(({ steps = [] }) => steps),
+  };
+}
+
+function proposeConnection(project: Project): readonly Proposal[] {
+  const [fixed, ...others] = findFixedPorts(project);
+  const settings = [...findEndpointVariables(project)];
+  if (fixed !== undefined) settings.unshift({ name: "port", value: fixed.port, reason: `${fixed.place} names it.` });
+  const moto = findMoto(project);
+  if (moto === undefined) {
+    const notes = others.map(({ port, place }) => `${place} names port ${port}. Change \`port\` if the tests use it.`);
+    return [{ settings, notes }, proposeLocalStack(project, fixed?.port)];
+  }
+  // An endpoint of the application's own would take its other services away from moto.
+  const unused = settings.map((setting) => `Tests without moto may need ${settingLine(setting)}. ${setting.reason}`);
+  return [{ notes: [`${moto.place} uses moto. DynamoDB calls will go to Azimuth, and the rest to moto.`, ...unused] }];
+}
+
+function notesOnProject({ files, isComplete }: Project): readonly string[] {
+  const limits = `${projectLimits.entriesMax} files or ${projectLimits.bytesMax >> 20} MB`;
+  if (!isComplete) return [`The search stopped at its limit of ${limits}. Run it in the folder of one package.`];
+  return files.some(({ mentionsDynamoDb }) => mentionsDynamoDb) ? [] : ["No file in this folder mentions DynamoDB."];
+}
+
+function reportText(invocation: Invocation, file: string, { settings, notes, steps }: Required<Proposal>): string {
+  const program = settings.some(({ name }) => name === "command") ? "" : " -- YOUR TEST COMMAND";
+  const blocks = {
+    [`Wrote ${file}:`]: settings.flatMap((setting) => [settingLine(setting), `    ${setting.reason}`]),
+    "Also found:": notes.map((note) => `- ${note}`),
+    "Before the first run:": steps.map((step) => `- ${step}`),
+    "Next, run the tests, and then search them for bugs:":
+      ["run", "explore"].map((name) => invocation.line(name, invocation.defaultData) + program),
+  };
+  return Object.entries(blocks).filter(([, lines]) => lines.length > 0)
+    .map(([heading, lines]) => `${[heading, ...lines].join("\n  ")}\n`).join("\n");
+}

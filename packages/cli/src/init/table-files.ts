@@ -1,0 +1,41 @@
+// Finds the files that define a project's tables. They are proposed only if the tests do not create tables, because
+// CreateTable fails for a table that exists. A configuration in JavaScript is named, but never run.
+import { join } from "node:path";
+import { readTableFiles } from "@azimuth/harness/tables/real-table-files.ts";
+import { tableFileKind } from "@azimuth/harness/tables/table-file-kind.ts";
+import { TemplateError } from "@azimuth/harness/templates/document.ts";
+import { findLines, type Project } from "./project-files.ts";
+import type { Proposal, ProposedSetting } from "./proposal.ts";
+
+export async function proposeTables({ folder, files }: Project): Promise<Proposal> {
+  const tests = files.filter(({ isTest, isSource }) => isTest && isSource);
+  const [creation] = findLines(tests, /create_?table(command|withcontext|async)?\(/i);
+  const settings: ProposedSetting[] = [];
+  const notes: string[] = [];
+  const steps: string[] = [];
+  const defined = new Set<string>();
+  for (const { path, text } of files) {
+    const kind = tableFileKind(path, Buffer.from(text));
+    if (kind === undefined) continue;
+    if (kind === "jest") {
+      settings.push({ name: "tables", value: path, reason: "This file defines the tables of a Jest preset." });
+      continue;
+    }
+    if (creation !== undefined) {
+      notes.push(`${path} is not in \`tables\`, because the tests create tables (${creation.place}).`);
+      continue;
+    }
+    try {
+      const names = (await readTableFiles([join(folder, path)])).map(({ name }) => name);
+      const repeated = names.find((name) => defined.has(name));
+      if (repeated !== undefined) notes.push(`${path} is not in \`tables\`, because another file defines ${repeated}.`);
+      if (repeated !== undefined || names.length === 0) continue;
+      for (const name of names) defined.add(name);
+      settings.push({ name: "tables", value: path, reason: `This file defines ${names.join(", ")}.` });
+    } catch (error) {
+      if (!(error instanceof TemplateError)) throw error;
+      steps.push(`Add ${path} to \`tables\` once this is resolved: ${error.message.replace(join(folder, "/"), "")}`);
+    }
+  }
+  return { settings, notes, steps };
+}

@@ -1,0 +1,85 @@
+// Finds the command that runs a project's tests from its build files. In a project of several languages, it chooses the
+// language with the most tests that mention DynamoDB.
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { findLines, type Project, type ProjectFile } from "./project-files.ts";
+import type { Proposal } from "./proposal.ts";
+
+interface TestCommand {
+  readonly command: string;
+  readonly reason: string;
+}
+
+interface Language {
+  readonly sourceName: RegExp;
+  readonly find: (project: Project) => TestCommand | undefined;
+}
+
+const languages: readonly Language[] = [
+  { sourceName: /\.[cm]?[jt]sx?$/, find: nodeCommand },
+  { sourceName: /\.py$/, find: pythonCommand },
+  { sourceName: /\.go$/, find: (project) => commandOfFile(project, "go.mod", "go test ./...") },
+  { sourceName: /\.(java|kt|groovy)$/, find: (project) => mavenCommand(project) ?? gradleCommand(project) },
+  { sourceName: /\.rs$/, find: (project) => commandOfFile(project, "Cargo.toml", "cargo test") },
+  { sourceName: /\.rb$/, find: (project) => commandOfFile(project, ".rspec", "bundle exec rspec") },
+];
+
+export function proposeCommand(project: Project): Proposal {
+  const tests = project.files.filter(({ isTest, mentionsDynamoDb }) => isTest && mentionsDynamoDb);
+  const countOf = ({ sourceName }: Language): number => tests.filter(({ path }) => sourceName.test(path)).length;
+  const ranked = languages.toSorted((one, other) => countOf(other) - countOf(one));
+  const found = ranked.map(({ find }) => find(project)).find(Boolean) ?? makeCommand(project);
+  if (found === undefined) return { steps: ["No test command was found. Set `command`, or give it after `--`."] };
+  return { settings: [{ name: "command", value: found.command, reason: found.reason }] };
+}
+
+function nodeCommand(project: Project): TestCommand | undefined {
+  const [script] = findLines(filesAt(project, "package.json"), /"test"\s*:\s*"(?!echo \\"Error|tests?")/);
+  if (script === undefined) return undefined;
+  const manager = has(project, "pnpm-lock.yaml") ? "pnpm" : has(project, "yarn.lock") ? "yarn" : "npm";
+  // Without --run, Vitest waits for changes when it has a terminal.
+  const isWatching = /"test"\s*:\s*"vitest"/.test(script.line);
+  const once = manager === "npm" ? " -- --run" : " --run";
+  return { command: `${manager} test${isWatching ? once : ""}`, reason: `${script.place} has a test script.` };
+}
+
+function pythonCommand(project: Project): TestCommand | undefined {
+  const test = project.files.find(({ path }) => /(^|\/)(test_\w+|\w+_test|tests)\.py$/.test(path));
+  if (test === undefined) return undefined;
+  const local = [".venv/bin/python", "venv/bin/python"].find((path) => has(project, path));
+  const manager = ["uv", "poetry", "pdm"].find((name) => has(project, `${name}.lock`));
+  const python = local ?? (manager === undefined ? "python3" : `${manager} run python`);
+  return { command: `${python} -m pytest`, reason: `${test.path} is a Python test.` };
+}
+
+function mavenCommand(project: Project): TestCommand | undefined {
+  const maven = has(project, "mvnw") ? "./mvnw" : "mvn";
+  const [failsafe] = findLines(filesAt(project, "pom.xml"), /maven-failsafe-plugin/);
+  if (failsafe === undefined) return commandOfFile(project, "pom.xml", `${maven} test`);
+  return {
+    command: `${maven} test failsafe:integration-test failsafe:verify`,
+    reason: `${failsafe.place} has integration tests. These goals skip the phase in which plugins start an emulator.`,
+  };
+}
+
+function gradleCommand(project: Project): TestCommand | undefined {
+  return commandOfFile(project, "gradlew", "./gradlew test") ?? commandOfFile(project, "build.gradle", "gradle test") ??
+    commandOfFile(project, "build.gradle.kts", "gradle test");
+}
+
+function makeCommand(project: Project): TestCommand | undefined {
+  const [target] = findLines(filesAt(project, "Makefile"), /^test\s*:/);
+  return target && { command: "make test", reason: `${target.place} has a test target.` };
+}
+
+function commandOfFile(project: Project, path: string, command: string): TestCommand | undefined {
+  return has(project, path) ? { command, reason: `The project has ${path}.` } : undefined;
+}
+
+function filesAt({ files }: Project, path: string): readonly ProjectFile[] {
+  return files.filter((file) => file.path === path);
+}
+
+function has({ folder }: Project, path: string): boolean {
+  return existsSync(join(folder, path));
+}

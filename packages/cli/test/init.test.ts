@@ -1,0 +1,87 @@
+// Tests what `azimuth init` concludes from small projects, and that it changes nothing else.
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { test, type TestContext } from "node:test";
+import { parse } from "yaml";
+import { temporaryProject } from "./temporary-project.ts";
+
+const template = "Resources:\n  Orders:\n    Type: AWS::Serverless::SimpleTable\n    Properties: { TableName: orders }\n";
+
+async function init(t: TestContext, files: Readonly<Record<string, string | Buffer>>) {
+  const { folder, run } = temporaryProject(t, files);
+  const { code, out, warnings } = await run("init");
+  assert.equal(code, 0, warnings.join());
+  return { folder, out, settings: parse(readFileSync(join(folder, "azimuth.yaml"), "utf8")) };
+}
+
+test("init finds the command, the port, the tables and the emulator, and says where", async (t) => {
+  const { settings, out } = await init(t, {
+    "package.json": '{ "scripts": { "test": "mocha" } }',
+    "template.yaml": Buffer.from(`\ufeff${template}`, "utf16le"),
+    "compose.yaml": "services:\n  web:\n    ports:\n      - 8000:8000\n" +
+      "  db:\n    image: amazon/dynamodb-local\n    ports:\n      - 8042:8000\n",
+    "test/a.js": '// endpoint: "http://localhost:7000"\r\nnew DynamoDB({ endpoint: "http://localhost:8042" });\r\n',
+    "test/b.js": 'require("dynamoose");\nfetch("http://localhost:3000/orders");\n',
+    "node_modules/x/test.js": "process.env.DYNAMODB_URL",
+  });
+  assert.deepEqual(settings, { command: "npm test", port: 8042, "no-auth": true, tables: ["template.yaml"] });
+  assert.match(out, /test\/a\.js:2 [^]*starts DynamoDB Local.*compose\.yaml:6[^]*npx azimuth run\n/);
+  assert.doesNotMatch(out, /8000|7000|3000/);
+});
+
+test("init tells a URL from a host and a port", async (t) => {
+  for (const [source, env] of Object.entries({
+    'os.Getenv("DYNAMO_URL")': { DYNAMO_URL: "{endpoint}" },
+    'os.environ.get("DDB_HOST", "http://localhost:8000")': { DDB_HOST: "{endpoint}" },
+    'System.getenv("DYNAMODB_ADDR", "localhost:8000")': { DYNAMODB_ADDR: "{host}:{port}" },
+    "const { DDB_HOST, DDB_PORT } = process.env;": { DDB_HOST: "{host}", DDB_PORT: "{port}" },
+    "new DynamoDB({ endpoint: process.env.ENDPOINT })": { ENDPOINT: "{endpoint}" },
+    "process.env.DYNAMODB_EXPORT + process.env.S3_ENDPOINT + process.env.PORT": undefined,
+  })) assert.deepEqual((await init(t, { "db.js": source })).settings.env, env, source);
+});
+
+test("init chooses the command of the language whose tests use DynamoDB", async (t) => {
+  for (const [command, files] of Object.entries<Record<string, string>>({
+    "go test ./...": { "go.mod": "", "a_test.go": "dynamodb" },
+    "./mvnw test": { "pom.xml": "", mvnw: "", "src/test/java/com/example/ATest.java": "DynamoDbClient" },
+    "uv run python -m pytest": { "uv.lock": "", "tests/test_a.py": "dynamodb" },
+    "npm test -- --run": {},
+  })) assert.equal((await init(t, { "package.json": '{"scripts":{"test":"vitest"}}', ...files })).settings.command, command);
+});
+
+test("a moto suite that creates its tables gets neither tables nor an endpoint", async (t) => {
+  const { settings, out } = await init(t, {
+    "template.yaml": template, ".env": "DYNAMODB_URL=http://localhost:8000",
+    "test_a.py": "from moto import mock_aws\nclient.create_table()",
+  });
+  assert.deepEqual(Object.keys(settings), ["command", "no-auth"]);
+  assert.match(out, /test_a\.py:1 uses moto[^]*tests create tables \(test_a\.py:2\)/);
+});
+
+test("LocalStack moves to another port if the tests name its own", async (t) => {
+  const { settings } = await init(t, { "test_a.py": 'client("dynamodb", endpoint_url="http://localhost:4566")' });
+  assert.deepEqual([settings.port, settings["other-services"]], [4566, "http://127.0.0.1:4567"]);
+});
+
+test("init runs no script of the project", async (t) => {
+  const script = 'require("fs").writeFileSync(__dirname + "/ran", "");';
+  const files = {
+    "jest-dynalite-config.js": script, "a.js": script,
+    "serverless.yml": "service: a\nprovider: { name: aws }\nresources: ${file(a.js)}",
+  };
+  const { settings, folder } = await init(t, files);
+  assert.deepEqual(settings.tables, ["jest-dynalite-config.js"]);
+  assert.deepEqual(readdirSync(folder).sort(), [...Object.keys(files), "azimuth.yaml"].sort());
+});
+
+test("init replaces a settings file only with --force, and never the target of a link", async (t) => {
+  const { folder, run } = temporaryProject(t, { "other.txt": "port: 1" });
+  const read = (name: string): string => readFileSync(join(folder, name), "utf8");
+  symlinkSync("other.txt", join(folder, "azimuth.yaml"));
+  assert.match((await run("init")).warnings.join(), /already exists/);
+  const { out } = await run("init --dry-run -- make check");
+  assert.deepEqual([read("azimuth.yaml"), parse(out).command], ["port: 1", ["make", "check"]]);
+  await run("init --force -- make check");
+  assert.deepEqual([read("azimuth.yaml"), read("other.txt")], [out, "port: 1"]);
+});

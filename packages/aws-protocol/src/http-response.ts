@@ -38,11 +38,13 @@ export function unknownTargetResponse(body: Buffer): HttpResponse {
   return errorResponse(new DynamoDbException(isDocument ? "UnknownOperationException" : "SerializationException", ""));
 }
 
-/** The response to a request that is signed for S3, in S3's format. `azimuth env --all-services` sends these here. */
-export const s3NotServed: HttpResponse = {
+/** DynamoDB Local's response to a GET. */
+export const missingTokenResponse: HttpResponse = {
   status: 400,
-  body: "<Error><Code>UnknownOperationException</Code><Message>Azimuth does not serve S3.</Message></Error>\n",
-  contentType: "application/xml",
+  body: JSON.stringify({
+    __type: "com.amazonaws.dynamodb.v20120810#MissingAuthenticationToken",
+    message: "Request must contain either a valid (registered) AWS access key ID or X.509 certificate.",
+  }),
 };
 
 /** DynamoDB's response to an unsupported method or content type. */

@@ -31,6 +31,8 @@ export interface ConnectionOwner {
   requestsInFlight: number;
   /** Called when an exchange has received its complete request. */
   receive(exchange: ReceivedRequest): void;
+  /** Returns the limit of a request whose body exceeds `limits.bodyBytesMax`, if it has a higher one. */
+  largeBodyBytesMax?(head: ReceivedRequest["head"]): number | undefined;
   /** Rejects a request whose body exceeds the limit, or is announced to. */
   rejectOversized(exchange: ReceivedRequest): void;
   closed(connection: Connection): void;
@@ -214,7 +216,7 @@ export class Connection implements ExchangeConnection, RequestEvents {
     if (!wantsContinue.test(expected)) {
       this.#stopReading();
       exchange.respond({ ...withoutBody, status: 417, reason: "Expectation Failed", isLast: true });
-    } else if ((exchange.head.bodyBytes ?? 0) > this.#owner.limits.bodyBytesMax) {
+    } else if (this.#isOversized(exchange, exchange.head.bodyBytes ?? 0)) {
       this.#stopReading();
       this.#owner.rejectOversized(exchange);
     } else {
@@ -232,9 +234,9 @@ export class Connection implements ExchangeConnection, RequestEvents {
 
   body(bytes: Buffer): void {
     const exchange = this.#arriving as Exchange;
-    const { bodyBytesMax, discardedBytesMax } = this.#owner.limits;
-    exchange.take(bytes, bodyBytesMax);
-    if (exchange.bodyBytes <= discardedBytesMax) return;
+    const isOversized = this.#isOversized(exchange, exchange.bodyBytes + bytes.length);
+    exchange.take(bytes, isOversized);
+    if (!isOversized || exchange.bodyBytes <= this.#owner.limits.discardedBytesMax) return;
     this.#stopReading();
     this.#owner.rejectOversized(exchange);
   }
@@ -245,10 +247,14 @@ export class Connection implements ExchangeConnection, RequestEvents {
     // The next request may have begun in the same chunk.
     this.#requestAt = this.#owner.now;
     exchange.awaitsContinue = false;
-    const isTooLong = exchange.bodyBytes > this.#owner.limits.bodyBytesMax;
+    const isTooLong = this.#isOversized(exchange, exchange.bodyBytes);
     if (isTooLong || !exchange.head.keepsAlive) this.#parser.stop();
     if (isTooLong) this.#owner.rejectOversized(exchange);
     else this.#owner.receive(exchange);
+  }
+
+  #isOversized({ head }: Exchange, bodyBytes: number): boolean {
+    return bodyBytes > this.#owner.limits.bodyBytesMax && bodyBytes > (this.#owner.largeBodyBytesMax?.(head) ?? 0);
   }
 
   malformed({ status, reason }: Malformed): void {

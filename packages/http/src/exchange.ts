@@ -91,11 +91,11 @@ export class Exchange implements ReceivedRequest {
     return this.#connection.isGone;
   }
 
-  /** Buffers a chunk of the body. Discards the whole body once it exceeds `bytesMax`. */
-  take(chunk: Buffer, bytesMax: number): void {
+  /** Buffers a chunk of the body. Discards the whole body once it is oversized. */
+  take(chunk: Buffer, isOversized: boolean): void {
     this.bodyBytes += chunk.length;
-    if (this.bodyBytes <= bytesMax) this.#chunks.push(chunk);
-    else this.#chunks = [];
+    if (isOversized) this.#chunks = [];
+    else this.#chunks.push(chunk);
   }
 
   body(): Buffer {

@@ -140,7 +140,7 @@ export function planLocalCluster(input: PlanInput): LocalCluster {
   const services = [
     ...specs.map((spec) => ({ ...spec, ...(regions && { region: topology.name }) })),
     ...(isSingleProcess(options) ? furtherServices : []),
-    ...(regions === undefined ? [] : [gatewaySpec(endpointAddress(options, ports.endpoint), regions)]),
+    ...(regions === undefined ? [] : [gatewaySpec(endpointAddress(options, ports.endpoint), regions, options)]),
     consoleSpec({ ...members, listen, cluster: input.cluster, plan: join(input.directory, "cluster.json") }),
   ];
   const received = clusterOptions.filter(({ name, processes }) =>

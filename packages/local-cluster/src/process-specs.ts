@@ -127,7 +127,10 @@ export function consoleSpec(settings: ConsoleSettings): ServiceSpec {
   };
 }
 
-export function gatewaySpec(listen: string, regions: readonly RegionEndpoint[]): ServiceSpec {
+export function gatewaySpec(
+  listen: string, regions: readonly RegionEndpoint[], { otherServices }: ClusterOptions,
+): ServiceSpec {
   const words = ["--listen", listen, "--to", formatRegionEndpoints(regions)];
+  if (otherServices !== undefined) words.push("--other-services", otherServices);
   return { name: "gateway", zone: null, kind: "gateway", arguments: words };
 }

@@ -113,6 +113,10 @@ const declarations = {
     type: "boolean", default: false, processes: routers, remembered: true,
     help: "Respond to DeleteTable only when the table is gone, as temporary clusters do unless --no-table-wait is set",
   },
+  rejectGet: {
+    type: "boolean", default: false, processes: routers,
+    help: "Respond to GET / with status 400, which health checks for DynamoDB Local expect",
+  },
   record: {
     type: "boolean", default: true, processes: routers,
     help: "Do not record requests for the console and for verdicts",

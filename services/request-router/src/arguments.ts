@@ -50,6 +50,9 @@ export interface RouterArguments {
   readonly functions: FunctionSettings;
   /** The other regions, if the cluster has any. */
   readonly regions: RegionSettings | undefined;
+  /** The URL of the emulator for the services that Azimuth lacks. */
+  readonly otherServices: string | undefined;
+  readonly rejectGet: boolean;
   readonly config: RequestRouterConfig;
 }
 
@@ -102,6 +105,8 @@ export function parseRouterArguments(
     key: keySettingsIn(flags),
     functions: functionSettingsIn(flags),
     regions: regionSettingsIn(flags, options),
+    otherServices: options.otherServices,
+    rejectGet: options.rejectGet,
     config: {
       ...options,
       name: flags.name,

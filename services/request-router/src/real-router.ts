@@ -22,6 +22,7 @@ import { createRealSpanRecorder } from "@azimuth/tracing/recording/real-span-rec
 import { parseRouterArguments, type RouterArguments } from "./arguments.ts";
 import { createRealFunctions } from "@azimuth/aws-services/lambda/functions/real-functions.ts";
 import { createHttpServer, type HttpServer } from "./http-server.ts";
+import { createForwarder } from "./other-services/real-forwarder.ts";
 import { recordRoutes, replicationRoutes } from "./record/record-routes.ts";
 import { gatewayOf, openRegions } from "./regions/real-regions.ts";
 import { createRequestRouter, type RequestRouter, type RequestRouterDeps } from "./request-router.ts";
@@ -92,6 +93,8 @@ function start(
     log,
     scope,
     certificates,
+    rejectGet: args.rejectGet,
+    forward: args.otherServices === undefined ? undefined : createForwarder(args.otherServices, clock, scope),
     isHealthy: () => router.isReady(),
     unanswered: (requestId) => router.recorder.unanswered(requestId),
     isRestPath: (path) => router.isRestPath(path),
@@ -165,10 +168,11 @@ function adminRoutes(router: RequestRouter, metrics: PrometheusMetrics, status: 
 }
 
 /** Returns the variables that point the AWS SDK in a function at this cluster, as Lambda does for its region. */
-function functionEnvironment(router: RequestRouter, { endpoint, config, regions }: RouterArguments) {
+function functionEnvironment(router: RequestRouter, { endpoint, config, regions, otherServices }: RouterArguments) {
   const [root] = router.map().credentials;
   return {
     ...endpointVariables(gatewayOf(regions) ?? endpoint), AWS_REGION: config.region, AWS_DEFAULT_REGION: config.region,
+    ...(otherServices !== undefined && { AWS_ENDPOINT_URL: gatewayOf(regions) ?? endpoint }),
     AWS_ACCESS_KEY_ID: root?.accessKeyId ?? "any", AWS_SECRET_ACCESS_KEY: root?.secretAccessKey ?? "any",
   };
 }

@@ -17,7 +17,8 @@ export interface TestServer {
   connect(host?: string): RawClient;
 }
 
-type Given = "clock" | "log" | "host" | "port" | "isHealthy" | "handleGet" | "handleOther" | "unanswered";
+type Given =
+  | "forward" | "rejectGet" | "clock" | "log" | "host" | "port" | "isHealthy" | "handleGet" | "handleOther" | "unanswered";
 
 export interface TestServerOptions extends Partial<Pick<HttpServerConfig, Given>> {
   readonly limits?: Partial<HttpLimits>;

@@ -21,6 +21,7 @@ import { forwardingOf, forwardingPurpose } from "./forwarding.ts";
 
 const gatewayFlags = {
   listen: { kind: "text", required: true }, to: { kind: "text", required: true }, ...portTlsFlags, ...certificateFlags,
+  "other-services": { kind: "text" },
 } as const;
 
 /** Closes an idle connection long before a router does. */
@@ -58,6 +59,7 @@ function start(host: ProcessHost): void {
   clock.every(sweepMs, () => relay.sweep());
   const server = createHttpServer({
     ...listen, clock, log, scope, random: createRealRandom(), region: "",
+    isForwardedBehind: flags["other-services"] !== "",
     certificates: publicCertificates({ certificate: certificateIn(flags), folder, hosts: [listen.host] }, log),
     relay: (exchange, respond) => relay.pass(exchange, respond),
     handle: (_request, _respond, fail) => fail(new Error("the gateway relays every request")),

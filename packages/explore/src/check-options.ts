@@ -22,10 +22,15 @@ export function checkOptions(options: ExploreOptions): void {
       throw new ExploreError(`The ${name} must be longer than 0 and at most 24 days.`);
     }
   }
+  const { port } = options;
+  if (port !== undefined && !(Number.isInteger(port) && port > 0 && port < 65_536)) {
+    throw new ExploreError("The port must be a whole number from 1 to 65535.");
+  }
+  if (port !== undefined && jobs > 1) throw new ExploreError("Several jobs cannot share a fixed port; use one job.");
   if (!(minCoverage >= 0 && minCoverage <= 100)) {
     throw new ExploreError("The minimum coverage must be a percentage from 0 to 100.");
   }
-  for (const name of ["versionAttributes", "exactAttributes", "ignoreOutput"] as const) {
+  for (const name of ["versionAttributes", "exactAttributes", "ignoreOutput", "variables"] as const) {
     const list: unknown = options[name] ?? [];
     if (!Array.isArray(list) || list.some((each) => typeof each !== "string")) {
       throw new ExploreError(`${name} must be a list of strings.`);

@@ -1,7 +1,10 @@
 // The dependencies of fault search: a clock, child processes, HTTP and temporary clusters. The command line supplies
 // the real ones.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { StartProgram } from "@azimuth/harness/programs/program.ts";
+import type { OpenGuard, ProgramOptions } from "@azimuth/harness/guard/guard.ts";
+import type { ProgramSpec, StartProgram } from "@azimuth/harness/programs/program.ts";
+import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
+import type { ExploreOptions } from "./explore-types.ts";
 
 export type Headers = Readonly<Record<string, string | string[] | undefined>>;
 
@@ -44,7 +47,11 @@ export interface TemporaryCluster {
 export interface ExploreDeps {
   readonly clock: Clock;
   readonly startProgram: StartProgram;
-  startCluster(): Promise<TemporaryCluster>;
+  readonly openGuard: OpenGuard;
+  /** Returns warnings, and throws a GuardError for a command that would escape the guard. */
+  checkCommand(spec: ProgramSpec & Pick<ProgramOptions, "allowAws">): readonly string[];
+  readTables(paths: readonly string[], parameters: ExploreOptions["parameters"]): Promise<readonly TableSetup[]>;
+  startCluster(options: Pick<ExploreOptions, "otherServices">): Promise<TemporaryCluster>;
   startProxy(upstream: string, handle: (request: HttpRequest) => Promise<Reply>): Promise<Proxy>;
   /** Returns undefined if there is no such file. */
   readFile(path: string): string | undefined;

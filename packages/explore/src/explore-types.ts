@@ -13,6 +13,18 @@ export interface ExploreOptions {
   readonly command: string | readonly string[];
   /** A shell command that creates the tables and their first items. */
   readonly setup?: string | undefined;
+  /** Files that define tables, such as a CloudFormation template. The tables are created before the setup. */
+  readonly tables?: string | readonly string[] | undefined;
+  /** The values that those files cannot resolve by themselves. */
+  readonly parameters?: Readonly<Record<string, string>> | undefined;
+  /** A port of both loopback addresses at which the commands also reach the cluster. */
+  readonly port?: number | undefined;
+  /** More variables for the commands, such as "DYNAMO_URL={endpoint}". */
+  readonly variables?: readonly string[] | undefined;
+  /** The URL of an emulator for the AWS services that Azimuth lacks. */
+  readonly otherServices?: string | undefined;
+  /** Lets the commands read the user's AWS profiles and connect to AWS. */
+  readonly allowAws?: boolean | undefined;
   /** A shell command that exits with 0 if the data is correct. */
   readonly check?: string | undefined;
   /** Runs `setup` before every run instead of restoring its result, for programs that keep state in files. */
@@ -155,6 +167,8 @@ export interface ExploreReport {
   readonly masked: readonly string[];
   /** How the search was adapted to the program, and what it could not check. */
   readonly notes: readonly string[];
+  /** The AWS hosts that a command tried to reach. */
+  readonly refusedHosts: readonly string[];
   /** How often the command was started. */
   readonly runs: number;
   readonly durationMs: number;

@@ -7,6 +7,10 @@
 //   search/   the baseline, the plan of runs, their evaluation and confirmation
 //   report/   the result as text, HTML and JUnit XML
 import { resolve } from "node:path";
+import { refusalText } from "@azimuth/harness/guard/diagnosis.ts";
+import { GuardError } from "@azimuth/harness/guard/guard.ts";
+import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
+import { TemplateError } from "@azimuth/harness/templates/template-error.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
 import { commandText, type Environment } from "@azimuth/harness/programs/program.ts";
 import { describeCall } from "./calls/describe-call.ts";
@@ -55,6 +59,8 @@ class Exploration {
   readonly #findings: ExploreFinding[] = [];
   #coverage: ExploreReport["coverage"] = [];
   #accepted: readonly AcceptedEntry[] = [];
+  readonly #guarded = { warnings: new Set<string>(), refusedHosts: new Set<string>() };
+  #tables: readonly TableSetup[] = [];
   #baseline: Baseline | undefined;
   #search: Search | undefined;
   #stopped: ExploreReport["stopped"] = null;
@@ -76,7 +82,9 @@ class Exploration {
       if (budgetMs !== undefined) budget = clock.after(budgetMs, () => this.#stop("budget"));
       await this.#explore();
     } catch (thrown) {
-      if (thrown instanceof ExploreError) error = thrown.message;
+      const isExpected =
+        thrown instanceof ExploreError || thrown instanceof GuardError || thrown instanceof TemplateError;
+      if (isExpected) error = thrown.message;
       else if (!(thrown instanceof SearchStopped)) error = `The search failed: ${(thrown as Error).stack ?? thrown}`;
     } finally {
       budget?.cancel();
@@ -89,6 +97,7 @@ class Exploration {
   async #explore(): Promise<void> {
     const { replay: id, setupEachRun = false, acceptedFile = acceptedFileDefault } = this.#request;
     this.#accepted = parseAccepted(this.#deps.readFile(this.#acceptedPath), acceptedFile);
+    await this.#readInputs();
     this.#progress("starting", "starting a temporary cluster");
     const runner = await this.#openRunner();
     const mode: Mode = { runsSetup: setupEachRun, removesExpired: true };
@@ -103,6 +112,17 @@ class Exploration {
         throw again instanceof BaselineOutdated ? flakyError() : again;
       });
     }
+  }
+
+  /** Finds the mistakes that need no cluster. */
+  async #readInputs(): Promise<void> {
+    const { command, setup, check, cwd: folder, env: environment, allowAws, tables = [], parameters } = this.#request;
+    for (const each of [setup, command, check]) {
+      if (each === undefined) continue;
+      const warnings = this.#deps.checkCommand({ command: each, folder, environment, allowAws });
+      for (const warning of warnings) this.#guarded.warnings.add(warning);
+    }
+    this.#tables = await this.#deps.readTables([tables].flat().map((path) => resolve(folder, path)), parameters);
   }
 
   async #measure(runner: Runner, mode: Mode): Promise<Baseline | undefined> {
@@ -172,8 +192,11 @@ class Exploration {
 
   async #openRunner(): Promise<Runner> {
     const { command, setup, check, cwd: folder, env: environment, timeoutMs } = this.#request;
-    const opening =
-      Sandbox.open(this.#deps, { folder, environment, setup, stopping: this.#stopping, times: this.#times });
+    const { allowAws, port, variables, otherServices } = this.#request;
+    const opening = Sandbox.open(this.#deps, {
+      folder, environment, setup, allowAws, port, env: variables, otherServices,
+      tables: this.#tables, guarded: this.#guarded, stopping: this.#stopping, times: this.#times,
+    });
     this.#sandboxes.push(opening);
     const { suite, versionAttributes, exactAttributes, ignoreOutput } = this.#request;
     const compare = { suite, versionAttributes, exactAttributes, ignoreOutput };
@@ -196,13 +219,15 @@ class Exploration {
         acceptedText(this.#accepted, commandText(command), findings, isComplete));
       findings = findings.map((finding) => ({ ...finding, isAccepted: finding.level === "difference" }));
     }
+    const refusedHosts = [...this.#guarded.refusedHosts];
+    this.#notes.push(...this.#guarded.warnings, ...(refusedHosts.length > 0 ? [refusalText(refusedHosts)] : []));
     if (baseline !== undefined) this.#notes.push(...notesOf(baseline, check !== undefined));
     if (baseline !== undefined && env["AWS_MAX_ATTEMPTS"] === undefined) {
       this.#notes.push(`AWS_MAX_ATTEMPTS was set to ${sdkAttempts}, so that the SDKs that read it give up quickly.`);
     }
     return {
       version: 1, command: commandText(command), ...outcomeOf(findings, error), error, stopped, findings, coverage,
-      faultCounts, tolerances: tolerancesOf([
+      refusedHosts, faultCounts, tolerances: tolerancesOf([
         ...(baseline === undefined ? [] : baselineTolerances(baseline)), ...search?.tolerances ?? this.#tolerances,
       ]),
       masked: baseline === undefined ? [] : maskedOf(baseline), notes: this.#notes, runs: this.#counts.runs,

@@ -18,7 +18,9 @@ export async function startRealProxy(
     const { method = "POST", url: path = "/", headers } = incoming;
     const reply = await handle({ method, path, headers, body: await readBody(incoming) });
     if (reply === "reset") return void incoming.socket.destroy();
-    outgoing.writeHead(reply.status, forwarded(reply.headers, reply.body)).end(reply.body);
+    // The response to HEAD, as S3 gives it, has the length of a body that it does not contain.
+    const replyHeaders = method === "HEAD" ? reply.headers : forwarded(reply.headers, reply.body);
+    outgoing.writeHead(reply.status, replyHeaders).end(reply.body);
   };
   // A program may wait in a debugger for any length of time, so no connection times out.
   const server = createServer({ keepAliveTimeout: 0, requestTimeout: 0 }, (incoming, outgoing) => {

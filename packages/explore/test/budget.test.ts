@@ -4,13 +4,14 @@ import { test } from "node:test";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import type { ExploreDeps } from "../src/explore-deps.ts";
 import { explore } from "../src/explore.ts";
+import { withoutFiles } from "./simulated-search.ts";
 
 test("a budget that ends during the cluster's start runs no command, and the cluster is removed once it is up", async () => {
   const clock = new ManualClock();
   const stopped: string[] = [];
   const unused = (): never => assert.fail("the search must not get this far");
   const deps: ExploreDeps = {
-    clock, startProgram: unused, readFile: () => undefined, writeFile: unused,
+    clock, startProgram: unused, ...withoutFiles, writeFile: unused,
     async startCluster() {
       clock.advance(2_000);
       const stop = async (): Promise<void> => void stopped.push("cluster");

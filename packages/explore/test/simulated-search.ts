@@ -29,6 +29,12 @@ export interface SimulatedProgram {
 
 type Handle = (request: HttpRequest) => Promise<Reply>;
 
+/** The dependencies that a program in this process does not need. */
+export const withoutFiles = {
+  openGuard: async () => ({ environment: {}, warnings: [], takeEvents: () => ({ refusedHosts: [], closedPorts: [] }), async close() {} }),
+  checkCommand: () => [], readTables: async () => [], readFile: () => undefined,
+} satisfies Partial<ExploreDeps>;
+
 export async function simulatedSearch(program: SimulatedProgram, options: Partial<ExploreOptions> = {}): Promise<ExploreReport> {
   const random = createSeededRandom("search");
   const world = new World({ random, zones: 3, nodesPerZone: 1, routers: 1, partitionsPerTable: 1, reads: "latest", ttlSweepMs: 1e8 });
@@ -52,7 +58,7 @@ function simulatedDeps(world: World, program: SimulatedProgram): ExploreDeps {
   };
   const request = (operation: string, input: Document) => world.request("router-1", operation, input, {});
   return {
-    clock: new ProcessClock(world.time, (run) => run()), readFile: () => undefined, writeFile: unsupported,
+    clock: new ProcessClock(world.time, (run) => run()), ...withoutFiles, writeFile: unsupported,
     startCluster: async () =>
       ({ endpoint: "http://127.0.0.1:1", region: "us-east-1", delay: unsupported, kill: unsupported, heal: unsupported, async stop() {} }),
     async startProxy(_upstream, given) {

@@ -2,12 +2,15 @@
 import type { ExploreFaultKind } from "@azimuth/explore/explore-types.ts";
 import { UsageError } from "../command-error.ts";
 import type { ExploreCommand } from "../explore/explore-command.ts";
-import { defineCommand } from "../parser/definition.ts";
+import { defineCommand, type Flag } from "../parser/definition.ts";
+import { optionFlags, parseStartOptions } from "./cluster.ts";
 import { parseDurationFlag, parseProgram } from "./common.ts";
+import { parseProgramFlags, programFlags } from "./program-flags.ts";
 
 const findings = "Findings";
 const comparison = "Comparison";
 const reports = "Reports";
+const clusterFlags = ["tables", "parameter", "other-services"];
 
 export const explore = defineCommand({
   name: "explore",
@@ -20,6 +23,9 @@ export const explore = defineCommand({
   flags: {
     setup: { value: "COMMAND", description: "Creates the tables and their first items; it runs once" },
     check: { value: "COMMAND", description: "Exits with 0 if the data is correct; it runs after each run" },
+    ...Object.fromEntries(clusterFlags.map((name) => [name, optionFlags[name] as Flag])),
+    port: { value: "PORT", description: "Also serve DynamoDB at this port of both loopback addresses" },
+    ...programFlags,
     budget: { value: "DURATION", description: "Stop after this time and list the untested faults (default: none)" },
     jobs: { value: "N", description: "The number of concurrent runs, each on its own cluster (default: 1)" },
     faults: { value: "KIND,...", description: "Inject only these faults, for example lost-response,kill" },
@@ -62,12 +68,17 @@ export const explore = defineCommand({
     const { setup, check, replay, accept, html, json, junit } = flags;
     if (flags.debug && replay === undefined) throw new UsageError("--debug needs --replay ID");
     if (flags.suite && flags.script) throw new UsageError("Give --suite or --script, not both");
+    const { tables, parameters, otherServices } =
+      parseStartOptions(Object.fromEntries(Object.entries(flags).filter(([name]) => clusterFlags.includes(name))));
+    const { allowAws, env: variables } = parseProgramFlags(flags);
     const coverage = flags["min-coverage"];
     return {
       kind: "explore", reports: flags.reports,
       files: Object.fromEntries(Object.entries({ html, json, junit }).filter(([, file]) => file !== undefined)),
       options: {
         command: parseProgram(program), setup, check, replay, accept, acceptedFile: flags.accepted,
+        tables, parameters, otherServices, allowAws, variables,
+        port: flags.port === undefined || flags.port === "0" ? undefined : Number(flags.port),
         setupEachRun: flags["setup-each-run"], debug: flags.debug === true,
         budgetMs: parseDurationFlag("budget", flags.budget), timeoutMs: parseDurationFlag("timeout", flags.timeout),
         jobs: flags.jobs === undefined ? undefined : Number(flags.jobs),

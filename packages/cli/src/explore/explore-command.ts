@@ -10,6 +10,7 @@ import { exploreHtml } from "@azimuth/explore/report/explore-html.ts";
 import { exploreJunit } from "@azimuth/explore/report/explore-junit.ts";
 import { findingText, summaryText, type TextOptions } from "@azimuth/explore/report/explore-text.ts";
 import { acceptedFileDefault } from "@azimuth/explore/search/accepted-file.ts";
+import { refusalText } from "@azimuth/harness/guard/diagnosis.ts";
 import { commandText } from "@azimuth/harness/programs/program.ts";
 import type { CommandContext } from "../context.ts";
 import type { Invocation } from "../invocation.ts";
@@ -52,7 +53,8 @@ export async function runExploreCommand(context: CommandContext, command: Explor
   }).finally(removeHandlers);
   progress.clear();
   if (report.coverage.length > 0 || report.findings.length > 0) {
-    const shown = options.replay === undefined ? report : { ...report, masked: [], notes: [] };
+    const refusals = report.refusedHosts.length === 0 ? [] : [refusalText(report.refusedHosts)];
+    const shown = options.replay === undefined ? report : { ...report, notes: refusals };
     print(`\n${summaryText(shown, textOptions)}`);
   }
   if (report.error !== null) warn(report.error);
@@ -84,11 +86,14 @@ function reportFiles({ options, reports, files }: ExploreCommand, report: Explor
 }
 
 export function replayCommand({ line, defaultData }: Invocation, options: ExploreOptions, id: string): string {
-  const { setup, check, setupEachRun, timeoutMs, suite, command } = options;
-  const each = (flag: string, values: readonly string[] = []) => values.flatMap((value) => [flag, value]);
+  const { setup, check, setupEachRun, timeoutMs, suite, command, parameters = {} } = options;
+  const each = (flag: string, values: string | number | readonly string[] = []): readonly string[] =>
+    [values].flat().flatMap((value) => [flag, String(value)]);
   const words = [
-    "--replay", id, ...(setup === undefined ? [] : ["--setup", setup]),
-    ...(check === undefined ? [] : ["--check", check]),
+    "--replay", id, ...each("--setup", setup), ...each("--check", check), ...each("--tables", options.tables),
+    ...each("--parameter", Object.entries(parameters).map((entry) => entry.join("="))),
+    ...each("--port", options.port), ...each("--env", options.variables),
+    ...each("--other-services", options.otherServices), ...(options.allowAws === true ? ["--allow-aws"] : []),
     ...(setupEachRun === true ? ["--setup-each-run"] : []),
     ...(timeoutMs === undefined ? [] : ["--timeout", `${timeoutMs}ms`]),
     ...(suite === undefined ? [] : [suite ? "--suite" : "--script"]),

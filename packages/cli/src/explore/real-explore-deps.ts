@@ -5,8 +5,11 @@ import type { ExploreDeps } from "@azimuth/explore/explore-deps.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
 import { startRealProxy } from "@azimuth/explore/real-proxy.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { checkCommand } from "@azimuth/harness/guard/real-check-command.ts";
+import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
 import type { Environment } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
+import { readTableFiles } from "@azimuth/harness/tables/real-table-files.ts";
 import { startCluster } from "../start-cluster.ts";
 
 const dayMs = 86_400_000;
@@ -17,8 +20,11 @@ export function realExploreDeps(environment: Environment): ExploreDeps {
     clock: createRealClock(),
     startProgram: startRealProgram,
     startProxy: startRealProxy,
-    startCluster: () => startCluster({
+    openGuard, checkCommand,
+    readTables: (paths, parameters) => readTableFiles(paths, { parameters, region, environment }),
+    startCluster: ({ otherServices }) => startCluster({
       inMemory: true, auth: false, record: false, reads: "latest", ttlSweepMs: dayMs, region,
+      ...(otherServices !== undefined && { otherServices }),
     }).catch((error: Error) => {
       throw new ExploreError(`The temporary cluster did not start: ${error.message}`);
     }),

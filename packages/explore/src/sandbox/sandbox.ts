@@ -1,23 +1,30 @@
 // A sandbox is what one job of the search runs on: a temporary cluster, the proxy in front of it, and the means to run
 // the user's commands against them, to read what they changed and to reset the data.
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
-import { applicationEnvironment } from "@azimuth/harness/environment/application-environment.ts";
+import type { Guard, GuardEvents, ProgramOptions } from "@azimuth/harness/guard/guard.ts";
 import {
   exitText, lastLines, type CommandLine, type Environment, type ProgramExit, type RunningProgram,
 } from "@azimuth/harness/programs/program.ts";
+import { createTables } from "@azimuth/harness/tables/create-tables.ts";
+import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import type { Call } from "../calls/call.ts";
 import { ChangeTracker, type Change } from "../data/change-tracker.ts";
 import type { Database } from "@azimuth/harness/data/database.ts";
 import { openDatabase } from "../data/open-database.ts";
-import type { ExploreDeps, Proxy, TemporaryCluster } from "../explore-deps.ts";
+import type { ExploreDeps, HttpResponse, Proxy, TemporaryCluster } from "../explore-deps.ts";
 import { ExploreError, SearchStopped } from "../explore-error.ts";
+import { causesOf } from "./causes.ts";
 import { readInitialData, restore, type SetupResult } from "./reset.ts";
 import { Session } from "./session.ts";
 
-export interface SandboxSettings {
+export interface SandboxSettings extends ProgramOptions {
   readonly folder: string;
   readonly environment: Environment;
   readonly setup: string | undefined;
+  readonly tables: readonly TableSetup[];
+  readonly otherServices: string | undefined;
+  /** The sandbox adds the guard's warnings and the hosts that it has refused here. */
+  readonly guarded: { readonly warnings: Set<string>; readonly refusedHosts: Set<string> };
   /** Ends when the search is stopped. */
   readonly stopping: Ending;
   /** The sandbox adds its times here. */
@@ -37,6 +44,7 @@ export interface ExecutionSpec {
 export interface Execution extends ProgramExit {
   readonly calls: readonly Call[];
   readonly otherRequests: number;
+  readonly events: GuardEvents;
   readonly hasHung: boolean;
   readonly durationMs: number;
 }
@@ -50,6 +58,7 @@ export class Sandbox {
   readonly #deps: ExploreDeps;
   readonly #settings: SandboxSettings;
   readonly #proxy: Proxy;
+  #guard: Guard | undefined;
   readonly cluster: TemporaryCluster;
   readonly database: Database;
   tracker: ChangeTracker;
@@ -60,14 +69,16 @@ export class Sandbox {
   #resets = 0;
 
   static async open(deps: ExploreDeps, settings: SandboxSettings): Promise<Sandbox> {
-    const cluster = await deps.startCluster();
+    const cluster = await deps.startCluster({ otherServices: settings.otherServices });
+    let sandbox: Sandbox | undefined;
     try {
       const proxy: Proxy = await deps.startProxy(cluster.endpoint, (request) =>
-        sandbox.#session?.handle(request) ?? proxy.send(request));
-      const sandbox: Sandbox = new Sandbox(deps, settings, cluster, proxy);
+        (sandbox && sandbox.#session?.handle(request)) ?? proxy.send(request));
+      sandbox = new Sandbox(deps, settings, cluster, proxy);
+      await sandbox.#openGuard();
       return sandbox;
     } catch (error) {
-      await cluster.stop();
+      await (sandbox?.close() ?? cluster.stop());
       throw error;
     }
   }
@@ -122,14 +133,33 @@ export class Sandbox {
 
   async close(): Promise<void> {
     this.#setupProgram?.signal("SIGKILL");
-    await Promise.all([this.#proxy.close(), this.cluster.stop()]);
+    await Promise.all([this.#guard?.close(), this.#proxy.close(), this.cluster.stop()]);
   }
 
   async #runSetup(): Promise<SetupResult> {
     const { setup } = this.#settings;
-    if (setup === undefined) return { initial: new Map(), calls: [] };
-    this.#setupProgram?.signal("SIGKILL");
     this.tracker = new ChangeTracker(this.database, new Map());
+    const calls = [...await this.#createTables(), ...(setup === undefined ? [] : await this.#runSetupCommand(setup))];
+    return { initial: await this.timed(() => readInitialData(this.database)), calls };
+  }
+
+  /** The requests pass through a session, because a reset repeats its calls. */
+  async #createTables(): Promise<readonly Call[]> {
+    const session = this.#newSession();
+    session.removesExpired = false;
+    const { call } = openDatabase((request) => session.handle(request) as Promise<HttpResponse>);
+    await createTables(this.#settings.tables, call);
+    return session.log.calls;
+  }
+
+  #newSession(): Session {
+    const { database, tracker } = this;
+    const { clock } = this.#deps;
+    return new Session({ clock, database, tracker, send: this.#proxy.send, tokenSalt: String(this.#resets) });
+  }
+
+  async #runSetupCommand(setup: string): Promise<readonly Call[]> {
+    this.#setupProgram?.signal("SIGKILL");
     const { execution, program } = await this.#execute({
       command: setup, deadline: (_session, began) => began + setupMsMax,
       prepare: (session) => void (session.removesExpired = false),
@@ -137,23 +167,23 @@ export class Sandbox {
     this.#setupProgram = program;
     if (execution.code !== 0) {
       const end = execution.hasHung ? "did not exit within ten minutes" : exitText(execution);
-      throw new ExploreError(`The setup \`${setup}\` ${end}.\n${lastLines(execution.output, 20)}`.trim());
+      const sentences = [`The setup \`${setup}\` ${end}.`, ...causesOf(execution)];
+      throw new ExploreError(`${sentences.join(" ")}\n${lastLines(execution.output, 20)}`.trim());
     }
-    return { initial: await this.timed(() => readInitialData(this.database)), calls: execution.calls };
+    return execution.calls;
   }
 
   async #execute(spec: ExecutionSpec, keepsChildren: boolean) {
     const { clock, startProgram } = this.#deps;
     const { folder, stopping, times } = this.#settings;
     if (stopping.isOver) throw new SearchStopped();
-    const { database, tracker } = this;
-    const session = new Session({ clock, database, tracker, send: this.#proxy.send, tokenSalt: String(this.#resets) });
+    const [session, guard] = [this.#newSession(), this.#guard as Guard];
     const kill = (): void => program.signal("SIGKILL");
     spec.prepare?.(session, kill);
     this.#session = session;
     const began = clock.now();
     const program = startProgram({
-      command: spec.command, folder, environment: { ...this.#environment(), ...spec.variables },
+      command: spec.command, folder, environment: { ...guard.environment, ...spec.variables },
       isInteractive: spec.isInteractive ?? false,
     });
     let hasHung = false;
@@ -169,28 +199,29 @@ export class Sandbox {
     // A request that a killed process had already sent must not count for the next session.
     if (exit.code === null) await sleep(clock, watchEveryMs);
     await session.close();
+    const events = guard.takeEvents();
+    for (const host of events.refusedHosts) this.#settings.guarded.refusedHosts.add(host);
     if (stopping.isOver) throw new SearchStopped();
     if (session.failure !== undefined) throw session.failure;
     const { log: { calls }, otherRequests } = session;
-    return { program, execution: { ...exit, calls, otherRequests, hasHung, durationMs } satisfies Execution };
+    return { program, execution: { ...exit, calls, otherRequests, events, hasHung, durationMs } satisfies Execution };
   }
 
-  #environment(): Environment {
-    const { environment } = this.#settings;
-    const { endpoint } = this.#proxy;
+  async #openGuard(): Promise<void> {
+    const { environment, allowAws, env, port, guarded } = this.#settings;
     const credentials = { accessKeyId: "explore", secretAccessKey: "explore" };
-    return {
-      AWS_MAX_ATTEMPTS: sdkAttempts,
-      ...applicationEnvironment(environment, { endpoint, region: this.cluster.region, credentials }),
+    const target = { endpoint: this.#proxy.endpoint, region: this.cluster.region, credentials };
+    const variables = {
+      AWS_MAX_ATTEMPTS: environment["AWS_MAX_ATTEMPTS"] ?? sdkAttempts,
       // Under this variable, Node's test runner reports to a parent runner and does not print its results.
       NODE_TEST_CONTEXT: undefined,
       // A test's fixture must use the proxy, and neither start a cluster nor control an enclosing one.
       AZIMUTH_FAULT_SEARCH: "1",
       AZIMUTH_CONTROL_URL: undefined,
-      // The command runs many times, so no call of any other AWS service may reach a real account.
-      AWS_ENDPOINT_URL: endpoint,
       // Kinesis clients speak HTTP/2, which the proxy does not.
       AWS_ENDPOINT_URL_KINESIS: this.cluster.endpoint,
     };
+    this.#guard = await this.#deps.openGuard({ environment, target, variables, allowAws, env, port });
+    for (const warning of this.#guard.warnings) guarded.warnings.add(warning);
   }
 }

@@ -69,7 +69,7 @@ export class Session {
     const operation = target.exec(String(http.headers["x-amz-target"]))?.[1];
     const request = operation === undefined ? undefined : parseJson(http.body);
     if (operation === undefined || request === undefined) {
-      if (http.method === "POST") this.otherRequests++;
+      if (http.headers["authorization"] !== undefined) this.otherRequests++;
       return send(http);
     }
     const invocation = (http.headers["amz-sdk-invocation-id"] ?? http.headers["aws-sdk-invocation-id"])?.toString();

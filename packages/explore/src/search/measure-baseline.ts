@@ -6,6 +6,7 @@ import { commandText, exitText, lastLines } from "@azimuth/harness/programs/prog
 import { isItemCall, type TableNaming } from "../calls/call.ts";
 import { ExploreError } from "../explore-error.ts";
 import { overlapProbe, serialSchedule } from "../faults/scheduling.ts";
+import { causesOf } from "../sandbox/causes.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import { Baseline, serialOrder, type Profile } from "./baseline.ts";
 import { findConcurrency, measurePace } from "./concurrency.ts";
@@ -35,7 +36,7 @@ export async function measureBaseline(
   const began = clock.now();
   const first = await runner.observe(mode, await runner.execute(mode, {}));
   const { calls } = first.execution;
-  if (!calls.some(isItemCall)) throw first.execution.code === 0 ? noCalls(runner) : failure(runner, first);
+  if (!calls.some(isItemCall)) throw first.execution.code === 0 ? noCalls(runner, first) : failure(runner, first);
   if (first.execution.hasHung) throw failure(runner, first);
 
   report("looking for concurrent workers");
@@ -105,19 +106,17 @@ function makeSameWrites(outcomes: readonly Outcome[]): boolean {
   return new Set(counts).size === 1;
 }
 
-function noCalls({ settings }: Runner): ExploreError {
-  return new ExploreError(`\`${commandText(settings.command)}\` read and wrote no item, so there is nothing to test. ` +
-    "Its AWS SDK must take the endpoint from AWS_ENDPOINT_URL_DYNAMODB or AWS_ENDPOINT_URL; an endpoint in the code, " +
-    "a mock or an SDK from before 2023 bypasses them.");
+function noCalls({ settings }: Runner, { execution }: Outcome): ExploreError {
+  const fact = `\`${commandText(settings.command)}\` read and wrote no item, so there is nothing to test.`;
+  return new ExploreError([fact, ...causesOf(execution)].join(" "));
 }
 
 function failure({ settings }: Runner, { execution, check }: Outcome, hasPassedBefore = false): ExploreError {
   const [subject, failed] = execution.code === 0 && check !== undefined
     ? [`The check \`${settings.check}\``, check] : [`\`${commandText(settings.command)}\``, execution];
   const end = failed.hasHung ? "did not exit (--timeout sets the limit)" : exitText(failed);
-  const missesTable = execution.calls.some(({ attempts }) => attempts.includes("ResourceNotFoundException"));
   const hint = hasPassedBefore
     ? " It passed in an earlier run: it is flaky, or it keeps state outside DynamoDB that --setup must reset."
-    : missesTable ? " The temporary cluster starts empty: create the tables with --setup." : "";
+    : causesOf(failed).map((cause) => ` ${cause}`).join("");
   return new ExploreError(`${subject} ${end} without any fault.${hint}\n${lastLines(failed.output, 20)}`.trim());
 }

@@ -35,7 +35,8 @@ export function planRuns(baseline: Baseline, kinds: readonly ExploreFaultKind[])
   const isSelected = (kind: ExploreFaultKind): boolean =>
     kinds.includes(kind) || kinds.includes(persistentForms[kind] ?? kind);
   // Unless a test suite marks its fixtures, the tables that it creates count as fixtures.
-  const hasOwnTables = !baseline.profile.isTestSuite || calls.some(({ isExempt }) => isExempt);
+  const hasOwnTables =
+    !baseline.profile.isTestSuite || calls.some(({ isExempt, operation }) => isExempt && operation === "CreateTable");
   const candidates = calls.filter((call) => isItemCall(call) || (hasOwnTables && !call.isExempt));
   const runs = faultKinds.filter((kind) => isSelected(kind) && isUseful(baseline, kind)).flatMap((kind) => {
     const targets = candidates.filter((call) => faultCatalog[kind].appliesTo(call, calls) &&

@@ -33,6 +33,7 @@ const cases: readonly (readonly [program: string, faults: string, findings: read
   ["cart right", "hold", []],
   ["consumer wrong", "duplicate-records", ["duplicate-records data-differs"]],
   ["refund wrong check", "errors lost-response", ["errors+lost-response check-failed"]],
+  ["counter right", "failover conflict lost-responses throttling", []],
   ["lock right", "kill", []],
   ["suite wrong", "lost-response", ["lost-response command-failed"]],
 ];

@@ -5,6 +5,7 @@ import type { OpenGuard, ProgramOptions } from "@azimuth/harness/guard/guard.ts"
 import type { ProgramSpec, StartProgram } from "@azimuth/harness/programs/program.ts";
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import type { ExploreOptions } from "./explore-types.ts";
+import type { AdapterContext, TestChannel } from "./runners/protocol.ts";
 
 export type Headers = Readonly<Record<string, string | string[] | undefined>>;
 
@@ -50,6 +51,7 @@ export interface ExploreDeps {
   readonly openGuard: OpenGuard;
   /** Returns warnings, and throws a GuardError for a command that would escape the guard. */
   checkCommand(spec: ProgramSpec & Pick<ProgramOptions, "allowAws">): readonly string[];
+  openTestChannel(context: Omit<AdapterContext, "folder">): Promise<TestChannel>;
   readTables(paths: readonly string[], parameters: ExploreOptions["parameters"]): Promise<readonly TableSetup[]>;
   startCluster(options: Pick<ExploreOptions, "otherServices">): Promise<TemporaryCluster>;
   startProxy(upstream: string, handle: (request: HttpRequest) => Promise<Reply>): Promise<Proxy>;

@@ -45,6 +45,8 @@ export interface ExploreOptions {
   readonly minCoverage?: number | undefined;
   /** Whether the command is a test suite or a script. By default it is a suite if it starts a known test runner. */
   readonly suite?: boolean | undefined;
+  /** The files or folders of JUnit XML that the command writes, for a test runner that the search does not know. */
+  readonly results?: readonly string[] | undefined;
   /** Numeric attributes that may end higher than in a clean run, each as "name" or "Table.name". */
   readonly versionAttributes?: readonly string[] | undefined;
   /** Attributes that must equal those of a clean run, although conditions use them as versions. */

@@ -192,8 +192,9 @@ class Exploration {
 
   async #openRunner(): Promise<Runner> {
     const { command, setup, check, cwd: folder, env: environment, timeoutMs } = this.#request;
-    const { allowAws, port, variables, otherServices } = this.#request;
+    const { allowAws, port, variables, otherServices, results = [] } = this.#request;
     const opening = Sandbox.open(this.#deps, {
+      command, results: results.map((path) => resolve(folder, path)),
       folder, environment, setup, allowAws, port, env: variables, otherServices,
       tables: this.#tables, guarded: this.#guarded, stopping: this.#stopping, times: this.#times,
     });

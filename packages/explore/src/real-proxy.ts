@@ -5,10 +5,13 @@ import { Agent, createServer, request as httpRequest, type IncomingMessage, type
 import type { AddressInfo } from "node:net";
 import type { Headers, HttpRequest, HttpResponse, Proxy, Reply } from "./explore-deps.ts";
 
-/** These headers describe one connection or one encoding, so they are not forwarded. */
-const hopByHop = /^(host|connection|keep-alive|content-length|transfer-encoding|accept-encoding|expect)$/;
+/** These headers describe one connection or one encoding, or are meant for the proxy. They are not forwarded. */
+const hopByHop =
+  /^(host|connection|keep-alive|content-length|transfer-encoding|accept-encoding|expect|x-azimuth-origin)$/;
 /** The cluster closes idle connections later than this, so the proxy never reuses one that is being closed. */
 const idleMs = 4_000;
+/** A request may carry a stack and the name of its test. */
+const maxHeaderSize = 256 * 1024;
 
 export async function startRealProxy(
   upstream: string, handle: (request: HttpRequest) => Promise<Reply>,
@@ -23,7 +26,7 @@ export async function startRealProxy(
     outgoing.writeHead(reply.status, replyHeaders).end(reply.body);
   };
   // A program may wait in a debugger for any length of time, so no connection times out.
-  const server = createServer({ keepAliveTimeout: 0, requestTimeout: 0 }, (incoming, outgoing) => {
+  const server = createServer({ keepAliveTimeout: 0, requestTimeout: 0, maxHeaderSize }, (incoming, outgoing) => {
     respond(incoming, outgoing).catch(() => incoming.socket.destroy());
   });
   await once(server.listen(0, "127.0.0.1"), "listening");

@@ -25,9 +25,9 @@ for (const sample of samples) {
   });
 }
 
-test("every fault finds a bug here, except two that test/explore shows on a real cluster", () => {
+test("every fault finds a bug here, except one that test/explore shows on a real cluster", () => {
   const shown = samples.flatMap(({ expected }) => expected.map((result) => result.split(" ")[0]));
-  assert.deepEqual(faultKinds.filter((kind) => !shown.includes(kind)), ["duplicate-records", "failover"]);
+  assert.deepEqual(faultKinds.filter((kind) => !shown.includes(kind)), ["duplicate-records"]);
 });
 
 test("renaming the table, the attributes and the words of the output never changes a result", async () => {

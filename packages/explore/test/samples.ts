@@ -241,6 +241,13 @@ export const samples: readonly Sample[] = [
   },
   { name: "a batch that is resent to its end", faults: "partial-batch partial-batches", expected: [], run: (shop) => writeBatch(shop, 99) },
   {
+    name: "a retry after a short timeout", faults: "failover", expected: ["failover data-differs"],
+    async run(shop) {
+      const first = shop.transact();
+      if (await Promise.race([first, shop.sleep(80)]) === undefined) await first.then(() => shop.transact());
+    },
+  },
+  {
     name: "a transfer in two writes", faults: "kill", expected: ["kill not-recoverable"],
     run: (shop) => shop.update("SET #n = #n - :3").then(() => shop.update("ADD #n :3", undefined, "b")),
   },

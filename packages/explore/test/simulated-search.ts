@@ -4,7 +4,7 @@ import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { ProgramExit } from "@azimuth/harness/programs/program.ts";
 import { ProcessClock } from "@azimuth/simulation/world/virtual-time.ts";
 import { World } from "@azimuth/simulation/world/world.ts";
-import type { ExploreDeps, HttpRequest, Reply } from "../src/explore-deps.ts";
+import type { ExploreDeps, HttpRequest, Reply, TemporaryCluster } from "../src/explore-deps.ts";
 import type { ExploreOptions, ExploreReport } from "../src/explore-types.ts";
 import { explore } from "../src/explore.ts";
 
@@ -32,6 +32,7 @@ type Handle = (request: HttpRequest) => Promise<Reply>;
 /** The dependencies that a program in this process does not need. */
 export const withoutFiles = {
   openGuard: async () => ({ environment: {}, warnings: [], takeEvents: () => ({ refusedHosts: [], closedPorts: [] }), async close() {} }),
+  openTestChannel: async () => ({ folder: "/tests", variables: {}, prepare() {}, poll: () => [], close() {} }),
   checkCommand: () => [], readTables: async () => [], readFile: () => undefined,
 } satisfies Partial<ExploreDeps>;
 
@@ -59,8 +60,7 @@ function simulatedDeps(world: World, program: SimulatedProgram): ExploreDeps {
   const request = (operation: string, input: Document) => world.request("router-1", operation, input, {});
   return {
     clock: new ProcessClock(world.time, (run) => run()), ...withoutFiles, writeFile: unsupported,
-    startCluster: async () =>
-      ({ endpoint: "http://127.0.0.1:1", region: "us-east-1", delay: unsupported, kill: unsupported, heal: unsupported, async stop() {} }),
+    startCluster: async () => simulatedCluster(world),
     async startProxy(_upstream, given) {
       handle = given;
       return {
@@ -92,6 +92,24 @@ function simulatedDeps(world: World, program: SimulatedProgram): ExploreDeps {
       world.sleep(10).then(() => (command === "setup" ? program.setup : program.run)?.(process))
         .then(() => end(0), (error: unknown) => end(1, String(error)));
       return { exit, signal: () => end(null) };
+    },
+  };
+}
+
+/** A delayed leader is paused until it is killed. */
+function simulatedCluster(world: World): TemporaryCluster {
+  let leader = "";
+  return {
+    endpoint: "http://127.0.0.1:1", region: "us-east-1", async stop() {},
+    async delay(target) {
+      const read = { TableName: target.replace("leader of ", ""), ConsistentRead: true };
+      leader = /node-\d+/.exec((await world.request("router-1", "Scan", read, {})).replicas ?? "")?.[0] ?? "";
+      world.pause(leader);
+    },
+    kill: async () => world.crashNode(leader),
+    async heal() {
+      world.startNode(leader);
+      await world.sleep(5_000);
     },
   };
 }

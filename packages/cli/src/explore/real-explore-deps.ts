@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import type { ExploreDeps } from "@azimuth/explore/explore-deps.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
 import { startRealProxy } from "@azimuth/explore/real-proxy.ts";
+import { openTestChannel } from "@azimuth/explore/runners/real-channel.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { checkCommand } from "@azimuth/harness/guard/real-check-command.ts";
 import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
@@ -20,7 +21,7 @@ export function realExploreDeps(environment: Environment): ExploreDeps {
     clock: createRealClock(),
     startProgram: startRealProgram,
     startProxy: startRealProxy,
-    openGuard, checkCommand,
+    openGuard, checkCommand, openTestChannel,
     readTables: (paths, parameters) => readTableFiles(paths, { parameters, region, environment }),
     startCluster: ({ otherServices }) => startCluster({
       inMemory: true, auth: false, record: false, reads: "latest", ttlSweepMs: dayMs, region,

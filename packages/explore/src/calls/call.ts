@@ -2,6 +2,7 @@
 import type { Table } from "@azimuth/harness/data/database.ts";
 import { canonical, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import type { Access } from "@azimuth/harness/data/request-parts.ts";
+import type { Frame } from "../runners/protocol.ts";
 
 /**
  * Identifies a call across runs. The shape is a digest of the operation, the tables and the expressions, without any
@@ -16,6 +17,16 @@ export interface CallName {
 /** Whether a shape identifies tables by name, or by key schema because their names are random. */
 export type TableNaming = "name" | "schema";
 
+/** Where a call comes from, as far as the adapters for test runners and SDKs can tell. */
+export interface CallOrigin {
+  /** The id of the test whose own code was running. */
+  readonly test: string | undefined;
+  /** Whether a test runner is active and no test's own code was running. */
+  readonly isFixture: boolean;
+  /** The project's part of the stack, innermost frame first, with relative paths. */
+  readonly frames: readonly Frame[];
+}
+
 export interface Call {
   /** The position in its run, from 0. */
   readonly index: number;
@@ -23,8 +34,11 @@ export interface Call {
   readonly access: Access;
   /** Whether the program asked for no faults at this call, as a test's fixtures do. Its writes are still tracked. */
   readonly isExempt: boolean;
+  readonly origin: CallOrigin;
   readonly request: Json;
   readonly names: Readonly<Record<TableNaming, CallName>>;
+  /** A name that does not depend on which other tests run. */
+  readonly nameInTest: CallName;
   readonly tableNames: readonly string[];
   /** The tables among `tableNames` that exist. */
   readonly tables: readonly Table[];

@@ -2,22 +2,25 @@
 // finds the tables and keys, and gives each call a name that identifies it across runs (`CallName`).
 //
 // Older SDKs send no invocation id. There, a request that equals one that has just failed is that call's next attempt.
-import type { Call, CallName } from "../calls/call.ts";
+import type { Call, CallName, CallOrigin } from "../calls/call.ts";
 import { shapeOf } from "../calls/call-shape.ts";
 import { accessOf, itemOf, partsOf } from "@azimuth/harness/data/request-parts.ts";
 import type { Database, Table } from "@azimuth/harness/data/database.ts";
-import { canonical, keyOf, type Item, type Json } from "@azimuth/harness/data/item.ts";
+import { canonical, digest, keyOf, type Item, type Json } from "@azimuth/harness/data/item.ts";
 
 /** A program that polls without a pause makes more calls than this. They are served, but not kept. */
 export const callsMax = 20_000;
 /** The SDKs without an invocation id retry a DynamoDB request ten times by default. */
 const attemptsMax = 11;
+/** The shape of a `nameInTest` is longer than the others, which tells them apart in an id. */
+export const testShapeLength = 10;
 
 export interface Arrival {
   readonly operation: string;
   readonly request: Json;
   readonly invocation: string | undefined;
   readonly isExempt: boolean;
+  readonly origin: CallOrigin;
   readonly at: number;
 }
 
@@ -36,8 +39,8 @@ export class CallLog {
   }
 
   /** Returns the call that the request belongs to, and marks it as pending. */
-  async enter({ operation, request, invocation, isExempt, at }: Arrival): Promise<Call> {
-    const known = invocation === undefined ? this.#takeFailed(operation, request)
+  async enter({ operation, request, invocation, isExempt, origin, at }: Arrival): Promise<Call> {
+    const known = invocation === undefined ? this.#takeFailed({ operation, request, origin })
       : this.#callByInvocation.get(`${operation} ${invocation}`);
     if (known !== undefined) {
       this.pending.add(known);
@@ -56,10 +59,13 @@ export class CallLog {
     });
     const name = (prefix: string, identify: (table: string) => string): CallName =>
       this.#name(operation, shapeOf(operation, parts, (table) => `${prefix}${identify(table)}`));
+    const schema = name("schema ", (table) => tableOf(table)?.schema ?? "");
+    const owner = isExempt || origin.isFixture ? "fixture" : origin.test ?? "";
     const call: Call = {
-      index: this.calls.length, operation, access, isExempt, request, tableNames, tables,
+      index: this.calls.length, operation, access, isExempt, origin, request, tableNames, tables,
       items: items.length === parts.length ? items : undefined,
-      names: { name: name("", (table) => table), schema: name("schema ", (table) => tableOf(table)?.schema ?? "") },
+      names: { name: name("", (table) => table), schema },
+      nameInTest: this.#name(operation, digest(`${owner} ${schema.shape}`, testShapeLength)),
       began: at, ended: at, overlaps: [...this.pending][0], attempts: [], response: undefined, hasResponse: false,
       followsExpiry: false,
     };
@@ -73,13 +79,13 @@ export class CallLog {
   /** Notes that an attempt without an invocation id has failed in a way that SDKs retry. */
   expectRetry(call: Call): void {
     if (call.attempts.length >= attemptsMax) return;
-    const text = requestText(call.operation, call.request);
+    const text = requestText(call);
     this.#failedByRequest.set(text, [...this.#failedByRequest.get(text) ?? [], call]);
   }
 
-  #takeFailed(operation: string, request: Json): Call | undefined {
+  #takeFailed(sent: SentRequest): Call | undefined {
     if (this.#failedByRequest.size === 0) return undefined;
-    return this.#failedByRequest.get(requestText(operation, request))?.shift();
+    return this.#failedByRequest.get(requestText(sent))?.shift();
   }
 
   #name(operation: string, shape: string): CallName {
@@ -89,6 +95,8 @@ export class CallLog {
   }
 }
 
-function requestText(operation: string, request: Json): string {
-  return `${operation} ${canonical(request as Item)}`;
+type SentRequest = Pick<Call, "operation" | "request" | "origin">;
+
+function requestText({ operation, request, origin }: SentRequest): string {
+  return `${origin.test} ${operation} ${canonical(request as Item)}`;
 }

@@ -13,6 +13,8 @@ import type { Database } from "@azimuth/harness/data/database.ts";
 import { openDatabase } from "../data/open-database.ts";
 import type { ExploreDeps, HttpResponse, Proxy, TemporaryCluster } from "../explore-deps.ts";
 import { ExploreError, SearchStopped } from "../explore-error.ts";
+import { folderVariable, type Selection, type TestChannel } from "../runners/protocol.ts";
+import { TestLog } from "../runners/test-log.ts";
 import { causesOf } from "./causes.ts";
 import { readInitialData, restore, type SetupResult } from "./reset.ts";
 import { Session } from "./session.ts";
@@ -20,6 +22,8 @@ import { Session } from "./session.ts";
 export interface SandboxSettings extends ProgramOptions {
   readonly folder: string;
   readonly environment: Environment;
+  readonly command: CommandLine;
+  readonly results: readonly string[];
   readonly setup: string | undefined;
   readonly tables: readonly TableSetup[];
   readonly otherServices: string | undefined;
@@ -34,6 +38,7 @@ export interface SandboxSettings extends ProgramOptions {
 export interface ExecutionSpec {
   readonly command: CommandLine;
   readonly variables?: Environment;
+  readonly selection?: Selection | undefined;
   readonly isInteractive?: boolean;
   /** Installs interceptors. `kill` kills the command with all its processes. */
   readonly prepare?: (session: Session, kill: () => void) => void;
@@ -44,6 +49,7 @@ export interface ExecutionSpec {
 export interface Execution extends ProgramExit {
   readonly calls: readonly Call[];
   readonly otherRequests: number;
+  readonly tests: TestLog;
   readonly events: GuardEvents;
   readonly hasHung: boolean;
   readonly durationMs: number;
@@ -58,6 +64,7 @@ export class Sandbox {
   readonly #deps: ExploreDeps;
   readonly #settings: SandboxSettings;
   readonly #proxy: Proxy;
+  #channel: TestChannel | undefined;
   #guard: Guard | undefined;
   readonly cluster: TemporaryCluster;
   readonly database: Database;
@@ -133,6 +140,7 @@ export class Sandbox {
 
   async close(): Promise<void> {
     this.#setupProgram?.signal("SIGKILL");
+    this.#channel?.close();
     await Promise.all([this.#guard?.close(), this.#proxy.close(), this.cluster.stop()]);
   }
 
@@ -152,10 +160,13 @@ export class Sandbox {
     return session.log.calls;
   }
 
-  #newSession(): Session {
+  #newSession(selection?: Selection): Session {
     const { database, tracker } = this;
     const { clock } = this.#deps;
-    return new Session({ clock, database, tracker, send: this.#proxy.send, tokenSalt: String(this.#resets) });
+    const channel = this.#channel as TestChannel;
+    channel.prepare(selection);
+    const tests = new TestLog(this.#settings.folder, channel.poll);
+    return new Session({ clock, database, tracker, tests, send: this.#proxy.send, tokenSalt: String(this.#resets) });
   }
 
   async #runSetupCommand(setup: string): Promise<readonly Call[]> {
@@ -177,7 +188,7 @@ export class Sandbox {
     const { clock, startProgram } = this.#deps;
     const { folder, stopping, times } = this.#settings;
     if (stopping.isOver) throw new SearchStopped();
-    const [session, guard] = [this.#newSession(), this.#guard as Guard];
+    const [session, guard] = [this.#newSession(spec.selection), this.#guard as Guard];
     const kill = (): void => program.signal("SIGKILL");
     spec.prepare?.(session, kill);
     this.#session = session;
@@ -203,12 +214,17 @@ export class Sandbox {
     for (const host of events.refusedHosts) this.#settings.guarded.refusedHosts.add(host);
     if (stopping.isOver) throw new SearchStopped();
     if (session.failure !== undefined) throw session.failure;
-    const { log: { calls }, otherRequests } = session;
-    return { program, execution: { ...exit, calls, otherRequests, events, hasHung, durationMs } satisfies Execution };
+    const { log: { calls }, tests, otherRequests } = session;
+    tests.update(true);
+    for (const note of tests.notes) this.#settings.guarded.warnings.add(note);
+    return { program, execution: { ...exit, calls, tests, otherRequests, events, hasHung, durationMs } };
   }
 
   async #openGuard(): Promise<void> {
-    const { environment, allowAws, env, port, guarded } = this.#settings;
+    const { environment: inherited, folder, command, results, allowAws, env, port, guarded } = this.#settings;
+    const context = { projectFolder: folder, command, results, environment: inherited };
+    this.#channel = await this.#deps.openTestChannel(context);
+    const environment = { ...inherited, ...this.#channel.variables };
     const credentials = { accessKeyId: "explore", secretAccessKey: "explore" };
     const target = { endpoint: this.#proxy.endpoint, region: this.cluster.region, credentials };
     const variables = {
@@ -218,6 +234,7 @@ export class Sandbox {
       // A test's fixture must use the proxy, and neither start a cluster nor control an enclosing one.
       AZIMUTH_FAULT_SEARCH: "1",
       AZIMUTH_CONTROL_URL: undefined,
+      [folderVariable]: this.#channel.folder,
       // Kinesis clients speak HTTP/2, which the proxy does not.
       AWS_ENDPOINT_URL_KINESIS: this.cluster.endpoint,
     };

@@ -10,6 +10,9 @@ import type { ChangeTracker } from "../data/change-tracker.ts";
 import { expiryOf, type Database } from "@azimuth/harness/data/database.ts";
 import { digest, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import type { HttpRequest, HttpResponse, Reply, SendRequest } from "../explore-deps.ts";
+import { parseOrigin } from "../runners/messages.ts";
+import { originHeader } from "../runners/protocol.ts";
+import type { TestLog } from "../runners/test-log.ts";
 import { CallLog } from "./call-log.ts";
 
 /** Passes the call on, with another request document if one is given. */
@@ -23,6 +26,7 @@ export interface SessionDeps {
   readonly send: SendRequest;
   readonly database: Database;
   readonly tracker: ChangeTracker;
+  readonly tests: TestLog;
   /** Makes idempotency tokens unique for each reset. The cluster remembers tokens for ten minutes. */
   readonly tokenSalt: string;
 }
@@ -36,6 +40,7 @@ export class Session {
   /** When the next item of a table expires. A write to the table deletes its entry. */
   readonly #nextExpiryByTable = new Map<string, number>();
   readonly log: CallLog;
+  readonly tests: TestLog;
   interceptors: readonly Interceptor[] = [];
   removesExpired = true;
   /** Requests for AWS services other than DynamoDB. */
@@ -46,6 +51,7 @@ export class Session {
 
   constructor(deps: SessionDeps) {
     this.#deps = deps;
+    this.tests = deps.tests;
     this.log = new CallLog(deps.database);
   }
 
@@ -65,7 +71,7 @@ export class Session {
   }
 
   async #handle(http: HttpRequest): Promise<Reply> {
-    const { clock, send } = this.#deps;
+    const { clock, send, tests } = this.#deps;
     const operation = target.exec(String(http.headers["x-amz-target"]))?.[1];
     const request = operation === undefined ? undefined : parseJson(http.body);
     if (operation === undefined || request === undefined) {
@@ -74,7 +80,8 @@ export class Session {
     }
     const invocation = (http.headers["amz-sdk-invocation-id"] ?? http.headers["aws-sdk-invocation-id"])?.toString();
     const isExempt = http.headers["x-azimuth-no-faults"] !== undefined;
-    const call = await this.log.enter({ operation, request, invocation, isExempt, at: clock.now() });
+    const origin = tests.originOf(parseOrigin(http.headers[originHeader]?.toString()));
+    const call = await this.log.enter({ operation, request, invocation, isExempt, origin, at: clock.now() });
     const attempt = call.attempts.push("no response yet");
     const pass = (position: number, document: Json): Promise<Reply> => {
       const interceptor = call.isExempt ? undefined : this.interceptors[position];

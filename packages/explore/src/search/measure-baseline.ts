@@ -74,7 +74,8 @@ export async function measureBaseline(
   if (failed === first && first.execution.code === 0 && isCheckInvariant) return { kind: "violation", outcome: first };
   if (failed !== undefined) throw failure(runner, failed, failed !== first);
 
-  const isTestSuite = settings.compare.suite ?? startsTestRunner(settings.command);
+  const isTestSuite = settings.compare.suite ??
+    (first.execution.tests.runners.size > 0 || startsTestRunner(settings.command));
   const sample = hasPassed(first) ? first : references[0] as Outcome;
   const profile: Profile = { ...settings.compare, ...schedule, mode, isSerial, isTestSuite, isCheckInvariant, sample };
   report("second run on the same data");

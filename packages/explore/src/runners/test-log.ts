@@ -1,0 +1,63 @@
+// Follows the tests of one execution by the events of their runner, and finds the test that a request belongs to.
+import { relative } from "node:path";
+import type { CallOrigin } from "../calls/call.ts";
+import type { RequestOrigin, TestEvent, TestRef, TestStatus } from "./protocol.ts";
+
+export interface TestResult extends TestRef {
+  /** The file, relative to the project, and the name. */
+  readonly id: string;
+  /** "unfinished": the test began and has no result, because its process crashed or was killed. */
+  readonly status: TestStatus | "unfinished";
+  readonly message: string;
+}
+
+export class TestLog {
+  readonly #folder: string;
+  readonly #poll: (hasExited: boolean) => readonly TestEvent[];
+  readonly #running = new Set<string>();
+  /** The tests in the order in which they began. */
+  readonly results = new Map<string, TestResult>();
+  readonly runners = new Set<string>();
+  readonly notes = new Set<string>();
+
+  constructor(projectFolder: string, poll: (hasExited: boolean) => readonly TestEvent[]) {
+    this.#folder = projectFolder;
+    this.#poll = poll;
+  }
+
+  update(hasExited: boolean): void {
+    for (const event of this.#poll(hasExited)) {
+      if (event.event === "runner") this.runners.add(event.runner);
+      else if (event.event === "note") this.notes.add(event.message);
+      else this.#follow(event);
+    }
+  }
+
+  originOf({ test, frames = [] }: RequestOrigin): CallOrigin {
+    this.update(false);
+    const running = test === undefined ? [...this.#running] : test === null ? [] : [this.#idOf(test)];
+    return {
+      test: running.length === 1 ? running[0] : undefined,
+      isFixture: running.length === 0 && this.runners.size > 0,
+      frames: frames.map((frame) => ({ ...frame, file: this.pathOf(frame.file) })),
+    };
+  }
+
+  /** Returns the path relative to the project, so that ids are the same on every machine. */
+  pathOf(file: string): string {
+    return relative(this.#folder, file).replaceAll("\\", "/");
+  }
+
+  #follow(event: Extract<TestEvent, { test: TestRef }>): void {
+    const id = this.#idOf(event.test);
+    if (event.event === "start") this.#running.add(id);
+    else this.#running.delete(id);
+    if (event.event === "stop" || this.results.get(id)?.status === "failed") return;
+    const { status, message = "" } = event.event === "result" ? event : { status: "unfinished" } as const;
+    this.results.set(id, { file: event.test.file, name: event.test.name, id, status, message });
+  }
+
+  #idOf({ file, name }: TestRef): string {
+    return `${this.pathOf(file)}::${name}`;
+  }
+}

@@ -90,6 +90,14 @@ test("a partition that has split is counted once the map knows, and reported if 
   assert.match(String(await checkCopies(world, lateBy(Infinity))), /^partition \d+ counts/);
 });
 
+test("a group with too few replicas to compare or count is reported", async () => {
+  const { world, operator } = await startSmallCluster();
+  for (const node of ["node-2", "node-3"]) world.crashNode(node);
+  assert.match(String(await checkCopies(world, operator)), /could not be compared: 1 running/);
+  world.crashNode("node-1");
+  assert.match(String(await checkCopies(world, operator)), /could not be counted: no replica is running/);
+});
+
 test("a copy that does not come is reported", async () => {
   const { world, operator } = await startSmallCluster();
   world.crashNode("node-3");

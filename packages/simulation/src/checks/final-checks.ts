@@ -52,11 +52,15 @@ function lackingCopies(world: World, operator: Operator, zoneIsDown: boolean): r
 export async function checkCopies(world: World, operator: Operator): Promise<readonly string[]> {
   const map = operator.map();
   const found = [...gapsOf(map)];
-  for (const { partition } of groupsOf(map)) {
+  const groups = new Set(groupsOf(map).map(({ partition }) => partition));
+  if (groups.size === 0) found.push("no replicas could be compared: there is no map");
+  for (const partition of groups) {
     const different = await compareCopies(world, operator, partition);
     if (different !== undefined) found.push(different);
     const miscount = partition === controlGroup ? undefined : await compareCount(world, operator, partition);
     if (miscount !== undefined) found.push(miscount);
+    // A partition that has split meanwhile was checked without the data of its child.
+    for (const record of groupsOf(operator.map())) groups.add(record.partition);
   }
   return found;
 }
@@ -70,14 +74,15 @@ function replicasOf(world: World, operator: Operator, group: number) {
 
 /**
  * Waits until the map has recorded a split. Replicas split first, and until then the map's range includes the child's
- * data.
+ * data. It also waits for a quorum of replicas, because a single one always equals itself.
  */
 async function replicasOnceRecorded(world: World, operator: Operator, group: number) {
   const deadline = world.time.now() + comparisonLimitMs;
   for (;;) {
     const { record, copies } = replicasOf(world, operator, group);
     const isRecorded = copies.every(({ status }) => group === controlGroup || status.lastToken === record?.lastToken);
-    if (isRecorded || world.time.now() >= deadline) return { record, copies };
+    const hasQuorum = record === undefined || copies.length * 2 > record.voters.length;
+    if ((isRecorded && hasQuorum) || world.time.now() >= deadline) return { record, copies, hasQuorum };
     await world.advance(world.time.now() + pollPeriodMs);
   }
 }
@@ -85,8 +90,10 @@ async function replicasOnceRecorded(world: World, operator: Operator, group: num
 /** Compares replicas at the same applied index, and retries if the group advances or moves. */
 async function compareCopies(world: World, operator: Operator, group: number): Promise<string | undefined> {
   for (let comparison = 0; comparison < comparisonsMax; comparison++) {
-    const { record, copies: before } = await replicasOnceRecorded(world, operator, group);
+    const { record, copies: before, hasQuorum } = await replicasOnceRecorded(world, operator, group);
+    // The group's table has been deleted.
     if (record === undefined) return undefined;
+    if (!hasQuorum) return `the replicas of group ${group} could not be compared: ${before.length} running`;
     const digesting = Promise.all(before.map((copy) => digestOf(copy, record)));
     const digests = await within(world, comparisonLimitMs, digesting, `reading group ${group} did not finish`);
     const { record: now, copies: after } = replicasOf(world, operator, group);
@@ -103,7 +110,8 @@ async function compareCopies(world: World, operator: Operator, group: number): P
 async function compareCount(world: World, operator: Operator, partition: number): Promise<string | undefined> {
   for (let comparison = 0; comparison < comparisonsMax; comparison++) {
     const { record, copies: [copy] } = await replicasOnceRecorded(world, operator, partition);
-    if (record === undefined || copy === undefined) return undefined;
+    if (record === undefined) return undefined;
+    if (copy === undefined) return `the items of partition ${partition} could not be counted: no replica is running`;
     const { items, bytes, applied } = copy.status;
     const counting = countOf(copy, record);
     const actual = await within(world, comparisonLimitMs, counting, `counting group ${partition} did not finish`);

@@ -316,6 +316,7 @@ export const faultCatalog = {
       },
       percent: { ...requestShare, suggested: 20 },
       ms: { ...duration, label: "Delay if late (ms)", help: "The delay of a late response.", suggested: 500 },
+      jitterMs: { ...duration, label: "Jitter if late (ms)", help: "The most by which that delay varies, up or down." },
       ...requestSelection, ...ramp,
     },
     example: { effect: "lost", operation: "UpdateItem", percent: 20 },

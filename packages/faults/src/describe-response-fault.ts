@@ -10,6 +10,7 @@ export interface Selection extends KeyFilter {
   readonly seed?: number;
   readonly percent?: number;
   readonly ms?: number;
+  readonly jitterMs?: number;
   readonly operation?: string;
   readonly table?: string;
   readonly nth?: number;
@@ -19,11 +20,11 @@ export interface Selection extends KeyFilter {
 
 /** `effect` is the effect's legacy name, so "partly" stands for "partial". */
 export function describeResponseFault(effect: string, fault: Selection): string {
-  const { ms = 0 } = fault;
+  const { ms = 0, jitterMs } = fault;
   const [requests, isOne] = [describeRequests(fault), selectsOne(fault)];
   const [responses, are] = isOne ? ["the response", "is"] : ["responses", "are"];
   switch (effect) {
-    case "late": return `${responses} to ${requests} ${are} delayed by ${ms} ms`;
+    case "late": return `${responses} to ${requests} ${are} delayed by ${ms} ms${jitterMs ? ` (± ${jitterMs})` : ""}`;
     case "lost": return `${responses} to ${requests} ${are} lost`;
     case "partly": return `${requests} ${are} processed only in part`;
     default: return `${requests} ${isOne ? "fails" : "fail"} with ${effect}`;

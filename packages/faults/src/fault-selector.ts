@@ -1,6 +1,7 @@
 // Decides which of the requests that match a `responses` or `endpoint` fault are affected. Calls are counted by their
 // SDK invocation id (the header amz-sdk-invocation-id), so a retry is another attempt of the same call and not another
-// call. With a seed, the same sequence of requests gets the same decisions. Each router counts on its own.
+// call. unmarked-retries.ts supplies an id for clients that send none. With a seed, the same sequence of requests gets
+// the same decisions. Each router counts on its own.
 //
 // A share of keys is the same in all routers, and a larger share contains a smaller one, so during a ramp keys join
 // and leave one by one.
@@ -34,8 +35,8 @@ export class FaultSelector {
 
   /** Must be called once for each request that matches the fault. */
   selects(invocation: string | undefined, share: Share = { percent: this.#fault.percent, partitionKeys: [] }): boolean {
-    const { nth, times, attempts } = this.#fault;
-    if (nth === undefined && times === undefined && attempts === undefined) return this.#isSampled(share);
+    const { attempts } = this.#fault;
+    if (!countsCalls(this.#fault)) return this.#isSampled(share);
     const known = invocation === undefined ? undefined : this.#callByInvocation.get(invocation);
     const call = known ?? { isChosen: this.#choosesNextCall(share), attempts: 0 };
     if (known === undefined && invocation !== undefined) {
@@ -57,4 +58,9 @@ export class FaultSelector {
     if (partitionKeys.length === 0) return this.#random.next() * 100 < percent;
     return partitionKeys.some((key) => createSeededRandom(`${this.#fault.seed ?? 0} ${key}`).next() * 100 < percent);
   }
+}
+
+/** Whether the fault must tell a retry from a new call. */
+export function countsCalls({ nth, times, attempts }: Selection): boolean {
+  return (nth ?? times ?? attempts) !== undefined;
 }

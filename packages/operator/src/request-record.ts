@@ -40,6 +40,8 @@ export interface RequestRecord {
   readonly invocation: string | null;
   /** The attempt number, starting at 1. */
   readonly attempt: number;
+  /** Set if a verdict has inferred `invocation` and `attempt` from identical requests. Routers never set it. */
+  readonly inferred?: "clear" | "ambiguous";
   /** Whether the router executes the call only once, however often it is retried (--deduplicate-retries). */
   readonly isRecognised?: true;
   /** Identifies the client as well as its requests allow: by access key, address and user agent. */
@@ -65,9 +67,11 @@ export interface RequestRecord {
   readonly hindrances: number;
   /** The effect of an injected response fault, such as "lost". The field's name is part of the admin API. */
   readonly disturbance: string | null;
-  /** The request and response bodies, with the detail "full". Bodies above 400 KB are omitted. */
+  /** The bodies, with the detail "full". Bodies above 2 MB and pages above 400 KB are omitted. */
   readonly input?: string;
   readonly output?: string;
+  /** Set if a body other than a page was omitted for its size. */
+  readonly isOversized?: true;
   /** The LastEvaluatedKey or NextToken and the Count of a page whose body was omitted, as JSON. */
   readonly pageEnd?: string;
   /** The router's region, in a cluster with several regions. */

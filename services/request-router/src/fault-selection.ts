@@ -39,7 +39,8 @@ export class FaultSelection<Kind extends RequestFaultKind> {
       if (!matches(fault, request, state) || !applies(delivered.fault)) return false;
       const partitionKeys = fault.shareOf === "keys" ? partitionKeysOf(fault, state) : [];
       const { selector } = this.#selectorById.get(delivered.id) ?? {};
-      return selector?.selects(invocationOf(request.headers), { percent: fault.percent, partitionKeys }) === true;
+      const call = invocationOf(request.headers) ?? state.unmarked?.attempt.call;
+      return selector?.selects(call, { percent: fault.percent, partitionKeys }) === true;
     });
   }
 

@@ -56,6 +56,7 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
     const answeredBy: RespondingReplica[] = [];
     const recorded = (response: HttpResponse, ended: number): HttpResponse => {
       const sent = dropIfLost(response, requestState);
+      if (requestState.unmarked !== undefined) deps.responseFaults?.noteResponse(requestState, sent.status);
       deps.recorder?.record(request, requestState, sent, ended);
       const { admitted } = requestState;
       if (admitted !== undefined && response.status !== 0) deps.gate?.completed(request, admitted, response);

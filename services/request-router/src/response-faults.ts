@@ -4,8 +4,12 @@
 //
 // A request that a fault rejects has changed nothing. One whose response is delayed or lost has been executed. The
 // faults of the endpoint (endpoint-faults.ts) come first, and also apply to invalid requests.
+import { hash } from "node:crypto";
 import { partitionExceeded } from "@azimuth/capacity/throttling.ts";
 import type { ActiveFaults, DeliveredFault } from "@azimuth/faults/active-faults.ts";
+import { durationMsMax } from "@azimuth/faults/catalog.ts";
+import { countsCalls } from "@azimuth/faults/fault-selector.ts";
+import { UnmarkedRetries } from "@azimuth/faults/unmarked-retries.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -16,9 +20,10 @@ import { controlAgent } from "@azimuth/operator/request-record.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { EndpointFaults, type HoldLimits } from "./endpoint-faults.ts";
 import { FaultSelection, isTargeted } from "./fault-selection.ts";
+import { isThrottling } from "./record/hot-keys.ts";
 import { keysOf } from "./record/item-keys.ts";
 import type { RequestState } from "./record/request-state.ts";
-import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
+import { invocationOf, type RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 
 type ResponseFault = DeliveredFault<"answers">["fault"];
 
@@ -29,6 +34,8 @@ export interface ResponseFaultInjector {
   injectUnplanned(request: RouterRequest, requestState: RequestState): DynamoDbException | undefined;
   /** Delays the response if the request was selected for that. */
   delay(request: RouterRequest, requestState: RequestState): Promise<void>;
+  /** Notes the end of a request without an invocation id, so that its retry is recognised. */
+  noteResponse(requestState: RequestState, status: number): void;
 }
 
 export interface ResponseFaultInjectorDeps {
@@ -50,12 +57,21 @@ export function createResponseFaultInjector(
 ): ResponseFaultInjector {
   const selection = new FaultSelection(faults, "answers", random);
   const endpoint = new EndpointFaults(faults, random, holdLimits);
+  const retries = new UnmarkedRetries();
+  const identify = ({ headers, target, body }: RouterRequest, requestState: RequestState): void => {
+    if (invocationOf(headers) !== undefined) return;
+    const active = [...faults.atFullStrength("answers"), ...faults.atFullStrength("endpoint")];
+    if (!active.some(({ fault }) => countsCalls(fault))) return;
+    const fingerprint = [requestState.accessKeyId, headers["user-agent"], target.operation, hash("sha1", body)].join();
+    requestState.unmarked = { fingerprint, attempt: retries.begin(fingerprint, clock.now()) };
+  };
   return {
     inject(request, plan, requestState) {
       if (!faults.anyActive || request.headers["user-agent"] === controlAgent) return plan;
       // A request is not counted again if it is replanned.
       if (!requestState.isCounted) {
         requestState.isCounted = true;
+        identify(request, requestState);
         const error = endpoint.inject(request, requestState);
         if (error !== undefined) throw error;
         const applies = (fault: ResponseFault): boolean => requestState.faultEffect === null &&
@@ -71,14 +87,26 @@ export function createResponseFaultInjector(
       if (createError !== undefined) throw createError();
       return effect === "partly" ? leaveUnprocessed(plan as BatchPlan, fault, requestState.planned) : plan;
     },
-    injectUnplanned: (request, requestState) =>
-      (!faults.anyActive || requestState.isCounted ? undefined : endpoint.inject(request, requestState)),
+    injectUnplanned(request, requestState) {
+      if (!faults.anyActive || requestState.isCounted) return undefined;
+      identify(request, requestState);
+      return endpoint.inject(request, requestState);
+    },
+    noteResponse({ unmarked, error }, status) {
+      if (unmarked === undefined) return;
+      const isRetryable = status === 0 || status >= 500 || isThrottling(error);
+      if (isRetryable) retries.failed(unmarked.attempt, unmarked.fingerprint, clock.now());
+      else retries.succeeded(unmarked.attempt);
+    },
     delay(request, requestState) {
-      const { fault, heldBy } = requestState;
+      const { fault, heldBy, unmarked } = requestState;
+      if (unmarked !== undefined) retries.failed(unmarked.attempt, unmarked.fingerprint, Infinity);
       if (heldBy !== undefined) return endpoint.hold(request, requestState, heldBy);
       if (fault?.disturbance !== "late") return Promise.resolve();
       requestState.isDelayed = true;
-      return new Promise((resolve) => void clock.after(fault.ms ?? 0, resolve));
+      const jitterMs = fault.jitterMs ? (2 * random.next() - 1) * fault.jitterMs : 0;
+      const delayMs = Math.min(durationMsMax, Math.max(0, (fault.ms ?? 0) + jitterMs));
+      return new Promise((resolve) => void clock.after(delayMs, resolve));
     },
   };
 }

@@ -185,3 +185,11 @@ test("the brief form reduces first attempts that succeeded to their times, and l
   assert.deepEqual(requests.map(({ number, input }) => [number, input]), [[3, undefined]]);
   assert.deepEqual([recorder.readBrief(1, 2).last, recorder.readBrief(4, 10).last], [3, 4]);
 });
+
+test("a request of more than 400 KB is recorded, and one of more than 2 MB is marked", () => {
+  const { recorder, note } = startRecorder("full", { requestsMax: 10, bytesMax: 8 << 20, readBytesMax: 8 << 20 });
+  const large = (id: string) => ({ PutRequest: { Item: { id: { S: id }, text: { S: "x".repeat(390_000) } } } });
+  for (const ids of ["ab", "abcdef"]) note("BatchWriteItem", { RequestItems: { users: [...ids].map(large) } });
+  assert.deepEqual(recorder.read(0, 2).requests.map(({ input, isOversized }) => [typeof input, isOversized]),
+    [["string", undefined], ["undefined", true]]);
+});

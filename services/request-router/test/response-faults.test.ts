@@ -112,3 +112,22 @@ test("a targeted fault keeps its count when the list of faults is sent again, an
   };
   assert.deepEqual([await statusesAfter(1, 1), await statusesAfter(1, 2), await statusesAfter(2, 2)], [[200], [500, 200], [200, 500]]);
 });
+
+test("without an invocation id, an identical request after a failure is an attempt of the same call", async () => {
+  const statuses = async (selection: object, ids: string): Promise<number[]> => {
+    const { nodes } = affectedBy({ disturbance: "InternalServerError", ...selection });
+    const seen = [];
+    for (const id of ids) seen.push((await nodes.call("PutItem", put(id))).status);
+    return seen;
+  };
+  assert.deepEqual(await statuses({ nth: 1, attempts: 3 }, "abaaa"), [500, 200, 500, 500, 200]);
+  assert.deepEqual(await statuses({ attempts: 1 }, "aaaa"), [500, 200, 500, 200]);
+  assert.deepEqual(await statuses({ nth: 3 }, "aaaa"), [200, 200, 500, 200]);
+});
+
+test("jitter varies the delay of late responses in both directions", async () => {
+  const { nodes, waited } = affectedBy({ disturbance: "late", ms: 100, jitterMs: 50 });
+  for (let count = 0; count < 30; count++) await nodes.call("PutItem", put("a"));
+  const [least, most] = [Math.min(...waited), Math.max(...waited)];
+  assert.ok(least >= 50 && least < 80 && most > 120 && most <= 150, waited.join());
+});

@@ -52,10 +52,13 @@ interface Documents {
   readonly inputEncoding: OptionalText;
   readonly output: string | Buffer | undefined;
   readonly pageEnd: string | undefined;
+  readonly isOversized: boolean;
 }
 
-/** Larger bodies are not recorded. */
-const documentBytesMax = 400 * 1024;
+/** Larger bodies are not recorded. The JSON of the largest item usually fits. */
+const documentBytesMax = 2 * 1024 * 1024;
+/** The same for the response to a query or scan, whose items no finding depends on. */
+const pageBytesMax = 400 * 1024;
 /** The approximate size of a recorded request without its keys and bodies. */
 const outlineBytes = 700;
 /** The same for the versions of one write. */
@@ -67,7 +70,9 @@ export function toRecordedRequest(
   isFull: boolean,
 ): RecordedRequest {
   const keys = keysOf(requestState.plan);
-  const documents = isFull ? documentsOf(body, headers["content-encoding"], response.body) : undefined;
+  const kind = requestState.plan?.kind;
+  const isPage = kind === "range-read" || kind === "stream-read" || kind === "search";
+  const documents = isFull ? documentsOf(body, headers["content-encoding"], response.body, isPage) : undefined;
   let bytes = outlineBytes + (documents?.input?.length ?? 0) + (documents?.output?.length ?? 0);
   for (const key of keys) bytes += key.bytes.length;
   const { writes } = requestState;
@@ -97,12 +102,14 @@ export function toRecordedRequest(
   };
 }
 
-function documentsOf(input: Buffer, inputEncoding: OptionalText, output: string | Buffer): Documents {
+function documentsOf(input: Buffer, inputEncoding: OptionalText, output: string | Buffer, isPage: boolean): Documents {
+  const omitsOutput = output.length > (isPage ? pageBytesMax : documentBytesMax);
   return {
     input: input.length > documentBytesMax ? undefined : input.toString("latin1"),
     inputEncoding,
-    output: output.length > documentBytesMax ? undefined : output,
-    pageEnd: output.length > documentBytesMax ? pageEndOf(String(output)) : undefined,
+    output: omitsOutput ? undefined : output,
+    isOversized: input.length > documentBytesMax || (omitsOutput && !isPage),
+    pageEnd: omitsOutput ? pageEndOf(String(output)) : undefined,
   };
 }
 
@@ -142,9 +149,10 @@ export function describeRequest(recorded: RecordedRequest, number: number, start
   };
 }
 
-function describeDocuments(documents: Documents): Pick<RequestRecord, "input" | "output" | "pageEnd"> {
-  const { input, inputEncoding, output, pageEnd } = documents;
+function describeDocuments(documents: Documents): Pick<RequestRecord, "input" | "output" | "pageEnd" | "isOversized"> {
+  const { input, inputEncoding, output, pageEnd, isOversized } = documents;
   return {
+    ...(isOversized && { isOversized }),
     ...(pageEnd === undefined ? {} : { pageEnd }),
     ...(input === undefined ? {} : { input: readInput(input, inputEncoding) }),
     ...(output === undefined ? {} : { output: String(output) }),

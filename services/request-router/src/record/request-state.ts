@@ -3,6 +3,7 @@
 // early.
 import type { AdmittedRequest } from "@azimuth/access/authorization/gate.ts";
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
+import type { Attempt } from "@azimuth/faults/unmarked-retries.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
 import type { Segment } from "@azimuth/tracing/recording/span-recorder.ts";
@@ -36,6 +37,8 @@ export interface RequestState {
   fault: DeliveredFault<"answers">["fault"] | undefined;
   /** The id of the `endpoint` fault that holds the request without a response. */
   heldBy: string | undefined;
+  /** The identity of a request without an invocation id; set only while a fault counts calls. */
+  unmarked: { readonly attempt: Attempt; readonly fingerprint: string } | undefined;
   /** Whether the active faults have counted this request. */
   isCounted: boolean;
   /** Whether the request will change nothing more, and a fault holds back its response. */
@@ -47,6 +50,7 @@ export function createRequestState(began: number): RequestState {
     began, accessKeyId: "", mentioned: [], planned: [], plan: undefined, returned: undefined, retries: 0,
     isRecognised: false, error: null, faultEffect: null, fault: undefined, isCounted: false, admitted: undefined,
     isDelayed: false, errorMessage: undefined, segment: undefined, writes: undefined, heldBy: undefined,
+    unmarked: undefined,
   };
 }
 

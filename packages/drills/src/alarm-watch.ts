@@ -43,7 +43,7 @@ export function isAlarmAssertion(assertion: Assertion): assertion is AlarmAssert
 
 export class AlarmWatch {
   readonly #deps: AlarmWatchDeps;
-  readonly #isTemplate: boolean;
+  readonly #skipsMissing: boolean;
   readonly #results = new Map<Assertion, AssertionResult>();
   readonly #ending = new Ending();
   #assertions: readonly AlarmAssertion[];
@@ -55,10 +55,10 @@ export class AlarmWatch {
   #beganAt = 0;
   #faultsMs = 0;
 
-  constructor(deps: AlarmWatchDeps, { assertions, template }: Drill) {
+  constructor(deps: AlarmWatchDeps, { assertions, template, load }: Drill) {
     this.#deps = deps;
     this.#assertions = assertions.filter(isAlarmAssertion);
-    this.#isTemplate = template !== undefined;
+    this.#skipsMissing = template !== undefined && load !== undefined;
   }
 
   /** Starts watching, just before the first fault. Returns the reason why no fault may begin, if there is one. */
@@ -69,8 +69,8 @@ export class AlarmWatch {
     this.#alarmsByName = alarms;
     const firing = this.#stopConditions().find(({ name }) => alarms.get(name)?.state === "ALARM");
     if (firing !== undefined) return `The alarm ${firing.name} is already in ALARM, so no fault was injected.`;
-    if (this.#isTemplate) {
-      // A team's alarms often watch other services.
+    if (this.#skipsMissing) {
+      // A team's alarms watch its own application, which a built-in load replaces.
       for (const { name } of this.#assertions.filter((each) => !alarms.has(each.name))) {
         this.#deps.addNote(`The alarm ${name} is skipped: the cluster has no such alarm.`);
       }

@@ -12,6 +12,7 @@ import type { RegionsSummary } from "./regions/regions-summary.ts";
 import type { DrillTimes } from "./verdict/drill-times.ts";
 import type { CallStats } from "./verdict/call-stats.ts";
 import type { TimeBucket } from "./verdict/time-buckets.ts";
+import type { AppliedTolerance } from "./verdict/tolerances.ts";
 
 export interface InjectedFault {
   /** A description, for example "az-2 is killed for 10 s". */
@@ -67,6 +68,8 @@ export interface DrillVerdict {
   readonly regions?: RegionsSummary;
   readonly timeline: readonly TimeBucket[];
   readonly events: readonly TimedEvent[];
+  /** The tolerances that applied, which `notes` describes. Absent in the reports of earlier versions. */
+  readonly tolerances?: readonly AppliedTolerance[];
   /** Limitations of this verdict, for example missing requests. */
   readonly notes: readonly string[];
 }

@@ -36,7 +36,12 @@ export interface Drill {
   readonly assertions: readonly Assertion[];
   /** Present if the drill was read from an experiment template of the AWS Fault Injection Service. */
   readonly template?: {
+    /** The actions that are known not to affect DynamoDB, or that the user has left out. */
     readonly skipped: readonly SkippedAction[];
+    /** The actions that may affect DynamoDB, but cannot be run. The drill cannot pass with one. */
+    readonly untested?: readonly SkippedAction[];
+    /** A sentence for each way in which the drill differs from the template. */
+    readonly differences?: readonly string[];
     /** Whether a step whose target matches nothing is left out. Otherwise the drill has no verdict. */
     readonly skipsEmptyTargets: boolean;
   };
@@ -58,6 +63,12 @@ export interface DrillStep {
   readonly needsRegions?: true;
   /** In a template, restricts the fault to the global tables that have these tags. */
   readonly tableTags?: Readonly<Record<string, string>>;
+  /** In a template, restricts the fault to the global tables of these names. */
+  readonly tableNames?: readonly string[];
+  /** In a template, restricts the fault to a random sample of those tables. */
+  readonly tableShare?: { readonly count: number } | { readonly percent: number };
+  /** In a template, the name of the action. */
+  readonly action?: string;
   /** In a template, the region that replaces the fault's target if the cluster has it. */
   readonly preferredRegion?: string;
   /** Whether the drill can have a verdict although the step affected no request. */

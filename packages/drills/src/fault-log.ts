@@ -22,6 +22,8 @@ export interface LoggedFault {
   readonly until: number;
   /** Whether the drill can have a verdict although the fault affected no request. */
   readonly isOptional?: boolean;
+  /** The name of the template's action that the fault comes from. */
+  readonly action?: string | undefined;
   /** Present if Azimuth did not inject the fault. */
   readonly outside?: { readonly cause: OutsideCause; readonly hasEnded: boolean; readonly hasRestarted: boolean };
 }

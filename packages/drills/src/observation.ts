@@ -17,6 +17,7 @@ import { FaultLog } from "./fault-log.ts";
 import { recordingMsMax } from "./run-drill.ts";
 import { randomSeeds, withSeed } from "./run-steps.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
+import { inferRetries } from "./traffic/inferred-retries.ts";
 import { TrafficReader } from "./traffic-reader.ts";
 import { buildVerdict } from "./verdict/build-verdict.ts";
 import { gracePeriodMs, needsGracePeriod } from "./verdict/grace-period.ts";
@@ -119,7 +120,7 @@ export class Observation {
     const [service, pending] = await Promise.all([open(), this.#awaitPending(), this.pollFaults()]);
     if (typeof service === "string") return service;
     const deps = { ...this.#deps, service };
-    const isExtended = await needsGracePeriod(deps, this.#traffic.requests.filter(isOfApplication));
+    const isExtended = await needsGracePeriod(deps, inferRetries(this.#traffic.requests.filter(isOfApplication)));
     if (isExtended) await sleep(clock, gracePeriodMs).then(() => this.#traffic.read());
     const unfinished = isExtended ? await this.#awaitPending() : pending;
     // The routers' clocks may differ slightly from this one, and the observation must contain all its requests.

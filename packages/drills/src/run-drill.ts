@@ -20,7 +20,9 @@ import { inOneRegion } from "./regions/one-region.ts";
 import { planRegions, RegionsError, type RegionPlan } from "./regions/region-plan.ts";
 import { randomSeeds, runSteps } from "./run-steps.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
+import { inferRetries } from "./traffic/inferred-retries.ts";
 import { TrafficReader } from "./traffic-reader.ts";
+import { untested, type AssertionResult } from "./verdict/assertion-result.ts";
 import { callsOf } from "./verdict/calls.ts";
 import { buildVerdict } from "./verdict/build-verdict.ts";
 import { percentileOf } from "./verdict/percentile.ts";
@@ -85,6 +87,7 @@ class DrillRun {
   /** Ends the faults early. Unlike `ending`, it leaves the recovery and the verdict to follow. */
   readonly #faultsEnding = new Ending();
   readonly #notes: string[] = [];
+  readonly #untestedActions: AssertionResult[] = [];
   readonly events: TimedEvent[] = [];
   readonly stepTimes = new Map<number, StepTimes>();
   readonly ending = new Ending();
@@ -154,6 +157,7 @@ class DrillRun {
       drill: this.#drill, traffic: this.#traffic, faults: this.#faults.faults, why, application, seed: this.seed,
       isOpenEnded: this.#options.meanwhile !== undefined, needsFault: this.#options.needsFault,
       hasLostConsole: this.#faults.hasLostConsole, events: this.events, notes: this.#notes, alarms,
+      untestedActions: this.#untestedActions,
       audit: why === undefined ? await load?.audit() : undefined,
       times: {
         began: times.began, faultsBegan: Math.min(times.faultsBegan, now),
@@ -175,6 +179,8 @@ class DrillRun {
     for (const { name, actionId, reason } of this.#drill.template?.skipped ?? []) {
       this.#addNote(`The action ${name} (${actionId}) is skipped: ${reason}.`);
     }
+    for (const { name, reason } of this.#drill.template?.untested ?? []) this.#noteUntested(name, reason);
+    for (const difference of this.#drill.template?.differences ?? []) this.#addNote(difference);
     if (setup !== undefined) {
       this.#enter("preparing", `Running the setup ${setup}.`);
       await runSetup((this.#setup = startApplication(setup)), setup, this.ending);
@@ -222,6 +228,7 @@ class DrillRun {
       traffic: this.#traffic, faults: this.#faults, stepTimes: this.stepTimes, ending: this.#faultsEnding,
       emitNote: (message) => this.#emitNote(message), addNote: (message) => this.#addNote(message),
       abort: (reason) => this.#abort(reason),
+      noteEmptyAction: (action) => this.#noteUntested(action, "the cluster has none of its targets"),
     }, steps);
     if (work !== undefined) await Promise.race([work, this.ending.over]);
   }
@@ -255,6 +262,11 @@ class DrillRun {
     if (lastEnd() < Infinity) await sleep(clock, lastEnd() + recoveryMs - clock.wallNow(), this.ending);
   }
 
+  #noteUntested(action: string, reason: string): void {
+    this.#untestedActions.push(untested(`the action ${action} is run`, reason));
+    this.#emitNote(`The action ${action} is untested: ${reason}.`);
+  }
+
   /** Ends the drill without a verdict, because a fault cannot be injected. */
   #abort(reason: string): void {
     this.#injectionError ??= reason;
@@ -273,7 +285,7 @@ class DrillRun {
     let reported = 0;
     const ticking = clock.every(progressEveryMs, () => {
       void this.#faults.poll();
-      const calls = callsOf(this.#traffic.requests.slice(reported));
+      const calls = callsOf(inferRetries(this.#traffic.requests.slice(reported)));
       reported = this.#traffic.requests.length;
       const failed = calls.filter(({ outcome }) => outcome === "failed").length;
       const p99Ms = percentileOf(calls.map(({ began, ended }) => ended - began), 99) ?? null;

@@ -32,6 +32,8 @@ export interface StepContext {
   emitNote(message: string): void;
   /** Reports progress, and adds the message to the verdict's notes. */
   addNote(message: string): void;
+  /** Notes that a template's action is untested, because the cluster has none of its targets. */
+  noteEmptyAction(action: string): void;
   /** Ends the drill without a verdict. */
   abort(reason: string): void;
 }
@@ -44,10 +46,14 @@ export const randomSeeds = 1_000_000;
 
 /** Resolves when the last fault has ended. An undefined step is one that does not apply to this cluster. */
 export async function runSteps(context: StepContext, steps: readonly (DrillStep | undefined)[]): Promise<void> {
-  const { deps: { clock }, ending, checker, drill, plan } = context;
+  const { deps: { clock }, ending, checker, drill, plan, seed } = context;
   // As on AWS, all targets are resolved at the start. Later, a fault could fail the requests that this takes.
   const targets = await Promise.all(steps.map((step) =>
-    step && resolveTargets(checker, drill, plan, { ...step, fault: withRegionNames(step.fault, plan) })));
+    step && resolveTargets(checker, { ...drill, seed }, plan, { ...step, fault: withRegionNames(step.fault, plan) })));
+  const found = new Set(steps.filter((_, position) => targets[position]?.faults.length).map((step) => step?.action));
+  for (const action of new Set(steps.flatMap((step) => step?.action ?? []))) {
+    if (!found.has(action) && drill.template?.skipsEmptyTargets !== true) context.noteEmptyAction(action);
+  }
   const began = clock.now();
   let before: Promise<void> = Promise.resolve();
   await Promise.all(steps.map((step, position) => {
@@ -66,13 +72,15 @@ async function runStep(
   context.stepTimes.set(position, { began });
   if (note !== undefined) context.addNote(note);
   if (error !== undefined) context.abort(error);
+  // A built-in load calls the other region only when its own fails.
+  const isOptional = step.isOptional || (context.drill.load !== undefined && step.preferredRegion !== undefined);
   await Promise.all(faults.map((fault) =>
-    inject(context, withSeed(fault, context.seed, position), step.isOptional === true)));
+    inject(context, withSeed(fault, context.seed, position), { ...step, isOptional })));
   context.stepTimes.set(position, { began, ended: context.deps.clock.wallNow() });
 }
 
 /** Resolves when the fault has ended. */
-async function inject(context: StepContext, spec: FaultSpec, isOptional: boolean): Promise<void> {
+async function inject(context: StepContext, spec: FaultSpec, { isOptional = false, action }: DrillStep): Promise<void> {
   const { clock } = context.deps;
   const { forMs = 0, ...fault } = spec;
   const isSingle = (fault.kind === "answers" || fault.kind === "endpoint") &&
@@ -95,7 +103,7 @@ async function inject(context: StepContext, spec: FaultSpec, isOptional: boolean
   const ended = clock.wallNow();
   // A sync fails at the next write, whenever that comes.
   const until = fault.kind === "failed-sync" && forMs === 0 ? Infinity : ended + faultSlackMs;
-  context.faults.add({ fault: description, spec: fault, processes, began, ended, until, isOptional });
+  context.faults.add({ fault: description, spec: fault, processes, began, ended, until, isOptional, action });
 }
 
 /** Seeds a probabilistic fault, unless it has a seed. `position` is the fault's index in the drill. */

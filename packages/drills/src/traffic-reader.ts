@@ -5,6 +5,7 @@ import type { PendingRequest, RecordedRequests, RequestRecord } from "@azimuth/o
 import type { DrillDeps } from "./drill-deps.ts";
 import { ArrivalReader } from "./regions/arrival-reader.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
+import { inferRetries } from "./traffic/inferred-retries.ts";
 import { estimateClockOffset, type Reading } from "./traffic/router-clock.ts";
 import type { Silence } from "./traffic/segments.ts";
 
@@ -153,7 +154,10 @@ export class TrafficReader {
     });
   }
 
-  /** Reads once more, and waits for routers that do not respond, because the last requests may decide the verdict. */
+  /**
+   * Reads once more, and waits for routers that do not respond, because the last requests may decide the verdict. Then
+   * it marks the retries that have no invocation id.
+   */
   async readToEnd(): Promise<void> {
     const until = this.#clock.now() + finalReadMsMax;
     await this.read();
@@ -161,6 +165,7 @@ export class TrafficReader {
       await sleep(this.#clock, pollMs);
       await this.read();
     }
+    for (const [at, request] of inferRetries(this.requests).entries()) this.requests[at] = request;
   }
 
   #take({ router, run, now, clockZero = 0, missed, requests }: RecordedRequests, read: Reading): void {

@@ -16,6 +16,8 @@ const silence = { actionId: "aws:network:disrupt-connectivity", parameters: { sc
 function faultsOf(actionId: string, parameters: object, target: object = {}) {
   const action = { actionId, parameters: { duration: "PT2M", ...parameters }, targets: { Any: "t" } };
   const drill = read({ action, other: { ...silence, startAfter: ["action"] } }, { t: target });
+  const [untested] = drill.template!.untested ?? [];
+  if (untested !== undefined) return `untested: ${untested.reason}`;
   return drill.template!.skipped[0]?.reason ?? drill.steps.slice(0, -1).map(({ fault: { forMs: _for, ...fault } }) => fault);
 }
 
@@ -28,7 +30,7 @@ test("a zone's power interruption kills that zone once, and lists the other acti
 });
 
 test("cross-region connectivity silences the other region, and pauses the replication of the tagged tables", () => {
-  assert.deepEqual(readFisTemplate(example("cross-region-connectivity"), "file")?.steps, [
+  assert.deepEqual(readFisTemplate(example("cross-region-connectivity"), "file")?.steps.map(({ action: _name, ...step }) => step), [
     { atMs: 0, fault: { kind: "endpoint", effect: "silent", target: "region 2", forMs: 10_800_000 }, preferredRegion: "us-west-2" },
     { atMs: 0, fault: { kind: "pause-replication", target: "region 1", forMs: 10_800_000 }, tableTags: { team: "checkout" } },
   ]);
@@ -62,7 +64,7 @@ test("each action gives the faults that the application's calls to DynamoDB woul
       ({ kind: "answers", disturbance: "ThrottlingException", percent: 30, operation, caller: "shop" })));
   assert.equal(faultsOf("aws:fis:inject-api-internal-error", { service: "ec2" }), "its service is ec2");
   assert.deepEqual(faultsOf("aws:eks:pod-network-latency", { sources: "S3,DYNAMODB", delayMilliseconds: "300", flowsPercent: "50" }),
-    [{ kind: "answers", disturbance: "late", ms: 300, percent: 50 }]);
+    [{ kind: "answers", disturbance: "late", ms: 300, jitterMs: 10, percent: 50, target: "region 1" }]);
   assert.deepEqual(faultsOf("aws:ssm:send-command", {
     documentArn: "arn:aws:ssm:us-east-1::document/AWSFIS-Run-Network-Packet-Loss-Sources",
     documentParameters: '{"Sources":"us-east-1b,us-east-1c","LossPercent":"15"}',
@@ -94,4 +96,85 @@ test("an invalid template is rejected with its cause", () => {
   for (const [actions, message] of cases) assert.throws(() => read(actions), message);
   assert.throws(() => readFisTemplate('{ "targets": { "Subnet', "file"), /not valid JSON/);
   assert.throws(() => readFisTemplate('{ "stopConditions": [], }', "file"), /not valid JSON/);
+});
+
+const document = (name: string, parameters: object = {}) =>
+  ({ documentArn: `arn:aws:ssm:us-east-1::document/${name}`, documentParameters: JSON.stringify(parameters) });
+
+test("an action is untested unless it is translated, or known not to affect DynamoDB", () => {
+  const unknown: [string, object][] = [
+    ["ssm:send-command", document("Block-DynamoDB")], ["ssm:start-automation-execution", document("Deny")],
+    ["network:disrupt-vpc-endpoint", {}], ["directconnect:virtual-interface-disconnect", {}], ["dynamodb:new-action", {}],
+    ["network:disrupt-connectivity", { scope: "prefix-list" }], ["network:disrupt-connectivity", { scope: "dynamodb", percent: "5" }],
+    ["eks:inject-kubernetes-custom-resource", { kubernetesKind: "NetworkChaos" }], ["eks:pod-network-latency", { sources: "10.0.0.0/8" }],
+    ["eks:pod-network-latency", { delayMillis: "9" }], ["ecs:task-network-blackhole-port", { port: "53", trafficType: "egress" }],
+  ];
+  for (const [id, parameters] of unknown) assert.match(String(faultsOf(`aws:${id}`, parameters)), /^untested: /, id);
+  const unrelated: [string, object][] = [
+    ["ssm:send-command", document("AWSFIS-Run-CPU-Stress")], ["lambda:invocation-error", {}], ["eks:pod-delete", {}],
+    ["ecs:task-network-blackhole-port", { port: "443", trafficType: "ingress" }], ["eks:pod-network-latency", { interface: "lo" }],
+  ];
+  for (const [id, parameters] of unrelated) assert.match(String(faultsOf(`aws:${id}`, parameters)), /^it (affects|blocks) /, id);
+  assert.deepEqual(faultsOf("aws:ssm:send-command", document("AWSFIS-Run-Network-Blackhole-Port", { Port: 443, TrafficType: "egress" })),
+    [{ kind: "endpoint", effect: "silent" }]);
+});
+
+test("a target that cannot be read is untested, and one that is widened is reported", () => {
+  for (const id of ["network:disrupt-connectivity", "ec2:stop-instances", "eks:pod-network-latency"]) {
+    assert.match(String(faultsOf(`aws:${id}`, {}, inZone("<YOUR AZ>"))), /^untested: "<YOUR AZ>" is not an availability zone/);
+  }
+  assert.match(String(faultsOf("aws:dynamodb:global-table-pause-replication", {})), /^untested: its target names no table/);
+  assert.match(String(faultsOf("aws:network:route-table-disrupt-cross-region-connectivity", { region: "<REGION>" })), /^untested/);
+  assert.deepEqual(read({ a: { ...silence, targets: { Subnets: "t" } } }, { t: inZone("us-east-1a") }).template?.differences,
+    ["The action a is approximated: on AWS it affects resources in us-east-1a, and here the whole application."]);
+});
+
+test("a document has its own duration and jitter, and later actions wait for the action's duration", () => {
+  const latency = document("AWSFIS-Run-Network-Latency-Sources", { Sources: "ALL", JitterMilliseconds: "80", DurationSeconds: "60" });
+  const drill = read({
+    a: { actionId: "aws:ssm:send-command", parameters: { ...latency, duration: "PT10M" } },
+    b: { actionId: "aws:ssm:start-automation-execution", parameters: { maxDuration: "PT5M" }, startAfter: ["a"] },
+    c: { ...silence, startAfter: ["b"] },
+  });
+  assert.match(stepTitles(drill)[0]!, /delayed by 200 ms \(± 80\) for 60 s$/);
+  assert.equal(drill.steps[1]?.atMs, 900_000);
+});
+
+test("the mode for empty targets is read in any case, and 600 tables are one step", () => {
+  const withMode = (emptyTargetResolutionMode: string) => read({ silence }, {}, { experimentOptions: { emptyTargetResolutionMode } });
+  assert.equal(withMode("Skip").template?.skipsEmptyTargets, true);
+  assert.throws(() => withMode("ignore"), /must be fail or skip/);
+  const resourceArns = Array.from({ length: 600 }, (_, at) => `arn:aws:dynamodb:us-east-1:111122223333:table/Table${at}`);
+  assert.equal(faultsOf("aws:dynamodb:global-table-pause-replication", {}, { resourceArns }).length, 1);
+});
+
+test("the user can leave out actions and alarms by name", () => {
+  const without = (...skip: string[]) => readFisTemplate(example("zone-power-interruption"), "file", { skip })!;
+  const drill = without("stop-servers", "checkout-errors");
+  assert.deepEqual([drill.steps.map(({ action }) => action), drill.assertions.length], [["block-subnets"], 2]);
+  assert.throws(() => without("typo"), /--skip typo names no action or alarm; there are stop-servers/);
+});
+
+test("a template can be YAML, or a resource of CloudFormation, also with a byte-order mark and CRLF", () => {
+  assert.deepEqual(readFisTemplate(`actions:\n  silence: ${JSON.stringify(silence)}\n`, "file"), read({ silence }));
+  const stack = readFileSync(join(import.meta.dirname, "../../../examples/fis/slow-dynamodb.yaml"), "utf8");
+  const drill = readFisTemplate(stack, "file")!;
+  assert.match(`${drill.name}: ${stepTitles(drill)}`, /^SlowDynamoDb: .* delayed by 300 ms \(± 50\) for 5 min$/);
+  assert.deepEqual(readFisTemplate(`\ufeff${stack.replaceAll("\n", "\r\n")}`, "file"), drill);
+  assert.match(String(stepTitles(readFisTemplate(stack, "file", { parameters: { Delay: "900" } })!)), /by 900 ms/);
+  assert.throws(() => readFisTemplate(stack.replace(", Default: 300", ""), "file"), /--parameter Delay=VALUE/);
+});
+
+test("one experiment of a stack is chosen, and its references to alarms and zones are resolved", () => {
+  const Values = [{ "Fn::Select": [1, { "Fn::GetAZs": "" }] }];
+  const experiment = { Type: "AWS::FIS::ExperimentTemplate", Properties: {
+    StopConditions: [{ Source: "aws:cloudwatch:alarm", Value: { "Fn::GetAtt": ["Alarm", "Arn"] } }],
+    Targets: { T: { Filters: [{ Path: "AvailabilityZone", Values }, { Path: "VpcId", Values: [{ "Fn::ImportValue": "vpc" }] }] } },
+    Actions: { Cut: { ActionId: silence.actionId, Parameters: { duration: "PT1M" }, Targets: { Subnets: "T" } } },
+  } };
+  const Alarm = { Type: "AWS::CloudWatch::Alarm", Properties: { AlarmName: "errors" } };
+  const stack = JSON.stringify({ Resources: { One: experiment, Two: experiment, Alarm } });
+  assert.throws(() => readFisTemplate(stack, "file"), /#One, #Two$/);
+  const { name, steps, assertions } = readFisTemplate(stack, "file", { logicalId: "Two" })!;
+  assert.deepEqual([name, steps[0]?.fault.target, assertions.at(-1)], ["Two", "az-2", { kind: "alarm", name: "errors" }]);
 });

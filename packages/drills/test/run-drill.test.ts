@@ -365,11 +365,24 @@ test("a template's targets are resolved before its first fault, which could fail
   assert.deepEqual(notes, ["The cluster has no role shop, so its errors apply to all callers."]);
 });
 
-test("an alarm that does not exist is untested in a drill file, and skipped in a template", async () => {
+test("an alarm that does not exist is untested, in a drill file and in a template", async () => {
   const drill = withAlarm(1_000, { kind: "alarm", name: "other" });
   assert.match(String((await cluster().run(drill)).why), /the cluster has no such alarm/);
-  const { outcome, notes } = await cluster().run({ ...drill, template: { skipped: [], skipsEmptyTargets: true } });
-  assert.deepEqual([outcome, notes], ["passed", ["The alarm other is skipped: the cluster has no such alarm."]]);
+  const { why } = await cluster().run({ ...drill, template: { skipped: [], skipsEmptyTargets: true } });
+  assert.match(String(why), /the cluster has no such alarm/);
+});
+
+test("a template passes only if each of its actions was run and affected a request", async () => {
+  const template = { skipped: [], skipsEmptyTargets: false };
+  const used = { atMs: 0, fault: kill("az-1", 1_000), action: "used" };
+  const fault: FaultSpec = { kind: "answers", disturbance: "lost", operation: "Scan", forMs: 1_000 };
+  const runWith = (action: string) => cluster().run({ ...drillOf(used, { atMs: 0, fault, action }), template });
+  assert.match(String((await runWith("unused")).why), /of the action unused affected no request/);
+  const partly = await runWith("used");
+  assert.deepEqual([partly.outcome, partly.tolerances?.map(({ name }) => name)], ["passed", ["optional-fault"]]);
+  const untested = [{ name: "block", actionId: "aws:ssm:send-command", reason: "it is unknown" }];
+  const unknown = await cluster().run({ ...drillOf(used), template: { ...template, untested } });
+  assert.match(String(unknown.why), /^Untested: "the action block is run" \(it is unknown\)\. --skip/);
 });
 
 test("an alarm's state is checked at its time, and does not fail before it could have changed", async () => {

@@ -5,8 +5,9 @@ import { basename, join, resolve } from "node:path";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { readDrillFile } from "@azimuth/drills/file/drill-file.ts";
 import { TemplateError } from "@azimuth/drills/fis/template.ts";
-import { readFisTemplate } from "@azimuth/drills/fis/template-drill.ts";
+import { readFisTemplate, type TemplateOptions } from "@azimuth/drills/fis/template-drill.ts";
 import { builtInDrillAliases } from "@azimuth/drills/legacy-names.ts";
+import { TemplateError as DocumentError } from "@azimuth/harness/templates/document.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
 import { encodingOf } from "@azimuth/transfer/decode-text.ts";
 import { CommandError } from "../command-error.ts";
@@ -29,10 +30,16 @@ export function builtInDrills(): readonly { readonly name: string; readonly dril
     .map((file) => ({ name: basename(file, extension), drill: parseAt(join(builtInFolder, file), file) }));
 }
 
-/** `file` is a path relative to `folder`, or the name of a built-in drill. */
-export function findDrill(folder: string, file: string): Drill {
-  const own = resolve(folder, file);
-  if (existsSync(own)) return parseAt(own, file);
+/** `file` is a path relative to `folder`, or the name of a built-in drill. FILE#ID is a CloudFormation resource. */
+export function findDrill(folder: string, file: string, options: TemplateOptions = {}): Drill {
+  const [, path = file, logicalId] = existsSync(resolve(folder, file)) ? [] : /^(.+)#(\w+)$/.exec(file) ?? [];
+  const own = resolve(folder, path);
+  const drill = existsSync(own) ? parseAt(own, path, { ...options, logicalId }) : findBuiltInDrill(file);
+  if (drill.template !== undefined || (options.skip?.[0] ?? logicalId) === undefined) return drill;
+  throw new CommandError(`${path} is no FIS template, so ${logicalId ? `#${logicalId}` : "--skip"} does not apply.`);
+}
+
+function findBuiltInDrill(file: string): Drill {
   const current = builtInDrillAliases.get(file);
   if (current !== undefined) return { ...parseAt(join(builtInFolder, `${current}${extension}`), file), name: file };
   const builtIn = join(builtInFolder, `${file}${extension}`);
@@ -66,11 +73,11 @@ export function writeNewDrill(folder: string, name: string): string {
   return file;
 }
 
-function parseAt(path: string, shown: string): Drill {
+function parseAt(path: string, shown: string, options: TemplateOptions = {}): Drill {
   const bytes = readFileSync(path);
   // Windows PowerShell writes redirected output in UTF-16.
   const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
-  const fromTemplate = parseTemplate(text, shown);
+  const fromTemplate = parseTemplate(text, shown, options);
   if (fromTemplate !== undefined) return fromTemplate;
   const read = readDrillFile(text);
   if (read.kind === "drill") return read.drill;
@@ -79,10 +86,11 @@ function parseAt(path: string, shown: string): Drill {
 }
 
 /** Returns undefined if the text is not an experiment template of the AWS Fault Injection Service. */
-function parseTemplate(text: string, shown: string): Drill | undefined {
+function parseTemplate(text: string, shown: string, options: TemplateOptions): Drill | undefined {
   try {
-    return readFisTemplate(text, basename(shown, ".json"));
+    return readFisTemplate(text, basename(shown).replace(/\.(json|ya?ml)$/, ""), options);
   } catch (error) {
+    if (error instanceof DocumentError) throw new CommandError(`${shown}, line ${error.line || 1}: ${error.reason}.`);
     if (!(error instanceof TemplateError)) throw error;
     throw new CommandError(`${shown}: ${error.message}. docs/guides/fis.md describes the templates that can be run.`);
   }

@@ -65,6 +65,8 @@ export interface Finding {
   readonly type: FindingType;
   /** "error": it certainly happened and changed data. "warning": it only looks suspicious. */
   readonly level: "error" | "warning";
+  /** Set for a warning that is an error if a request without an invocation id was a retry. */
+  readonly isUndecided?: true;
   readonly table: string;
   /** The attributes concerned; empty if the finding is about a whole item or request. */
   readonly attributes: readonly string[];

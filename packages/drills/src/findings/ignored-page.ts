@@ -2,6 +2,7 @@
 // does not show whether the application needed the rest. A read that got as many items as its Limit is left alone.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { Traffic } from "../traffic/traffic.ts";
+import type { Tolerate } from "../verdict/tolerances.ts";
 import type { Finding } from "./finding.ts";
 import { showRequest, timeText } from "./show-request.ts";
 
@@ -21,20 +22,23 @@ interface Read {
 /** An application may take this long to ask for the next page. */
 export const continueWithinMs = 2_000;
 
-export function findIgnoredPages({ requests, ended }: Traffic): readonly Finding[] {
+export function findIgnoredPages({ requests, ended }: Traffic, tolerate?: Tolerate): readonly Finding[] {
   const reads = requests.filter(({ range }) => range !== undefined)
     .map(({ request }) => ({ request, read: JSON.parse(request.input as string) as Read }));
   const continuedAt = new Map(reads.map(({ request, read }) =>
     [cursorText(request, read.ExclusiveStartKey ?? read.NextToken), request.began]));
   return reads.flatMap(({ request, read }) => {
     const text = request.output ?? request.pageEnd ?? "";
-    if (request.status !== 200 || request.ended + continueWithinMs > ended) return [];
+    if (request.status !== 200) return [];
     if (!text.includes('"LastEvaluatedKey"') && !text.includes('"NextToken"')) return [];
     const page = JSON.parse(text) as Page;
     const cursor = page.LastEvaluatedKey ?? page.NextToken;
     const isFull = read.Limit !== undefined && read.Limit === (page.Count ?? page.Items?.length);
     const isContinued = (continuedAt.get(cursorText(request, cursor)) ?? -Infinity) >= request.began;
-    return cursor === undefined || isFull || isContinued ? [] : [describe(request, page)];
+    if (cursor === undefined || isFull || isContinued) return [];
+    if (request.ended + continueWithinMs <= ended) return [describe(request, page)];
+    tolerate?.("end-of-traffic", request.tables.join());
+    return [];
   });
 }
 

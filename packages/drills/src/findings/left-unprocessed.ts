@@ -2,13 +2,14 @@
 // 200, so an application that does not inspect it loses those writes, or treats those items as absent.
 import type { Traffic } from "../traffic/traffic.ts";
 import type { ItemPart, ParsedRequest } from "../traffic/parsed-request.ts";
+import type { Tolerate } from "../verdict/tolerances.ts";
 import type { Finding } from "./finding.ts";
 import { keyText, showRequest, timeText } from "./show-request.ts";
 
 /** The time that an application gets to retry. Batches this close to the end of the drill are not checked. */
 const retryWithinMs = 1_000;
 
-export function findLeftUnprocessed(traffic: Traffic): readonly Finding[] {
+export function findLeftUnprocessed(traffic: Traffic, tolerate?: Tolerate): readonly Finding[] {
   // An application may retry the write to a global table in another region.
   const idOf = ({ item, table, key }: ItemPart): string =>
     (traffic.untrackedItems.has(item) ? `${table.name} ${key}` : item);
@@ -21,15 +22,19 @@ export function findLeftUnprocessed(traffic: Traffic): readonly Finding[] {
     }
   }
   const requestsOf = (part: ItemPart) => byItem.get(idOf(part)) as readonly ParsedRequest[];
-  return traffic.requests.flatMap((parsed) => detect(parsed, requestsOf, traffic.ended) ?? []);
+  return traffic.requests.flatMap((parsed) => {
+    const finding = detect(parsed, requestsOf);
+    if (finding === undefined || parsed.request.ended + retryWithinMs <= traffic.ended) return finding ?? [];
+    tolerate?.("end-of-traffic", finding.table);
+    return [];
+  });
 }
 
 function detect(
-  { request, plan, parts }: ParsedRequest, requestsOf: (part: ItemPart) => readonly ParsedRequest[], ended: number,
+  { request, plan, parts }: ParsedRequest, requestsOf: (part: ItemPart) => readonly ParsedRequest[],
 ): Finding | undefined {
   if (plan.kind !== "batch" || request.operation === "BatchExecuteStatement") return undefined;
   if (request.status !== 200) return undefined;
-  if (request.ended + retryWithinMs > ended) return undefined;
   const dropped = parts.filter((part) => part.isUnprocessed &&
     !requestsOf(part).some((other) => other.request.began >= request.ended));
   const [first] = dropped;

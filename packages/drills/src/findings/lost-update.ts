@@ -18,6 +18,7 @@ import type { ItemHistory, ItemRead, ItemWrite } from "../traffic/item-histories
 import { seenItem } from "../traffic/seen-item.ts";
 import type { Traffic } from "../traffic/traffic.ts";
 import { accumulatedBy, assignedBy } from "../traffic/written-attributes.ts";
+import type { Tolerate } from "../verdict/tolerances.ts";
 import type { Finding } from "./finding.ts";
 import { keyText, showOtherCall, showRequest, timeText } from "./show-request.ts";
 
@@ -40,11 +41,11 @@ interface BlindWrite {
 
 type Level = Finding["level"];
 
-export function findLostUpdates({ items }: Traffic): readonly Finding[] {
+export function findLostUpdates({ items }: Traffic, tolerate?: Tolerate): readonly Finding[] {
   const blind = [...items.values()].flatMap(blindWritesOf);
   return [...Map.groupBy(blind, ({ write }) => write.part.table.name).values()].flatMap((ofTable) => {
     const accumulating = accumulatingAttributes(ofTable);
-    return ofTable.flatMap((each) => detect(each, accumulating) ?? []);
+    return ofTable.flatMap((each) => detect(each, accumulating, tolerate) ?? []);
   });
 }
 
@@ -55,7 +56,7 @@ function blindWritesOf({ writes, reads }: ItemHistory): readonly BlindWrite[] {
     while (Number(byEnd[count]?.request.ended) <= write.request.began) count++;
     // A condition without a value, such as attribute_exists, does not notice a change.
     const condition = String(write.part.command["condition"] ?? "");
-    if (!write.isCertain || count === 0 || /:|not_exists/.test(condition)) return [];
+    if (!write.isCertain || count === 0 || /:|\battribute_not_exists\s*\(/.test(condition)) return [];
     return [{
       write, assigned: assignedBy(write.part.command as WriteCommand),
       reads: byEnd.slice(Math.max(0, count - lookBack), count).reverse().flatMap((read) => {
@@ -80,13 +81,13 @@ function accumulatingAttributes(writes: readonly BlindWrite[]): ReadonlySet<stri
   }).map(([name]) => name));
 }
 
-function detect(blind: BlindWrite, accumulating: ReadonlySet<string>): Finding | undefined {
+function detect(blind: BlindWrite, accumulating: ReadonlySet<string>, tolerate?: Tolerate): Finding | undefined {
   const findings = blind.reads.flatMap((basis, age) => blind.earlier.flatMap((other) => {
     const isConsistent = basis.part.command["consistent"] === true;
     if (other.request.ended < basis.request.began - (isConsistent ? 0 : staleMsMax)) return [];
     // After an eventually consistent read, only the latest write can be shown to be missing from it.
     if (other.request.ended < basis.request.began && other !== blind.earlier[0]) return [];
-    const lost = lostAttributes(blind, basis, other, { isLatestRead: age === 0, accumulating });
+    const lost = lostAttributes(blind, basis, other, { isLatestRead: age === 0, accumulating }, tolerate);
     const certain = lost.filter(([, level]) => level === "error");
     const names = (certain.length > 0 ? certain : lost).map(([name]) => name).sort();
     return lost.length === 0 ? []
@@ -98,6 +99,7 @@ function detect(blind: BlindWrite, accumulating: ReadonlySet<string>): Finding |
 function lostAttributes(
   { write, assigned, reads }: BlindWrite, basis: BlindWrite["reads"][number], other: ItemWrite,
   { isLatestRead, accumulating }: { readonly isLatestRead: boolean; readonly accumulating: ReadonlySet<string> },
+  tolerate?: Tolerate,
 ): readonly (readonly [name: string, level: Level])[] {
   const { seen } = basis;
   const command = other.part.command as WriteCommand;
@@ -121,6 +123,8 @@ function lostAttributes(
       return !hasLaterBasis && (isUnaware || Number(membersOf(read)?.length) > 0) ? "error" : undefined;
     }
     if (!isUnaware) return undefined;
+    const compared = isSame(mine, read) ? [their] : [read, mine];
+    if (compared.some(isTimestamp)) tolerate?.("timestamp", `${write.part.table.name}.${name}`);
     if (isSame(mine, read)) return isPut && changesOthers && !isTimestamp(their) && seen.size > 0 ? "error" : undefined;
     const [step, theirStep] = [mine, their].map((value) => amountOf(value) - amountOf(read));
     if (Number.isNaN(step)) return undefined;

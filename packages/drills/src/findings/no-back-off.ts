@@ -54,7 +54,8 @@ function detect(same: readonly RequestRecord[]): Finding | undefined {
 /** Whether the attempts come from a program's own loop whose last pauses are still short. */
 function isFlatLoop(storm: readonly RequestRecord[], pauses: readonly number[]): boolean {
   const last = pauses.slice(Math.floor(pauses.length / 2));
-  return storm.every(({ attempt }) => attempt === 1) && (percentileOf(last, 25) as number) <= flatPauseMsMax;
+  const isOwnLoop = storm.every(({ attempt, inferred }) => attempt === 1 || inferred !== undefined);
+  return isOwnLoop && (percentileOf(last, 25) as number) <= flatPauseMsMax;
 }
 
 /** Returns the longest run of attempts in which each follows a failure. */

@@ -18,6 +18,7 @@ import type { Traffic } from "../traffic/traffic.ts";
 import type { ParsedRequest } from "../traffic/parsed-request.ts";
 import { accumulatedBy, assignedBy, writeShape } from "../traffic/written-attributes.ts";
 import { wasApplied } from "../verdict/calls.ts";
+import type { Tolerate } from "../verdict/tolerances.ts";
 import type { Finding } from "./finding.ts";
 import { findOwnFailures } from "./retry-failed-own-condition.ts";
 import { keyText, laterText, showRequest, timeText } from "./show-request.ts";
@@ -28,8 +29,8 @@ const repeatedShareMax = 0.05;
 /** A repeated amount counts as evidence only if the attribute was changed by at least this many different amounts. */
 const amountsMin = 5;
 
-export function findRepeatedByApplication(traffic: Traffic): readonly Finding[] {
-  return [...findRepeatedRequests(traffic), ...findRepeatedChanges(traffic)];
+export function findRepeatedByApplication(traffic: Traffic, tolerate?: Tolerate): readonly Finding[] {
+  return [...findRepeatedRequests(traffic), ...findRepeatedChanges(traffic, tolerate)];
 }
 
 interface AppliedCall {
@@ -91,9 +92,11 @@ interface Addition {
   readonly attribute: string;
   readonly text: string;
   readonly isAmount: boolean;
+  /** The difference between two timestamps is not evidence. */
+  readonly isTimestamp?: boolean;
 }
 
-function findRepeatedChanges(traffic: Traffic): readonly Finding[] {
+function findRepeatedChanges(traffic: Traffic, tolerate?: Tolerate): readonly Finding[] {
   const failures = findOwnFailures(traffic);
   const failed = new Map(failures.map(({ applied, rejected }) => [applied.request, rejected]));
   const tables = new Set(failures.map(({ part }) => part.table.name));
@@ -106,10 +109,13 @@ function findRepeatedChanges(traffic: Traffic): readonly Finding[] {
         .filter(({ first, second }) => second.write.request.began - first.write.request.ended < retryWithinMs);
       const usual = pairs.filter(({ first }) => !failed.has(first.write.request)).length;
       const distinct = new Set(all.map(({ text }) => text)).size;
-      if (usual > repeatedShareMax * all.length || (all[0]?.isAmount === true && distinct < amountsMin)) return [];
+      const isRoutine = usual > repeatedShareMax * all.length || (all[0]?.isAmount === true && distinct < amountsMin);
       return pairs.flatMap(({ first, second }) => {
         const rejected = failed.get(first.write.request);
-        return rejected === undefined ? [] : [describeChange([first.write, second.write], rejected, first)];
+        if (rejected === undefined) return [];
+        if (!isRoutine && !first.isTimestamp) return [describeChange([first.write, second.write], rejected, first)];
+        tolerate?.(isRoutine ? "routine-change" : "timestamp", `${first.write.part.table.name}.${first.attribute}`);
+        return [];
       });
     });
 }
@@ -136,8 +142,8 @@ function additionsTo(
 ): readonly Omit<Addition, "attribute">[] {
   if (after.type === "N" && before?.type === "N") {
     const amount = Number((Number(after.value) - Number(before.value)).toPrecision(12));
-    // The difference between two timestamps is not an amount.
-    return amount === 0 || Math.abs(Number(after.value)) >= 1e9 ? [] : [{ text: String(amount), isAmount: true }];
+    const isTimestamp = Math.abs(Number(after.value)) >= 1e9;
+    return amount === 0 ? [] : [{ text: String(amount), isAmount: true, isTimestamp }];
   }
   const known = before?.type === "L" ? before.value.length : 0;
   if (after.type !== "L" || after.value.length <= known) return [];

@@ -24,6 +24,7 @@ export interface OwnFailure {
 
 const rejections: ReadonlySet<string> =
   new Set(["ConditionalCheckFailedException", "DuplicateItemException", "TransactionCanceledException"]);
+const failedCondition = /"Code":\s*"ConditionalCheckFailed"/;
 
 export function findRetriesFailingOwnCondition(traffic: Traffic): readonly Finding[] {
   const failures = findOwnFailures(traffic);
@@ -41,7 +42,7 @@ export function findOwnFailures({ calls, parsed }: Traffic): readonly OwnFailure
     const part = applied?.parts.find(({ command }) => typeof command["condition"] === "string");
     if (applied === undefined || part === undefined || !rejections.has(rejected.error ?? "")) return [];
     // A transaction may have been cancelled by a conflict with another one.
-    const isConflict = applied.plan.kind === "transact-write" && !rejected.output?.includes("ConditionalCheckFailed");
+    const isConflict = applied.plan.kind === "transact-write" && !failedCondition.test(rejected.output ?? "");
     return rejected.status === 0 || isConflict ? [] : [{ call, applied, rejected, part }];
   });
 }

@@ -1,6 +1,7 @@
 // Recognises an application that asks a global index whether a value is taken, and then writes an item with that value.
 // If an earlier item had not reached the index yet, the value now exists twice. The evidence that the value is meant to
 // be unique is that the application never writes a second item after a query that found one.
+import { parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import type { ItemWrite } from "../traffic/item-histories.ts";
@@ -18,6 +19,13 @@ interface IndexUse {
   /** The first write of each item, by the value of the index's partition key. */
   readonly insertsByValue: ReadonlyMap<string, readonly ItemWrite[]>;
   readonly isMeantUnique: boolean;
+}
+
+interface QueryInput {
+  readonly ExpressionAttributeValues?: Readonly<Record<string, JsonObject>>;
+  readonly KeyConditions?: Readonly<Record<string, { readonly AttributeValueList: readonly JsonObject[] }>>;
+  readonly Statement?: string;
+  readonly Parameters?: readonly JsonObject[];
 }
 
 const usesByTraffic = new WeakMap<Traffic, Map<number, IndexUse>>();
@@ -58,12 +66,28 @@ function describeUse({ items, requests }: Traffic, table: string, indexId: numbe
   const shared = [...insertsByValue].filter(([, writes]) => writes.length > 1);
   // A second item that no empty query preceded shows that the application allows several.
   const empty = requests.filter((read) => read.range?.indexId === indexId && isEmpty(read));
+  const asked = empty.map(valuesOf);
   const isMeantUnique = shared.every(([value, writes]) => {
-    const own = empty.filter(({ request }) => request.input?.includes(value.replaceAll('"', "")));
+    const own = empty.filter((_, at) => asked[at]?.includes(value));
     return writes.toSorted((one, other) => one.request.began - other.request.began).slice(1)
       .every((write) => own.some((read) => follows(write, read)));
   });
   return { insertsByValue, isMeantUnique };
+}
+
+/** Returns the values in a query as text, without its table and attribute names. */
+function valuesOf({ request }: ParsedRequest): readonly (string | undefined)[] {
+  const { ExpressionAttributeValues, KeyConditions, Parameters, Statement = "" } =
+    JSON.parse(request.input as string) as QueryInput;
+  const values = [
+    ...Object.values(ExpressionAttributeValues ?? {}), ...Parameters ?? [],
+    ...Object.values(KeyConditions ?? {}).flatMap(({ AttributeValueList }) => AttributeValueList),
+  ];
+  const parsed = parseItem(Object.fromEntries(values.entries()));
+  const literals = [...Statement.matchAll(/"[^"]*"|'((?:[^']|'')*)'|(?<!\w)(-?[\d.]+)/g)]
+    .map(([, text, number]) =>
+      (text === undefined ? number : valueText({ type: "S", value: text.replaceAll("''", "'") })));
+  return [...literals, ...[...parsed.values()].map(valueText)];
 }
 
 function follows({ request: write }: ItemWrite, { request: read }: ParsedRequest): boolean {

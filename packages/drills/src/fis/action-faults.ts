@@ -1,136 +1,138 @@
 // Translates one action of an AWS Fault Injection Service template into the faults that an application would see in
 // its calls to DynamoDB. docs/guides/fis.md has the same mapping as a table. Source: the FIS actions reference.
-import type { FaultInput } from "@azimuth/faults/fault.ts";
-import type { DrillStep } from "../drill.ts";
-import { splitList, stringsByName, TemplateError, type FisAction } from "./template.ts";
+//
+// An action is skipped only if it is known not to affect those calls. Any other that cannot be translated is untested.
+import { isRegionName } from "@azimuth/regions/region-names.ts";
+import { addLatency, blockPort, losePackets, runDocument, sendCommand } from "./host-network.ts";
+import { splitList, TemplateError, type FisAction } from "./template.ts";
+import {
+  actionFaultsMax, checkParameters, describeWidening, experimentRegion, numberOf, otherRegion, zoneCount, zoneOf,
+  zonesOf, type Translation,
+} from "./translation.ts";
 
-export type Translation =
-  | ({ readonly faults: readonly FaultInput[] } & Pick<DrillStep, "tableTags" | "preferredRegion">)
-  | { readonly skipped: string };
+type Translator = readonly [actionId: RegExp, translate: (action: FisAction) => Translation, parameters?: string[]];
 
-/** The experiment runs in the cluster's first region. */
-const experimentRegion = "region 1";
-const zoneCount = 3;
-/** Linux resends a lost TCP segment after at least this time. */
-const retransmissionMs = 200;
-const unrelated: Translation = { skipped: "it does not affect DynamoDB, a zone or a region" };
+const ofOtherService = (): Translation => ({ skipped: "it does not affect DynamoDB, a zone or a region" });
+const ofApplication = (): Translation => ({ skipped: "it affects only the application's own machines" });
+const unknown = (what: string) => (): Translation => ({ untested: `the template does not show ${what}` });
 
-const translators: readonly (readonly [actionId: RegExp, translate: (action: FisAction) => Translation])[] = [
-  [/^aws:dynamodb:global-table-pause-replication$/, pauseReplication],
-  [/^aws:network:disrupt-connectivity$/, disruptConnectivity],
-  [/^aws:network:(route-table|transit-gateway)-disrupt-cross-region-connectivity$/, disruptCrossRegion],
-  [/^aws:network:disrupt-vpc-endpoint$/, () => ({ skipped: "the template does not show the endpoint's service" })],
-  [/^aws:ec2:stop-instances$/, stopInstances],
-  [/^aws:fis:inject-api-(internal|throttle|unavailable)-error$/, injectApiError],
-  [/^aws:(eks:pod|ecs:task)-network-(latency|packet-loss)$/, (action) => degradeNetwork(action, action.actionId)],
+const translators: readonly Translator[] = [
+  [/^aws:dynamodb:(encrypted-)?global-table-pause-replication$/, pauseReplication, []],
+  [/^aws:network:disrupt-connectivity$/, disruptConnectivity, ["scope", "prefixListIdentifier"]],
+  [/^aws:network:(route-table|transit-gateway)-disrupt-cross-region-connectivity$/, disruptCrossRegion, ["region"]],
+  [/^aws:ec2:stop-instances$/, stopInstances, ["startInstancesAfterDuration", "completeIfInstancesTerminated"]],
+  [/^aws:fis:inject-api-(internal|throttle|unavailable)-error$/, injectError, ["service", "operations", "percentage"]],
+  [/^aws:(eks:pod|ecs:task)-network-latency$/, addLatency],
+  [/^aws:(eks:pod|ecs:task)-network-packet-loss$/, losePackets],
+  [/^aws:(eks:pod|ecs:task)-network-blackhole-port$/, blockPort],
   [/^aws:ssm:send-command$/, sendCommand],
+  [/^aws:ssm:start-automation-execution$/, runDocument],
+  [/^aws:network:disrupt-vpc-endpoint$/, unknown("the endpoint's service")],
+  [/^aws:directconnect:virtual-interface-disconnect$/, unknown("whether calls to DynamoDB use that connection")],
+  [/^aws:eks:inject-kubernetes-custom-resource$/, injectCustomResource],
+  [/^aws:(arc|dsql|ebs|elasticache|kinesis|memorydb|rds|s3):/, ofOtherService],
+  [/^aws:ec2:((reboot|terminate)-instances|send-spot-instance-interruptions)$/, ofApplication],
+  [/^aws:ec2:(api|asg)-insufficient-instance-capacity-error$/, ofApplication],
+  [/^aws:ecs:(drain-container-instances|stop-task|task-(cpu-stress|io-stress|kill-process))$/, ofApplication],
+  [/^aws:eks:(terminate-nodegroup-instances|pod-delete|pod-(cpu|io|memory)-stress)$/, ofApplication],
+  [/^aws:lambda:invocation-(add-delay|error|http-integration-response)$/, ofApplication],
 ];
 
 /** Throws a TemplateError for an invalid parameter. */
 export function translateAction(action: FisAction): Translation {
-  return translators.find(([actionId]) => actionId.test(action.actionId))?.[1](action) ?? unrelated;
+  const [, translate, parameters] = translators.find(([actionId]) => actionId.test(action.actionId)) ?? [];
+  if (translate === undefined) return { untested: "Azimuth does not know this action" };
+  const translation = translate(action);
+  if ("skipped" in translation) return translation;
+  const invalid = action.target?.zones.find((zone) => zoneOf(zone) === undefined);
+  if (invalid !== undefined) return { untested: `"${invalid}" is not an availability zone, such as us-east-1a` };
+  return (parameters && checkParameters(action, parameters)) ?? translation;
 }
 
 function pauseReplication({ target }: FisAction): Translation {
-  const fault = { kind: "pause-replication", target: experimentRegion } as const;
-  const tables = target?.arns.map((arn) => arn.slice(arn.lastIndexOf("/") + 1)) ?? [];
-  return tables.length > 0 ? { faults: tables.map((table) => ({ ...fault, table })) }
-    : { faults: [fault], tableTags: target?.tags ?? {} };
-}
-
-function disruptConnectivity({ parameters: { scope = "all" }, target }: FisAction): Translation {
-  const zones = zonesOf(target?.zones ?? []);
-  const isZonal = zones.length > 0 && zones.length < zoneCount;
-  if (scope === "dynamodb" || (scope === "all" && !isZonal)) {
-    return { faults: [{ kind: "endpoint", effect: "silent", target: experimentRegion }] };
+  const tableNames = namesIn(target?.arns);
+  if (target === undefined || (tableNames.length === 0 && Object.keys(target.tags).length === 0)) {
+    return { untested: "its target names no table and no tag" };
   }
-  if (scope !== "all" && scope !== "availability-zone") return { skipped: `its scope is ${scope}` };
-  return isZonal ? { faults: zones.map((zone) => ({ kind: "cut", target: zone })) }
-    : { skipped: "its target has no filter for one availability zone" };
+  const table = tableNames.length === 1 ? tableNames[0] : undefined;
+  return {
+    faults: [{ kind: "pause-replication", target: experimentRegion, table }],
+    ...(tableNames.length > 0 ? { tableNames } : { tableTags: target.tags }),
+    ...(target.share && { tableShare: target.share }),
+    differences: target.hasFilters ? ["the filters of its target are not applied"] : [],
+  };
 }
 
-function disruptCrossRegion({ name, parameters: { region } }: FisAction): Translation {
+function disruptConnectivity(action: FisAction): Translation {
+  const { parameters: { scope = "all" }, target } = action;
+  const zones = zonesOf(target?.zones);
+  const isZonal = zones.length > 0 && zones.length < zoneCount;
+  if (scope === "s3" || scope === "s3express") return { skipped: `its scope is ${scope}` };
+  if (scope === "dynamodb" || scope === "vpc" || (scope === "all" && !isZonal)) {
+    const assumed = scope === "vpc" ? ["the calls to DynamoDB are assumed to leave the VPC"] : [];
+    const differences = [...describeWidening(action), ...assumed];
+    return { faults: [{ kind: "endpoint", effect: "silent", target: experimentRegion }], differences };
+  }
+  if (scope !== "all" && scope !== "availability-zone") return { untested: `its scope ${scope} may include DynamoDB` };
+  return isZonal ? failZones("cut", action) : { untested: "its target has no filter for one availability zone" };
+}
+
+function disruptCrossRegion(action: FisAction): Translation {
+  const { name, parameters: { region } } = action;
   if (region === undefined) throw new TemplateError(`the action "${name}" needs the parameter "region"`);
-  return { faults: [{ kind: "endpoint", effect: "silent", target: "region 2" }], preferredRegion: region };
+  if (!isRegionName(region)) return { untested: `"${region}" is not a region, such as us-west-2` };
+  return {
+    faults: [{ kind: "endpoint", effect: "silent", target: otherRegion }], preferredRegion: region,
+    differences: describeWidening(action),
+  };
 }
 
 /** Only stopping all instances of a zone represents the failure of that zone. */
-function stopInstances({ target, durationMs }: FisAction): Translation {
-  const zones = zonesOf(target?.zones ?? []);
-  if (target?.selectsAll !== true || zones.length === 0 || zones.length === zoneCount) {
+function stopInstances(action: FisAction): Translation {
+  const { target, durationMs } = action;
+  if (!target?.zones.length || target.share !== undefined || zonesOf(target.zones).length === zoneCount) {
     return { skipped: "it stops the application's instances, but not a whole zone" };
   }
-  return durationMs === 0 ? { skipped: 'it has no "startInstancesAfterDuration"' }
-    : { faults: zones.map((zone) => ({ kind: "kill", target: zone })) };
+  return durationMs === 0 ? { untested: 'it has no "startInstancesAfterDuration"' } : failZones("kill", action);
 }
 
-/** AWS does not accept `service: dynamodb`; it is an extension. */
-function injectApiError(action: FisAction): Translation {
-  const { actionId, parameters: { service, operations }, target } = action;
-  if (service !== "dynamodb") return { skipped: `its service is ${service ?? "missing"}` };
+function failZones(kind: "kill" | "cut", { target }: FisAction): Translation {
+  const zones = zonesOf(target?.zones);
+  return {
+    faults: zones.map((zone) => ({ kind, target: zone })),
+    differences: [
+      `on AWS it affects resources in ${target?.zones.join(" and ")}, and here DynamoDB's zone ${zones.join(" and ")}`,
+    ],
+  };
+}
+
+/** AWS accepts only the services ec2 and kinesis; `dynamodb` is an extension. */
+function injectError(action: FisAction): Translation {
+  const { actionId, parameters: { service = "", operations }, target } = action;
+  if (!/^[a-z\d-]+$/i.test(service)) return { untested: `"${service}" is not the name of a service` };
+  if (service.toLowerCase() !== "dynamodb") return { skipped: `its service is ${service}` };
   const effect = actionId.includes("unavailable") ? { kind: "endpoint", effect: "unavailable" } as const
     : actionId.includes("throttle") ? { kind: "responses", effect: "ThrottlingException" } as const
     : { kind: "responses", effect: "InternalServerError" } as const;
   const percent = numberOf(action, "percentage", 100);
   const orAll = (names: readonly string[]) => (names.length === 0 ? [undefined] : names);
-  const roles = target?.arns.map((arn) => arn.slice(arn.lastIndexOf("/") + 1)) ?? [];
+  const [roles, names] = [orAll(namesIn(target?.arns)), orAll(splitList(operations))];
+  if (roles.length * names.length > actionFaultsMax) {
+    throw new TemplateError(`the action "${action.name}" has more than ${actionFaultsMax} pairs of role and operation`);
+  }
   return {
-    faults: orAll(splitList(operations)).flatMap((operation) =>
-      orAll(roles).map((caller) => ({ ...effect, percent, operation, caller }))),
+    faults: names.flatMap((operation) => roles.map((caller) => ({ ...effect, percent, operation, caller }))),
+    differences: !target?.arns.length ? ["its target names no role by ARN, so it affects all callers"]
+      : target.share === undefined ? [] : ["it affects all its roles instead of a sample"],
   };
 }
 
-/** AWS's network documents have the parameters of the ECS and EKS actions, capitalised and as a JSON string. */
-function sendCommand(action: FisAction): Translation {
-  const { documentArn = "", documentParameters = "{}" } = action.parameters;
-  if (!/\/AWSFIS-Run-Network-(Latency|Packet-Loss)(-Sources)?$/.test(documentArn)) return unrelated;
-  const what = `"documentParameters" of the action "${action.name}"`;
-  let document: unknown;
-  try {
-    document = JSON.parse(documentParameters, (_, value: unknown) => (Array.isArray(value) ? value.join(",") : value));
-  } catch {
-    throw new TemplateError(`${what} is not valid JSON`);
-  }
-  const parameters = Object.entries(stringsByName(document, what))
-    .map(([name, value]) => [name.charAt(0).toLowerCase() + name.slice(1), value]);
-  return degradeNetwork({ ...action, parameters: Object.fromEntries(parameters) }, documentArn);
+/** These kinds of Chaos Mesh act on a pod's processes and disks. All others, and Litmus, may act on its network. */
+function injectCustomResource({ parameters: { kubernetesKind = "" } }: FisAction): Translation {
+  return ["PodChaos", "StressChaos", "IOChaos", "PodIOChaos"].includes(kubernetesKind) ? ofApplication()
+    : { untested: `the effect of the Kubernetes resource "${kubernetesKind}" is unknown` };
 }
 
-/** `kind` is the action's id or its document's name. */
-function degradeNetwork(action: FisAction, kind: string): Translation {
-  const isLatency = /latency/i.test(kind);
-  const strength = isLatency ? numberOf(action, "delayMilliseconds", 200) : numberOf(action, "lossPercent", 7);
-  const flows = numberOf(action, "flowsPercent", 100);
-  const sources = splitList(action.parameters["sources"] ?? "ALL");
-  if (sources.some((source) => /^(ALL|DYNAMODB|0\.0\.0\.0\/0|dynamodb\..+)$/.test(source))) {
-    if (isLatency) return { faults: [{ kind: "responses", effect: "late", ms: strength, percent: flows }] };
-    return {
-      faults: [strength === 100 ? { kind: "endpoint", effect: "silent", percent: flows }
-        : { kind: "responses", effect: "late", ms: retransmissionMs, percent: (flows * strength) / 100 }],
-    };
-  }
-  const [own, named] = [zonesOf(action.target?.zones ?? []), zonesOf(sources)];
-  if (named.length === 0) return { skipped: "its sources are neither DynamoDB nor a zone" };
-  return {
-    faults: (own.length > 0 ? own : named).map((target) =>
-      // A delay applies in both directions, whereas the action delays one.
-      (isLatency ? { kind: "delay", target, ms: strength / 2 } : { kind: "loss", target, percent: strength })),
-  };
-}
-
-/** Maps us-east-1a and use1-az1 to az-1, and so on. A region's fourth zone is az-1 again. */
-function zonesOf(names: readonly string[]): readonly string[] {
-  const positions = names.flatMap((name) => {
-    const [, letter, number] = /^[a-z]{2}(?:-[a-z]+)+-\d+([a-z])$|^[a-z]+\d*-az([1-9]\d*)$/.exec(name) ?? [];
-    return letter !== undefined ? [letter.charCodeAt(0) - "a".charCodeAt(0)]
-      : number !== undefined ? [Number(number) - 1] : [];
-  });
-  return [...new Set(positions.map((position) => `az-${(position % zoneCount) + 1}`))];
-}
-
-function numberOf({ name, parameters }: FisAction, parameter: string, otherwise: number): number {
-  const text = parameters[parameter];
-  if (text === undefined) return otherwise;
-  if (/^\d+(\.\d+)?$/.test(text)) return Number(text);
-  throw new TemplateError(`"${parameter}" of the action "${name}" must be a number, not ${JSON.stringify(text)}`);
+function namesIn(arns: readonly string[] = []): readonly string[] {
+  return [...new Set(arns.map((arn) => arn.slice(arn.lastIndexOf("/") + 1)))];
 }

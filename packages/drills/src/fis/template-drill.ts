@@ -2,11 +2,19 @@
 // drill adds the assertions that any application should meet.
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
-import { lastEndMs, type Assertion, type Drill, type DrillStep, type SkippedAction } from "../drill.ts";
+import type { AlarmAssertion } from "../alarm-watch.ts";
+import { lastEndMs, type Drill, type DrillStep, type SkippedAction } from "../drill.ts";
 import { translateAction } from "./action-faults.ts";
 import {
   alarmNameOf, parseFisTemplate, splitList, TemplateError, type FisAction, type FisTemplate,
 } from "./template.ts";
+import { readTemplateDocument, type TemplateFileOptions } from "./template-file.ts";
+import { otherRegion, type Translated } from "./translation.ts";
+
+export interface TemplateOptions extends TemplateFileOptions {
+  /** The names of the actions and alarms that the user leaves out. */
+  readonly skip?: readonly string[] | undefined;
+}
 
 const alarmStates = ["OK", "ALARM", "INSUFFICIENT_DATA"];
 const steadyMs = 5_000;
@@ -21,29 +29,18 @@ const faultsMsMin = 10_000;
  * Returns the drill with the template's own durations, or undefined if the text is not a template. `fileName` names a
  * drill whose template has no Name tag. Throws a TemplateError.
  */
-export function readFisTemplate(text: string, fileName: string): Drill | undefined {
-  const template = parseFisTemplate(text);
-  return template && drillOfTemplate(template, fileName);
+export function readFisTemplate(text: string, fileName: string, options: TemplateOptions = {}): Drill | undefined {
+  const document = readTemplateDocument(text, fileName, options);
+  return document && drillOfTemplate(parseFisTemplate(document.members), document.logicalId ?? fileName, options);
 }
 
-function drillOfTemplate(template: FisTemplate, fileName: string): Drill {
-  const translated: DrillStep[] = [];
-  const skipped: SkippedAction[] = [];
-  const alarms: Assertion[] = template.alarms.map((name) => ({ kind: "alarm", name }));
-  for (const action of template.actions.filter(({ actionId }) => actionId !== "aws:fis:wait")) {
-    if (action.actionId === "aws:cloudwatch:assert-alarm-state") {
-      alarms.push(...alarmStateAssertions(action));
-      continue;
-    }
-    const steps = stepsOf(action);
-    if (typeof steps === "string") skipped.push({ name: action.name, actionId: action.actionId, reason: steps });
-    else translated.push(...steps);
-  }
+function drillOfTemplate(template: FisTemplate, fileName: string, { skip = [] }: TemplateOptions): Drill {
+  const { translated, skipped, untested, differences, alarms } = translateAll(template, skip);
   if (translated.length === 0) {
-    const reasons = skipped.map(({ name, reason }) => `${name}: ${reason}`).join("; ");
+    const reasons = [...untested, ...skipped].map(({ name, reason }) => `${name}: ${reason}`).join("; ");
     throw new TemplateError(`no action of the template can be run${reasons === "" ? "" : ` (${reasons})`}`);
   }
-  const namesRegion = translated.some(({ preferredRegion }) => preferredRegion !== undefined);
+  const namesRegion = translated.some(({ fault }) => fault.target === otherRegion);
   const pausesReplication = translated.some(({ fault }) => fault.kind === "pause-replication");
   return {
     name: template.name ?? fileName, description: template.description, steadyMs, recoveryMs,
@@ -52,8 +49,39 @@ function drillOfTemplate(template: FisTemplate, fileName: string): Drill {
     ...(pausesReplication && !namesRegion && { regions: 2 }),
     steps: mergeSteps(translated),
     assertions: [{ kind: "recovery", msMax: recoveredWithinMs }, { kind: "findings", max: 0 }, ...alarms],
-    template: { skipped, skipsEmptyTargets: template.skipsEmptyTargets },
+    template: { skipped, untested, differences, skipsEmptyTargets: template.skipsEmptyTargets },
   };
+}
+
+function translateAll(template: FisTemplate, skip: readonly string[]) {
+  const translated: DrillStep[] = [];
+  const skipped: SkippedAction[] = [];
+  const untested: SkippedAction[] = [];
+  const differences: string[] = [];
+  const alarms: AlarmAssertion[] = template.alarms.map((name) => ({ kind: "alarm", name }));
+  for (const action of template.actions.filter(({ actionId }) => actionId !== "aws:fis:wait")) {
+    const { name, actionId } = action;
+    if (actionId === "aws:cloudwatch:assert-alarm-state" && !skip.includes(name)) {
+      alarms.push(...alarmStateAssertions(action));
+      continue;
+    }
+    const translation = skip.includes(name) ? { skipped: "--skip names it" } : translateAction(action);
+    if ("skipped" in translation) skipped.push({ name, actionId, reason: translation.skipped });
+    else if ("untested" in translation) untested.push({ name, actionId, reason: translation.untested });
+    else translated.push(...stepsOf(action, translation));
+    if ("faults" in translation && translation.differences?.length) {
+      differences.push(`The action ${name} is approximated: ${translation.differences.join("; ")}.`);
+    }
+  }
+  const names = [...template.actions, ...alarms].map(({ name }) => name);
+  const unknown = skip.find((name) => !names.includes(name));
+  if (unknown !== undefined) {
+    throw new TemplateError(`--skip ${unknown} names no action or alarm; there are ${names.join(", ")}`);
+  }
+  for (const { name } of alarms) {
+    if (skip.includes(name)) differences.push(`The alarm ${name} is skipped: --skip names it.`);
+  }
+  return { translated, skipped, untested, differences, alarms: alarms.filter(({ name }) => !skip.includes(name)) };
 }
 
 /** Returns the time scale at which a template runs unless the user chooses one. */
@@ -61,15 +89,12 @@ export function defaultTimeScale({ steps }: Drill): number {
   return Math.min(1, Math.max(1 / 60, faultsMsMin / lastEndMs(steps)));
 }
 
-/** Returns the reason if the action is skipped. */
-function stepsOf(action: FisAction): readonly DrillStep[] | string {
-  const translation = translateAction(action);
-  if ("skipped" in translation) return translation.skipped;
-  if (action.durationMs === 0) throw new TemplateError(`the action "${action.name}" needs the parameter "duration"`);
-  const { faults, ...targets } = translation;
+function stepsOf(action: FisAction, translation: Translated): readonly DrillStep[] {
+  const { faults, forMs = action.durationMs, differences: _differences, ...targets } = translation;
+  if (forMs === 0) throw new TemplateError(`the action "${action.name}" needs the parameter "duration"`);
   return faults.map((fault) => {
-    const parsed = parseFault({ ...fault, forMs: action.durationMs });
-    if (parsed.kind === "valid") return { atMs: action.atMs, fault: parsed.spec, ...targets };
+    const parsed = parseFault({ ...fault, forMs });
+    if (parsed.kind === "valid") return { atMs: action.atMs, fault: parsed.spec, action: action.name, ...targets };
     throw new TemplateError(`the action "${action.name}" cannot be run: ${parsed.message.replace(/\.$/, "")}`);
   });
 }
@@ -82,8 +107,7 @@ function mergeSteps(steps: readonly DrillStep[]): readonly DrillStep[] {
   const merged: DrillStep[] = [];
   for (const step of steps) {
     const position = merged.findLastIndex((earlier) => nameOf(earlier.fault) === nameOf(step.fault) &&
-      endOf(earlier) > startOf(step) && JSON.stringify(earlier.tableTags) === JSON.stringify(step.tableTags) &&
-      earlier.preferredRegion === step.preferredRegion);
+      endOf(earlier) > startOf(step) && targetsOf(earlier) === targetsOf(step));
     const earlier = merged[position];
     if (earlier === undefined) {
       merged.push(step);
@@ -102,6 +126,10 @@ function mergeSteps(steps: readonly DrillStep[]): readonly DrillStep[] {
   return merged.filter((step) => !isPowerless(step));
 }
 
+function targetsOf({ tableTags, tableNames, tableShare, preferredRegion }: DrillStep): string {
+  return JSON.stringify([tableTags, tableNames, tableShare, preferredRegion]);
+}
+
 function startOf({ atMs = 0 }: DrillStep): number {
   return atMs;
 }
@@ -110,7 +138,7 @@ function endOf(step: DrillStep): number {
   return startOf(step) + (step.fault.forMs ?? 0);
 }
 
-function alarmStateAssertions({ name, atMs, parameters }: FisAction): readonly Assertion[] {
+function alarmStateAssertions({ name, atMs, parameters }: FisAction): readonly AlarmAssertion[] {
   const [arns, states] = [splitList(parameters["alarmArns"]), splitList(parameters["alarmStates"])];
   if (arns.length === 0 || states.length === 0 || states.some((state) => !alarmStates.includes(state))) {
     throw new TemplateError(`the action "${name}" needs "alarmArns", and "alarmStates" of ${alarmStates.join(", ")}`);

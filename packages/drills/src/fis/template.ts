@@ -1,6 +1,7 @@
 // Parses an experiment template of the AWS Fault Injection Service (FIS): the input of `create-experiment-template`, or
 // the output of `get-experiment-template`. Members that do not affect a drill, such as `roleArn`, are not checked,
 // because AWS's own scenarios leave them empty. Source: the FIS API model.
+import type { DrillStep } from "../drill.ts";
 
 export interface FisTemplate {
   /** The `Name` tag, if the template has one. */
@@ -31,7 +32,9 @@ export interface FisTarget {
   readonly tags: Readonly<Record<string, string>>;
   /** The availability zones that the target's filters and parameters name, such as "us-east-1a" or "use1-az2". */
   readonly zones: readonly string[];
-  readonly selectsAll: boolean;
+  readonly hasFilters: boolean;
+  /** The sample that `selectionMode` asks for; undefined for all resources. */
+  readonly share: DrillStep["tableShare"];
 }
 
 /** A template that cannot be run. Its message is a clause without a full stop. */
@@ -41,35 +44,21 @@ type Members = Readonly<Record<string, unknown>>;
 
 /** FIS allows 20 actions by default; the quota is no reason to reject a template here. */
 const actionsMax = 200;
-const lengthMax = 1024 * 1024;
 
-/** Returns undefined if the text is not a template. Throws a TemplateError. */
-export function parseFisTemplate(text: string): FisTemplate | undefined {
-  // The text is not parsed yet, so that a template with a syntax error is reported as a template.
-  const hasMembers = /"(actions|targets|stopConditions|roleArn|experimentTemplate)"\s*:|"AWS::FIS::/.test(text);
-  if (!/^\s*\{/.test(text) || !hasMembers || /"steps"\s*:\s*\[/.test(text)) return undefined;
-  if (text.length > lengthMax) throw new TemplateError(`the file is longer than the limit of ${lengthMax} characters`);
-  if (text.includes('"AWS::FIS::')) {
-    throw new TemplateError("this is a CloudFormation file; use the output of `aws fis get-experiment-template`");
-  }
-  const outer = objectOf(parseJson(text), "the template");
+/** Throws a TemplateError. */
+export function parseFisTemplate(document: unknown): FisTemplate {
+  const outer = objectOf(document, "the template");
   const template = objectOf(outer["experimentTemplate"] ?? outer, '"experimentTemplate"');
   const options = objectOf(template["experimentOptions"], '"experimentOptions"');
+  const mode = String(options["emptyTargetResolutionMode"] ?? "fail").toLowerCase();
+  if (mode !== "fail" && mode !== "skip") throw new TemplateError('"emptyTargetResolutionMode" must be fail or skip');
   return {
     name: stringsByName(template["tags"], '"tags"')["Name"]?.trim() || undefined,
     description: typeof template["description"] === "string" ? template["description"] : "",
     actions: parseActions(objectOf(template["actions"], '"actions"'), objectOf(template["targets"], '"targets"')),
     alarms: [...new Set(listOf(template["stopConditions"], '"stopConditions"').flatMap(parseStopCondition))],
-    skipsEmptyTargets: options["emptyTargetResolutionMode"] === "skip",
+    skipsEmptyTargets: mode === "skip",
   };
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    throw new TemplateError(`the template is not valid JSON (${(error as Error).message.replaceAll(/\s+/g, " ")})`);
-  }
 }
 
 function parseActions(actions: Members, targets: Members): readonly FisAction[] {
@@ -108,7 +97,8 @@ function parseActions(actions: Members, targets: Members): readonly FisAction[] 
 }
 
 function durationOf(parameters: FisAction["parameters"], what: string): number {
-  const text = parameters["duration"] ?? parameters["startInstancesAfterDuration"];
+  const text = parameters["duration"] ?? parameters["startInstancesAfterDuration"] ?? parameters["maxDuration"] ??
+    parameters["durationBeforeInterruption"];
   if (text === undefined) return 0;
   const parts = /^P(?=.)(?:(\d+)D)?(?:T(?=.)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/.exec(text);
   if (parts === null) {
@@ -123,14 +113,28 @@ function parseTarget(value: unknown, what: string): FisTarget {
   const filters = listOf(target["filters"], `"filters" of ${what}`)
     .map((each) => objectOf(each, `a filter of ${what}`));
   const filtered = filters.filter(({ path }) => typeof path === "string" && /AvailabilityZone(Id)?$/i.test(path))
-    .flatMap(({ values }) => listOf(values, `"values" in a filter of ${what}`));
+    .map(({ values }) => listOf(values, `"values" in a filter of ${what}`))
+    .flatMap((values) => (values.length === 0 ? [""] : values));
   const { availabilityZoneIdentifier } = stringsByName(target["parameters"], `"parameters" of ${what}`);
   return {
-    arns: listOf(target["resourceArns"], `"resourceArns" of ${what}`).filter((arn) => typeof arn === "string"),
+    arns: listOf(target["resourceArns"], `"resourceArns" of ${what}`).map(textOf),
     tags: stringsByName(target["resourceTags"], `"resourceTags" of ${what}`),
-    zones: [...filtered.filter((zone) => typeof zone === "string"), ...splitList(availabilityZoneIdentifier)],
-    selectsAll: ["ALL", "PERCENT(100)", undefined].includes(target["selectionMode"] as string | undefined),
+    zones: [...filtered.map(textOf), ...splitList(availabilityZoneIdentifier)],
+    hasFilters: filters.length > 0, share: parseSelectionMode(textOf(target["selectionMode"] ?? "ALL"), what),
   };
+}
+
+function parseSelectionMode(mode: string, what: string): FisTarget["share"] {
+  if (/^(ALL|PERCENT\(100\))$/i.test(mode)) return undefined;
+  const [, count, percent] = /^(?:COUNT\(([1-9]\d*)\)|PERCENT\(([1-9]\d?)\))$/i.exec(mode) ?? [];
+  if (count !== undefined) return { count: Number(count) };
+  if (percent !== undefined) return { percent: Number(percent) };
+  throw new TemplateError(`"selectionMode" of ${what} must be ALL, COUNT(n) or PERCENT(n), not "${mode}"`);
+}
+
+/** A value of another type is kept as text, because leaving it out would widen its target. */
+function textOf(value: unknown): string {
+  return typeof value === "string" ? value : JSON.stringify(value);
 }
 
 /** AWS's scenarios have an alarm with an empty value as a placeholder. */

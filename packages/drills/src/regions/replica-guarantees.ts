@@ -51,8 +51,9 @@ type Comparison = { readonly item: GlobalItem } &
 export async function checkConvergence(
   all: readonly GlobalItem[], deps: ConvergenceDeps,
 ): Promise<readonly Guarantee[]> {
-  const items = all.filter(({ table, versions }) => table.regions.length > 1 && versions.some(({ write }) => write))
-    .toSorted((one, other) => other.versions.length - one.versions.length).slice(0, itemsMax);
+  const written = all.filter(({ table, versions }) => table.regions.length > 1 && versions.some(({ write }) => write))
+    .toSorted((one, other) => other.versions.length - one.versions.length);
+  const items = written.slice(0, itemsMax);
   const result = (outcome: Guarantee["result"], message: string): readonly Guarantee[] =>
     [{ name: "the regions converge on the last writer", result: outcome, message, pictures: [] }];
   if (items.length === 0) return [];
@@ -65,7 +66,8 @@ export async function checkConvergence(
   const different = second.find(({ kind, item }) => kind === "different" && !busy.has(item));
   if (different?.kind === "different") return result("violated", different.message);
   const equal = [...first, ...second].filter(({ kind }) => kind === "equal").length;
-  if (equal === items.length) return result("held", `compared ${countText(equal, "item")} in all regions`);
+  const share = written.length > items.length ? ` of ${written.length}` : "";
+  if (equal === items.length) return result("held", `compared ${countText(equal, "item")}${share} in all regions`);
   return result("unknown", `${items.length - equal} of ${countText(items.length, "item")} were still being written, ` +
     "or could not be read");
 }

@@ -4,6 +4,7 @@ import type { ResilienceAssertion } from "../drill.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { amplificationText, backlogText, stillWaitingText, timedOutText, type Resilience } from "./resilience.ts";
 import { timeoutSlackMs, unexplainedWaits } from "./unanswered-requests.ts";
+import type { Tolerate } from "../verdict/tolerances.ts";
 
 interface Outcome {
   readonly result: "passed" | "failed" | "untested";
@@ -16,7 +17,7 @@ const timeoutFix = "Set a request timeout in the SDK: read_timeout in boto3, " +
 export const backlogFix = "Bound the application's queues, and work them off at a limited rate";
 
 export function checkResilience(
-  assertion: ResilienceAssertion, resilience: Resilience,
+  assertion: ResilienceAssertion, resilience: Resilience, tolerate?: Tolerate,
 ): Outcome & { readonly name: string } {
   if (assertion.kind === "amplification") {
     const { factorMax } = assertion;
@@ -24,7 +25,7 @@ export function checkResilience(
   }
   const limit = durationText(assertion.msMax);
   return assertion.kind === "timeout"
-    ? { name: `unanswered requests time out within ${limit}`, ...checkTimeout(assertion.msMax, resilience) }
+    ? { name: `unanswered requests time out within ${limit}`, ...checkTimeout(assertion.msMax, resilience, tolerate) }
     : { name: `the backlog is gone within ${limit} of the last fault`, ...checkBacklog(assertion.msMax, resilience) };
 }
 
@@ -34,7 +35,7 @@ function checkRetries(factorMax: number, { retries }: Resilience): Outcome {
     : { result: "failed", actual: `${amplificationText(retries)}. ${retryFix}` };
 }
 
-function checkTimeout(msMax: number, resilience: Resilience): Outcome {
+function checkTimeout(msMax: number, resilience: Resilience, tolerate?: Tolerate): Outcome {
   const [{ timedOut }, stillWaiting] = [resilience, unexplainedWaits(resilience)];
   if (stillWaiting !== null && stillWaiting.longestMs > msMax + timeoutSlackMs) {
     const actual = `${stillWaitingText(stillWaiting)}, so its timeout is longer than that, or it has none`;
@@ -47,6 +48,7 @@ function checkTimeout(msMax: number, resilience: Resilience): Outcome {
     const actual = `the silence ended after ${durationText(stillWaiting.longestMs)}, too early to tell`;
     return { result: "untested", actual };
   }
+  if (timedOut !== null && timedOut.longestMs > msMax) tolerate?.("timeout-margin", durationText(timedOut.longestMs));
   return timedOut === null ? { result: "untested", actual: "no request met a silent endpoint" }
     : { result: "passed", actual: `after at most ${durationText(timedOut.longestMs)}` };
 }

@@ -33,6 +33,8 @@ export interface ParsedRequest {
 
 const conditionErrors: ReadonlySet<string> =
   new Set(["ConditionalCheckFailedException", "TransactionCanceledException", "DuplicateItemException"]);
+/** An attribute with the name Error does not match, because its value begins with a type. */
+const statementError = /"Error":\s*\{\s*"(Code|Message|Item)"/;
 
 export function isConditionError(error: string | null): boolean {
   return conditionErrors.has(error ?? "");
@@ -78,7 +80,8 @@ export class RequestReader {
   ): ItemPart {
     const item = itemOf(command);
     // Statements of a batch fail one by one.
-    const mayHaveFailed = operation === "BatchExecuteStatement" && (output?.includes('"Error"') ?? true);
+    const mayHaveFailed = operation === "BatchExecuteStatement" &&
+      (output === undefined || statementError.test(output));
     return {
       item, table: this.#tableById.get(command.tableId) as TableDefinition, key: keys[at] ?? "", command,
       isUnprocessed: mayHaveFailed || left.has(item),

@@ -17,6 +17,7 @@ import { resultOf, untested, type AssertionResult } from "./assertion-result.ts"
 import type { Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
 import { plainRow, sameRows } from "./plain-rows.ts";
+import type { Tolerate } from "./tolerances.ts";
 import type { TrafficLoss } from "./traffic-loss.ts";
 import type { DrillTimes } from "./drill-times.ts";
 import { quietMs, type CallStats } from "./call-stats.ts";
@@ -36,6 +37,9 @@ export interface Evidence {
   readonly analysed: number;
   /** The tables with successful writes that the detectors could not analyse. */
   readonly unanalysedTables: readonly string[];
+  /** Another reason why the detectors may have missed a finding. */
+  readonly missingAnalysis?: string | undefined;
+  readonly tolerate?: Tolerate;
   readonly regions?: RegionsSummary | undefined;
 }
 
@@ -61,24 +65,8 @@ export async function checkAssertion(
   const { stats, calls, times } = evidence;
   const [loss] = stats.trafficLosses;
   switch (assertion.kind) {
-    case "errors": {
-      const percent = stats.calls === 0 ? 0 : (100 * stats.failed) / stats.calls;
-      const name = `at most ${assertion.percentMax}% of calls fail after retries`;
-      const down = evidence.regions?.traffic.find(({ calls: count, downMs }) => count > 0 && downMs > 0);
-      if (down !== undefined && percent <= assertion.percentMax) {
-        return untested(name, `the calls to ${down.region} were not recorded while it was down; assert "outage"`);
-      }
-      const { routers = [], undecided = 0, isTotal = false } = evidence.unrecorded ?? {};
-      if (percent <= assertion.percentMax) {
-        if (isTotal) return untested(name, 'no call was recorded while all routers were down; assert "outage"');
-        if (100 * (stats.failed + undecided) > assertion.percentMax * (stats.calls + undecided)) {
-          return untested(name, `${undecided} calls failed, unless ${routers.join(" or ")} served their retries`);
-        }
-      }
-      const basis = routers.length === 0 ? ""
-        : ` of the recorded calls; some to ${routers.join(" and ")} are unknown`;
-      return resultOf(name, percent <= assertion.percentMax, `${Number(percent.toFixed(2))}%${basis}`);
-    }
+    case "errors":
+      return checkErrors(assertion.percentMax, evidence);
     case "latency": {
       const ms = percentileOf(calls.map(({ began, ended }) => ended - began), assertion.percentile) ?? 0;
       return resultOf(`p${assertion.percentile} latency is at most ${durationText(assertion.msMax)}`,
@@ -101,7 +89,7 @@ export async function checkAssertion(
     case "amplification":
     case "timeout":
     case "backlog":
-      return checkResilience(assertion, evidence.resilience);
+      return checkResilience(assertion, evidence.resilience, evidence.tolerate);
     case "findings":
     case "warnings":
       return checkFindings(assertion.kind, assertion.max, evidence);
@@ -118,6 +106,31 @@ export async function checkAssertion(
       return resultOf(name, exitCode === 0, found);
     }
   }
+}
+
+function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
+  const { stats, calls } = evidence;
+  const percent = stats.calls === 0 ? 0 : (100 * stats.failed) / stats.calls;
+  const name = `at most ${percentMax}% of calls fail after retries`;
+  const down = evidence.regions?.traffic.find(({ calls: count, downMs }) => count > 0 && downMs > 0);
+  if (down !== undefined && percent <= percentMax) {
+    return untested(name, `the calls to ${down.region} were not recorded while it was down; assert "outage"`);
+  }
+  const { routers = [], undecided = 0, isTotal = false } = evidence.unrecorded ?? {};
+  if (percent <= percentMax) {
+    if (isTotal) return untested(name, 'no call was recorded while all routers were down; assert "outage"');
+    if (100 * (stats.failed + undecided) > percentMax * (stats.calls + undecided)) {
+      return untested(name, `${undecided} calls failed, unless ${routers.join(" or ")} served their retries`);
+    }
+    const doubtful = calls.flatMap(({ attempts }) => attempts.slice(1))
+      .filter(({ inferred }) => inferred === "ambiguous").length;
+    if (100 * (stats.failed + doubtful) > percentMax * (stats.calls + doubtful)) {
+      return untested(name, `${doubtful} calls without an invocation id failed, unless the next ones were retries`);
+    }
+  }
+  const basis = routers.length === 0 ? ""
+    : ` of the recorded calls; some to ${routers.join(" and ")} are unknown`;
+  return resultOf(name, percent <= percentMax, `${Number(percent.toFixed(2))}%${basis}`);
 }
 
 /** Checks how the application exited. With `mayExit` it is a job that may finish during the drill. */
@@ -177,6 +190,7 @@ function checkFindings(kind: "findings" | "warnings", max: number, evidence: Evi
     return untested(name, `the writes to ${unanalysedTables.join(" and ")} could not be analysed; ` +
       "a table must not be deleted or redefined before the verdict");
   }
+  if (length <= max && evidence.missingAnalysis !== undefined) return untested(name, evidence.missingAnalysis);
   if (analysed === 0) return untested(name, "no request could be analysed");
   if (length <= max && regions?.missingEvidence) return untested(name, regions.missingEvidence);
   const types = regions?.tables.length ? findingTypes : singleRegionTypes;

@@ -11,7 +11,7 @@ import type { LoggedFault } from "../fault-log.ts";
 import type { LoadAudit } from "../load/load.ts";
 import { ServiceClient } from "../load/service-client.ts";
 import { addExamples } from "../findings/add-examples.ts";
-import { detectFindings } from "../findings/detect-findings.ts";
+import { runDetectors } from "../findings/detect-findings.ts";
 import type { Finding } from "../findings/finding.ts";
 import { isIgnored } from "../findings/group-findings.ts";
 import { checkGuarantees } from "../guarantees/check-guarantees.ts";
@@ -37,6 +37,8 @@ import {
 import { describeOverload } from "./overload.ts";
 import type { DrillTimes } from "./drill-times.ts";
 import { computeCallStats } from "./call-stats.ts";
+import { describeTolerance, Tolerances, type Tolerate } from "./tolerances.ts";
+import { findMissingAnalysis, findUntestedFaults } from "./untested.ts";
 
 export interface DrillRecord {
   readonly drill: Drill;
@@ -58,6 +60,8 @@ export interface DrillRecord {
   readonly audit: LoadAudit | undefined;
   /** The results of the alarm assertions, which are checked while the drill runs. */
   readonly alarms?: readonly AssertionResult[];
+  /** One untested result for each action of a template that could not be run. */
+  readonly untestedActions?: readonly AssertionResult[];
 }
 
 /** The timeout for reading table definitions and written items from the cluster. */
@@ -72,22 +76,22 @@ export async function buildVerdict(deps: DrillDeps, logged: DrillRecord): Promis
   await traffic.readToEnd();
   const lost = gapsOfVanishedRouters(run.faults, [...traffic.gaps, ...traffic.openGaps]);
   const records = [...traffic.requests];
-  // When the drill stops the application, a call in flight loses its client. That is not a failure.
-  const isCutOff = ({ began, attempts }: Call): boolean => application?.exitedAt === null &&
-    began > times.ended - cutOffMs && attempts.every((each) => each.status === 0 && injectedEffect(each) === null);
+  const tolerances = new Tolerances();
+  const { tolerate } = tolerances;
   const client = new ServiceClient(deps, deps.service, checkerName);
   const described =
     await describeTables(client, run.why === undefined ? records : [], deps.clock.now() + readBackMsMax);
   const regional = traffic.replication.isRegional ? new RegionalTables(described.descriptions, records) : undefined;
   const regionOutages = findRegionOutages(run.faults, traffic.replication.layout);
-  const pooled = callsOf(records.filter(isOfApplication))
-    .filter((call) => call.began >= times.began && !isCutOff(call));
+  const pooled = applicationCalls(run, records, tolerate);
   const decided = pooled.filter((call) => !isUndecided(call, lost, run.faults));
   const calls = regional?.distinguish(decided) ?? decided;
   const hasFinished = application?.code === 0 && application.exitedAt !== null &&
     (drill.mayExit === true || application.exitedAt < faultsBegan);
   const expectsTraffic = run.faults.length > 0 && !hasFinished && (!run.isOpenEnded || drill.steadyMs > 0);
-  const measured = computeCallStats(calls, times, [...traffic.unserved, ...regionOutages], expectsTraffic);
+  const assertsRecovery = drill.assertions.some(({ kind }) => kind === "recovery");
+  const measured = computeCallStats(
+    calls, times, [...traffic.unserved, ...regionOutages], expectsTraffic, assertsRecovery ? tolerate : undefined);
   const unrecorded = {
     routers: [...new Set(lost.flatMap(({ router }) => router ?? []))], undecided: pooled.length - decided.length,
     isTotal: lost.length > 0 && (traffic.unserved.length > 0 || traffic.isAllSilent),
@@ -97,7 +101,7 @@ export async function buildVerdict(deps: DrillDeps, logged: DrillRecord): Promis
   const stats = unrecorded.hasHiddenLoss ? { ...measured, trafficLosses: [] } : measured;
   const resilience = measureResilience(calls, times, stats);
   const skipReason = run.why ?? missingTrafficReason(traffic, stats.calls);
-  const recorded = { records, client, described, regional, regionOutages };
+  const recorded = { records, client, described, regional, regionOutages, tolerate };
   const { findings, warnings, guarantees, assertions, touched, notes, regions } = skipReason === undefined
     ? await examine(deps, run, recorded, { calls, stats, resilience, times, unrecorded })
     : unexamined;
@@ -108,22 +112,37 @@ export async function buildVerdict(deps: DrillDeps, logged: DrillRecord): Promis
   });
   const hasFailedAssertion = assertions.some(({ result }) => result === "failed");
   const hasFailed = hasFailedAssertion || guarantees.some(({ result }) => result === "violated");
-  const required = faults.filter((_, at) => run.faults[at]?.isOptional !== true);
-  const lacksFault = run.needsFault === true && faults.every((fault) => fault.touched === 0);
+  const untestedFaults = findUntestedFaults(run.faults, touched, tolerate);
+  const needsFault = run.needsFault || (drill.template && faults.length > 0 && untestedFaults.length === 0);
+  const lacksFault = needsFault && faults.every((fault) => fault.touched === 0);
   const why = skipReason ?? (hasFailed ? undefined
-    : lacksFault ? "No fault occurred while requests arrived." : untestedText(drill, required, assertions));
+    : lacksFault ? "No fault occurred while requests arrived." : untestedText(run, untestedFaults, assertions));
   // Overload can explain a failed assertion, but never a violated guarantee.
   const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
   return {
     version: 1, drill, seed, outcome: why !== undefined ? "none" : hasFailed ? "failed" : "passed", why: why ?? null,
     times, faults, stats, resilience, findings, warnings, guarantees, assertions, application, events,
-    ...(regions && { regions }), timeline: computeTimeline(calls, times),
+    ...(regions && { regions }), timeline: computeTimeline(calls, times), tolerances: tolerances.applied,
     notes: [
       ...run.notes, ...describeOutsideLimits(run.faults, lost, times, unrecorded.silenceMs), ...limitsOf(run, lost),
-      ...describeInvalidCalls(calls), ...notes,
+      ...describeInvalidCalls(calls), ...notes, ...tolerances.applied.map(describeTolerance),
       ...(overload === undefined ? [] : [overload]),
     ],
   };
+}
+
+function applicationCalls(
+  { application, times }: DrillRecord, records: readonly RequestRecord[], tolerate: Tolerate,
+): readonly Call[] {
+  // When the drill stops the application, a call in flight loses its client. That is not a failure.
+  const isCutOff = ({ began, attempts }: Call): boolean => application?.exitedAt === null &&
+    began > times.ended - cutOffMs && attempts.every((each) => each.status === 0 && injectedEffect(each) === null);
+  const calls = callsOf(records.filter(isOfApplication)).filter(({ began }) => began >= times.began);
+  for (const call of calls) {
+    if (isCutOff(call)) tolerate("stopped-call", call.operation);
+    if (call.attempts[0]?.inferred === "clear") tolerate("inferred-retry", call.operation);
+  }
+  return calls.filter((call) => !isCutOff(call));
 }
 
 interface Examination extends Pick<DrillVerdict, "findings" | "warnings" | "guarantees" | "assertions" | "notes"> {
@@ -139,13 +158,14 @@ interface Recorded {
   /** Undefined in a cluster of one region. */
   readonly regional: RegionalTables | undefined;
   readonly regionOutages: readonly RegionOutage[];
+  readonly tolerate: Tolerate;
 }
 
 const unexamined: Examination = { findings: [], warnings: [], guarantees: [], assertions: [], touched: [], notes: [] };
 
 async function examine(
-  deps: DrillDeps, { drill, traffic, faults, audit, application, alarms = [] }: DrillRecord,
-  { records, client, described, regional, regionOutages }: Recorded,
+  deps: DrillDeps, { drill, traffic, faults, audit, application, alarms = [], untestedActions = [] }: DrillRecord,
+  { records, client, described, regional, regionOutages, tolerate }: Recorded,
   seen: Pick<Evidence, "calls" | "stats" | "resilience" | "times" | "unrecorded">,
 ): Promise<Examination> {
   const { found: tables, gaps: undescribed } = described;
@@ -158,7 +178,7 @@ async function examine(
     segmentsOf(some, [...traffic.gaps, ...traffic.openGaps, ...tableReplacements(records)])
       .map((segment) => readTraffic(segment, tables, watchedUntil));
   const watched = split(records, seen.times.ended);
-  const all = [...regions?.findings ?? [], ...detectFindings(...watched)];
+  const all = [...regions?.findings ?? [], ...runDetectors(watched, tolerate)];
   const kept = all.filter((finding) => !isIgnored(finding, drill.ignore ?? []));
   const { gaps: unread } = await readWrittenItems(client, records, tables, deps.clock.now() + readBackMsMax);
   await traffic.read();
@@ -172,18 +192,21 @@ async function examine(
     analysed: watched.flatMap(({ requests }) => requests)
       .filter(({ request }) => isOfApplication(request))
       .filter(({ parts, range }) => parts.length > 0 || range !== undefined).length,
-    unanalysedTables: unanalysedTablesOf(watched),
+    unanalysedTables: unanalysedTablesOf(watched), missingAnalysis: findMissingAnalysis(traffic, kept), tolerate,
   };
   const assertions = application === null ? [] : [checkExit(application, drill.mayExit === true, seen.times)];
   for (const assertion of drill.assertions) {
     if (isAlarmAssertion(assertion)) continue;
     assertions.push(await checkAssertion(assertion, evidence, client, deps.runCommand));
   }
-  assertions.push(...alarms);
+  assertions.push(...alarms, ...untestedActions);
   if (audit !== undefined) {
     assertions.push(resultOf(`the invariants of the ${drill.load?.name} load hold`, audit.passed, audit.message));
   }
   const ignored = all.length - kept.length;
+  for (const finding of all) {
+    if (isIgnored(finding, drill.ignore ?? [])) tolerate("ignore-rule", `${finding.type} on ${finding.table}`);
+  }
   const withExamples = (some: readonly Finding[]) =>
     regions?.addExamples(some, segments) ?? addExamples(some, segments);
   const isGlobal = (region: string | undefined, table: string): boolean => regional?.find(region, table) !== undefined;
@@ -193,7 +216,7 @@ async function examine(
     guarantees: [...checkGuarantees(segments, traffic.clockErrorMs), ...replicaGuarantees], regions: regions?.summary,
     touched: faults.map((fault) => countTouched(fault, effects)),
     notes: [
-      ...undescribed, ...unread, ...describeUntracked(segments),
+      ...undescribed, ...unread, ...describeUntracked(segments), ...describeOmittedPages(watched),
       ...(ignored === 0 ? [] : [`The drill's rules ignored ${ignored} ${ignored === 1 ? "finding" : "findings"}.`]),
     ],
   };
@@ -208,17 +231,17 @@ function unanalysedTablesOf(segments: readonly Traffic[]): readonly string[] {
 }
 
 function untestedText(
-  { template }: Drill, faults: readonly InjectedFault[], assertions: readonly AssertionResult[],
+  { drill: { template }, faults, traffic }: DrillRecord, untestedFaults: readonly string[],
+  assertions: readonly AssertionResult[],
 ): string | undefined {
-  // A template is written for a whole system, so some of its faults may not concern the application's use of DynamoDB.
-  const isTested = template !== undefined && faults.some(({ touched }) => touched !== 0);
   const untested = [
     ...(template !== undefined && faults.length === 0 ? ["no action of the template found a target"] : []),
-    ...faults.filter(({ touched }) => touched === 0 && !isTested)
-      .map(({ fault }) => `the fault "${fault}" affected no request`),
+    ...untestedFaults,
+    ...(traffic.missed > 0 ? [`${traffic.missed} requests exceeded the recording limit`] : []),
     ...assertions.filter(({ result }) => result === "untested").map(({ name, actual }) => `"${name}" (${actual})`),
   ];
-  return untested.length === 0 ? undefined : `Untested: ${untested.join("; ")}.`;
+  const hint = template === undefined ? "" : " --skip NAME leaves out an action or an alarm.";
+  return untested.length === 0 ? undefined : `Untested: ${untested.join("; ")}.${hint}`;
 }
 
 function missingTrafficReason({ hasResponded, requests }: TrafficReader, calls: number): string | undefined {
@@ -234,6 +257,12 @@ function describeUntracked(segments: readonly Traffic[]): readonly string[] {
   return untracked.length === 0 ? [] : [
     `Not every change to ${untracked.join(" and ")} is known, so the database guarantees were not checked there.`,
   ];
+}
+
+function describeOmittedPages(segments: readonly Traffic[]): readonly string[] {
+  const { length } = segments.flatMap(({ requests }) => requests)
+    .filter(({ range, request }) => range?.consistent === false && request.output === undefined);
+  return length === 0 ? [] : [`Pages of more than 400 KB were not checked for stale reads (${length} in all).`];
 }
 
 /** `lost` are the gaps that have a note of their own. */

@@ -4,6 +4,7 @@ import { replicatedWriteConflict } from "@azimuth/operator/signed-client.ts";
 import { isFailure, wasRetried, type Call } from "./calls.ts";
 import type { Silence } from "../traffic/segments.ts";
 import type { DrillTimes } from "./drill-times.ts";
+import type { Tolerate } from "./tolerances.ts";
 import { percentileOf } from "./percentile.ts";
 import { findReturn, findTrafficLosses, type TrafficLoss } from "./traffic-loss.ts";
 
@@ -51,6 +52,7 @@ export const quietMs = 1_000;
  */
 export function computeCallStats(
   calls: readonly Call[], times: DrillTimes, unserved: readonly Silence[] = [], expectsTraffic = true,
+  tolerate?: Tolerate,
 ): CallStats {
   const seen = calls.filter(({ began }) => began >= times.began && began <= times.ended);
   // A call that was in flight when the first fault began counts as "during".
@@ -59,7 +61,7 @@ export function computeCallStats(
   const others = new Set([...before, ...after]);
   const trafficLosses = expectsTraffic ? findTrafficLosses(seen, times) : [];
   const silentMs = (expectsTraffic ? findReturn(seen, times) ?? 0 : 0) - times.faultsEnded;
-  const recoveryMs = trafficLosses.length > 0 || after.length === 0 ? null : recoveryOf(seen, before, times);
+  const recoveryMs = trafficLosses.length > 0 || after.length === 0 ? null : recoveryOf(seen, before, times, tolerate);
   return {
     calls: seen.length,
     failed: seen.filter(({ outcome }) => outcome === "failed").length,
@@ -126,17 +128,23 @@ export function slowLimitMs(usualMs: number): number {
   return Math.max(slowMsMin, usualMs * slowFactor);
 }
 
-function recoveryOf(calls: readonly Call[], before: readonly Call[], times: DrillTimes): number | null {
+function recoveryOf(
+  calls: readonly Call[], before: readonly Call[], times: DrillTimes, tolerate?: Tolerate,
+): number | null {
   const usual = percentileOf(before.map(({ began, ended }) => ended - began), 99) ?? 0;
   const limit = slowLimitMs(usual);
   // Regions that write one item conflict without any fault, and the SDK's retries then make a call slow.
   const isContended = ({ attempts }: Call): boolean => attempts.some(isFailure) &&
     attempts.filter(isFailure).every(({ error }) => error === replicatedWriteConflict);
-  const isBad = (call: Call): boolean =>
-    (call.outcome === "failed" || call.ended - call.began > limit) && !isContended(call);
+  const isDegraded = (call: Call): boolean => call.outcome === "failed" || call.ended - call.began > limit;
+  const isBad = (call: Call): boolean => isDegraded(call) && !isContended(call);
   const isOfFault = ({ began, ended, hasFailure }: Degradation): boolean =>
     hasFailure || began < times.faultsEnded + quietMs || ended - began >= quietMs;
-  const last = degradationsOf(calls.filter(({ ended }) => ended > times.faultsEnded), isBad).findLast(isOfFault);
+  const later = calls.filter(({ ended }) => ended > times.faultsEnded);
+  const last = degradationsOf(later, isBad).findLast(isOfFault);
+  for (const call of later.filter((each) => isDegraded(each) && each.ended > (last?.ended ?? 0))) {
+    tolerate?.(isContended(call) ? "write-conflict" : "brief-stall", call.operation);
+  }
   if (last === undefined) return 0;
   return last.ended + quietMs > times.ended ? null : last.ended - times.faultsEnded;
 }

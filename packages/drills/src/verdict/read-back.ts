@@ -70,13 +70,16 @@ function describeDeleted(
 export async function readWrittenItems(
   client: ServiceClient, records: readonly RequestRecord[], tables: ReadonlyMap<string, TableDefinition>, until: number,
 ): Promise<ReadBack<number>> {
-  const written = new Map<string, { readonly region: string | undefined; readonly input: object }>();
+  const written = new Map<string, { region: string | undefined; key: string; input: object }>();
+  const omitted = new Set<string>();
   for (const { operation, region, tables: [TableName = "", ...more], keys } of records.toReversed()) {
-    if (!/^(Put|Update|Delete)Item$|^Batch|^Transact|^Execute/.test(operation) || more.length > 0) continue;
+    if (!/^(Put|Update|Delete)Item$|^Batch|^Transact|^Execute/.test(operation)) continue;
     if (!tables.has(tableKey(region, TableName))) continue;
     for (const key of keys) {
       const input = { TableName, Key: JSON.parse(key) as JsonObject, ConsistentRead: true };
-      if (written.size < itemsMax) written.set(`${tableKey(region, TableName)} ${key}`, { region, input });
+      // A record does not say to which of several tables a key belongs.
+      if (more.length > 0 || written.size >= itemsMax) omitted.add(key);
+      else written.set(`${tableKey(region, TableName)} ${key}`, { region, key, input });
     }
   }
   const failures: string[] = [];
@@ -86,7 +89,13 @@ export async function readWrittenItems(
   });
   const gap = `${failures.length} of ${written.size} written items could not be read back (${failures[0]}), so the ` +
     "loss of one of their last writes would not have been seen.";
-  return { found: written.size - failures.length, gaps: failures.length === 0 ? [] : [gap] };
+  const gaps = failures.length === 0 ? [] : [gap];
+  for (const { key } of written.values()) omitted.delete(key);
+  if (omitted.size > 0) {
+    gaps.push(`${omitted.size} of the items were not read back, so the loss of a last write may not have been seen. ` +
+      `The read covers the latest ${itemsMax} items of requests that name one table.`);
+  }
+  return { found: written.size - failures.length, gaps };
 }
 
 /** Calls `read` for each value, from the last to the first, with a limit on the concurrent calls. */

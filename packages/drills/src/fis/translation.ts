@@ -1,0 +1,60 @@
+// The result of translating one action of an AWS Fault Injection Service template, and what the translators share.
+import type { FaultInput } from "@azimuth/faults/fault.ts";
+import type { DrillStep } from "../drill.ts";
+import { TemplateError, type FisAction } from "./template.ts";
+
+/** All texts are clauses, such as "its scope is s3". */
+export type Translation =
+  | Translated
+  /** The action is known not to affect calls to DynamoDB. */
+  | { readonly skipped: string }
+  /** The action may affect them, but the template does not show how. */
+  | { readonly untested: string };
+
+export interface Translated extends Pick<DrillStep, "tableTags" | "tableNames" | "tableShare" | "preferredRegion"> {
+  readonly faults: readonly FaultInput[];
+  /** The length of the faults, if it is not that of the action. */
+  readonly forMs?: number;
+  /** The ways in which the faults differ from the action on AWS. */
+  readonly differences?: readonly string[];
+}
+
+/** The experiment runs in the cluster's first region. */
+export const experimentRegion = "region 1";
+export const otherRegion = "region 2";
+export const zoneCount = 3;
+/** Every process receives the whole list of faults at each change. */
+export const actionFaultsMax = 100;
+
+/** Maps us-east-1a and use1-az1 to az-1, and so on. A region's fourth zone is az-1 again. */
+export function zoneOf(name: string): string | undefined {
+  const [, letter, number] = /^[a-z]{2}(?:-[a-z]+)+-\d+([a-z])$|^[a-z]+\d*-az([1-9]\d*)$/.exec(name) ?? [];
+  if ((letter ?? number) === undefined) return undefined;
+  const position = letter === undefined ? Number(number) - 1 : letter.charCodeAt(0) - "a".charCodeAt(0);
+  return `az-${(position % zoneCount) + 1}`;
+}
+
+export function zonesOf(names: readonly string[] = []): readonly string[] {
+  return [...new Set(names.flatMap((name) => zoneOf(name) ?? []))];
+}
+
+/** Describes the difference if a fault at the endpoint stands for an action on some of the application's machines. */
+export function describeWidening({ target }: FisAction): readonly string[] {
+  if (target === undefined) return [];
+  const part = target.zones.length > 0 ? `resources in ${target.zones.join(" and ")}`
+    : target.share !== undefined ? "a sample of its resources" : "the resources of its target";
+  return [`on AWS it affects ${part}, and here the whole application`];
+}
+
+/** Returns "untested" for an action with a parameter that is not listed, because it may change the effect. */
+export function checkParameters({ parameters }: FisAction, known: readonly string[]): Translation | undefined {
+  const unknown = Object.keys(parameters).find((name) => name !== "duration" && !known.includes(name));
+  return unknown === undefined ? undefined : { untested: `its parameter "${unknown}" is unknown` };
+}
+
+export function numberOf({ name, parameters }: FisAction, parameter: string, otherwise: number): number {
+  const text = parameters[parameter];
+  if (text === undefined) return otherwise;
+  if (/^\d+(\.\d+)?$/.test(text)) return Number(text);
+  throw new TemplateError(`"${parameter}" of the action "${name}" must be a number, not ${JSON.stringify(text)}`);
+}

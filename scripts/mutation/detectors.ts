@@ -31,6 +31,8 @@ export interface SeedsOptions {
 }
 
 const testsTimeoutMs = 120_000;
+/** A file that a mutation names may run clusters or fault searches, and a timeout would count as a detection. */
+const fileTimeoutMs = 600_000;
 /** The time after which a seed counts as hung. A seed normally takes about a second. */
 const seedTimeoutMs = 90_000;
 const whatLengthMax = 110;
@@ -85,7 +87,7 @@ export async function findFailingTest(copy: string, folders: readonly string[]):
 }
 
 async function failingTest(copy: string, folder: string): Promise<string | undefined> {
-  if (folder.endsWith(".test.ts")) return failingTestOf(copy, [folder], testsTimeoutMs);
+  if (folder.endsWith(".test.ts")) return failingTestOf(copy, [folder], fileTimeoutMs);
   const names = readdirSync(join(copy, folder, "test")).filter((name) => name.endsWith(".test.ts"));
   return failingTestOf(copy, names.map((name) => join(folder, "test", name)), testsTimeoutMs);
 }

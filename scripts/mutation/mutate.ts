@@ -87,7 +87,9 @@ async function runDetectors(
   const wanted = by !== "tests" && !(missed && byTests) && mutation?.outOfSight === undefined;
   if (!wanted) return { mutation, tests: byTests, seeds: undefined };
   // The unmodified code runs every scenario that a chosen mutation runs.
-  const scenarios = new Set((mutation === undefined ? chosen : [mutation]).map(({ scenario }) => scenario));
+  const simulated = mutation === undefined ? chosen.filter(({ outOfSight }) => outOfSight === undefined) : [mutation];
+  if (simulated.length === 0) return { mutation, tests: byTests, seeds: undefined };
+  const scenarios = new Set(simulated.map(({ scenario }) => scenario));
   let found: Finding | undefined;
   for (const scenario of scenarios) {
     found ??= await findFailingSeed(copy, { ...seeds, scenario, seenBy: mutation?.seenBy });

@@ -4,6 +4,8 @@
 import { mutationsOnceDrawn } from "./generated.ts";
 import { mutationsOfArchives } from "./archives.ts";
 import { mutationsOfCapacity } from "./capacity.ts";
+import { mutationsOfDrills } from "./drills.ts";
+import { mutationsOfExplore } from "./explore.ts";
 import { mutationsOfEventualTables } from "./eventual.ts";
 import { mutationsOfHousekeeping } from "./housekeeping.ts";
 import { mutationsOfMembership } from "./membership.ts";
@@ -537,5 +539,7 @@ export const mutations: readonly Mutation[] = [
   ...mutationsOfMemory,
   ...mutationsOfTheEdge,
   ...mutationsOfHousekeeping,
+  ...mutationsOfDrills,
+  ...mutationsOfExplore,
   ...mutationsOnceDrawn,
 ];

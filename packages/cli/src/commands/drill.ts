@@ -1,5 +1,6 @@
 // Declares `azimuth drill list`, `drill run`, `drill observe` and `drill new`.
 import { seedMax } from "@azimuth/faults/catalog.ts";
+import { parametersIn } from "@azimuth/operator/options/template-parameters.ts";
 import { UsageError } from "../command-error.ts";
 import { defineCommand, type FlagValues, type ParentCommand } from "../parser/definition.ts";
 import { jsonFlag, parseDurationFlag, parseProgram, parseWhere, parseWholeNumber, whereFlags } from "./common.ts";
@@ -19,6 +20,7 @@ export const drillFlags = {
   "time-scale": { value: "FACTOR", description: "Multiply the times and durations of the steps, such as by 0.1" },
   "global-table": { value: "TABLE", repeatable: true, description: "Replicate this table to the drill's regions" },
   consistency: { value: "MODE", description: "The mode of the drill's global tables: eventual (default) or strong" },
+  skip: { value: "NAME", repeatable: true, description: "Leave out this action or alarm of an FIS template" },
   reports: { value: "DIR", description: "The folder for the HTML, JSON and JUnit reports (default: drill-reports)" },
 } as const;
 
@@ -44,6 +46,7 @@ export const drillRun = defineCommand({
   flags: {
     ...drillFlags,
     port: { value: "PORT", description: "Also serve the endpoint on this port of localhost during the drill" },
+    parameter: { value: "NAME=VALUE", repeatable: true, description: "A value for an FIS template in CloudFormation" },
     env: programFlags.env,
     isolate: { description: "Keep the application away from your AWS profiles and from AWS, as `run` does" },
     ...whereFlags,
@@ -56,6 +59,7 @@ export const drillRun = defineCommand({
   parse: ({ flags, args: [file = ""], program }) => ({
     kind: "run-drill", file, where: parseWhere(flags), run: program.length === 0 ? undefined : parseProgram(program),
     ...parseDrillFlags(flags), ...parseProgramFlags(flags), ...(flags.isolate && { isolate: true }),
+    ...(flags.parameter && { parameters: Object.fromEntries(parametersIn(flags.parameter)) }),
     ...(flags.port !== undefined && flags.port !== "0" && { port: parseWholeNumber("port", flags.port, 0, 65_535) }),
   }),
   run: async (context, input) => (await import("../drills/run-drill.ts")).runDrill(context, input),
@@ -107,6 +111,7 @@ export function parseDrillFlags(flags: FlagValues<typeof drillFlags>) {
     seed: flags.seed === undefined ? undefined : parseWholeNumber("seed", flags.seed, 0, seedMax),
     ...(flags["time-scale"] === undefined ? {} : { timeScale: parseTimeScale(flags["time-scale"]) }),
     ...(flags["global-table"] === undefined ? {} : { globalTables: flags["global-table"] }),
+    ...(flags.skip === undefined ? {} : { skip: flags.skip }),
     ...(flags.consistency === undefined ? {} : { consistency: parseConsistency(flags.consistency) }),
   };
 }

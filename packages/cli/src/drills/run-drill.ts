@@ -12,7 +12,7 @@ import type { TimedEvent } from "@azimuth/drills/drill-events.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { drillMsMax } from "@azimuth/drills/file/drill-file.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
-import { defaultTimeScale } from "@azimuth/drills/fis/template-drill.ts";
+import { defaultTimeScale, type TemplateOptions } from "@azimuth/drills/fis/template-drill.ts";
 import { verdictJson } from "@azimuth/drills/legacy-names.ts";
 import { usesGlobalTable } from "@azimuth/drills/load/load-names.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
@@ -38,7 +38,7 @@ import { checkProgram, explainOutcome, withGuard } from "../launcher/guarded-pro
 import type { ClusterFacts } from "../library/keeper.ts";
 import { consoleOf, withConsoleLogin, type Where } from "../where.ts";
 
-export interface RunDrill extends Pick<Drill, "consistency" | "globalTables">, ProgramOptions {
+export interface RunDrill extends Pick<Drill, "consistency" | "globalTables">, ProgramOptions, TemplateOptions {
   /** A path, or the name of a built-in drill. */
   readonly file: string;
   /** The folder for the reports; undefined for the default. */
@@ -80,7 +80,7 @@ const agentTimeoutMs = 6_000;
 /** Returns the exit code. */
 export async function runDrill(context: CommandContext, command: RunDrill): Promise<number> {
   const { invocation, print } = context;
-  const drill = withFlags(withTimeScale(findDrill(invocation.folder, command.file), command), command);
+  const drill = withFlags(withTimeScale(findDrill(invocation.folder, command.file, command), command), command);
   const keepsOtherEndpoints = command.temporary === undefined && !command.isolate;
   const allowAws = command.temporary === undefined ? keepsOtherEndpoints : command.allowAws;
   const programs = [drill.setup, drill.run].filter((program) => program !== undefined);

@@ -35,7 +35,8 @@ export async function runWithCluster(context: CommandContext, run: RunCommand): 
     if (drill === undefined) return await runGuarded(context, run, cluster, () => interruptedBy);
     const { runDrill } = await import("../drills/run-drill.ts");
     const where = { console: undefined, data: cluster.directory };
-    return await runDrill(context, { ...drill, run: command, where, allowAws, env, temporary: cluster });
+    const { parameters } = request.options;
+    return await runDrill(context, { ...drill, parameters, run: command, where, allowAws, env, temporary: cluster });
   } finally {
     await cluster?.stop();
     removeHandlers();
@@ -44,10 +45,11 @@ export async function runWithCluster(context: CommandContext, run: RunCommand): 
 
 /** A temporary cluster gets the regions that its drill needs, unless --regions names others. */
 async function withRegionsFor(
-  { invocation }: CommandContext, { file, consistency, globalTables }: NonNullable<RunCommand["drill"]>,
+  { invocation }: CommandContext, { file, skip, consistency, globalTables }: NonNullable<RunCommand["drill"]>,
   launch: LaunchRequest,
 ): Promise<LaunchRequest> {
-  const drill = (await import("../drills/drill-files.ts")).findDrill(invocation.folder, file);
+  const { findDrill } = await import("../drills/drill-files.ts");
+  const drill = findDrill(invocation.folder, file, { skip, parameters: launch.options.parameters });
   const { suggestRegions } = await import("@azimuth/drills/regions/region-plan.ts");
   const { data, options } = launch;
   const flags = { ...(consistency && { consistency }), ...(globalTables && { globalTables }) };

@@ -199,9 +199,9 @@ function writeTypes() {
 
 /** Returns the declarations that the helpers of all test runners share. */
 function testingTypes(index) {
-  return `import type { StartClusterOptions, TestCluster } from "${index}";
+  return `import type { TestCluster, TestClusterOptions } from "${index}";
 /** Gives the test file a cluster, and undoes each test's faults and writes. Call it before your own hooks. */
-export declare function useAzimuth(options?: StartClusterOptions): TestCluster;
+export declare function useAzimuth(options?: TestClusterOptions): TestCluster;
 `;
 }
 

@@ -26,8 +26,8 @@ export async function serve(context: CommandContext, { launch, ignoreStdin, guar
   const keepAlive = setInterval(() => undefined, dayMs);
   try {
     const cluster = await launchCluster(context, launch);
-    const serveUntilEnd = async (guarded?: { readonly environment: Environment }): Promise<void> => {
-      announce(context, cluster, launch, guarded?.environment);
+    const serveUntilEnd = async (guarded?: { readonly changes: Environment }): Promise<void> => {
+      announce(context, cluster, launch, guarded?.changes);
       await Promise.race([ended.promise, cluster.ended]);
     };
     await (guard ? withGuard(context, { target: cluster }, serveUntilEnd) : serveUntilEnd()).finally(cluster.stop);
@@ -40,7 +40,7 @@ export async function serve(context: CommandContext, { launch, ignoreStdin, guar
 
 function announce(
   { print, warn, environment }: CommandContext, cluster: LaunchedCluster, launch: LaunchRequest,
-  guarded: Environment | undefined,
+  changes: Environment | undefined,
 ): void {
   const { endpoint, controlUrl, region, regions, credentials, login } = cluster;
   if (launch.options.auth === false) {
@@ -49,14 +49,9 @@ function announce(
   if (login !== undefined && login !== environment["AZIMUTH_LOGIN"]) {
     warn(`The console and the control API ask for the login ${login}; AZIMUTH_LOGIN sets another.`);
   }
-  const changes = guarded && { environment: changesTo(environment, guarded) };
-  print(`${JSON.stringify({ endpoint, controlUrl, region, regions, credentials, pid: process.pid, ...changes })}\n`);
-}
-
-/** Returns the variables that differ, with null for one to remove. */
-function changesTo(before: Environment, after: Environment): Readonly<Record<string, string | null>> {
-  const names = Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name]);
-  return Object.fromEntries(names.map((name) => [name, after[name] ?? null]));
+  const variables = changes && Object.entries(changes).map(([name, value]) => [name, value ?? null]);
+  const guarded = variables && { environment: Object.fromEntries(variables) };
+  print(`${JSON.stringify({ endpoint, controlUrl, region, regions, credentials, pid: process.pid, ...guarded })}\n`);
 }
 
 /** Returns a function that stops reading. */

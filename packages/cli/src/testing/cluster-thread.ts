@@ -1,11 +1,14 @@
 // The thread that prepares a cluster while a test file waits (worker-cluster.ts). It holds the pipe to the keeper
 // (keep-cluster.ts), the child process that stops the cluster when the test process ends.
 import { workerData, type MessagePort } from "node:worker_threads";
+import type { GuardSpec } from "@azimuth/harness/guard/guard.ts";
+import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
 import { exchangeJson } from "../library/control-client.ts";
 import { startKeptCluster } from "../library/keeper.ts";
 
 export type ThreadTask =
   | { readonly kind: "start"; readonly options: object }
+  | { readonly kind: "guard"; readonly spec: GuardSpec }
   | { readonly kind: "drop-tables"; readonly endpoint: string };
 
 export type ThreadReply = { readonly value: unknown } | { readonly error: string };
@@ -20,7 +23,8 @@ export interface ThreadData {
 const dayMs = 86_400_000;
 const { task, port, done } = workerData as ThreadData;
 
-const work = task.kind === "start" ? start(task.options) : dropTables(task.endpoint);
+const work = task.kind === "start" ? start(task.options)
+  : task.kind === "guard" ? guard(task.spec) : dropTables(task.endpoint);
 port.postMessage(await work.then((value) => ({ value }), ({ message }: Error) => ({ error: message })));
 Atomics.store(done, 0, 1);
 Atomics.notify(done, 0);
@@ -30,6 +34,12 @@ async function start(options: object): Promise<unknown> {
   // The pipe would close with this thread.
   setInterval(() => undefined, dayMs);
   return facts;
+}
+
+/** The guard's proxy keeps this thread alive. */
+async function guard(spec: GuardSpec): Promise<unknown> {
+  const { changes, warnings } = await openGuard(spec);
+  return { changes, warnings };
 }
 
 /** The cluster of a fault search (`azimuth explore`) has no control API for its command, and checks no signatures. */

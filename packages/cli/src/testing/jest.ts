@@ -1,8 +1,7 @@
 // `require("azimuth-db/jest")`: the test helpers for Jest.
 import { afterEach, beforeAll, beforeEach, expect, test } from "@jest/globals";
-import type { StartClusterOptions } from "../start-cluster.ts";
 import { exactPattern, executableOf, fromHere, type TestRunner } from "./test-runner.ts";
-import type { TestCluster } from "./testing-types.ts";
+import type { TestCluster, TestClusterOptions } from "./testing-types.ts";
 import { useCluster } from "./use-cluster.ts";
 
 const runner: TestRunner = {
@@ -17,6 +16,6 @@ const runner: TestRunner = {
   }, timeoutMs),
 };
 
-export function useAzimuth(options?: StartClusterOptions): TestCluster {
+export function useAzimuth(options?: TestClusterOptions): TestCluster {
   return useCluster(runner, options);
 }

@@ -1,8 +1,7 @@
 // `import { useAzimuth } from "azimuth-db/node-test"`: the test helpers for Node's own test runner.
 import { afterEach, before, beforeEach, test, type TestContext } from "node:test";
-import type { StartClusterOptions } from "../start-cluster.ts";
 import { exactPattern, fromHere, type TestRunner } from "./test-runner.ts";
-import type { TestCluster } from "./testing-types.ts";
+import type { TestCluster, TestClusterOptions } from "./testing-types.ts";
 import { useCluster } from "./use-cluster.ts";
 
 /** The flags of `node` that determine how a test file is loaded. */
@@ -19,7 +18,7 @@ const runner: TestRunner = {
   ])),
 };
 
-export function useAzimuth(options?: StartClusterOptions): TestCluster {
+export function useAzimuth(options?: TestClusterOptions): TestCluster {
   return useCluster(runner, options);
 }
 

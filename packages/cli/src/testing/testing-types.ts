@@ -3,7 +3,12 @@
 import type { ExploreOptions } from "@azimuth/explore/explore-types.ts";
 import type { CurrentFault, FaultInput } from "@azimuth/faults/fault.ts";
 import type { ActiveFault, DataMethods, RequestFaultMethods } from "../library/control-types.ts";
-import type { Cluster, Finding, VerdictOptions } from "../start-cluster.ts";
+import type { Cluster, Finding, StartClusterOptions, VerdictOptions } from "../start-cluster.ts";
+
+export interface TestClusterOptions extends StartClusterOptions {
+  /** Lets the tests read your AWS profiles and connect to AWS. */
+  readonly allowAws?: boolean;
+}
 
 /** The cluster of a test file. After each test its faults are ended and its writes are undone. */
 export interface TestCluster extends DataMethods, RequestFaultMethods,

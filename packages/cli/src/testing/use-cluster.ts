@@ -2,22 +2,21 @@
 // and undoes each test's faults and writes. The variables are never restored, so that a request that outlives its test
 // cannot reach AWS.
 import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
-import { clusterEnvironment } from "../launcher/cluster-environment.ts";
 import { controlClient, type CallControl } from "../library/control-client.ts";
 import { activeFault, dataMethods, requestFaultMethods } from "../library/control-methods.ts";
 import { clientOptionsByRegion, type ClusterFacts } from "../library/keeper.ts";
-import type { StartClusterOptions } from "../start-cluster.ts";
 import { assertVerdict } from "./assert-verdict.ts";
+import { guardTests } from "./guard-tests.ts";
 import { isolateTests } from "./isolate-tests.ts";
 import { isUnderSearch, joinSearch, searchTest } from "./search-test.ts";
 import type { TestRunner } from "./test-runner.ts";
-import type { TestCluster } from "./testing-types.ts";
+import type { TestCluster, TestClusterOptions } from "./testing-types.ts";
 import { clusterOfWorker } from "./worker-cluster.ts";
 
 type Address = Pick<TestCluster, "endpoint" | "region" | "credentials" | "controlUrl"> &
   Pick<ClusterFacts, "regions">;
 
-export function useCluster(runner: TestRunner, options: StartClusterOptions = {}): TestCluster {
+export function useCluster(runner: TestRunner, options: TestClusterOptions = {}): TestCluster {
   const explore: TestCluster["explore"] = (name, body, searchOptions) => {
     if (options.regions !== undefined) {
       throw new Error("Fault search has only one region: use it in a test file whose cluster has no `regions`.");
@@ -29,12 +28,14 @@ export function useCluster(runner: TestRunner, options: StartClusterOptions = {}
       new Error("During fault search a test cannot inject faults, or use verdicts, snapshots or the request log."));
     return { ...methodsOf({ ...joinSearch(), controlUrl: undefined }, refuse), requests: refuse, explore };
   }
-  const { facts, isReused } = clusterOfWorker(options);
-  const environment = clusterEnvironment(process.env, facts);
-  for (const name of Object.keys(process.env)) if (!(name in environment)) delete process.env[name];
-  Object.assign(process.env, environment);
+  const { allowAws: _allowAws, ...startOptions } = options;
+  const { facts, isReused } = clusterOfWorker(startOptions);
+  const checkRefusals = guardTests(facts, options);
+  // The check follows the reset in the same hook, because a hook that fails may keep the others from running.
+  const afterEach: TestRunner["afterEach"] = (hook, timeoutMs) =>
+    runner.afterEach(() => hook().then(checkRefusals), timeoutMs);
   const call = controlClient(facts);
-  return { ...methodsOf(facts, call), requests: isolateTests(runner, call, { isReused }), explore };
+  return { ...methodsOf(facts, call), requests: isolateTests({ ...runner, afterEach }, call, { isReused }), explore };
 }
 
 function methodsOf(address: Address, call: CallControl): Omit<TestCluster, "requests" | "explore"> {

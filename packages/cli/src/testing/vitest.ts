@@ -1,8 +1,7 @@
 // `import { useAzimuth } from "azimuth-db/vitest"`: the test helpers for Vitest.
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import type { StartClusterOptions } from "../start-cluster.ts";
 import { exactPattern, executableOf, fromHere, type TestRunner } from "./test-runner.ts";
-import type { TestCluster } from "./testing-types.ts";
+import type { TestCluster, TestClusterOptions } from "./testing-types.ts";
 import { useCluster } from "./use-cluster.ts";
 
 const runner: TestRunner = {
@@ -16,6 +15,6 @@ const runner: TestRunner = {
   }, timeoutMs),
 };
 
-export function useAzimuth(options?: StartClusterOptions): TestCluster {
+export function useAzimuth(options?: TestClusterOptions): TestCluster {
   return useCluster(runner, options);
 }

@@ -30,10 +30,11 @@ export function applicationEnvironment(inherited: Environment, target: Applicati
 export function applicationVariables(
   inherited: Environment, { endpoint, region, credentials, regions }: ApplicationTarget,
 ): Environment {
+  const removed = [...conflictingVariables, ...Object.keys(inherited).filter(isRegionVariable)];
   return {
     // Python buffers output to a pipe, and the buffer is lost when the process is killed.
     PYTHONUNBUFFERED: inherited["PYTHONUNBUFFERED"] ?? "1",
-    ...Object.fromEntries(Object.keys(inherited).filter(isConflicting).map((name) => [name, undefined])),
+    ...Object.fromEntries(removed.map((name) => [name, undefined])),
     ...endpointSettings,
     ...endpointVariables(endpoint),
     ...regionVariables(regions),
@@ -62,6 +63,6 @@ export function noProxyVariables(entries: readonly string[]): Environment {
 }
 
 /** The regions of another cluster, from `azimuth env`, would send the application there. */
-function isConflicting(name: string): boolean {
-  return conflictingVariables.includes(name) || /^AZIMUTH_(REGIONS$|ENDPOINT_[A-Z_]+_\d+$)/.test(name);
+function isRegionVariable(name: string): boolean {
+  return /^AZIMUTH_(REGIONS$|ENDPOINT_[A-Z_]+_\d+$)/.test(name);
 }

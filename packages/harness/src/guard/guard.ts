@@ -30,6 +30,8 @@ export interface GuardSpec extends ProgramOptions {
 export interface Guard {
   /** The program's whole environment. */
   readonly environment: Environment;
+  /** The same as changes to the given environment, with undefined for a variable to remove. */
+  readonly changes: Environment;
   /** Sentences about the parts of the guard that cannot work here. */
   readonly warnings: readonly string[];
   /** Returns what has happened since the last call. */

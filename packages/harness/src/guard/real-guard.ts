@@ -20,7 +20,8 @@ import { startGuardProxy } from "./real-proxy.ts";
 
 /** Throws a GuardError if the port is taken or a variable is invalid. */
 export async function openGuard(given: GuardSpec): Promise<Guard> {
-  const spec = { ...given, environment: withoutOuterGuard(given.environment) };
+  const restored = beforeOuterGuard(given.environment);
+  const spec = { ...given, environment: withVariables(given.environment, restored) };
   const folder = mkdtempSync(resolve(spec.parentFolder ?? tmpdir(), "azimuth-guard-"));
   const listeners: Listener[] = [];
   const close = async (): Promise<void> => {
@@ -33,21 +34,22 @@ export async function openGuard(given: GuardSpec): Promise<Guard> {
     if (isolation.proxy !== undefined) listeners.push(isolation.proxy);
     const settings = hookSettings(spec, folder, isolation);
     writeFileSync(join(folder, "settings.json"), JSON.stringify(settings));
-    const environment = withVariables(spec.environment, settings.variables);
-    return { environment, warnings: isolation.warnings, takeEvents: eventReader(folder), close };
+    const changes = { ...restored, ...settings.variables };
+    const environment = withVariables(given.environment, changes);
+    return { environment, changes, warnings: isolation.warnings, takeEvents: eventReader(folder), close };
   } catch (error) {
     await close();
     throw error;
   }
 }
 
-/** Restores the user's files and proxies, as for a search that a guarded test starts. */
-function withoutOuterGuard(environment: Environment): Environment {
+/** Returns the changes that restore the user's files and proxies, as for a search that a guarded test starts. */
+function beforeOuterGuard(environment: Environment): Environment {
   const folder = environment["AZIMUTH_GUARD"];
-  if (!folder) return environment;
+  if (!folder) return {};
   const { variables, replaced } = readSettings(folder);
   const unchanged = Object.entries(replaced).filter(([name]) => environment[name] === variables[name]);
-  return withVariables(environment, Object.fromEntries(unchanged.map(([name, value]) => [name, value ?? undefined])));
+  return Object.fromEntries(unchanged.map(([name, value]) => [name, value ?? undefined]));
 }
 
 interface Isolation extends Pick<HookSettings, "variables" | "addedProxies">, Pick<Guard, "warnings"> {

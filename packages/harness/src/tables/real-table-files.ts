@@ -19,6 +19,8 @@ export interface TableFileOptions extends TemplateOptions {
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
 }
 
+const cdkTemplate = /\.template\.json$/;
+
 /** Throws a TemplateError, also for a path without any table and for two different tables of one name. */
 export async function readTableFiles(paths: readonly string[], options: TableFileOptions = {}): Promise<TableSetup[]> {
   const tableByName = new Map<string, TableSetup>();
@@ -43,7 +45,7 @@ export async function readTableFiles(paths: readonly string[], options: TableFil
 function filesAt(path: string): readonly string[] {
   if (!accessing(path, () => statSync(path)).isDirectory()) return [path];
   const files = accessing(path, () => readdirSync(path, { withFileTypes: true }))
-    .filter((entry) => (entry.isDirectory() ? /^assembly-/ : /\.template\.json$/).test(entry.name))
+    .filter((entry) => (entry.isDirectory() ? /^assembly-/ : cdkTemplate).test(entry.name))
     .flatMap(({ name }) => filesAt(join(path, name)));
   if (files.length > 0) return files.sort();
   throw new TemplateError({ file: path, line: 0 }, "this folder has no *.template.json of the CDK; name a file");
@@ -56,7 +58,8 @@ async function readTables(file: string, options: TableFileOptions): Promise<read
     return definitions.map((definition) => plainTable({ file, line: 0 }, definition));
   }
   const root = parseFile(file);
-  if (isCloudFormation(root)) return templateTables(root, options);
+  // The CDK writes no Resources for an empty stack.
+  if (isCloudFormation(root) || cdkTemplate.test(file)) return templateTables(root, options);
   if (isServerless(root)) {
     const template = serverlessTemplate(root, { ...options, environment, readDocument: cachingReader() });
     return templateTables(template, options);

@@ -7,10 +7,41 @@ import { pathToFileURL } from "node:url";
 import { TemplateError } from "../templates/document.ts";
 import { templateLimits } from "../templates/limits.ts";
 
-/** The configuration and its `tables` can each be a function. Compiled modules have two levels of default exports. */
+/**
+ * The program of that process. It compiles TypeScript with the project's compiler if there is one, and otherwise leaves
+ * it to Node, to which it adds the imports without an extension that Jest allows. The configuration and its `tables`
+ * can each be a function. Compiled modules have two levels of default exports.
+ */
 const loader = `
+const url = process.argv[1];
+function findCompiler() {
+  try {
+    return require("typescript").transpileModule;
+  } catch {
+    return undefined;
+  }
+}
+function resolve(specifier, context, next) {
+  for (const ending of specifier.startsWith(".") ? ["", ".ts", ".js", "/index.ts", "/index.js"] : []) {
+    try {
+      return next(specifier + ending, context);
+    } catch {}
+  }
+  return next(specifier, context);
+}
+async function load() {
+  const compile = url.endsWith(".ts") && findCompiler();
+  if (!compile) {
+    require("node:module").registerHooks?.({ resolve });
+    return import(url);
+  }
+  const compilerOptions = { module: "commonjs", target: "es2020", esModuleInterop: true };
+  require.extensions[".ts"] = (loading, file) =>
+    loading._compile(compile(require("node:fs").readFileSync(file, "utf8"), { compilerOptions }).outputText, file);
+  return require(require("node:url").fileURLToPath(url));
+}
 const valueOf = (value) => (typeof value === "function" ? value() : value);
-import(process.argv[1])
+load()
   .then((loaded) => valueOf(loaded.default?.default ?? loaded.default ?? loaded))
   .then((configuration) => valueOf(Array.isArray(configuration) ? configuration : configuration?.tables))
   .then((tables) => process.send({ tables }))

@@ -86,7 +86,8 @@ class VariableResolver {
       if (value !== undefined && (value.kind !== "scalar" || value.value !== null)) return value;
       missing ??= name;
     }
-    throw unresolvedError(place, `\${${body}} has no value`, missing ?? body);
+    const cause = missing?.startsWith("file(") ? "names a file or a key that does not exist" : "has no value";
+    throw unresolvedError(place, `\${${body}} ${cause}`, missing ?? body);
   }
 
   #lookUp(place: Place, address: string): SourceNode | string | undefined {

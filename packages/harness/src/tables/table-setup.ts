@@ -28,6 +28,10 @@ export function tableSetup({ file, line }: Place, read: ReadMember, items: reado
     throw new TemplateError({ file, line }, "a table has no TableName");
   }
   const TableName = String(name);
+  if (TableName.includes("${")) {
+    throw new TemplateError({ file, line },
+      `the name ${TableName} has a variable; use Fn::Sub, or name the serverless.yml that includes this file`);
+  }
   const input = { TableName, ...createTableMembers({ file, line }, read) };
   const requests: TableRequest[] = [{ operation: "CreateTable", input }];
   const TimeToLiveSpecification = timeToLiveOf(read);
@@ -35,8 +39,12 @@ export function tableSetup({ file, line }: Place, read: ReadMember, items: reado
     requests.push({ operation: "UpdateTimeToLive", input: { TableName, TimeToLiveSpecification } });
   }
   for (const Item of items) requests.push({ operation: "PutItem", input: { TableName, Item } });
+  const json = JSON.stringify(requests);
+  if (json.includes("\ufffd")) {
+    throw new TemplateError({ file, line }, "this table has a character in another encoding; save the file as UTF-8");
+  }
   // JSON drops the members that are undefined.
-  return { name: TableName, file, line, requests: JSON.parse(JSON.stringify(requests)) as TableRequest[] };
+  return { name: TableName, file, line, requests: JSON.parse(json) as TableRequest[] };
 }
 
 function createTableMembers(place: Place, read: ReadMember): Json {

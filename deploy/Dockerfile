@@ -21,9 +21,9 @@ COPY --from=manifests /azimuth ./
 RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund \
   && find node_modules/rocksdb-native/prebuilds -mindepth 1 -maxdepth 1 ! -name 'linux-*' -exec rm -rf {} +
 
-FROM base
-# RocksDB's binary needs libatomic, which the slim image lacks.
-RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends libatomic1 && rm -rf /var/lib/apt/lists/*
+FROM base AS runtime
+# RocksDB's binary needs libatomic, which the slim image lacks. Health checks for DynamoDB Local use curl.
+RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends libatomic1 curl && rm -rf /var/lib/apt/lists/*
 COPY --from=dependencies /azimuth ./
 COPY proto proto
 COPY packages packages
@@ -31,15 +31,31 @@ COPY services services
 COPY drills drills
 COPY deploy/balancer.ts deploy/credentials.ts deploy/entrypoint deploy/
 COPY deploy/kubernetes deploy/kubernetes
+COPY deploy/dynamodb-local deploy/dynamodb-local
 COPY scripts/find-sources.cjs scripts/
 RUN mkdir /data /cache /archive /files /tls && chown node:node /data /cache /archive /files /tls
 # `docker exec CONTAINER azimuth status` finds the cluster in the default data directory.
 RUN ln -s /data data && ln -s /azimuth/packages/cli/bin/azimuth.js /usr/local/bin/azimuth
+# Compose files for DynamoDB Local expect its user, its home and `java`, and their health checks use Bash's syntax.
+RUN useradd --non-unique --uid 1000 --gid node --home-dir /home/dynamodblocal dynamodblocal \
+  && groupadd --non-unique --gid 1000 dynamodblocal \
+  && install -d -o node -g node /home/dynamodblocal /home/dynamodblocal/data \
+  && ln -s /azimuth/deploy/dynamodb-local/java /usr/local/bin/java && ln -sf bash /bin/sh
 USER node
 # packages/local-cluster/src/installation.ts explains these settings.
 ENV NODE_COMPILE_CACHE=/cache NODE_OPTIONS=--max-semi-space-size=16 MALLOC_ARENA_MAX=2
-EXPOSE 8000 8080
 # The check uses the shell, because starting Node for each one costs more than the idle cluster.
 HEALTHCHECK --interval=2s --timeout=5s --start-period=60s --retries=15 CMD ["bash", "-c", \
-  "exec 3<>/dev/tcp/127.0.0.1/8000; printf 'GET /health HTTP/1.0\\r\\n\\r\\n' >&3; read -r line <&3; [[ $line == *' 200 '* ]]"]
+  "read -r port 2>/dev/null </dev/shm/azimuth-port; exec 3<>/dev/tcp/127.0.0.1/${port:-8000}; \
+  printf 'GET /health HTTP/1.0\\r\\n\\r\\n' >&3; read -r line <&3; [[ $line == *' 200 '* ]]"]
 ENTRYPOINT ["/azimuth/deploy/entrypoint"]
+
+# This variant also has the defaults of DynamoDB Local's image, so it accepts any credentials without a command.
+#   docker build -t azimuth-local --target dynamodb-local -f deploy/Dockerfile .
+FROM runtime AS dynamodb-local
+WORKDIR /home/dynamodblocal
+EXPOSE 8000
+CMD ["-jar", "DynamoDBLocal.jar", "-inMemory"]
+
+FROM runtime
+EXPOSE 8000 8080

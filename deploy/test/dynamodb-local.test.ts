@@ -1,0 +1,26 @@
+// The translation of DynamoDB Local's command lines. test/compose/check-dynamodb-local.ts runs them in containers.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parseCommandLine } from "@azimuth/cli/command-line.ts";
+import { parseLocalArguments } from "../dynamodb-local/arguments.ts";
+
+const parse = (line: string) => parseLocalArguments(line.split(" "));
+
+test("a command line of DynamoDB Local becomes the options of a cluster that accepts any key", () => {
+  const { flags } = parse("-Xmx1G -jar ./DynamoDBLocal.jar -sharedDb true -inMemory -port 8003 -delayTransientStatuses --tables t.yaml");
+  const command = parseCommandLine(["serve", ...flags]);
+  assert.ok(command.kind === "serve");
+  assert.partialDeepStrictEqual(command.launch.options, {
+    port: 8003, auth: false, shared: true, rejectGet: true, inMemory: true, tableWait: false, reads: "latest", tables: ["t.yaml"],
+  });
+});
+
+test("options need no jar before them, and may have two dashes or an equals sign", () => {
+  assert.deepEqual(parse("--sharedDb -dbPath=./data -cors *").options, { sharedDb: true, dbPath: "./data", cors: "*" });
+});
+
+test("a wrong command line is rejected with its cause", () => {
+  assert.throws(() => parse("-inMemory -dbPath ."), /Give -inMemory or -dbPath, not both/);
+  assert.throws(() => parse("-dbPath -sharedDb"), /-dbPath needs a value/);
+  assert.throws(() => parse("-jar DynamoDBLocal.jar -shareDb"), /Unknown option -shareDb/);
+});

@@ -247,7 +247,8 @@ paths:
       summary: End all faults, and empty or drop all tables
       description: >-
         Stops a running drill, ends all faults, starts every process that is down, and waits until the cluster serves
-        requests. Then it empties or drops the tables. Snapshots and open observations remain.
+        requests. Then it empties or drops the tables, and restores those of `--tables` with their initial items.
+        Snapshots and open observations remain.
       requestBody:
         content:
           application/json:

@@ -60,7 +60,7 @@ test("only requests that are not Azimuth's own are forwarded", () => withEmulato
   assert.equal(await statusOf("/", { ...dynamoDb, body: " ".repeat(1001) }), 413);
 }));
 
-test("an emulator that breaks the connection is named in the error", () => withEmulator(({ socket }) => socket.destroy(), async (endpoint) => {
+test("the error names an emulator that disconnects", () => withEmulator(({ socket }) => socket.destroy(), async (endpoint) => {
   const response = await fetch(endpoint, { headers: signedFor("s3") });
   assert.equal(response.status, 502);
   assert.match(await response.text(), /cannot forward to --other-services http:.*ECONNRESET/);

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from urllib.parse import urlsplit
@@ -11,6 +12,8 @@ from .errors import AzimuthError
 CONTROL_VARIABLE = "AZIMUTH_CONTROL_URL"
 # `azimuth explore` sets this variable for the command that it tests.
 SEARCH_VARIABLE = "AZIMUTH_FAULT_SEARCH"
+GUARD_VARIABLE = "AZIMUTH_GUARD"
+ALLOW_AWS_VARIABLE = "AZIMUTH_ALLOW_AWS"
 
 # These variables would make an SDK sign with another identity.
 _CONFLICTING = ("AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_SESSION_TOKEN", "AWS_SECURITY_TOKEN")
@@ -26,6 +29,8 @@ class Address:
     secret_access_key: str = field(repr=False)
     endpoint_by_region: Mapping[str, str] = field(default_factory=dict)
     """Each region's own endpoint; empty in a cluster of one region."""
+    environment: Mapping[str, str | None] = field(default_factory=dict, repr=False)
+    """The changes to the environment that `azimuth serve --guard` has printed."""
 
 
 def address_in(environment: Mapping[str, str]) -> Address:
@@ -47,6 +52,18 @@ def address_in(environment: Mapping[str, str]) -> Address:
     )
 
 
+def guard_variables(address: Address, inherited: Mapping[str, str]) -> dict[str, str | None]:
+    """Returns the changes that keep this process and its children away from AWS, without those of `variables_for`."""
+    # A command that runs in a container names files that do not exist here.
+    if not os.path.isdir(address.environment.get(GUARD_VARIABLE) or ""):
+        return {}
+    omitted = ["AWS_ENDPOINT_URL", "AWS_REGION", "AWS_DEFAULT_REGION", CONTROL_VARIABLE]
+    # This variable sends the DynamoDB calls of moto to the cluster, which only `azimuth run` asks for.
+    if "AZIMUTH_CLUSTER_ENDPOINT" not in inherited:
+        omitted.append("AZIMUTH_CLUSTER_ENDPOINT")
+    return {name: value for name, value in address.environment.items() if not name.startswith(tuple(omitted))}
+
+
 def variables_for(address: Address, inherited: Mapping[str, str]) -> dict[str, str | None]:
     """Returns the changes to the environment, with None for a variable to remove.
 
@@ -63,8 +80,10 @@ def variables_for(address: Address, inherited: Mapping[str, str]) -> dict[str, s
         **dict.fromkeys(
             ["AWS_ENDPOINT_URL_DYNAMODB", "AWS_ENDPOINT_URL_DYNAMODB_STREAMS", *replaced], address.endpoint
         ),
-        # The variable overrides the same setting in ~/.aws/config.
+        # These variables override the same settings in ~/.aws/config.
         "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS": "false",
+        "AWS_USE_FIPS_ENDPOINT": "false",
+        "AWS_USE_DUALSTACK_ENDPOINT": "false",
         "AWS_ACCESS_KEY_ID": address.access_key_id,
         "AWS_SECRET_ACCESS_KEY": address.secret_access_key,
         "AWS_REGION": address.region,

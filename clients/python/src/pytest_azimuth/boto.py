@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import importlib
 import os
-import sys
+import re
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from typing import Any
@@ -16,21 +16,34 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from .hooks import fail_for_aws
 from .transport import host_of
+from .variables import ClusterVariables
 
 # Fault search injects no fault into a request with this header.
 EXEMPT_HEADER = "x-azimuth-no-faults"
+_AWS_HOST = re.compile(r"\.(amazonaws\.(com|com\.cn|eu)|api\.aws|on\.aws)\.?$")
 
 
 class BotoGuard:
-    def __init__(self, patch: pytest.MonkeyPatch, endpoints: Collection[str], *, is_under_search: bool) -> None:
-        """Allows DynamoDB requests only to `endpoints`, until `patch` is undone."""
+    def __init__(
+        self,
+        patch: pytest.MonkeyPatch,
+        endpoints: Collection[str],
+        variables: ClusterVariables,
+        *,
+        is_under_search: bool,
+        refuses_aws: bool,
+    ) -> None:
+        """Allows DynamoDB requests only to `endpoints` while `variables` are applied, until `patch` is undone.
+
+        `refuses_aws` also stops the requests of other services to AWS, for a process without the hooks of hooks.py.
+        """
+        self._variables = variables
+        self._refuses_aws = refuses_aws
         self._is_under_search = is_under_search
         self._allows_faults = False
         self._places = {_place_of(endpoint) for endpoint in endpoints}
-        # The default session keeps the profile and the credentials that it has found.
-        if "boto3" in sys.modules:
-            patch.setattr(sys.modules["boto3"], "DEFAULT_SESSION", None, raising=False)
         try:
             session = importlib.import_module("botocore.httpsession").URLLib3Session
         except ImportError:
@@ -55,9 +68,13 @@ class BotoGuard:
 
     def _check(self, request: Any) -> None:
         __tracebackhide__ = True
+        host, port = _place_of(request.url)
+        is_elsewhere = (host, port) not in self._places
+        if self._refuses_aws and is_elsewhere and host and _AWS_HOST.search(host):
+            fail_for_aws(host)
         if not os.fsdecode(request.headers.get("X-Amz-Target", "")).startswith("DynamoDB"):
             return
-        if _place_of(request.url) not in self._places:
+        if is_elsewhere and self._variables.are_applied:
             # Unlike an Exception, this failure passes through botocore's retries and the application's handlers.
             pytest.fail(
                 f"A DynamoDB request to {host_of(request.url)} was not sent, because that is not the Azimuth cluster. "

@@ -7,7 +7,7 @@ different scopes do not end in the reverse order of their starts, so it deletes 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
 from .address import Address
 from .cluster import Cluster
@@ -43,6 +43,13 @@ class Isolation:
                 self._snapshots.restore(self._before_test)
             finally:
                 self._before_test = None
+
+    def before_teardown(self) -> None:
+        """Heals the test's faults, so that its fixtures can delete their tables."""
+        if self._before_test is not None:
+            # An error here would skip the fixtures' teardown. The reset after it reports the same error.
+            with suppress(AzimuthError):
+                self._cluster.heal()
 
     @contextmanager
     def fixture_setup(self, add_finalizer: Callable[[Callable[[], None]], None]) -> Iterator[None]:

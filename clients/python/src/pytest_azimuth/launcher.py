@@ -37,7 +37,7 @@ def find_command(configured: str | None, folders: Sequence[Path]) -> list[str]:
 @contextmanager
 def serve(command: Sequence[str], options: Sequence[str], folder: Path) -> Iterator[Address]:
     """Runs a cluster for the duration of the block."""
-    words = [*command, "serve", "--port", "0", *options]
+    words = [*command, "serve", "--port", "0", "--guard", *options]
     with tempfile.TemporaryFile() as messages:
         child = start_child(words, stdout=subprocess.PIPE, stderr=messages, cwd=folder)
         try:
@@ -69,6 +69,7 @@ def _await_address(child: subprocess.Popen[bytes]) -> Address | None:
                         key["accessKeyId"],
                         key["secretAccessKey"],
                         {region["name"]: region["endpoint"] for region in ready.get("regions", ())},
+                        ready.get("environment", {}),
                     )
                 )
                 return

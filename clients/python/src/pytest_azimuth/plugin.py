@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Generator, Iterator
-from contextlib import nullcontext
+from contextlib import ExitStack, nullcontext
 from dataclasses import dataclass
 from typing import Any
 
@@ -12,7 +12,7 @@ import pytest
 from .cluster import Cluster
 from .errors import AzimuthError
 from .search import MARKER, run_search, search_arguments
-from .session import ClusterSession, azimuth_command, is_under_search, setting
+from .session import ClusterSession, azimuth_command, is_under_search, setting, table_flags
 
 
 @dataclass
@@ -36,9 +36,16 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     ]:
         group.addoption(f"--azimuth-{name}", metavar=name.upper(), help=text)
         parser.addini(f"azimuth_{name}", text, default=default)
-    autostart = "Start the cluster before conftest.py is imported, and reset it after every test"
-    group.addoption("--azimuth-autostart", action="store_true", default=None, help=autostart)
-    parser.addini("azimuth_autostart", autostart, type="bool", default=False)
+    for name, text in [
+        ("autostart", "Start the cluster before conftest.py is imported, and reset it after every test"),
+        ("allow_aws", "Let the tests read your AWS profiles and connect to AWS"),
+    ]:
+        group.addoption(f"--azimuth-{name.replace('_', '-')}", action="store_true", default=None, help=text)
+        parser.addini(f"azimuth_{name}", text, type="bool", default=False)
+    tables = "Files that define the cluster's tables, such as a CloudFormation template"
+    group.addoption("--azimuth-tables", action="append", metavar="FILE", help=tables)
+    parser.addini("azimuth_tables", tables, type="paths")
+    parser.addini("azimuth_parameters", "Values for those files, each as NAME=VALUE", type="args")
     parser.addini("azimuth_other_endpoints", "Other DynamoDB endpoints that boto3 may call", type="args")
     group.addoption("--azimuth-accept", action="store_true", help="Accept the differences that fault search finds")
 
@@ -79,9 +86,19 @@ def _azimuth_first(request: pytest.FixtureRequest) -> None:
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
     """Starts the cluster before any fixture, because one that does not request it may still create a client."""
-    _state(item.config).item = item
+    state = _state(item.config)
+    state.item = item
     if _needs_cluster(item):
         _require_session(item.config)
+    elif state.session is not None:
+        state.session.set_needed(False)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_teardown(item: pytest.Item) -> None:
+    session = _state(item.config).session
+    if session is not None:
+        session.isolation.before_teardown()
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -90,8 +107,13 @@ def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, Any,
     if session is None or request.scope == "function" or request.fixturename in _WITHOUT_TABLES:
         yield
         return
+    # The fixture's teardown gets the variables of its setup, whichever test runs then. Finalizers run in reverse order.
+    teardown = ExitStack()
+    request.addfinalizer(teardown.close)
     with session.isolation.fixture_setup(request.addfinalizer):
         yield
+    as_in_setup = session.needed(session.is_needed)
+    request.addfinalizer(lambda: teardown.enter_context(as_in_setup))
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -110,7 +132,8 @@ def pytest_runtest_call_search(item: pytest.Item) -> None:
     if marker is None or is_under_search() or getattr(item, "_excinfo", None):
         return
     try:
-        command, arguments = azimuth_command(item.config), search_arguments(item, marker)
+        command = azimuth_command(item.config)
+        arguments = [*table_flags(item.config), *search_arguments(item, marker)]
     except AzimuthError as error:
         raise pytest.fail.Exception(str(error), pytrace=False) from None
     reports = item.stash[_REPORTS].mktemp("azimuth-explore")
@@ -164,4 +187,5 @@ def _open_session(config: pytest.Config) -> ClusterSession:
         except AzimuthError as error:
             state.start_error = error
             raise
+    state.session.set_needed(True)
     return state.session

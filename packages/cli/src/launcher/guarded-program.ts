@@ -4,6 +4,7 @@ import { diagnose, type Evidence, type SeenCall } from "@azimuth/harness/guard/d
 import { GuardError, type Guard, type GuardSpec } from "@azimuth/harness/guard/guard.ts";
 import { checkCommand } from "@azimuth/harness/guard/real-check-command.ts";
 import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
+import { requireFreePort } from "@azimuth/harness/guard/real-listeners.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -19,6 +20,11 @@ export function checkProgram(context: CommandContext, command: CommandLine, allo
   } catch (error) {
     throwForUser(error);
   }
+}
+
+/** Throws a CommandError if the port is taken. A cluster would start without its IPv6 address. */
+export async function checkPort(port: number | undefined): Promise<void> {
+  if (port !== undefined) await requireFreePort(port).catch(throwForUser);
 }
 
 export async function withGuard<Result>(

@@ -8,7 +8,7 @@ import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import { spawnProgram, startErrorText } from "@azimuth/harness/programs/real-program.ts";
 import type { CommandContext } from "../context.ts";
 import type { RunDrill } from "../drills/run-drill.ts";
-import { checkProgram, explainOutcome, withGuard } from "./guarded-program.ts";
+import { checkPort, checkProgram, explainOutcome, withGuard } from "./guarded-program.ts";
 import { launchCluster, type LaunchedCluster, type LaunchRequest } from "./launch-cluster.ts";
 
 export interface RunCommand extends Pick<ProgramOptions, "allowAws" | "env"> {
@@ -23,6 +23,7 @@ const signals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 export async function runWithCluster(context: CommandContext, run: RunCommand): Promise<number> {
   const { launch, command, drill, allowAws, env } = run;
   if (drill === undefined) checkProgram(context, command, allowAws);
+  await checkPort(launch.options.port);
   // An invalid drill is reported before a cluster is started for it.
   const request = drill === undefined ? launch : await withRegionsFor(context, drill, launch);
   let interruptedBy: NodeJS.Signals | undefined;

@@ -12,17 +12,27 @@ export interface Listener {
   close(): Promise<void>;
 }
 
+const socketOptions = { allowHalfOpen: true, noDelay: true };
+
 /** Forwards `port` of both loopback addresses, unless it is the endpoint's own. Throws a GuardError if it is taken. */
 export async function forwardPort(port: number, endpoint: string): Promise<readonly Listener[]> {
   const url = new URL(endpoint);
   if (isLoopbackHost(url.hostname) && portOf(url) === port) return [];
-  const options = { allowHalfOpen: true, noDelay: true };
-  const relay = (client: Socket): void =>
-    joinSockets(client, connect({ ...options, host: plainHost(url.hostname), port: portOf(url) }));
+  return listenOnLoopback(port, (client) =>
+    joinSockets(client, connect({ ...socketOptions, host: plainHost(url.hostname), port: portOf(url) })));
+}
+
+/** Throws a GuardError if the port is taken on either loopback address. */
+export async function requireFreePort(port: number): Promise<void> {
+  const listeners = await listenOnLoopback(port, (client) => client.destroy());
+  await Promise.all(listeners.map((listener) => listener.close()));
+}
+
+async function listenOnLoopback(port: number, accept: (client: Socket) => void): Promise<readonly Listener[]> {
   const listeners: Listener[] = [];
   for (const host of ["127.0.0.1", "::1"]) {
     try {
-      listeners.push(await listen(createServer(options, relay), host, port));
+      listeners.push(await listen(createServer(socketOptions, accept), host, port));
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       const lacksIpv6 = host === "::1" && (code === "EADDRNOTAVAIL" || code === "EAFNOSUPPORT");

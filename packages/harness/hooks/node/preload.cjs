@@ -5,3 +5,4 @@
 
 const folder = process.env["AZIMUTH_GUARD"];
 if (folder) require("./guard.cjs").guardProcess(folder);
+if (process.env["AZIMUTH_TESTS"]) require("./search/install.cjs");

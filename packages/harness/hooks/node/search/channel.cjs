@@ -1,0 +1,59 @@
+// Reads the selection and writes the events of packages/explore/src/runners/protocol.ts.
+// @ts-check
+"use strict";
+const { appendFileSync, readFileSync } = require("node:fs");
+const { join } = require("node:path");
+
+/** @typedef {{ file: string, name: string }} TestRef */
+
+const folder = process.env["AZIMUTH_TESTS"] ?? "";
+/** @type {Record<string, string[] | null> | undefined} */
+const selection = JSON.parse(readLines("selection.json").join("") || "null") ?? undefined;
+const hasSelection = selection !== undefined;
+
+/** @param {object} event */
+function emit(event) {
+  appendLine("events.jsonl", JSON.stringify(event));
+}
+
+/** @param {string} message */
+function note(message) {
+  emit({ event: "note", message });
+}
+
+/** @param {string} file */
+function isFileSelected(file) {
+  return selection === undefined || file in selection;
+}
+
+/**
+ * Tells whether the selection has this test or one of its subtests.
+ * @param {TestRef} test
+ */
+function isSelected({ file, name }) {
+  const names = selection?.[file];
+  return names ? names.some((other) => other === name || other.startsWith(`${name} > `)) : isFileSelected(file);
+}
+
+/** @param {string} name */
+function readLines(name) {
+  try {
+    return readFileSync(join(folder, name), "utf8").split("\n");
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * @param {string} name
+ * @param {string} line
+ */
+function appendLine(name, line) {
+  try {
+    appendFileSync(join(folder, name), `${line}\n`);
+  } catch {
+    // The search has ended and removed the folder.
+  }
+}
+
+module.exports = { emit, note, hasSelection, isFileSelected, isSelected, readLines, appendLine };

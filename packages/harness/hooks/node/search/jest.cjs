@@ -1,0 +1,122 @@
+// The adapter for Jest. In the main process it changes the configuration and the list of files. Where a file runs, it
+// receives the events of jest-circus through the test environment. It stays outside Jest's sandbox.
+// @ts-check
+"use strict";
+const { statSync } = require("node:fs");
+const vm = require("node:vm");
+const { emit, hasSelection, isFileSelected, note } = require("./channel.cjs");
+const { circusListener } = require("./jest-circus.cjs");
+const { afterLoad, attempt, beforeCall, patchModule, wrap, wrapped } = require("./patches.cjs");
+const { useMapFiles } = require("./source-maps.cjs");
+const { becomeTestProcess, reportFile } = require("./tests.cjs");
+
+/**
+ * @typedef {{ path: string }} TestFile
+ * @typedef {{ globalConfig: { watch: boolean }, configs: { testRunner: string }[] }} Configuration
+ * @typedef {{ global: object, handleTestEvent?: Function }} Environment
+ * @typedef {{ getSourceMaps(): Map<string, string> }} Runtime
+ */
+
+const runner = "Jest";
+const overrides = {
+  bail: 0, collectCoverage: false, notify: false, onlyFailures: false, randomize: false, updateSnapshot: "none",
+  watch: false, watchAll: false,
+  ...(hasSelection && { passWithNoTests: true, shard: undefined }),
+};
+
+function adaptJest() {
+  afterLoad(runner, /\/jest-config\/build\/index\.js$/, overrideConfiguration);
+  afterLoad(runner, /\/@jest\/core\/build\/(index|jest)\.js$/, selectFiles);
+  afterLoad(runner, /\/@jest\/test-sequencer\/build\/index\.js$/, fixOrder);
+  afterLoad(runner, /\/jest-(circus\/(build\/)?runner|jasmine2\/build\/index)\.js$/, adaptFramework);
+  afterLoad(runner, /\/jest-runtime\/build\/index\.js$/, watchSandbox);
+}
+
+/** @param {{ readConfigs: Function }} exports */
+function overrideConfiguration(exports) {
+  const override = (/** @type {Configuration} */ read) => attempt(runner, () => {
+    if (read.configs.some(({ testRunner }) => testRunner.includes("jest-circus"))) emit({ event: "runner", runner });
+    else note("Fault search tells Jest's tests apart only with jest-circus, which is the default since Jest 27.");
+    const watchOverrides = read.globalConfig.watch && { onlyChanged: false };
+    return { ...read, globalConfig: Object.freeze({ ...read.globalConfig, ...overrides, ...watchOverrides }) };
+  }) ?? read;
+  wrap(exports, "readConfigs", (proceed) => {
+    const result = /** @type {Configuration | Promise<Configuration>} */ (proceed());
+    return "then" in result ? result.then(override) : override(result);
+  });
+}
+
+/** @param {{ SearchSource: Function }} exports */
+function selectFiles({ SearchSource }) {
+  wrap(SearchSource.prototype, "getTestPaths", async (proceed) => {
+    const found = /** @type {{ tests: TestFile[] }} */ (await proceed());
+    return attempt(runner, () => ({ ...found, tests: found.tests.filter(({ path }) => isFileSelected(path)) })) ?? found;
+  });
+}
+
+/**
+ * Keeps the order of a first run, which begins with the largest file. Jest would begin with the last run's failures.
+ * @param {{ default: Function }} exports
+ */
+function fixOrder({ default: { prototype } }) {
+  wrap(prototype, "cacheResults", () => undefined);
+  wrap(prototype, "sort", (proceed) => {
+    const files = /** @type {TestFile[]} */ (proceed());
+    attempt(runner, () => files.sort((first, second) =>
+      statSync(second.path).size - statSync(first.path).size || first.path.localeCompare(second.path)));
+    return files;
+  });
+}
+
+/** Patches the SDKs in the sandbox, which has its own module loader. A module's first argument is `module`. */
+function watchSandbox() {
+  const watch = (/** @type {Function} */ body) => wrapped(body, (proceed, _, /** @type {[NodeJS.Module?]} */ words) => {
+    const result = proceed();
+    if (words[0]?.filename) patchModule(words[0]);
+    return result;
+  });
+  // Jest 30 compiles a function. Earlier versions run a script that returns the function in an object.
+  wrap(vm, "compileFunction", (proceed, _, /** @type {[string, string[]?]} */ [, parameters]) => {
+    const body = /** @type {Function} */ (proceed());
+    return parameters?.[0] === "module" ? watch(body) : body;
+  });
+  wrap(vm.Script.prototype, "runInContext", (proceed) => {
+    const result = proceed();
+    const body = Object(result)["Object.<anonymous>"];
+    return typeof body === "function" ? { "Object.<anonymous>": watch(body) } : result;
+  });
+}
+
+/** @param {Function | { default: Function }} exports */
+function adaptFramework(exports) {
+  if (typeof exports === "function") return wrapped(exports, runFile);
+  return { ...exports, __esModule: true, default: wrapped(exports.default, runFile) };
+}
+
+/**
+ * @param {() => unknown} proceed
+ * @param {unknown} _
+ * @param {[unknown, { testRunner: string }, Environment, Runtime, string]} words
+ */
+async function runFile(proceed, _, [, config, environment, runtime, file]) {
+  attempt(runner, () => {
+    useMapFiles((source) => runtime.getSourceMaps().get(source));
+    if (!config.testRunner.includes("jest-circus")) return;
+    becomeTestProcess(runner);
+    environment.handleTestEvent ??= () => undefined;
+    const listener = circusListener(file, environment.global);
+    beforeCall(runner, environment, "handleTestEvent", (_self, /** @type {Parameters<typeof listener>} */ words) => {
+      listener(...words);
+    });
+  });
+  try {
+    return await proceed();
+  } catch (error) {
+    reportFile(file, error);
+    throw error;
+  } finally {
+    useMapFiles(undefined);
+  }
+}
+
+module.exports = { adaptJest };

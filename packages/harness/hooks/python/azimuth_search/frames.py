@@ -1,0 +1,70 @@
+"""Captures the project's part of the stack, which continues at the place where the current task was created."""
+
+from __future__ import annotations
+
+import os
+import sys
+from contextvars import ContextVar
+from types import FrameType
+from typing import Any, NamedTuple
+
+FRAMES_MAX = 20
+STACK_DEPTH_MAX = 300
+SDKS = ("botocore", "aiobotocore", "aiodynamo")
+# The callers of these modules only started the runner or the event loop.
+OUTERMOST_MODULES = ("_pytest.config", "unittest.main", "asyncio.events")
+FOREIGN_FOLDERS = (
+    os.path.dirname(os.__file__) + os.sep,
+    os.path.dirname(os.path.dirname(__file__)) + os.sep,
+    os.path.join(sys.prefix, "bin", ""),
+)
+
+
+class Call(NamedTuple):
+    module: str
+    file: str
+    line: int
+    function: str
+
+
+_task_creation: ContextVar[tuple[Call, ...]] = ContextVar("azimuth_task_creation", default=())
+
+
+def current_stack() -> tuple[Call, ...]:
+    calls = []
+    frame: FrameType | None = sys._getframe(1)
+    while frame is not None:
+        module = str(frame.f_globals.get("__name__"))
+        if module in OUTERMOST_MODULES:
+            break
+        calls.append(Call(module, frame.f_code.co_filename, frame.f_lineno, frame.f_code.co_name))
+        frame = frame.f_back
+    return (*calls, *_task_creation.get())[:STACK_DEPTH_MAX]
+
+
+def uses_sdk(stack: tuple[Call, ...]) -> bool:
+    return any(call.module.split(".")[0] in SDKS for call in stack)
+
+
+def project_frames(stack: tuple[Call, ...]) -> list[dict[str, object]]:
+    own = [call for call in stack if is_project_file(call.file)][:FRAMES_MAX]
+    return [{"file": os.path.abspath(call.file), "line": call.line, "function": call.function} for call in own]
+
+
+def is_project_file(file: str) -> bool:
+    is_installed = not {"site-packages", "dist-packages"}.isdisjoint(file.split(os.sep))
+    return not is_installed and not file.startswith(("<", *FOREIGN_FOLDERS))
+
+
+def patch_event_loop(base_events: Any) -> None:
+    original = base_events.BaseEventLoop.create_task
+
+    def create_task(*args: Any, **kwargs: Any) -> Any:
+        # A new task copies the current context.
+        token = _task_creation.set(current_stack())
+        try:
+            return original(*args, **kwargs)
+        finally:
+            _task_creation.reset(token)
+
+    base_events.BaseEventLoop.create_task = create_task

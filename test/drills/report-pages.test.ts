@@ -39,7 +39,7 @@ function searchReport(): string {
     fix: long, sameEffect: [], key: id, isAccepted: false,
   });
   return exploreHtml({
-    faultCounts: { planned: 3, tried: 3 }, tolerances: [], refusedHosts: [],
+    faultCounts: { planned: 3, tried: 3 }, tolerances: [], refusedHosts: [], sites: [],
     version: 1, command: long, outcome: "violations", exitCode: 1, error: null, stopped: null, masked: [long], notes: [long],
     findings: [finding("a", long), finding("b", long), finding("c", "The check failed.")],
     coverage: [{ call, attempts: [{ id: markup, faults: ["lost-response"], result: "violation", reason: null }] }],

@@ -45,6 +45,10 @@ export interface ExploreOptions {
   readonly minCoverage?: number | undefined;
   /** Whether the command is a test suite or a script. By default it is a suite if it starts a known test runner. */
   readonly suite?: boolean | undefined;
+  /** Searches a test suite like a script: each fault gets a run of the whole command. */
+  readonly oneAtATime?: boolean | undefined;
+  /** Searches only the calls from files that have changed since this commit or branch of git. */
+  readonly since?: string | undefined;
   /** The files or folders of JUnit XML that the command writes, for a test runner that the search does not know. */
   readonly results?: readonly string[] | undefined;
   /** Numeric attributes that may end higher than in a clean run, each as "name" or "Table.name". */
@@ -77,6 +81,7 @@ export interface ExploreProgress {
 }
 
 export interface ExploreCall {
+  readonly site?: Pick<ExploreSite, "id" | "file" | "line">;
   /** The position in its run, from 1. */
   readonly number: number;
   /** For example "UpdateItem on Accounts". */
@@ -85,6 +90,19 @@ export interface ExploreCall {
   readonly details: readonly string[];
   /** What happened to each attempt, for example "applied, response lost". */
   readonly attempts: readonly string[];
+}
+
+/** The calls of one operation from one line of the application, or with one shape if their line is unknown. */
+export interface ExploreSite extends Pick<ExploreCall, "title" | "details"> {
+  readonly id: string;
+  /** The path is relative to the working directory. */
+  readonly file: string | null;
+  readonly line: number | null;
+  readonly source: { readonly firstLine: number; readonly lines: readonly string[] } | null;
+  readonly calls: number;
+  /** Each fault that applies, with its most significant result. */
+  readonly faults: readonly ({ readonly kind: ExploreFaultKind } & Pick<ExploreAttempt, "result" | "reason">)[];
+  readonly result: "survived" | "findings" | "partly-tried" | "untried";
 }
 
 export interface ExploreItemChange {
@@ -110,6 +128,10 @@ export interface ExploreFinding {
     readonly description: string;
     readonly call: ExploreCall;
   }[];
+  /** The project's frames of the call that received the last fault, innermost first. */
+  readonly stack?: readonly { readonly file: string; readonly line: number; readonly function?: string }[];
+  /** In a suite, the test that confirmed the finding and others that the same fault broke, each as "file::name". */
+  readonly tests?: readonly string[];
   /** The first calls after the first fault. */
   readonly following: readonly ExploreCall[];
   readonly followingCount: number;
@@ -162,6 +184,15 @@ export interface ExploreReport {
   readonly findings: readonly ExploreFinding[];
   /** Each call of a clean run, with the faults that were planned for it. */
   readonly coverage: readonly { readonly call: ExploreCall; readonly attempts: readonly ExploreAttempt[] }[];
+  readonly sites: readonly ExploreSite[];
+  /** Present if a test suite was searched with many faults in each run. */
+  readonly suite?: {
+    readonly runners: readonly string[];
+    readonly tests: number;
+    /** The duration of its first run. */
+    readonly durationMs: number;
+    readonly leftOut: readonly { readonly test: string; readonly reason: string }[];
+  };
   /** Needless faults do not count as planned. */
   readonly faultCounts: { readonly planned: number; readonly tried: number };
   readonly tolerances: readonly ExploreTolerance[];

@@ -1,10 +1,12 @@
-// Fault search: runs a user's command again and again on a temporary cluster, each time with one fault at one call, and
-// compares the outcomes with those of clean runs (runs without a fault).
+// Fault search: runs a user's command again and again on a temporary cluster, with faults at its calls, and compares
+// the outcomes with those of clean runs (runs without a fault).
 //
 //   sandbox/  a cluster, a proxy that names each call, and the reset between runs
+//   runners/  what test runners and SDKs report: tests, results and stacks
 //   faults/   what the proxy can do to a call
 //   compare/  whether data and output differ from the clean runs that serve as references
-//   search/   the baseline, the plan of runs, their evaluation and confirmation
+//   search/   the search of a script, with one fault in each run
+//   suite/    the search of a test suite, with many faults in each run
 //   report/   the result as text, HTML and JUnit XML
 import { resolve } from "node:path";
 import { refusalText } from "@azimuth/harness/guard/diagnosis.ts";
@@ -13,24 +15,27 @@ import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import { TemplateError } from "@azimuth/harness/templates/template-error.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
 import { commandText, type Environment } from "@azimuth/harness/programs/program.ts";
-import { describeCall } from "./calls/describe-call.ts";
 import { checkOptions } from "./check-options.ts";
-import type { AppliedTolerance } from "./compare/tolerances.ts";
 import type { ExploreDeps } from "./explore-deps.ts";
 import { ExploreError, SearchStopped } from "./explore-error.ts";
-import type { ExploreFinding, ExploreOptions, ExploreProgress, ExploreReport } from "./explore-types.ts";
-import { faultKinds, parsePlanId, type RunPlan } from "./faults/fault-catalog.ts";
-import { baselineTolerances, coverageOf, maskedOf, notesOf, outcomeOf, tolerancesOf } from "./report/build-report.ts";
+import type { ExploreOptions, ExploreProgress, ExploreReport } from "./explore-types.ts";
+import { parsePlanId, type RunPlan } from "./faults/fault-catalog.ts";
+import { bySeverity, outcomeOf, tolerancesOf } from "./report/build-report.ts";
+import { sitesOf } from "./report/sites.ts";
 import { coverageText } from "./report/wording.ts";
+import { testShapeLength } from "./sandbox/call-log.ts";
 import { Sandbox, sdkAttempts } from "./sandbox/sandbox.ts";
 import { acceptedFileDefault, acceptedText, parseAccepted, type AcceptedEntry } from "./search/accepted-file.ts";
-import type { Baseline } from "./search/baseline.ts";
-import { attemptOf, countFaults } from "./search/evaluation.ts";
-import { describeFinding } from "./search/finding.ts";
-import { measureBaseline } from "./search/measure-baseline.ts";
-import { replay, replayOnce, usesDebugger } from "./search/replay.ts";
+import { changedFilesSince } from "./search/changed-files.ts";
+import { countFaults } from "./search/evaluation.ts";
+import { runFirst, type FirstRun } from "./search/first-run.ts";
+import { usesDebugger } from "./search/replay.ts";
 import { Runner, type Mode } from "./search/runner.ts";
-import { BaselineOutdated, Search } from "./search/search.ts";
+import { ScriptSearch } from "./search/script-search.ts";
+import { emptySummary, type SearchContext } from "./search/search-context.ts";
+import { suiteKinds } from "./suite/plan.ts";
+import { record } from "./suite/record.ts";
+import { SuiteSearch } from "./suite/suite-search.ts";
 
 export interface ExploreRequest extends ExploreOptions {
   readonly cwd: string;
@@ -53,16 +58,10 @@ class Exploration {
   readonly #sandboxes: Promise<Sandbox>[] = [];
   readonly #times = { commandMs: 0, overheadMs: 0 };
   readonly #counts = { runs: 0 };
-  readonly #tolerances: AppliedTolerance[] = [];
-  readonly #notes: string[] = [];
-  /** Findings that do not belong to the current search. */
-  readonly #findings: ExploreFinding[] = [];
-  #coverage: ExploreReport["coverage"] = [];
   #accepted: readonly AcceptedEntry[] = [];
   readonly #guarded = { warnings: new Set<string>(), refusedHosts: new Set<string>() };
   #tables: readonly TableSetup[] = [];
-  #baseline: Baseline | undefined;
-  #search: Search | undefined;
+  #search: ScriptSearch | SuiteSearch | undefined;
   #stopped: ExploreReport["stopped"] = null;
 
   constructor(deps: ExploreDeps, request: ExploreRequest) {
@@ -95,28 +94,32 @@ class Exploration {
   }
 
   async #explore(): Promise<void> {
-    const { replay: id, setupEachRun = false, acceptedFile = acceptedFileDefault } = this.#request;
-    this.#accepted = parseAccepted(this.#deps.readFile(this.#acceptedPath), acceptedFile);
+    const { replay: id, setupEachRun = false, debug = false, isInteractive = false, jobs = 1, env } = this.#request;
+    const plan = id === undefined ? undefined : parsePlanId(id);
     await this.#readInputs();
+    const context = await this.#searchContext();
     this.#progress("starting", "starting a temporary cluster");
     const runner = await this.#openRunner();
     const mode: Mode = { runsSetup: setupEachRun, removesExpired: true };
-    if (id !== undefined) return this.#replay(runner, mode, parsePlanId(id) as RunPlan);
-    try {
-      await this.#searchWith(runner, mode);
-    } catch (error) {
-      if (!(error instanceof BaselineOutdated)) throw error;
-      // The setup may have written timestamps, such as a lease, that have grown old during the search.
-      if (this.#request.setup === undefined || this.#baseline?.profile.mode.runsSetup === true) throw flakyError();
-      await this.#searchWith(runner, { ...mode, runsSetup: true }).catch((again: unknown) => {
-        throw again instanceof BaselineOutdated ? flakyError() : again;
-      });
+    const script = (this.#search = new ScriptSearch(context, runner));
+    if (plan !== undefined && (debug || usesDebugger(runner, env))) return script.replayOnce(mode, plan, isInteractive);
+    this.#progress("baseline", "clean run");
+    const first = await runFirst(runner, mode);
+    if (!isScreened(this.#request, first, plan)) {
+      return plan === undefined ? script.search(first) : script.replay(first, plan, isInteractive);
     }
+    this.#progress("baseline", "clean run 2");
+    const recording = await record(runner, first);
+    const others = await Promise.all(Array.from({ length: jobs - 1 }, () => context.addRunner(runner)));
+    const suite = (this.#search = new SuiteSearch(context, recording, [runner, ...others]));
+    return plan === undefined ? suite.search() : suite.replay(plan, isInteractive);
   }
 
   /** Finds the mistakes that need no cluster. */
   async #readInputs(): Promise<void> {
     const { command, setup, check, cwd: folder, env: environment, allowAws, tables = [], parameters } = this.#request;
+    const { acceptedFile = acceptedFileDefault } = this.#request;
+    this.#accepted = parseAccepted(this.#deps.readFile(this.#acceptedPath), acceptedFile);
     for (const each of [setup, command, check]) {
       if (each === undefined) continue;
       const warnings = this.#deps.checkCommand({ command: each, folder, environment, allowAws });
@@ -125,69 +128,30 @@ class Exploration {
     this.#tables = await this.#deps.readTables([tables].flat().map((path) => resolve(folder, path)), parameters);
   }
 
-  async #measure(runner: Runner, mode: Mode): Promise<Baseline | undefined> {
-    const measured = await measureBaseline(runner, mode, (activity) => this.#progress("baseline", activity));
-    if (measured.kind === "baseline") return (this.#baseline = measured.baseline);
-    const { execution, check } = measured.outcome;
-    const finding = describeFinding({ faults: [], isSerial: false }, { execution, faults: [] }, {
-      result: "violation", symptom: "check-failed", items: [], ...(check === undefined ? {} : { check }),
-      summary: "The check passes before the command and fails after it, without any fault.",
-    }, "name");
-    this.#add({ ...finding, fix: "Fix the command or the check first. Faults are tried once a clean run passes." });
-    return undefined;
-  }
-
-  async #searchWith(runner: Runner, mode: Mode): Promise<void> {
-    const { clock } = this.#deps;
-    const { faults = faultKinds, jobs = 1, minCoverage = 0, onFinding } = this.#request;
-    const baseline = await this.#measure(runner, mode);
-    if (baseline === undefined) return;
-    const earlier = this.#search?.findings ?? [];
-    this.#findings.push(...earlier);
-    const began = clock.now();
-    const search: Search = new Search(baseline, { kinds: faults, minCoverage }, {
-      isAccepted: (key) => this.#accepted.some((entry) => entry.key === key),
-      onFinding: (finding) => (earlier.some(({ key }) => key === finding.key) ? undefined : onFinding?.(finding)),
-      onRun: (activity) => {
-        const [done, { total }] = [search.attempts.size, search];
-        const runMs = done < 2 * jobs ? (1.5 * baseline.cleanMs) / jobs : (clock.now() - began) / done;
-        this.#progress("search", activity, { done, total, remainingMs: Math.round((total - done) * runMs) });
+  async #searchContext(): Promise<SearchContext> {
+    const { clock, startProgram } = this.#deps;
+    const { since, cwd: folder, env: environment, onFinding, onProgress } = this.#request;
+    return {
+      clock, options: this.#request,
+      changedFiles:
+        since === undefined ? undefined : await changedFilesSince(startProgram, { folder, environment }, since),
+      addRunner: async (first) => {
+        const runner = await this.#openRunner();
+        runner.sandbox.adopt(first.sandbox);
+        return runner;
       },
-    });
-    this.#search = search;
-    const otherJobs = Array.from({ length: Math.min(jobs, search.total) - 1 }, () => this.#addJob(search, runner));
-    const results = await Promise.allSettled([search.work(runner), ...otherJobs].map((job) =>
-      job.catch((error: unknown) => {
-        search.abandon();
-        throw error;
-      })));
-    for (const result of results) if (result.status === "rejected") throw result.reason;
+      sourceLines: (file) => this.#sourceLines(file),
+      isAccepted: (key) => this.#accepted.some((entry) => entry.key === key),
+      onFinding: (finding) => onFinding?.(finding), onProgress: (progress) => onProgress?.(progress),
+    };
   }
 
-  async #addJob(search: Search, first: Runner): Promise<void> {
-    const runner = await this.#openRunner();
-    runner.sandbox.adopt(first.sandbox);
-    await search.control(runner).catch((error: unknown) => {
-      throw error instanceof BaselineOutdated ? new ExploreError("The command fails or changes its outcome when " +
-        "copies run concurrently, probably because they share a file or a port. Run it without --jobs.") : error;
-    });
-    await search.work(runner);
-  }
-
-  async #replay(runner: Runner, mode: Mode, plan: RunPlan): Promise<void> {
-    const { env, debug = false, isInteractive = false, replay: id = "" } = this.#request;
-    const isDebugging = debug || usesDebugger(runner, env);
-    const baseline = isDebugging ? undefined : await this.#measure(runner, mode);
-    if (baseline === undefined && !isDebugging) return;
-    this.#progress("search", `replaying ${id}`, { done: 0, total: 1, remainingMs: null });
-    const { finding, trial: { injection, evaluation } } = await (baseline === undefined
-      ? replayOnce(runner, mode, plan, isInteractive) : replay(runner, baseline, plan, isInteractive));
-    const attempts = [attemptOf(plan, evaluation)];
-    if ("tolerances" in evaluation) this.#tolerances.push(...evaluation.tolerances ?? []);
-    const [call = injection.execution.calls[0]] = injection.faults.map((fault) => fault.call);
-    this.#coverage = call === undefined ? [] : [{ call: describeCall(call), attempts }];
-    if (finding !== undefined) this.#add(finding);
-    if (evaluation.result === "untested") throw new ExploreError(`The replay has no result: ${evaluation.reason}.`);
+  #sourceLines(file: string): readonly string[] {
+    try {
+      return this.#deps.readFile(resolve(this.#request.cwd, file))?.split(/\r?\n/) ?? [];
+    } catch {
+      return [];
+    }
   }
 
   async #openRunner(): Promise<Runner> {
@@ -200,38 +164,38 @@ class Exploration {
     });
     this.#sandboxes.push(opening);
     const { suite, versionAttributes, exactAttributes, ignoreOutput } = this.#request;
-    const compare = { suite, versionAttributes, exactAttributes, ignoreOutput };
+    const isSuite = suite ?? (results.length > 0 || undefined);
+    const compare = { suite: isSuite, versionAttributes, exactAttributes, ignoreOutput };
     const settings = { command, check, compare, hasSetup: setup !== undefined, timeoutMs, counts: this.#counts };
     return new Runner(this.#deps.clock, await opening, settings);
   }
 
   #report(failure: string | null, durationMs: number): ExploreReport {
-    const { command, accept = false, faults, replay: id, check, env } = this.#request;
-    const [search, baseline, stopped] = [this.#search, this.#baseline, this.#stopped];
+    const { command, accept = false, faults, replay: id, since, env } = this.#request;
+    const stopped = this.#stopped;
     const pending = stopped === "budget" ? "the budget ran out" : "the search ended early";
-    const coverage = search === undefined ? this.#coverage : coverageOf(search, pending);
-    const faultCounts = countFaults(coverage.flatMap(({ attempts }) => attempts));
-    let findings = [...new Map([...this.#findings, ...search?.findings ?? []].map((each) => [each.key, each])).values()]
-      .sort((one, other) => Number(other.level === "violation") - Number(one.level === "violation"));
-    const error = failure ?? this.#shortfall(faultCounts, findings.length > 0);
+    const summary = this.#search?.summary(pending) ?? emptySummary;
+    const faultCounts = countFaults(summary.coverage.flatMap(({ attempts }) => attempts));
+    let findings = summary.findings.toSorted(bySeverity);
+    const isUnchanged = since !== undefined && failure === null && stopped === null && faultCounts.planned === 0;
+    const error = failure ?? (isUnchanged ? null : this.#shortfall(faultCounts, findings.length > 0));
     if (accept && error === null) {
-      const isComplete = stopped === null && faults === undefined && id === undefined;
+      const isComplete = stopped === null && [faults, id, since].every((option) => option === undefined);
       this.#deps.writeFile(this.#acceptedPath,
         acceptedText(this.#accepted, commandText(command), findings, isComplete));
       findings = findings.map((finding) => ({ ...finding, isAccepted: finding.level === "difference" }));
     }
     const refusedHosts = [...this.#guarded.refusedHosts];
-    this.#notes.push(...this.#guarded.warnings, ...(refusedHosts.length > 0 ? [refusalText(refusedHosts)] : []));
-    if (baseline !== undefined) this.#notes.push(...notesOf(baseline, check !== undefined));
-    if (baseline !== undefined && env["AWS_MAX_ATTEMPTS"] === undefined) {
-      this.#notes.push(`AWS_MAX_ATTEMPTS was set to ${sdkAttempts}, so that the SDKs that read it give up quickly.`);
+    const notes = [...this.#guarded.warnings, ...summary.notes];
+    if (refusedHosts.length > 0) notes.unshift(refusalText(refusedHosts));
+    if (since !== undefined) notes.push(`Only calls from files that changed since ${since} were searched.`);
+    if (faultCounts.tried > 0 && env["AWS_MAX_ATTEMPTS"] === undefined) {
+      notes.push(`AWS_MAX_ATTEMPTS was set to ${sdkAttempts}, so that the SDKs that read it give up quickly.`);
     }
     return {
-      version: 1, command: commandText(command), ...outcomeOf(findings, error), error, stopped, findings, coverage,
-      refusedHosts, faultCounts, tolerances: tolerancesOf([
-        ...(baseline === undefined ? [] : baselineTolerances(baseline)), ...search?.tolerances ?? this.#tolerances,
-      ]),
-      masked: baseline === undefined ? [] : maskedOf(baseline), notes: this.#notes, runs: this.#counts.runs,
+      version: 1, command: commandText(command), ...outcomeOf(findings, error), error, stopped, ...summary, findings,
+      sites: sitesOf(summary.coverage, (file) => this.#sourceLines(file)),
+      refusedHosts, faultCounts, tolerances: tolerancesOf(summary.tolerances), notes, runs: this.#counts.runs,
       durationMs: Math.round(durationMs), commandMs: Math.round(this.#times.commandMs),
       overheadMs: Math.round(this.#times.overheadMs),
     };
@@ -254,22 +218,21 @@ class Exploration {
     return resolve(this.#request.cwd, this.#request.acceptedFile ?? acceptedFileDefault);
   }
 
-  #add(finding: ExploreFinding): void {
-    this.#findings.push(finding);
-    this.#request.onFinding?.(finding);
-  }
-
   #stop(reason: NonNullable<ExploreReport["stopped"]>): void {
     if (!this.#stopping.isOver) this.#stopped = reason;
     this.#stopping.end();
   }
 
-  #progress(phase: ExploreProgress["phase"], activity: string, counts?: Omit<ExploreProgress, "phase" | "activity">) {
-    this.#request.onProgress?.({ phase, activity, done: 0, total: 0, remainingMs: null, ...counts });
+  #progress(phase: ExploreProgress["phase"], activity: string): void {
+    this.#request.onProgress?.({ phase, activity, done: 0, total: 0, remainingMs: null });
   }
 }
 
-function flakyError(): ExploreError {
-  return new ExploreError("The command or the check began to fail without any fault. It is flaky, or it keeps state " +
-    "outside DynamoDB that --setup must reset.");
+/** Whether many faults share a run. A check judges a whole run, and a single test can afford a run for each fault. */
+function isScreened(options: ExploreOptions, first: FirstRun, replayed: RunPlan | undefined): boolean {
+  if (replayed !== undefined) return replayed.faults.some(({ target }) => target.shape.length === testShapeLength);
+  const { oneAtATime = false, check, faults = suiteKinds } = options;
+  const tests = [...first.outcome.execution.tests.results.values()].filter(({ status }) => status !== "skipped");
+  return first.isTestSuite && !oneAtATime && check === undefined && tests.length !== 1 &&
+    faults.some((kind) => suiteKinds.includes(kind));
 }

@@ -24,13 +24,13 @@ export interface Sample {
   readonly options?: (words: Vocabulary) => Partial<ExploreOptions>;
 }
 
-type Shop = ReturnType<typeof shopOf>;
+export type Shop = ReturnType<typeof shopOf>;
 
 const key = (id: string) => ({ id: { S: id } });
 const ignore = (): undefined => undefined;
 const allowing = (type: string) => (error: Error) => (error.message.startsWith(type) ? undefined : Promise.reject(error));
 
-function shopOf(process: Process, words: Vocabulary) {
+export function shopOf(process: Process, words: Vocabulary) {
   const { table: TableName, number, text } = words;
   /** Adds the table, and the placeholders that the expressions use: #n, #t, and numbers such as :1. */
   const input = (members: Document): Document => {
@@ -94,7 +94,7 @@ function compareAndSet(shop: Shop, write: (old: number) => Promise<unknown>) {
 
 const saveVersioned = (shop: Shop) => compareAndSet(shop, (old) => shop.update(`SET #n = :${old + 1}, #t = :new`, `#n = :${old}`));
 
-async function countAll(shop: Shop, onNextPage: () => void = ignore, more = {}): Promise<number> {
+export async function countAll(shop: Shop, onNextPage: () => void = ignore, more = {}): Promise<number> {
   let page = await shop.call("Scan", more);
   let count = page["Count"];
   for (; page["LastEvaluatedKey"] !== undefined; count += page["Count"]) {
@@ -104,7 +104,7 @@ async function countAll(shop: Shop, onNextPage: () => void = ignore, more = {}):
   return count;
 }
 
-async function writeBatch(shop: Shop, rounds: number): Promise<void> {
+export async function writeBatch(shop: Shop, rounds: number): Promise<void> {
   let RequestItems = { [shop.table]: [..."uvwxyz"].map((id) => ({ PutRequest: { Item: key(id) } })) };
   for (let left = rounds; left > 0 && Object.keys(RequestItems).length > 0; left--) {
     RequestItems = (await shop.db("BatchWriteItem", { RequestItems }))["UnprocessedItems"];

@@ -7,6 +7,7 @@ import { World } from "@azimuth/simulation/world/world.ts";
 import type { ExploreDeps, HttpRequest, Reply, TemporaryCluster } from "../src/explore-deps.ts";
 import type { ExploreOptions, ExploreReport } from "../src/explore-types.ts";
 import { explore } from "../src/explore.ts";
+import type { Selection, TestEvent } from "../src/runners/protocol.ts";
 
 // oxlint-disable-next-line typescript/no-explicit-any -- the programs read DynamoDB's responses without checking them
 export type Document = Record<string, any>;
@@ -18,6 +19,9 @@ export interface Process {
   sleep(ms: number): Promise<void>;
   now(): number;
   newId(): string;
+  /** What a test runner's adapter reads and writes. */
+  readonly selection: Selection | undefined;
+  emit(event: TestEvent): void;
 }
 
 export interface SimulatedProgram {
@@ -25,13 +29,16 @@ export interface SimulatedProgram {
   readonly run: (process: Process) => Promise<unknown>;
   /** The SDK sends no invocation id, and makes eleven attempts with the back-off of the SDK for Go v1. */
   readonly hasOldSdk?: boolean;
+  /** The files that the search reads and writes, by their absolute paths. */
+  readonly files?: Map<string, string>;
 }
 
 type Handle = (request: HttpRequest) => Promise<Reply>;
 
 /** The dependencies that a program in this process does not need. */
 export const withoutFiles = {
-  openGuard: async () => ({ environment: {}, warnings: [], takeEvents: () => ({ refusedHosts: [], closedPorts: [] }), async close() {} }),
+  openGuard: async () =>
+    ({ environment: {}, changes: {}, warnings: [], takeEvents: () => ({ refusedHosts: [], closedPorts: [] }), async close() {} }),
   openTestChannel: async () => ({ folder: "/tests", variables: {}, prepare() {}, poll: () => [], close() {} }),
   checkCommand: () => [], readTables: async () => [], readFile: () => undefined,
 } satisfies Partial<ExploreDeps>;
@@ -54,12 +61,14 @@ export async function simulatedSearch(program: SimulatedProgram, options: Partia
 
 function simulatedDeps(world: World, program: SimulatedProgram): ExploreDeps {
   let [handle, ids]: [Handle | undefined, number] = [undefined, 100_000];
-  const unsupported = (): never => {
-    throw new Error("The simulated search does not support this.");
-  };
+  const events: TestEvent[] = [];
+  let selection: Selection | undefined;
   const request = (operation: string, input: Document) => world.request("router-1", operation, input, {});
   return {
-    clock: new ProcessClock(world.time, (run) => run()), ...withoutFiles, writeFile: unsupported,
+    clock: new ProcessClock(world.time, (run) => run()), ...withoutFiles,
+    readFile: (path) => program.files?.get(path), writeFile: (path, text) => void program.files?.set(path, text),
+    openTestChannel: async () =>
+      ({ folder: "/tests", variables: {}, prepare: (given) => void (selection = given), poll: () => events.splice(0), close() {} }),
     startCluster: async () => simulatedCluster(world),
     async startProxy(_upstream, given) {
       handle = given;
@@ -87,7 +96,7 @@ function simulatedDeps(world: World, program: SimulatedProgram): ExploreDeps {
       const process: Process = {
         db: (operation, input, headers) => invoke(process, send, program.hasOldSdk === true, { operation, input, headers }),
         print: (line) => void (stdout += `${line}\n`), sleep: (ms) => world.sleep(ms), now: () => world.wallNow(),
-        newId: () => `x${ids++}`,
+        newId: () => `x${ids++}`, selection, emit: (event) => void (isOver || events.push(event)),
       };
       world.sleep(10).then(() => (command === "setup" ? program.setup : program.run)?.(process))
         .then(() => end(0), (error: unknown) => end(1, String(error)));

@@ -34,6 +34,11 @@ export const explore = defineCommand({
     },
     "setup-each-run": { description: "Run the setup before every run, for programs that keep state in files" },
     "min-coverage": { value: "PERCENT", description: "Exit with 2 if a smaller part of the planned faults was tried" },
+    since: { value: "REF", description: "Search only the calls from files that changed since this commit or branch" },
+    "one-at-a-time": { description: "Search a test suite like a script, with a whole run for each fault" },
+    results: {
+      value: "PATH", repeatable: true, description: "The JUnit XML that PROGRAM writes, if its test runner is unknown",
+    },
     suite: { section: comparison, description: "PROGRAM is a test suite (default: if it starts a known test runner)" },
     script: { section: comparison, description: "PROGRAM is no test suite: compare its output, and kill it" },
     "version-attribute": {
@@ -83,6 +88,7 @@ export const explore = defineCommand({
         budgetMs: parseDurationFlag("budget", flags.budget), timeoutMs: parseDurationFlag("timeout", flags.timeout),
         jobs: flags.jobs === undefined ? undefined : Number(flags.jobs),
         minCoverage: coverage === undefined ? undefined : Number(coverage.replace(/%$/, "") || NaN),
+        since: flags.since, oneAtATime: flags["one-at-a-time"], results: flags.results,
         suite: flags.script ? false : flags.suite, ignoreOutput: flags["ignore-output"],
         versionAttributes: flags["version-attribute"], exactAttributes: flags["exact-attribute"],
         faults: flags.faults?.split(",").map((kind) => kind.trim() as ExploreFaultKind),

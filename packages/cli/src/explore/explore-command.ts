@@ -39,12 +39,14 @@ export async function runExploreCommand(context: CommandContext, command: Explor
   const interrupt = new AbortController();
   const removeHandlers = onInterrupt(() => interrupt.abort());
   const deps = realExploreDeps(environment);
+  let isReplaying = false;
   const report = await explore(deps, {
     ...options, cwd: invocation.folder, env: environment, signal: interrupt.signal, isInteractive: true,
     onProgress(state) {
       if (options.replay === undefined || state.phase !== "search") return progress.show(state);
       progress.clear();
-      print(`Replaying ${options.replay}\n`);
+      if (!isReplaying) print(`Replaying ${options.replay}\n`);
+      isReplaying = true;
     },
     onFinding(finding) {
       progress.clear();
@@ -52,7 +54,7 @@ export async function runExploreCommand(context: CommandContext, command: Explor
     },
   }).finally(removeHandlers);
   progress.clear();
-  if (report.coverage.length > 0 || report.findings.length > 0) {
+  if (report.coverage.length > 0 || report.findings.length > 0 || report.error === null) {
     const refusals = report.refusedHosts.length === 0 ? [] : [refusalText(report.refusedHosts)];
     const shown = options.replay === undefined ? report : { ...report, notes: refusals };
     print(`\n${summaryText(shown, textOptions)}`);
@@ -98,7 +100,7 @@ export function replayCommand({ line, defaultData }: Invocation, options: Explor
     ...(timeoutMs === undefined ? [] : ["--timeout", `${timeoutMs}ms`]),
     ...(suite === undefined ? [] : [suite ? "--suite" : "--script"]),
     ...each("--version-attribute", options.versionAttributes), ...each("--exact-attribute", options.exactAttributes),
-    ...each("--ignore-output", options.ignoreOutput),
+    ...each("--ignore-output", options.ignoreOutput), ...each("--results", options.results),
     "--", ...(typeof command === "string" ? [command] : command),
   ];
   return line(`explore ${commandText(words)}`, defaultData);

@@ -31,8 +31,8 @@ export function searchTest(runner: TestRunner, name: string, body: () => unknown
     }
     if (isUnderSearch()) return;
     const env = Object.fromEntries(Object.entries(process.env).filter(([each]) => !outerVariables.test(each)));
-    const { report, text } =
-      await runSearch({ ...options, budgetMs, suite: true, command: commandWith(runnerArgs), env });
+    const command = commandWith(runnerArgs);
+    const { report, text } = await runSearch({ ...options, budgetMs, suite: true, oneAtATime: true, command, env });
     if (report.exitCode === 0) return;
     throw new Error(`Fault search ${report.outcome === "error" ? "has no result" : "found a problem"}.\n\n${text}`);
   }, budgetMs + marginMs);

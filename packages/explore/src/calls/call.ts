@@ -78,6 +78,11 @@ export function requestIdentity({ operation, request: { ClientRequestToken: _tok
   return `${operation} ${canonical(rest as Item)}`;
 }
 
+/** Whether the call has a frame in one of the files, if any are given. A call without frames may come from any. */
+export function mayComeFrom({ origin: { frames } }: Call, files: ReadonlySet<string> | undefined): boolean {
+  return files === undefined || frames.length === 0 || frames.some(({ file }) => files.has(file));
+}
+
 /** Whether the two calls may concern the same item. */
 export function mayShareItem(one: Call, other: Call): boolean {
   if (one.items === undefined || other.items === undefined) {

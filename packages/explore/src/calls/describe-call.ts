@@ -1,9 +1,11 @@
 // Describes a call for a report: its keys and expressions, with the placeholders replaced by names and values.
-import { isJson, itemText, shortened, type Item } from "@azimuth/harness/data/item.ts";
+import { isJson, itemText, shortened, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import {
   expressionText, itemOf, partsOf, statementText, type RequestPart,
 } from "@azimuth/harness/data/request-parts.ts";
+import { withoutLegacy } from "@azimuth/operations/request/legacy-parameters.ts";
 import type { ExploreCall } from "../explore-types.ts";
+import type { CallSites } from "./call-sites.ts";
 import type { Call } from "./call.ts";
 
 const partsShown = 4;
@@ -13,7 +15,7 @@ const expressions = [
   ["FilterExpression", "filter "],
 ] as const;
 
-export function describeCall(call: Call): ExploreCall {
+export function describeCall(call: Call, sites: CallSites): ExploreCall {
   const parts = call.access === "read" || call.access === "write" ? partsOf(call.operation, call.request) : [];
   const isSingle = !/^(Batch|Transact|ExecuteTransaction)/.test(call.operation);
   const details = parts.slice(0, partsShown).map((part) => {
@@ -22,7 +24,9 @@ export function describeCall(call: Call): ExploreCall {
     return shortened([...head, ...partWords(part, keyNames)].join(" "), detailLengthMax);
   });
   if (parts.length > partsShown) details.push(`and ${parts.length - partsShown} more`);
+  const { id, frame } = sites.siteOf(call);
   return {
+    site: { id, file: frame?.file ?? null, line: frame?.line ?? null },
     number: call.index + 1, title: callTitle(call), attempts: [...call.attempts],
     details: details.filter((detail) => detail !== ""),
   };
@@ -34,16 +38,33 @@ export function callTitle({ operation, tableNames, request }: Call): string {
 }
 
 function partWords(part: RequestPart, keyNames: readonly string[]): readonly string[] {
-  const { members } = part;
+  const members = withExpressions(part.members);
   if (typeof members["Statement"] === "string") return [statementText(members["Statement"], members)];
   const item = itemOf(part);
   const start = members["ExclusiveStartKey"];
   return [
     ...(item === undefined ? [] : [itemText(item, keyNames)]),
+    ...keyConditionWords(members),
     ...expressions.flatMap(([name, prefix]) =>
       (typeof members[name] === "string" ? [`${prefix}${expressionText(members[name], members)}`] : [])),
     ...(isJson(start) ? [`after ${itemText(start as Item, keyNames)}`] : []),
     ...(members["Limit"] === undefined ? [] : [`limit ${String(members["Limit"])}`]),
     ...(members["ConsistentRead"] === true ? ["(consistent)"] : []),
   ];
+}
+
+/** Legacy conditions and updates are shown as expressions. An invalid request stays as it is. */
+function withExpressions(members: Json): Json {
+  try {
+    return withoutLegacy(members);
+  } catch {
+    return members;
+  }
+}
+
+/** KeyConditions has the form of a legacy filter. */
+function keyConditionWords({ KeyConditions }: Json): readonly string[] {
+  const members = KeyConditions === undefined ? {} : withExpressions({ QueryFilter: KeyConditions });
+  const expression = members["FilterExpression"];
+  return typeof expression === "string" ? [`where ${expressionText(expression, members)}`] : [];
 }

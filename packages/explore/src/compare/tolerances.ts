@@ -20,6 +20,12 @@ export const tolerances = {
   "aged-timestamps": "A second run succeeded only after the timestamps of the failed run were moved back 15 minutes.",
   "new-operation": "A second run is a new operation, so the data after a failure was only searched for half-done " +
     "work; a --check that states your invariant checks it fully.",
+  "read-own-write": "A test expects an eventually consistent read to show its last write, and nothing wrong was " +
+    "written. If callers rely on that, the read needs ConsistentRead.",
+  "single-page": "The application returns one page at a time, and a test expects that page to be full.",
+  "worker-order": "Concurrent calls ended in another order, with the same totals.",
+  "failed-cleanup": "A test passed although the deletions at its end had failed.",
+  "many-faults": "A test failed only under more than two faults at once, whose delays add up.",
   "not-repeated": "A difference did not recur when its run was repeated.",
 } as const;
 

@@ -42,9 +42,25 @@ export const persistentForms: Partial<Readonly<Record<ExploreFaultKind, ExploreF
   errors: "persistent-errors", throttling: "persistent-throttling", conflict: "persistent-conflicts",
 };
 
+const sameCauseAs: Partial<Readonly<Record<ExploreFaultKind, ExploreFaultKind>>> = {
+  "lost-responses": "lost-response", failover: "lost-response", throttling: "errors",
+  "persistent-errors": "errors", "persistent-throttling": "errors", "persistent-conflicts": "conflict",
+  "partial-batches": "partial-batch",
+  "empty-page": "short-page",
+};
+
+/** Returns the fault that stands for all faults that expose the same mistakes as this one. */
+export function causeOf(kind: ExploreFaultKind): ExploreFaultKind {
+  return sameCauseAs[kind] ?? kind;
+}
+
 export interface PlannedFault {
   readonly kind: ExploreFaultKind;
   readonly target: CallName;
+  /** The fault sees only the calls of this test. */
+  readonly test?: string | undefined;
+  /** Replaces the injection of the catalog, for the run that a fault's run is compared with. */
+  readonly inject?: FaultDefinition["inject"] | undefined;
 }
 
 export interface RunPlan {

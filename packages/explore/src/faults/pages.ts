@@ -99,6 +99,10 @@ function cursorNames({ operation }: Call): { readonly start: string; readonly ne
     : { start: "ExclusiveStartKey", next: "LastEvaluatedKey" };
 }
 
+export function startsAtCursor(call: Call): boolean {
+  return call.request[cursorNames(call).start] !== undefined;
+}
+
 function cursorText(cursor: unknown): string | undefined {
   return cursor === undefined ? undefined : canonical(cursor as Item);
 }
@@ -118,7 +122,7 @@ function isTopN(call: Call, calls: readonly Call[]): boolean {
   return call.request["Limit"] === scannedCount(call.response) && !isFiltered(call) && !isContinued;
 }
 
-function isFiltered({ request, response, tables }: Call): boolean {
+export function isFiltered({ request, response, tables }: Call): boolean {
   if (typeof request["Statement"] !== "string") return filterMembers.some((name) => name in request);
   // Only a statement that the cluster has executed is known to be valid.
   if (response === undefined) return false;

@@ -18,7 +18,6 @@ interface Undo {
   readonly items: Items;
 }
 
-const scratchTable = "azimuth-explore-stale-read";
 /** The read goes back at most this many writes to find a state that gives another result. */
 const undosMax = 50;
 
@@ -75,8 +74,10 @@ function readUndos(database: Database, call: Call): Promise<readonly Undo[]> {
 async function readStale(
   database: Database, table: Table, call: Call, next: Next, undos: readonly Undo[],
 ): Promise<Json | undefined> {
+  // Parallel tests may each have a stale read.
+  const scratchTable = `azimuth-explore-stale-read-${call.index}`;
   const read = async (): Promise<Json | undefined> => {
-    const reply = await next(redirected(call, table.name));
+    const reply = await next(redirected(call, table.name, scratchTable));
     return reply === "reset" ? undefined : resultOf(reply);
   };
   await database.call("CreateTable", { ...table.definition, TableName: scratchTable });
@@ -104,7 +105,7 @@ function undone(state: Items, { keys, items }: Undo): Items {
   return keys === undefined ? items : new Map([...[...state].filter(([key]) => !keys.includes(key)), ...items]);
 }
 
-function redirected({ request, operation }: Call, name: string): Json {
+function redirected({ request, operation }: Call, name: string, scratchTable: string): Json {
   if (operation === "ExecuteStatement") {
     return { ...request, Statement: String(request["Statement"]).replace(statementTable, `$1"${scratchTable}"`) };
   }

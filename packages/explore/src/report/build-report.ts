@@ -4,12 +4,14 @@ import { isItemCall, type Call } from "../calls/call.ts";
 import { describeCall } from "../calls/describe-call.ts";
 import { tolerances, type AppliedTolerance, type ToleranceName } from "../compare/tolerances.ts";
 import type { ExploreAttempt, ExploreFinding, ExploreReport } from "../explore-types.ts";
-import { planId } from "../faults/fault-catalog.ts";
+import { causeOf, planId } from "../faults/fault-catalog.ts";
 import { callsMax } from "../sandbox/call-log.ts";
+import type { Execution } from "../sandbox/sandbox.ts";
 import type { Baseline } from "../search/baseline.ts";
+import type { Mode } from "../search/runner.ts";
 import type { Search } from "../search/search.ts";
 
-const subjectsMax = 8;
+const subjectsMax = 50;
 
 export function outcomeOf(
   findings: readonly ExploreFinding[], error: string | null,
@@ -20,12 +22,24 @@ export function outcomeOf(
   return error === null ? { outcome: "passed", exitCode: 0 } : { outcome: "error", exitCode: 2 };
 }
 
+/** Violations come first, then wrong or lost data and results, then a failure reported for an applied write. */
+export function bySeverity(one: ExploreFinding, other: ExploreFinding): number {
+  const rank = ({ level, symptom, faults }: ExploreFinding): number => {
+    if (level === "violation") return 0;
+    if (symptom === "data-differs" || symptom === "not-recoverable") return 1;
+    const causes = faults.map(({ kind }) => causeOf(kind));
+    if (symptom === "output-differs" || causes.includes("short-page") || causes.includes("partial-batch")) return 2;
+    return causes.includes("lost-response") ? 3 : 4;
+  };
+  return rank(one) - rank(other);
+}
+
 /** `pending` is the reason for the runs that the search did not reach. */
 export function coverageOf({ baseline, planned, attempts }: Search, pending: string): ExploreReport["coverage"] {
   const runsByCall = Map.groupBy(planned, ({ call }) => call);
   const isShown = (call: Call): boolean => isItemCall(call) || runsByCall.has(call);
   return baseline.profile.sample.execution.calls.filter(isShown).map((call) => ({
-    call: describeCall(call),
+    call: describeCall(call, baseline.profile.sites),
     attempts: (runsByCall.get(call) ?? []).map((run): ExploreAttempt => attempts.get(run) ?? {
       id: planId({ faults: run.faults, isSerial: false }), faults: run.faults.map(({ kind }) => kind),
       result: "untested", reason: run.omitted ?? pending,
@@ -66,17 +80,23 @@ export function notesOf(baseline: Baseline, hasCheck: boolean): readonly string[
   const { mode, naming, concurrency: { workers }, isSerial, isCheckInvariant, sample } = baseline.profile;
   const notes: readonly (readonly [boolean, string])[] = [
     [naming === "schema", "Table names differ between runs, so tables are identified by their key schema."],
-    [mode.runsSetup, "The setup ran before every run."],
-    [!mode.removesExpired, "The command fails if expired items are removed immediately, so no run removed them."],
     [isSerial, `The command makes up to ${workers} calls concurrently. Its legal outcomes come from running its ` +
       "workers one after the other."],
     [workers > 1 && !isSerial, "The command's workers cannot run one after the other, so a race in its clean runs " +
       "counts as legal."],
     [hasCheck && !isCheckInvariant, "The check fails before the command has run, so it was run only after the " +
       "command had succeeded."],
-    [sample.execution.otherRequests > 0,
-      "Calls of other AWS services received no faults, and their state was not reset."],
-    [sample.execution.calls.length >= callsMax, `Only the first ${callsMax} calls were considered.`],
+  ];
+  return [...notes.filter(([applies]) => applies).map(([, note]) => note), ...runNotes(mode, sample.execution)];
+}
+
+/** Returns the notes that scripts and test suites share. */
+export function runNotes(mode: Mode, { otherRequests, calls }: Execution): readonly string[] {
+  const notes: readonly (readonly [boolean, string])[] = [
+    [mode.runsSetup, "The setup ran before every run."],
+    [!mode.removesExpired, "The command fails if expired items are removed immediately, so no run removed them."],
+    [otherRequests > 0, "Calls of other AWS services received no faults, and their state was not reset."],
+    [calls.length >= callsMax, `Only the first ${callsMax} calls were considered.`],
   ];
   return notes.filter(([applies]) => applies).map(([, note]) => note);
 }

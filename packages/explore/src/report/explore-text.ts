@@ -1,9 +1,11 @@
 // Writes findings and the summary of a fault search for a terminal.
+import { visible } from "@azimuth/harness/data/item.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { outputExcerpt } from "./output-excerpt.ts";
 import {
-  attemptName, effortText, faultsText, plural, reasonsFor, resultText, toleranceLines, type ReportOptions,
+  attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, sitesText, toleranceLines,
+  type ReportOptions,
 } from "./wording.ts";
 
 export interface TextOptions extends ReportOptions {
@@ -14,6 +16,8 @@ const labelWidth = 10;
 const lineWidth = 110;
 const rowsShown = 20;
 const reasonsShown = 8;
+const framesShown = 6;
+const testCallsShown = 3;
 const marks: Readonly<Record<ExploreAttempt["result"], string>> = {
   violation: "!", difference: "~", passed: "", "clean-failure": "", "set-aside": "", untested: "?",
 };
@@ -25,11 +29,18 @@ export function findingText(finding: ExploreFinding, { colour, replayCommand }: 
   const output = outputExcerpt(finding.output, finding.symptom === "command-failed" ? 30 : 6);
   const more = (count: number, shown: number): readonly string[] =>
     (count > shown ? [`and ${count - shown} more`] : []);
+  const { tests, stack = [] } = finding;
+  const call = faults.at(-1)?.call;
+  const subject = tests === undefined ? "" : `${placeText(call?.site)}  ${call?.title}`.trim();
+  const others = tests !== undefined && tests.length > 1 ? ` (and ${tests.length - 1} more)` : "";
+  const shown = tests === undefined ? following : following.slice(0, testCallsShown);
   const sections: readonly (readonly [string, readonly string[]])[] = [
-    ...faults.flatMap(({ kind, description, call }) =>
-      [["Fault", wrapped(`${kind}: ${description}`)], ["Call", callLines(call)]] as const),
+    ["Effect", tests === undefined ? [] : [summary]],
+    ["Test", tests?.slice(0, 1).map((test) => `${visible(test)}${others}`) ?? []],
+    ...faults.flatMap(({ kind, description, call: faulty }) =>
+      [["Fault", wrapped(`${kind}: ${description}`)], ["Call", callLines(faulty)]] as const),
     [faults.length === 0 ? "Calls" : "Then",
-      [...following.flatMap(callLines), ...more(followingCount, following.length)]],
+      [...shown.flatMap(callLines), ...more(followingCount, shown.length)]],
     ["Items", [
       ...items.flatMap(({ table, expected, found }) => [
         `${table}  ${paint(`expected ${expected ?? "no item"}`, "green")}`,
@@ -43,12 +54,13 @@ export function findingText(finding: ExploreFinding, { colour, replayCommand }: 
     ]],
     ["Output", finding.symptom === "output-differs" ? [] : output],
     ["Check", outputExcerpt(checkOutput ?? "", 8)],
+    ["Stack", stack.slice(0, framesShown).map((frame) => `${frame.file}:${frame.line}  ${frame.function ?? ""}`)],
     ["Fix", wrapped(finding.fix)],
     ["Replay", [replayCommand(finding.id)]],
   ];
   const body = sections.flatMap(([label, own]) => own.map((line, at) =>
     `  ${at === 0 ? paint(label.padEnd(labelWidth - 2), "bold") : " ".repeat(labelWidth - 2)} ${line}`.trimEnd()));
-  return `${[`${head}  ${summary}`, ...body].join("\n")}\n`;
+  return `${[`${head}  ${subject || summary}`, ...body].join("\n")}\n`;
 }
 
 export function summaryText(report: ExploreReport, { colour }: TextOptions): string {
@@ -57,20 +69,35 @@ export function summaryText(report: ExploreReport, { colour }: TextOptions): str
     const more = lines.length > shown ? [`and ${lines.length - shown} more, in the report`] : [];
     return lines.length === 0 ? [] : [paint(title, "bold"), ...[...lines.slice(0, shown), ...more].map(indented), ""];
   };
-  const { findings, notes, outcome } = report;
+  const { findings, notes, outcome, suite } = report;
   const tone = ({ passed: "green", violations: "red", differences: "yellow", error: "yellow" } as const)[outcome];
   return [
-    ...section("Calls and faults (! violation, ~ difference, ? untested)", coverageLines(report), rowsShown),
-    ...section("Tolerances that applied", toleranceLines(report).flatMap(wrapped)),
-    ...section("Set aside", reasonsFor(report, "set-aside"), reasonsShown),
+    ...section(`${suite ? "Call sites" : "Calls"} and faults (! violation, ~ difference, ? untested)`,
+      suite ? siteLines(report) : coverageLines(report), rowsShown),
+    ...section("Tests that were left out",
+      suite?.leftOut.map(({ test, reason }) => `${visible(test)}: ${reason}`) ?? [], reasonsShown),
+    ...section("Tolerances that applied", toleranceLines(report, reasonsShown).flatMap(wrapped)),
+    ...section("Set aside", suite ? [] : reasonsFor(report, "set-aside"), reasonsShown),
     ...section("Untested", reasonsFor(report, "untested"), reasonsShown),
     ...section("Notes", notes.flatMap(wrapped)),
     ...section("Findings", findings.map((finding) => {
       const same = finding.sameEffect.length === 0 ? "" : ` (and ${plural(finding.sameEffect.length, "similar run")})`;
-      return `${(finding.isAccepted ? "accepted" : finding.level).padEnd(10)}  ${faultsText(finding)}${same}`;
+      const level = (finding.isAccepted ? "accepted" : finding.level).padEnd(10);
+      const text = `${faultsText(finding)}${suite ? `: ${finding.summary}` : same}`;
+      return [level, placeText(finding.faults.at(-1)?.call.site), text].filter(Boolean).join("  ");
     })),
+    ...(suite ? [`${sitesText(report)}.`] : []),
     `${paint(resultText(report), tone)}: ${effortText(report)}.\n`,
   ].join("\n");
+}
+
+function siteLines({ sites }: ExploreReport): readonly string[] {
+  const ordered =
+    sites.toSorted((one, other) => Number(one.result === "survived") - Number(other.result === "survived"));
+  const names = ordered.map((site) => `${placeText(site)}  ${site.title}`.trim());
+  const width = Math.min(64, Math.max(0, ...names.map(({ length }) => length)));
+  return ordered.map(({ faults }, at) =>
+    `${names[at]?.padEnd(width)}  ${faults.map(({ kind, result }) => `${kind}${marks[result]}`).join(", ") || "?"}`);
 }
 
 /** In a long run, the calls of one title share a row. */

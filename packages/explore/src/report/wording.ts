@@ -1,6 +1,6 @@
 // Sentences and tables that the text, HTML and JUnit reports of a fault search share.
 import { durationText } from "@azimuth/harness/duration.ts";
-import type { ExploreAttempt, ExploreFinding, ExploreReport } from "../explore-types.ts";
+import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { notCompared } from "../search/evaluation.ts";
 
 export interface ReportOptions {
@@ -27,9 +27,11 @@ export function coverageText({ tried, planned }: ExploreReport["faultCounts"]): 
   return `${tried} of ${plural(planned, "fault")} (${Math.floor((100 * tried) / planned)}%)`;
 }
 
-export function toleranceLines({ tolerances }: ExploreReport): readonly string[] {
+export function toleranceLines({ tolerances }: ExploreReport, shown = Infinity): readonly string[] {
+  const listed = (all: readonly string[]): string =>
+    [...all.slice(0, shown), ...(all.length > shown ? ["…"] : [])].join("; ");
   return tolerances.map(({ name, description, subjects }) =>
-    `${name}: ${description}${subjects.length === 0 ? "" : ` (${subjects.join("; ")})`}`);
+    `${name}: ${description}${subjects.length === 0 ? "" : ` (${listed(subjects)})`}`);
 }
 
 function outcomeText(report: ExploreReport): string {
@@ -58,6 +60,24 @@ export function effortText(report: ExploreReport): string {
 
 export function faultsText({ faults }: Pick<ExploreFinding, "faults">): string {
   return faults.length === 0 ? "no fault" : faults.map(({ kind, call }) => `${kind} at ${call.title}`).join(", then ");
+}
+
+/** For example "src/orders.ts:88", or "" if the line is unknown. */
+export function placeText(site: ExploreCall["site"]): string {
+  return site === undefined || site.file === null ? "" : `${site.file}:${site.line}`;
+}
+
+/** For example "41 call sites: 38 survived every fault, 2 have findings, 1 was not tried". */
+export function sitesText({ sites }: ExploreReport): string {
+  const phrases = {
+    survived: ["survived every fault", "survived every fault"], findings: ["has findings", "have findings"],
+    "partly-tried": ["was partly tried", "were partly tried"], untried: ["was not tried", "were not tried"],
+  };
+  const parts = Object.entries(phrases).flatMap(([name, [one, many]]) => {
+    const { length } = sites.filter(({ result }) => result === name);
+    return length === 0 ? [] : [`${length} ${length === 1 ? one : many}`];
+  });
+  return `${plural(sites.length, "call site")}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}`;
 }
 
 export function attemptName({ faults }: ExploreAttempt): string {

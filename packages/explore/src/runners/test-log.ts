@@ -25,6 +25,11 @@ export class TestLog {
     this.#poll = poll;
   }
 
+  /** The files of the tests, relative to the project. */
+  get files(): readonly string[] {
+    return [...new Set([...this.results.values()].map(({ file }) => file))].map((file) => this.pathOf(file));
+  }
+
   update(hasExited: boolean): void {
     for (const event of this.#poll(hasExited)) {
       if (event.event === "runner") this.runners.add(event.runner);

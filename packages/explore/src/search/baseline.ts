@@ -1,5 +1,6 @@
 // The baseline is what the reference runs (runs without faults) say about a command: its calls, its legal outcomes, and
 // whether it can be run twice. Runs with faults are compared with it. measure-baseline.ts makes the reference runs.
+import type { CallSites } from "../calls/call-sites.ts";
 import { nameText, type Call, type TableNaming } from "../calls/call.ts";
 import { DataModel } from "../compare/data-model.ts";
 import { OutputModel, sameOutput, type OutputComparison } from "../compare/output-model.ts";
@@ -19,6 +20,7 @@ export interface CompareOptions extends AttributeRoles {
 export interface Profile extends CompareOptions {
   readonly mode: Mode;
   readonly naming: TableNaming;
+  readonly sites: CallSites;
   readonly pace: Pace;
   readonly concurrency: Concurrency;
   /** Whether the reference runs ran the workers one after the other. */

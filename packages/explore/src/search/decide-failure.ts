@@ -35,6 +35,6 @@ export function failureCause(faults: readonly InjectedFault[], calls: readonly C
 function wasRetried({ kind, call }: InjectedFault, calls: readonly Call[]): boolean {
   if (kind === "failover" || (kind === "lost-response" && call.hasResponse)) return true;
   // An equal read may come from another worker or another test, so only a write counts as the program's own retry.
-  const next = calls.slice(call.index + 1).find(({ access }) => access === "write");
+  const next = calls.find(({ index, access }) => index > call.index && access === "write");
   return next !== undefined && next.hasResponse && requestIdentity(next) === requestIdentity(call);
 }

@@ -49,10 +49,11 @@ export async function evaluateExpiredOutput(run: ExpiryRun, problem: Problem): P
 
 async function compareWith(run: ExpiryRun, inject: FaultDefinition["inject"]) {
   const { runner, baseline, plan, options } = run;
+  const faults = plan.faults.map((fault) => ({ ...fault, inject }));
   const references: Pick<ExpiryRun, "execution" | "changes">[] = [];
   while (references.length < referenceRuns) {
     await runner.sandbox.reset(baseline.profile.mode.runsSetup);
-    const { execution } = await executePlan(runner, plan, { ...options, isInteractive: false, inject });
+    const { execution } = await executePlan(runner, { ...plan, faults }, { ...options, isInteractive: false });
     references.push({ execution, changes: baseline.comparable(await runner.sandbox.snapshot()) });
   }
   const output = new OutputModel(references.map(({ execution }) => execution.stdout), baseline.profile.ignoreOutput);

@@ -5,10 +5,11 @@ import { nameText, type Call } from "../calls/call.ts";
 import type { AppliedTolerance, ToleranceName } from "../compare/tolerances.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { faultCatalog, type RunPlan } from "../faults/fault-catalog.ts";
-import type { FaultContext, FaultDefinition } from "../faults/fault.ts";
+import type { FaultContext } from "../faults/fault.ts";
 import { msUntilDeadline, serialSchedule } from "../faults/scheduling.ts";
+import type { Selection } from "../runners/protocol.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
-import type { Session } from "../sandbox/session.ts";
+import type { Interceptor, Session } from "../sandbox/session.ts";
 import { serialOrder, type Profile } from "./baseline.ts";
 import type { Runner } from "./runner.ts";
 
@@ -19,8 +20,11 @@ export interface InjectOptions {
   /** False: the limit is not extended for a lease. */
   readonly waitsForLeases?: boolean;
   readonly isInteractive?: boolean;
-  /** Replaces the injection of the catalog, for the run that a fault's run is compared with. */
-  readonly inject?: FaultDefinition["inject"];
+  readonly selection?: Selection | undefined;
+  /** Sees each call before the faults do. */
+  readonly observer?: Interceptor;
+  /** Returns a time at which the command is killed in any case. */
+  readonly latestEnd?: (session: Session) => number;
 }
 
 export interface InjectedFault {
@@ -31,6 +35,8 @@ export interface InjectedFault {
 export interface Injection {
   readonly execution: Execution;
   readonly faults: readonly InjectedFault[];
+  /** For each fault of the plan, the call that it affected or the reason why it affected none. */
+  readonly effects: readonly { readonly call: Call | undefined; readonly reason: string }[];
   /** Why a fault of the plan had no effect; undefined if all had. */
   readonly untested: string | undefined;
   readonly tolerances: readonly AppliedTolerance[];
@@ -44,17 +50,19 @@ const backOffGrowth = 4;
 
 export async function executePlan(runner: Runner, plan: RunPlan, options: InjectOptions): Promise<Injection> {
   const { clock, sandbox } = runner;
-  const { profile, hangAfterMs, isInteractive = false } = options;
+  const { profile, hangAfterMs, selection, observer, latestEnd, isInteractive = false } = options;
   const { waitsForLeases = runner.settings.timeoutMs === undefined } = options;
-  const states = plan.faults.map(({ kind, target }) =>
-    ({ kind, target: nameText(target), call: undefined as Call | undefined, reason: callNotMade }));
+  const states = plan.faults.map((fault) => ({
+    ...fault, target: nameText(fault.target), call: undefined as Call | undefined, reason: callNotMade,
+  }));
   const tolerated = new Set<ToleranceName>();
   let [lastEffect, backOffMs] = [-Infinity, 0];
   let leaseEnd: number | undefined;
   const contextOf = (state: (typeof states)[number], session: Session, kill: () => void): FaultContext => ({
     clock, session, kill, pace: profile.pace,
     database: sandbox.database, tracker: sandbox.tracker, cluster: sandbox.cluster,
-    isTarget: ({ names }) => nameText(names.name) === state.target || nameText(names.schema) === state.target,
+    isTarget: ({ names, nameInTest }) =>
+      [names.name, names.schema, nameInTest].some((name) => nameText(name) === state.target),
     injected(call, attempt) {
       if (state.call !== undefined) backOffMs = Math.max(backOffMs, clock.now() - lastEffect);
       state.call ??= call;
@@ -66,15 +74,18 @@ export async function executePlan(runner: Runner, plan: RunPlan, options: Inject
   });
   try {
     const execution = await runner.execute(profile.mode, {
-      isInteractive,
+      isInteractive, selection,
       prepare(session, kill) {
         session.interceptors = [
           ...(plan.isSerial ? [serialSchedule(clock, session, serialOrder(profile, 0))] : []),
+          ...(observer === undefined ? [] : [observer]),
           ...states.map((state) =>
-            (options.inject ?? faultCatalog[state.kind].inject)(contextOf(state, session, kill))),
+            onlyIn(state.test, (state.inject ?? faultCatalog[state.kind].inject)(contextOf(state, session, kill)))),
         ];
       },
-      deadline({ log: { calls } }, began) {
+      deadline(session, began) {
+        const [{ calls }, end = Infinity] = [session.log, latestEnd?.(session)];
+        if (end < Infinity) return end;
         const limit = Math.max(began, lastEffect) + backOffGrowth * backOffMs + hangAfterMs(calls.at(-1));
         if (clock.now() < limit || !waitsForLeases) return limit;
         const leaseMs = leaseEnd === undefined ? msUntilDeadline(calls, clock.wallNow(), leaseMsMax) : 0;
@@ -82,7 +93,7 @@ export async function executePlan(runner: Runner, plan: RunPlan, options: Inject
       },
     });
     return {
-      execution,
+      execution, effects: states,
       faults: states.flatMap(({ kind, call }) => (call === undefined ? [] : [{ kind, call }])),
       untested: states.find(({ call }) => call === undefined)?.reason,
       tolerances: [...tolerated].map((name) => ({ name })),
@@ -90,4 +101,9 @@ export async function executePlan(runner: Runner, plan: RunPlan, options: Inject
   } finally {
     if (plan.faults.some(({ kind }) => kind === "failover")) await sandbox.cluster.heal();
   }
+}
+
+function onlyIn(test: string | undefined, interceptor: Interceptor): Interceptor {
+  if (test === undefined) return interceptor;
+  return (call, next, attempt) => (call.origin.test === test ? interceptor(call, next, attempt) : next());
 }

@@ -2,16 +2,14 @@
 // program runs three times. A concurrent one runs with its workers one after the other in several orders, because its
 // ordinary runs may already contain the race that is being sought.
 import { sleep } from "@azimuth/harness/sleep.ts";
-import { commandText, exitText, lastLines } from "@azimuth/harness/programs/program.ts";
+import { CallSites } from "../calls/call-sites.ts";
 import { isItemCall, type TableNaming } from "../calls/call.ts";
-import { ExploreError } from "../explore-error.ts";
 import { overlapProbe, serialSchedule } from "../faults/scheduling.ts";
-import { causesOf } from "../sandbox/causes.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import { Baseline, serialOrder, type Profile } from "./baseline.ts";
 import { findConcurrency, measurePace } from "./concurrency.ts";
-import { hasPassed, type Mode, type Outcome, type Runner } from "./runner.ts";
-import { startsTestRunner } from "./test-command.ts";
+import { cleanRunError, runFirst, spreadMs, type FirstRun } from "./first-run.ts";
+import { hasPassed, type Outcome, type Runner } from "./runner.ts";
 
 export type Measured =
   | { readonly kind: "baseline"; readonly baseline: Baseline }
@@ -20,25 +18,13 @@ export type Measured =
 
 const referencesMin = 3;
 const serialRunsMax = 6;
-/** The reference runs must span more than a second, or a timestamp in seconds looks constant. */
-const spreadMs = 1_100;
 
 export async function measureBaseline(
-  runner: Runner, mode: Mode, report: (activity: string) => void,
+  runner: Runner, firstRun: FirstRun, report: (activity: string) => void,
 ): Promise<Measured> {
   const { clock, sandbox, settings } = runner;
-  report("clean run");
-  await sandbox.reset(mode.runsSetup);
-  const initialCheck = await runner.check(mode, "");
-  const isCheckInvariant = initialCheck?.code === 0;
-  // The check may have written to the tables.
-  if (initialCheck?.calls.some(({ access }) => access === "write") === true) await sandbox.reset(mode.runsSetup);
-  const began = clock.now();
-  const first = await runner.observe(mode, await runner.execute(mode, {}));
-  const { calls } = first.execution;
-  if (!calls.some(isItemCall)) throw first.execution.code === 0 ? noCalls(runner, first) : failure(runner, first);
-  if (first.execution.hasHung) throw failure(runner, first);
-
+  const { mode, began, outcome: first, isTestSuite, isCheckInvariant } = firstRun;
+  const { calls, tests } = first.execution;
   report("looking for concurrent workers");
   await sandbox.reset(mode.runsSetup);
   const probed = await runner.execute(mode, {
@@ -66,18 +52,18 @@ export async function measureBaseline(
   const failed = references.find((outcome) => !hasPassed(outcome));
   const hasOwnState = (hasPassed(first) && failed !== undefined) || (workers === 1 && !makeSameWrites(references));
   if (hasOwnState && settings.hasSetup && !mode.runsSetup) {
-    return measureBaseline(runner, { ...mode, runsSetup: true }, report);
+    return measureBaseline(runner, await runFirst(runner, { ...mode, runsSetup: true }), report);
   }
   if (failed !== undefined && mode.removesExpired && calls.some(({ followsExpiry }) => followsExpiry)) {
-    return measureBaseline(runner, { ...mode, removesExpired: false }, report);
+    return measureBaseline(runner, await runFirst(runner, { ...mode, removesExpired: false }), report);
   }
   if (failed === first && first.execution.code === 0 && isCheckInvariant) return { kind: "violation", outcome: first };
-  if (failed !== undefined) throw failure(runner, failed, failed !== first);
+  if (failed !== undefined) throw cleanRunError(runner, failed, failed !== first);
 
-  const isTestSuite = settings.compare.suite ??
-    (first.execution.tests.runners.size > 0 || startsTestRunner(settings.command));
+  const sites = new CallSites(calls, tests.files, naming);
   const sample = hasPassed(first) ? first : references[0] as Outcome;
-  const profile: Profile = { ...settings.compare, ...schedule, mode, isSerial, isTestSuite, isCheckInvariant, sample };
+  const profile: Profile =
+    { ...settings.compare, ...schedule, mode, sites, isSerial, isTestSuite, isCheckInvariant, sample };
   report("second run on the same data");
   const twice = isTestSuite || sandbox.tracker.hasDeletedOwnTable ? undefined : await runAgain(runner, profile);
   return { kind: "baseline", baseline: new Baseline(profile, references, twice, () => clock.wallNow()) };
@@ -105,19 +91,4 @@ function namingOf(one: Execution, other: Execution): TableNaming {
 function makeSameWrites(outcomes: readonly Outcome[]): boolean {
   const counts = outcomes.map(({ execution }) => execution.calls.filter(({ access }) => access === "write").length);
   return new Set(counts).size === 1;
-}
-
-function noCalls({ settings }: Runner, { execution }: Outcome): ExploreError {
-  const fact = `\`${commandText(settings.command)}\` read and wrote no item, so there is nothing to test.`;
-  return new ExploreError([fact, ...causesOf(execution)].join(" "));
-}
-
-function failure({ settings }: Runner, { execution, check }: Outcome, hasPassedBefore = false): ExploreError {
-  const [subject, failed] = execution.code === 0 && check !== undefined
-    ? [`The check \`${settings.check}\``, check] : [`\`${commandText(settings.command)}\``, execution];
-  const end = failed.hasHung ? "did not exit (--timeout sets the limit)" : exitText(failed);
-  const hint = hasPassedBefore
-    ? " It passed in an earlier run: it is flaky, or it keeps state outside DynamoDB that --setup must reset."
-    : causesOf(failed).map((cause) => ` ${cause}`).join("");
-  return new ExploreError(`${subject} ${end} without any fault.${hint}\n${lastLines(failed.output, 20)}`.trim());
 }

@@ -31,13 +31,14 @@ const lastResorts: readonly ExploreFaultKind[] = ["throttling", "failover"];
 const rounds = { first: 0, pairs: 1, ends: 2, lastResorts: 3, rest: 4 } as const;
 
 export function planRuns(baseline: Baseline, kinds: readonly ExploreFaultKind[]): readonly PlannedRun[] {
-  const { naming, concurrency, isSerial, sample: { execution: { calls } } } = baseline.profile;
+  const { naming, concurrency, isSerial, isTestSuite, sample: { execution: { calls } } } = baseline.profile;
   const isSelected = (kind: ExploreFaultKind): boolean =>
     kinds.includes(kind) || kinds.includes(persistentForms[kind] ?? kind);
   // Unless a test suite marks its fixtures, the tables that it creates count as fixtures.
   const hasOwnTables =
-    !baseline.profile.isTestSuite || calls.some(({ isExempt, operation }) => isExempt && operation === "CreateTable");
-  const candidates = calls.filter((call) => isItemCall(call) || (hasOwnTables && !call.isExempt));
+    !isTestSuite || calls.some(({ isExempt, operation }) => isExempt && operation === "CreateTable");
+  const candidates = calls.filter(({ isExempt, origin }) => !isExempt && !(origin.isFixture && isTestSuite))
+    .filter((call) => isItemCall(call) || hasOwnTables);
   const runs = faultKinds.filter((kind) => isSelected(kind) && isUseful(baseline, kind)).flatMap((kind) => {
     const targets = candidates.filter((call) => faultCatalog[kind].appliesTo(call, calls) &&
       (kind !== "hold" || concurrency.shapes.has(call.names[naming].shape)));

@@ -1,11 +1,12 @@
 // Repeats the run of one finding. The command's output is shown and its input is the terminal's. The run is compared
 // with new runs without faults, unless the command is under a debugger, where it must start only once.
 import { commandText, exitText } from "@azimuth/harness/programs/program.ts";
+import { CallSites } from "../calls/call-sites.ts";
 import { ExploreError } from "../explore-error.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { ExploreFinding } from "../explore-types.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
-import type { Baseline } from "./baseline.ts";
+import type { Baseline, Profile } from "./baseline.ts";
 import { sequential } from "./concurrency.ts";
 import { describeFinding } from "./finding.ts";
 import { executePlan, type Injection } from "./inject.ts";
@@ -15,6 +16,7 @@ import { runTrial } from "./trial.ts";
 
 export interface Replayed {
   readonly trial: Trial;
+  readonly sites: CallSites;
   readonly finding: ExploreFinding | undefined;
 }
 
@@ -32,7 +34,7 @@ export function usesDebugger({ settings }: Runner, environment: Readonly<Record<
 
 export async function replay(runner: Runner, baseline: Baseline, plan: RunPlan, isInteractive: boolean) {
   const trial = await runTrial({ runner, baseline, stuckShapes: new Set(), isInteractive }, plan);
-  return replayed(plan, trial, baseline.profile.naming);
+  return replayed(plan, trial, baseline.profile);
 }
 
 /** Starts the command once and without a time limit. Unless the check runs, the result is "untested". */
@@ -41,9 +43,10 @@ export async function replayOnce(runner: Runner, mode: Mode, plan: RunPlan, isIn
   const isInvariant = (await runner.check(mode, ""))?.code === 0;
   const profile = { mode, naming: "name", pace: debugPace, concurrency: sequential } as const;
   const injection = await executePlan(runner, plan, { profile, hangAfterMs: () => Infinity, isInteractive });
-  const { code } = injection.execution;
+  const { code, calls, tests } = injection.execution;
   const check = code === 0 || isInvariant ? await runner.check(mode, String(code ?? "killed")) : undefined;
-  return replayed(plan, { injection, evaluation: evaluateCheck(runner, check) }, "name");
+  const sites = new CallSites(calls, tests.files, "name");
+  return replayed(plan, { injection, evaluation: evaluateCheck(runner, check) }, { naming: "name", sites });
 }
 
 function evaluateCheck({ settings }: Runner, check: Execution | undefined): Evaluation {
@@ -55,10 +58,11 @@ function evaluateCheck({ settings }: Runner, check: Execution | undefined): Eval
     : { result: "violation", symptom: "check-failed", summary: `The check ${exitText(check)}.`, items: [], check };
 }
 
-function replayed(plan: RunPlan, trial: Trial, naming: "name" | "schema"): Replayed {
+function replayed(plan: RunPlan, trial: Trial, profile: Pick<Profile, "naming" | "sites">): Replayed {
   requireInjected(trial.injection);
   const { injection, evaluation } = trial;
-  return { trial, finding: isProblem(evaluation) ? describeFinding(plan, injection, evaluation, naming) : undefined };
+  const finding = isProblem(evaluation) ? describeFinding(plan, injection, evaluation, profile) : undefined;
+  return { trial, finding, sites: profile.sites };
 }
 
 function requireInjected({ untested }: Injection): void {

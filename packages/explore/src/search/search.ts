@@ -3,7 +3,7 @@
 // without faults must still agree with the baseline (the earlier runs without faults), because the clock or chance may
 // have changed the outcome.
 import { sleep } from "@azimuth/harness/sleep.ts";
-import { nameText } from "../calls/call.ts";
+import { mayComeFrom, nameText } from "../calls/call.ts";
 import { callTitle } from "../calls/describe-call.ts";
 import { differOnlyInNumbers } from "../compare/output-model.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
@@ -24,6 +24,7 @@ export interface SearchScope {
   readonly kinds: readonly ExploreFaultKind[];
   /** Runs that are normally omitted are made too, as far as this percentage needs them. */
   readonly minCoverage: number;
+  readonly changedFiles: ReadonlySet<string> | undefined;
 }
 
 export interface SearchListener {
@@ -60,12 +61,12 @@ export class Search {
   readonly tolerances: AppliedTolerance[] = [];
   #hasRace = false;
 
-  constructor(baseline: Baseline, { kinds, minCoverage }: SearchScope, listener: SearchListener) {
+  constructor(baseline: Baseline, { kinds, minCoverage, changedFiles }: SearchScope, listener: SearchListener) {
     this.baseline = baseline;
     this.#kinds = kinds;
     this.#minCoverage = minCoverage;
     this.#listener = listener;
-    this.planned = [...planRuns(baseline, kinds)];
+    this.planned = planRuns(baseline, kinds).filter(({ call }) => mayComeFrom(call, changedFiles));
     this.#waiting = this.planned.filter(({ omitted }) => omitted === undefined);
     this.#omitted = this.planned.filter(({ omitted }) => omitted !== undefined);
   }
@@ -143,8 +144,9 @@ export class Search {
 
   /** Returns undefined if the baseline was extended, so that the run must be evaluated again. */
   async #confirm(runner: Runner, plan: RunPlan, trial: Trial, problem: Problem): Promise<Evaluation | undefined> {
-    const { naming } = this.baseline.profile;
-    let finding = describeFinding(plan, trial.injection, problem, naming);
+    const { profile } = this.baseline;
+    const { naming } = profile;
+    let finding = describeFinding(plan, trial.injection, problem, profile);
     const known = this.#findingByKey.get(finding.key);
     if (known !== undefined) {
       this.#findingByKey.set(known.key, { ...known, sameEffect: [...new Set([...known.sameEffect, finding.id])] });
@@ -154,7 +156,7 @@ export class Search {
     const repeat = async (other: RunPlan): Promise<ExploreFinding | undefined> => {
       const { injection, evaluation } = await this.#trial(runner, other);
       const isSame = isProblem(evaluation) && evaluation.symptom === problem.symptom;
-      return isSame ? describeFinding(other, injection, evaluation, naming) : undefined;
+      return isSame ? describeFinding(other, injection, evaluation, profile) : undefined;
     };
     let repeated: ExploreFinding | undefined;
     for (let count = 0; count < repetitionsMax && repeated === undefined; count++) repeated = await repeat(plan);

@@ -1,0 +1,91 @@
+// Finds the call site of each call: the line of the application that stands for it in plans and reports. It is the
+// innermost frame that is no wrapper. A wrapper is a line through which different callers send different requests.
+// Without frames, the shape of the call takes the place of the line.
+import { posix } from "node:path";
+import type { Frame } from "../runners/protocol.ts";
+import { isItemCall, type Call, type TableNaming } from "./call.ts";
+
+export interface CallSite {
+  readonly id: string;
+  readonly frame: Frame | undefined;
+}
+
+export class CallSites {
+  readonly #naming: TableNaming;
+  readonly #isTestCode: (file: string) => boolean;
+  /** For each line, the shapes that each of its callers sends through it. */
+  readonly #shapesByLine = new Map<string, Map<string, Set<string>>>();
+  readonly #wrappers: ReadonlySet<string>;
+
+  /** `calls` are those of a run without faults, and `testFiles` the files in which the runner found tests. */
+  constructor(calls: readonly Call[], testFiles: readonly string[], naming: TableNaming) {
+    const own = calls.filter((call) => isItemCall(call) && !call.origin.isFixture);
+    this.#naming = naming;
+    this.#isTestCode = testCodeRule(testFiles, new Set(own.flatMap(({ origin }) => origin.frames.map(fileOf))));
+    for (const call of own) {
+      const lines = this.applicationFrames(call).map(lineOf);
+      for (const [at, line] of lines.entries()) {
+        const [callers, caller] = [this.#shapesByLine.get(line) ?? new Map(), lines.slice(at + 1).join()];
+        callers.set(caller, (callers.get(caller) ?? new Set()).add(call.names.schema.shape));
+        this.#shapesByLine.set(line, callers);
+      }
+    }
+    this.#wrappers = new Set([...this.#shapesByLine].filter(([, callers]) =>
+      new Set([...callers.values()].map((shapes) => [...shapes].sort().join())).size > 1).map(([line]) => line));
+  }
+
+  applicationFrames({ origin }: Call): readonly Frame[] {
+    return origin.frames.filter(({ file }) => !this.#isTestCode(file));
+  }
+
+  siteOf(call: Call): CallSite {
+    const frames = this.applicationFrames(call);
+    const frame = frames.find((each) => !this.#wrappers.has(lineOf(each))) ?? frames.at(-1);
+    return { id: `${call.operation} ${frame ? lineOf(frame) : call.names[this.#naming].shape}`, frame };
+  }
+
+  /** Whether the test's own code makes the call, to prepare data or to check a result. */
+  isByTest({ origin: { frames: [innermost] } }: Call): boolean {
+    return innermost !== undefined && this.#isTestCode(innermost.file);
+  }
+
+  /** Returns the lines of the test from which the application was called, or "" if the stack does not show them. */
+  testLines({ origin }: Call): string {
+    return origin.frames.filter(({ file }) => this.#isTestCode(file)).map(lineOf).join();
+  }
+}
+
+/**
+ * Test code is the test files, and the other files of their common folder unless the tests lie beside their subjects. A
+ * rule that would leave no file to the application does not apply.
+ */
+function testCodeRule(testFiles: readonly string[], seen: ReadonlySet<string>): (file: string) => boolean {
+  const files = new Set(testFiles);
+  const isTestFile = (file: string): boolean => files.has(file) || /_test\.go$|(^|\/)conftest\.py$/.test(file);
+  const folder = commonFolder([...files]);
+  const isSubject = (file: string): boolean => !isTestFile(file) &&
+    [...files].some((test) => posix.basename(test).split(/[._-]/).includes(stemOf(file).split(/[._-]/)[0] as string));
+  const inFolder = [...seen].filter((file) => file.startsWith(folder));
+  const hasOwnFolder = folder !== "" && !inFolder.some((file) => isSubject(file) || file.endsWith(".go"));
+  const rules = [(file: string) => isTestFile(file) || (hasOwnFolder && file.startsWith(folder)), isTestFile];
+  return rules.find((rule) => ![...seen].every(rule)) ?? (() => false);
+}
+
+/** The result is empty or ends with a slash. */
+function commonFolder([first = "", ...others]: readonly string[]): string {
+  const parts = first.split("/").slice(0, -1);
+  while (parts.length > 0 && !others.every((file) => file.startsWith(`${parts.join("/")}/`))) parts.pop();
+  return parts.map((part) => `${part}/`).join("");
+}
+
+function stemOf(file: string): string {
+  return posix.parse(file).name;
+}
+
+function fileOf({ file }: Frame): string {
+  return file;
+}
+
+export function lineOf({ file, line }: Frame): string {
+  return `${file}:${line}`;
+}

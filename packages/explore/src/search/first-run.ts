@@ -1,0 +1,63 @@
+// The first run of the command, without faults. It shows whether there is anything to search, and whether the command
+// is a script or a test suite.
+import { commandText, exitText, lastLines } from "@azimuth/harness/programs/program.ts";
+import { isItemCall } from "../calls/call.ts";
+import { ExploreError } from "../explore-error.ts";
+import { causesOf } from "../sandbox/causes.ts";
+import { recordWrites, type WrittenItems } from "../suite/written-items.ts";
+import type { Mode, Outcome, Runner } from "./runner.ts";
+import { startsTestRunner } from "./test-command.ts";
+
+export interface FirstRun {
+  readonly mode: Mode;
+  readonly began: number;
+  readonly outcome: Outcome;
+  /** The items after each write, if the command is a test suite. */
+  readonly written: WrittenItems;
+  readonly isTestSuite: boolean;
+  /** Whether the user's check passes before the command has run. */
+  readonly isCheckInvariant: boolean;
+}
+
+/** The runs without faults must span more than a second, or a timestamp in seconds looks constant. */
+export const spreadMs = 1_100;
+
+/** Throws an ExploreError if the command hangs, or reads and writes no item. */
+export async function runFirst(runner: Runner, mode: Mode): Promise<FirstRun> {
+  const { clock, sandbox, settings } = runner;
+  await sandbox.reset(mode.runsSetup);
+  const initialCheck = await runner.check(mode, "");
+  // The check may have written to the tables.
+  if (initialCheck?.calls.some(({ access }) => access === "write") === true) await sandbox.reset(mode.runsSetup);
+  const isTestCommand = startsTestRunner(settings.command);
+  const isSuite = (runners: ReadonlySet<string>): boolean =>
+    settings.compare.suite ?? (isTestCommand || runners.size > 0);
+  const [began, written] = [clock.now(), new Map()];
+  const execution = await runner.execute(mode, {
+    prepare(session) {
+      session.interceptors = [recordWrites(sandbox.database, written, () => isSuite(session.tests.runners))];
+    },
+  });
+  const outcome = await runner.observe(mode, execution);
+  if (execution.hasHung || (execution.code !== 0 && !execution.calls.some(isItemCall))) {
+    throw cleanRunError(runner, outcome);
+  }
+  if (!execution.calls.some(isItemCall)) {
+    const fact = `\`${commandText(settings.command)}\` read and wrote no item, so there is nothing to test.`;
+    throw new ExploreError([fact, ...causesOf(execution)].join(" "));
+  }
+  const isCheckInvariant = initialCheck?.code === 0;
+  return { mode, began, outcome, written, isCheckInvariant, isTestSuite: isSuite(execution.tests.runners) };
+}
+
+export function cleanRunError(
+  { settings }: Runner, { execution, check }: Pick<Outcome, "execution" | "check">, hasPassedBefore = false,
+): ExploreError {
+  const [subject, failed] = execution.code === 0 && check !== undefined
+    ? [`The check \`${settings.check}\``, check] : [`\`${commandText(settings.command)}\``, execution];
+  const end = failed.hasHung ? "did not exit (--timeout sets the limit)" : exitText(failed);
+  const hint = hasPassedBefore
+    ? " It passed in an earlier run: it is flaky, or it keeps state outside DynamoDB that --setup must reset."
+    : causesOf(failed).map((cause) => ` ${cause}`).join("");
+  return new ExploreError(`${subject} ${end} without any fault.${hint}\n${lastLines(failed.output, 20)}`.trim());
+}

@@ -1,0 +1,139 @@
+// The search of a script or a single test, with one fault or a pair in each run: it measures the baseline, and then
+// searches or replays. It starts again with the setup before every run if the baseline becomes outdated.
+import { CallSites } from "../calls/call-sites.ts";
+import { describeCall } from "../calls/describe-call.ts";
+import type { AppliedTolerance } from "../compare/tolerances.ts";
+import { ExploreError } from "../explore-error.ts";
+import type { ExploreFinding, ExploreReport } from "../explore-types.ts";
+import { faultKinds, planId, type RunPlan } from "../faults/fault-catalog.ts";
+import { baselineTolerances, coverageOf, maskedOf, notesOf } from "../report/build-report.ts";
+import type { Baseline } from "./baseline.ts";
+import { attemptOf } from "./evaluation.ts";
+import { describeFinding } from "./finding.ts";
+import { runFirst, type FirstRun } from "./first-run.ts";
+import { measureBaseline } from "./measure-baseline.ts";
+import { replay, replayOnce, type Replayed } from "./replay.ts";
+import type { Mode, Runner } from "./runner.ts";
+import type { SearchContext, SearchSummary } from "./search-context.ts";
+import { BaselineOutdated, Search } from "./search.ts";
+
+export class ScriptSearch {
+  readonly #context: SearchContext;
+  readonly #runner: Runner;
+  /** Findings that do not belong to the current search. */
+  readonly #findings: ExploreFinding[] = [];
+  #tolerances: readonly AppliedTolerance[] = [];
+  #coverage: ExploreReport["coverage"] = [];
+  #baseline: Baseline | undefined;
+  #search: Search | undefined;
+
+  constructor(context: SearchContext, runner: Runner) {
+    this.#context = context;
+    this.#runner = runner;
+  }
+
+  async search(first: FirstRun): Promise<void> {
+    try {
+      await this.#searchFrom(first);
+    } catch (error) {
+      if (!(error instanceof BaselineOutdated)) throw error;
+      // The setup may have written timestamps, such as a lease, that have grown old during the search.
+      if (!this.#runner.settings.hasSetup || this.#baseline?.profile.mode.runsSetup === true) throw flakyError();
+      const anew = await runFirst(this.#runner, { ...first.mode, runsSetup: true });
+      await this.#searchFrom(anew).catch((again: unknown) => {
+        throw again instanceof BaselineOutdated ? flakyError() : again;
+      });
+    }
+  }
+
+  async replay(first: FirstRun, plan: RunPlan, isInteractive: boolean): Promise<void> {
+    const baseline = await this.#measure(first);
+    if (baseline !== undefined) await this.#replay(plan, () => replay(this.#runner, baseline, plan, isInteractive));
+  }
+
+  /** Starts the command only once, as a debugger needs it. */
+  replayOnce(mode: Mode, plan: RunPlan, isInteractive: boolean): Promise<void> {
+    return this.#replay(plan, () => replayOnce(this.#runner, mode, plan, isInteractive));
+  }
+
+  summary(pending: string): SearchSummary {
+    const [search, baseline] = [this.#search, this.#baseline];
+    return {
+      findings: [...new Map([...this.#findings, ...search?.findings ?? []].map((each) => [each.key, each])).values()],
+      coverage: search === undefined ? this.#coverage : coverageOf(search, pending),
+      tolerances: [...(baseline ? baselineTolerances(baseline) : []), ...search?.tolerances ?? this.#tolerances],
+      masked: baseline ? maskedOf(baseline) : [],
+      notes: baseline ? notesOf(baseline, this.#runner.settings.check !== undefined) : [],
+    };
+  }
+
+  async #measure(first: FirstRun): Promise<Baseline | undefined> {
+    const measured = await measureBaseline(this.#runner, first, (activity) =>
+      this.#context.onProgress({ phase: "baseline", activity, done: 0, total: 0, remainingMs: null }));
+    if (measured.kind === "baseline") return (this.#baseline = measured.baseline);
+    const { execution, check } = measured.outcome;
+    const finding = describeFinding({ faults: [], isSerial: false }, { execution, faults: [] }, {
+      result: "violation", symptom: "check-failed", items: [], ...(check === undefined ? {} : { check }),
+      summary: "The check passes before the command and fails after it, without any fault.",
+    }, { naming: "name", sites: new CallSites(execution.calls, [], "name") });
+    this.#add({ ...finding, fix: "Fix the command or the check first. Faults are tried once a clean run passes." });
+    return undefined;
+  }
+
+  async #searchFrom(first: FirstRun): Promise<void> {
+    const { clock, options, changedFiles, isAccepted, onFinding, onProgress } = this.#context;
+    const { faults: kinds = faultKinds, jobs = 1, minCoverage = 0 } = options;
+    const baseline = await this.#measure(first);
+    if (baseline === undefined) return;
+    const earlier = this.#search?.findings ?? [];
+    this.#findings.push(...earlier);
+    const began = clock.now();
+    const search: Search = new Search(baseline, { kinds, minCoverage, changedFiles }, {
+      isAccepted,
+      onFinding: (finding) => (earlier.some(({ key }) => key === finding.key) ? undefined : onFinding(finding)),
+      onRun: (activity) => {
+        const [done, { total }] = [search.attempts.size, search];
+        const runMs = done < 2 * jobs ? (1.5 * baseline.cleanMs) / jobs : (clock.now() - began) / done;
+        onProgress({ phase: "search", activity, done, total, remainingMs: Math.round((total - done) * runMs) });
+      },
+    });
+    this.#search = search;
+    const otherJobs = Array.from({ length: Math.min(jobs, search.total) - 1 }, () => this.#addJob(search));
+    const results = await Promise.allSettled([search.work(this.#runner), ...otherJobs].map((job) =>
+      job.catch((error: unknown) => {
+        search.abandon();
+        throw error;
+      })));
+    for (const result of results) if (result.status === "rejected") throw result.reason;
+  }
+
+  async #addJob(search: Search): Promise<void> {
+    const runner = await this.#context.addRunner(this.#runner);
+    await search.control(runner).catch((error: unknown) => {
+      throw error instanceof BaselineOutdated ? new ExploreError("The command fails or changes its outcome when " +
+        "copies run concurrently, probably because they share a file or a port. Run it without --jobs.") : error;
+    });
+    await search.work(runner);
+  }
+
+  async #replay(plan: RunPlan, run: () => Promise<Replayed>): Promise<void> {
+    const activity = `replaying ${planId(plan)}`;
+    this.#context.onProgress({ phase: "search", activity, done: 0, total: 1, remainingMs: null });
+    const { finding, sites, trial: { injection, evaluation } } = await run();
+    if ("tolerances" in evaluation) this.#tolerances = evaluation.tolerances ?? [];
+    const [call = injection.execution.calls[0]] = injection.faults.map((fault) => fault.call);
+    this.#coverage = call ? [{ call: describeCall(call, sites), attempts: [attemptOf(plan, evaluation)] }] : [];
+    if (finding !== undefined) this.#add(finding);
+    if (evaluation.result === "untested") throw new ExploreError(`The replay has no result: ${evaluation.reason}.`);
+  }
+
+  #add(finding: ExploreFinding): void {
+    this.#findings.push(finding);
+    this.#context.onFinding(finding);
+  }
+}
+
+function flakyError(): ExploreError {
+  return new ExploreError("The command or the check began to fail without any fault. It is flaky, or it keeps state " +
+    "outside DynamoDB that --setup must reset.");
+}

@@ -1,0 +1,123 @@
+// Stage 4, compare: holds the run of one test against its runs without faults, and passes the facts to decide.ts.
+import { partsOf } from "@azimuth/harness/data/request-parts.ts";
+import { lineOf, type CallSites } from "../calls/call-sites.ts";
+import { isItemCall, type Call } from "../calls/call.ts";
+import { DataModel, type ItemDifference } from "../compare/data-model.ts";
+import type { AppliedTolerance } from "../compare/tolerances.ts";
+import { findVersions, versionTest, type AttributeRoles } from "../compare/versions.ts";
+import type { Change } from "../data/change-tracker.ts";
+import { isFiltered, startsAtCursor } from "../faults/pages.ts";
+import { failureCause } from "../search/decide-failure.ts";
+import type { InjectedFault } from "../search/inject.ts";
+import { decideTest, type TestDecision } from "./decide.ts";
+import { precedesWrite, type SuiteFault } from "./plan.ts";
+import type { RecordedTest } from "./record.ts";
+import type { SuiteRun } from "./run.ts";
+import type { TestRun } from "./test-runs.ts";
+import { dataAfter } from "./written-items.ts";
+
+export interface CompareContext {
+  readonly sites: CallSites;
+  readonly roles: AttributeRoles;
+  /** The call sites that continue from a cursor in some clean run. */
+  readonly pagingSites: ReadonlySet<string>;
+  now(): number;
+}
+
+export interface Injected extends InjectedFault {
+  readonly planned: SuiteFault;
+}
+
+export interface TestComparison {
+  readonly test: RecordedTest;
+  readonly run: TestRun;
+  /** The faults that may have affected the test, in the order of their calls. */
+  readonly faults: readonly Injected[];
+  readonly decision: TestDecision;
+  readonly items: readonly ItemDifference[];
+  readonly tolerances: readonly AppliedTolerance[];
+}
+
+export function injectedFaults(faults: readonly SuiteFault[], { effects }: SuiteRun): readonly Injected[] {
+  return faults.flatMap((planned) => {
+    const call = effects.get(planned)?.call;
+    return call === undefined ? [] : [{ kind: planned.kind, call, planned }];
+  }).sort((one, other) => one.call.index - other.call.index);
+}
+
+/** Returns undefined if the test did not run, or if there is no fault. */
+export function compareTest(
+  context: CompareContext, test: RecordedTest, { tests, execution }: SuiteRun, faults: readonly Injected[],
+): TestComparison | undefined {
+  const [run, last] = [tests.get(test.id), faults.at(-1)];
+  if (run === undefined || run.status === "skipped" || last === undefined) return undefined;
+  const { items, tolerances } = compareData(context, test, run);
+  // Only a request from the same line, with the same callers, can be the application's own retry.
+  const stack = ({ origin }: Call): string => origin.frames.map(lineOf).join();
+  const retries = stack(last.call) === "" ? [] : run.calls.filter((call) => stack(call) === stack(last.call));
+  const decision = decideTest({
+    kind: last.kind, cause: failureCause(faults, retries), dataDiffers: items.length > 0,
+    status: run.status === "passed" ? "passed" : run.status === "unfinished" && execution.hasHung ? "hung" : "failed",
+    writesDiffer: writesDiffer(context.sites, last, run, items.length > 0),
+    returnsPage: returnsPage(context, last.call, run),
+    isCleanup: test.calls.every((call) => call.index < last.planned.call.index || !isItemCall(call) || deletes(call)),
+  });
+  return { test, run, faults, decision, items, tolerances };
+}
+
+/** A failed test may have stopped early, so it is also compared with the clean runs up to its last common write. */
+export function compareData(context: CompareContext, test: RecordedTest, run: TestRun) {
+  const whole = compareWrites(context, test, run, Infinity);
+  if (run.status === "passed" || whole.items.length === 0) return whole;
+  const shapeAt = ({ writes }: TestRun, at: number) => writes[at]?.call.nameInTest.shape;
+  const other = run.writes.findIndex((_write, at) => shapeAt(run, at) !== shapeAt(test, at));
+  return compareWrites(context, test, run, other < 0 ? run.writes.length : other);
+}
+
+function compareWrites(context: CompareContext, test: RecordedTest, run: TestRun, count: number) {
+  const dataOf = (writes: TestRun["writes"]): readonly Change[] => dataAfter(writes.map(({ changes }) => changes))
+    .filter(({ after }) => after !== undefined || run.status === "passed");
+  const [found, expected] = [dataOf(run.writes), test.references.map(({ writes }) => dataOf(writes.slice(0, count)))];
+  const names = new Set(test.calls.flatMap(({ tableNames }) => tableNames));
+  const naming = [found, ...expected].flat().every(({ table }) => names.has(table.name)) ? "name" : "schema";
+  const versions = new Set([test, run].flatMap(({ calls }) => findVersions(calls, naming, context.now())));
+  const model = new DataModel(expected, { naming, workers: 1, isVersion: versionTest(versions, context.roles) });
+  const { anomalies, higherCounters } = model.compare(found);
+  const tolerances: AppliedTolerance[] = [
+    ...higherCounters.map((subject) => ({ name: "higher-version", subject } as const)),
+    ...model.masks.maskedPaths.map((subject) => ({ name: "random-values", subject } as const)),
+    ...(model.isExact ? [] : [{ name: "varying-items" } as const]),
+  ];
+  if (anomalies.length === 0) return { items: [], tolerances };
+  // Any of several concurrent writers may win, so only totals and sizes are compared.
+  const size = (changes: readonly Change[]): number =>
+    changes.flatMap((change) => model.masks.leaves(change, change.after)).length;
+  const isOtherWinner = [test, run].some(hasConcurrentWrites) && !anomalies.some((name) => /^(count|sum)/.test(name)) &&
+    expected.some((changes) => size(changes) === size(found));
+  if (isOtherWinner) return { items: [], tolerances: [...tolerances, { name: "worker-order" } as const] };
+  return { items: model.differences(found), tolerances };
+}
+
+function hasConcurrentWrites({ writes }: TestRun): boolean {
+  return writes.some(({ call }, at) => call.began < (writes[at - 1]?.call.ended ?? -Infinity));
+}
+
+function writesDiffer(sites: CallSites, fault: Injected, run: TestRun, dataDiffers: boolean): boolean {
+  const { kind, call, planned } = fault;
+  const applied = ({ writes }: TestRun): number => writes.filter((write) => write.call.response !== undefined).length;
+  if (kind === "hold") return applied(run) > applied(planned.test);
+  if (precedesWrite(call, run.calls, sites)) return dataDiffers;
+  // Without the test's lines, a write that is missing after a failure may belong to a later step of the test.
+  const isOmitted = run.status === "passed" ? dataDiffers : sites.testLines(call) !== "";
+  return isOmitted && precedesWrite(planned.call, planned.test.calls, sites);
+}
+
+function returnsPage({ sites, pagingSites }: CompareContext, call: Call, { calls }: TestRun): boolean {
+  const next = calls.find((other) => other.index > call.index && other.nameInTest.shape === call.nameInTest.shape);
+  if (next !== undefined && startsAtCursor(next) && sites.testLines(next) === sites.testLines(call)) return false;
+  return pagingSites.has(sites.siteOf(call).id) || ("Limit" in call.request && !isFiltered(call));
+}
+
+function deletes({ operation, request }: Call): boolean {
+  return partsOf(operation, request).every(({ action }) => action.toLowerCase() === "delete");
+}

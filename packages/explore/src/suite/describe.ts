@@ -1,0 +1,80 @@
+// Stage 6, report: describes a confirmed failure of a test as a finding at its call site.
+import { digest } from "@azimuth/harness/data/item.ts";
+import type { CallSites } from "../calls/call-sites.ts";
+import type { ExploreFinding, ExploreSymptom } from "../explore-types.ts";
+import { causeOf, faultCatalog } from "../faults/fault-catalog.ts";
+import type { Frame } from "../runners/protocol.ts";
+import type { Problem } from "../search/evaluation.ts";
+import { describeFinding, effectKey } from "../search/finding.ts";
+import type { Injected, TestComparison } from "./compare.ts";
+
+export interface DescribeContext {
+  readonly sites: CallSites;
+  /** Returns no lines if the file cannot be read. */
+  sourceLines(file: string): readonly string[];
+  isAccepted(key: string): boolean;
+}
+
+export function describeTestFinding(
+  context: DescribeContext, comparison: TestComparison, symptom: ExploreSymptom,
+): ExploreFinding {
+  const { test, run, faults, items } = comparison;
+  const last = faults.at(-1) as Injected;
+  const result = symptom === "hang" ? "violation" : "difference";
+  const summary = `${effectText(last, symptom)}${run.status === "passed" ? " The test does not notice." : ""}`;
+  const problem: Problem = { result, symptom, summary, items: symptom === "data-differs" ? items : [] };
+  const targets = faults.map(({ kind, planned }) => ({ kind, target: planned.call.nameInTest }));
+  const plan = { faults: targets, isSerial: false };
+  const execution = { calls: run.calls, output: run.status === "passed" ? "" : run.message };
+  const { frame, id } = last.planned.site;
+  const keyAt = (place: Frame | undefined): string => {
+    const anchor = place ? anchorOf(place, context.sourceLines(place.file)) : id;
+    return digest(JSON.stringify([anchor, last.call.operation, causeOf(last.kind), symptom]), 10);
+  };
+  // Which frame is the call site depends on the tests that run. A search of one fault at a time has other keys.
+  const keys = [
+    keyAt(frame), ...context.sites.applicationFrames(last.call).map(keyAt),
+    ...(["name", "schema"] as const).map((naming) => effectKey(faults,
+      run.status === "passed" ? problem : { ...problem, symptom: "command-failed", items: [] }, naming)),
+  ];
+  return {
+    ...describeFinding(plan, { execution, faults }, problem, { naming: "schema", sites: context.sites }),
+    key: keyAt(frame), isAccepted: result === "difference" && keys.some(context.isAccepted),
+    tests: [test.id || run.name].filter((name) => name !== ""),
+  };
+}
+
+/** Identifies a line by its text, and among equal lines by its rank, so that edits elsewhere do not change it. */
+export function anchorOf({ file, line }: Frame, lines: readonly string[]): string {
+  const plain = lines.map((text) => text.replaceAll(/\s/g, ""));
+  const text = plain[line - 1];
+  if (text === undefined) return `${file}:${line}`;
+  return `${file} ${text} ${plain.slice(0, line).filter((other) => other === text).length}`;
+}
+
+function effectText({ kind, call }: Injected, symptom: ExploreSymptom): string {
+  if (symptom === "hang") return "The test never ends.";
+  const isData = symptom === "data-differs";
+  switch (causeOf(kind)) {
+    case "partial-batch":
+      return isData ? "Unprocessed items are dropped." : "A partial batch gives another result.";
+    case "short-page":
+      return `A read of several pages ${isData ? "leads to other data" : "gives another result"} than one of one page.`;
+    case "lost-response":
+      if (isData) return "A retried write leaves other data than a single one.";
+      return call.attempts.at(-1) === "ok" ? "A retried write gives another result than a single one."
+        : "A write that was applied is reported as a failure.";
+    case "stale-read":
+      return "A stale read changes what the application writes.";
+    case "early-expiry":
+    case "expired-item":
+      return "An expired item is used as if it were valid.";
+    case "hold":
+      return "Concurrent calls in another order give a wrong result.";
+    default:
+      if (faultCatalog[kind].visibility !== "error") {
+        return `A legal response leads to ${isData ? "other data" : "a failure"}.`;
+      }
+      return isData ? "A failed call leaves other data." : "The test fails although the failed call was retried.";
+  }
+}

@@ -1,0 +1,183 @@
+// Searches the tests of one file: it screens many faults in a run, has each failure confirmed, exempts its cause and
+// goes on. A fault behind a failure has shown nothing, so it waits for another run. Every run settles a fault, widens
+// the file's scope or uses up one of a fault's tries, so the search ends.
+import { requestIdentity } from "../calls/call.ts";
+import { faultCatalog, persistentForms } from "../faults/fault-catalog.ts";
+import { setAside } from "../search/evaluation.ts";
+import { callNotMade } from "../search/inject.ts";
+import { compareTest, injectedFaults, type CompareContext, type Injected, type TestComparison } from "./compare.ts";
+import { confirm, control, mostLikely, type Confirmation, type ConfirmContext } from "./confirm.ts";
+import { compatibleFaults, faultGroups, groupOf, type FaultGroup, type SuiteFault } from "./plan.ts";
+import type { RecordedTest, Scope } from "./record.ts";
+import type { SuiteResults } from "./results.ts";
+import type { SuiteRun } from "./run.ts";
+import type { Scheduler } from "./scheduler.ts";
+
+export interface FileContext extends CompareContext {
+  readonly scheduler: Scheduler;
+  readonly results: SuiteResults;
+}
+
+const triesMax = 2;
+
+export class FileSearch {
+  readonly #context: FileContext;
+  readonly #tests: readonly RecordedTest[];
+  readonly #tables: ReadonlySet<string>;
+  readonly #runsByGroup = new Map<FaultGroup, number>();
+  readonly #triesByFault = new Map<SuiteFault, number>();
+  #waiting: SuiteFault[] = [];
+  #scope: Scope;
+  #priority = 0;
+
+  constructor(context: FileContext, tests: readonly RecordedTest[]) {
+    this.#context = context;
+    this.#tests = tests;
+    this.#tables = new Set(tests.flatMap(({ calls }) => calls.flatMap(({ tableNames }) => tableNames)));
+    this.#scope = tests[0]?.scope ?? "suite";
+  }
+
+  /** `isEnough` ends the search before all faults are settled. */
+  async search(faults: readonly SuiteFault[], isEnough: () => boolean = () => false): Promise<void> {
+    const { results, scheduler } = this.#context;
+    const priorityOf = (group: FaultGroup): number =>
+      (this.#runsByGroup.get(group) ?? 0) * group.period * faultGroups.length + faultGroups.indexOf(group);
+    this.#waiting = [...faults];
+    this.#runsByGroup.clear();
+    while (!isEnough()) {
+      this.#waiting = this.#waiting.filter((fault) => results.isOpen(fault));
+      const [group] = this.#waiting.map(groupOf).sort((one, other) => priorityOf(one) - priorityOf(other));
+      if (group === undefined) return;
+      this.#priority = priorityOf(group);
+      this.#runsByGroup.set(group, (this.#runsByGroup.get(group) ?? 0) + 1);
+      const chosen = compatibleFaults(this.#waiting, group);
+      await this.#evaluate(chosen, await scheduler.run({
+        tests: chosen.map(({ test }) => test), scope: this.#scope, faults: chosen,
+        priority: this.#priority, tables: this.#tables, isConfirmation: false,
+      }));
+    }
+  }
+
+  /** Repeats the run of a finding with the runner's output on the terminal, in a scope in which its tests pass. */
+  async replay(faults: readonly SuiteFault[], isInteractive: boolean): Promise<void> {
+    const tests = faults.map(({ test }) => test);
+    const last = { test: tests.at(-1) as RecordedTest };
+    this.#apply(await control(this.#confirming(), { tests, scope: this.#scope, faults: [] }, last), last.test, []);
+    await this.#evaluate(faults, await this.#confirming().run({ tests, scope: this.#scope, faults, isInteractive }));
+  }
+
+  async #evaluate(faults: readonly SuiteFault[], run: SuiteRun): Promise<void> {
+    const { results } = this.#context;
+    const injected = injectedFaults(faults, run);
+    const earlier: Injected[] = [];
+    const suspects: TestComparison[] = [];
+    let unexplained: RecordedTest | undefined;
+    let hasFailure = false;
+    for (const test of this.#tests.filter((each) => !results.isLeftOut(each))) {
+      const planned = faults.filter((fault) => fault.test === test);
+      const own = injected.filter((fault) => fault.planned.test === test);
+      const status = run.tests.get(test.id)?.status ?? "skipped";
+      // Where tests depend on each other, a fault may break a later test, and a failure explains those after it.
+      const isDependent = this.#scope !== "test";
+      const isExplained = hasFailure && (isDependent || status === "skipped");
+      const inherited = isDependent && !hasFailure ? earlier : [];
+      const causes = own.length > 0 || status !== "passed" ? [...inherited, ...own] : [];
+      const comparison = compareTest(this.#context, test, run, causes);
+      const result = comparison?.decision.result;
+      if (comparison !== undefined && result === "suspect") results.noteSuspect(comparison);
+      if (isExplained && status !== "passed" && result !== "clean-failure") continue;
+      if (comparison === undefined && planned.length > 0 && status !== "passed") unexplained ??= test;
+      if (comparison !== undefined && result === "suspect" && !isExplained) suspects.push(comparison);
+      else if (comparison !== undefined && result !== "suspect") this.#settle(comparison, own);
+      if (status === "passed" || own.length === 0) this.#settleMissed(planned, run);
+      hasFailure ||= result === "suspect" || status === "failed" || status === "unfinished";
+      earlier.push(...own.filter(isSurvivable));
+    }
+    const scope = this.#scope;
+    if (unexplained !== undefined) {
+      const request = { tests: [unexplained], scope, faults: [] };
+      this.#apply(await control(this.#confirming(), request, { test: unexplained }), unexplained, []);
+    }
+    for (const suspect of suspects) if (scope === this.#scope) await this.#confirm(suspect);
+    if (scope === this.#scope && faults.every((fault) => results.isOpen(fault))) this.#countTry(faults);
+  }
+
+  #settle({ decision, tolerances, run }: TestComparison, own: readonly Injected[]): void {
+    const { results } = this.#context;
+    results.tolerances.push(...tolerances);
+    const last = own.at(-1);
+    if (last === undefined) return;
+    if (decision.result === "set-aside") return results.setAside(last.planned, decision.tolerance);
+    if (decision.result !== "passed") return results.settle(last.planned, { result: "clean-failure" });
+    const applied = tolerances.filter(({ name }) => name === "higher-version" || name === "worker-order");
+    for (const { planned } of own) results.settle(planned, setAside(applied));
+    const kind = persistentForms[last.kind];
+    const later = run.calls.filter(({ index }) => index > last.call.index);
+    if (kind === undefined || !later.map(requestIdentity).includes(requestIdentity(last.call))) return;
+    const persistent = { ...last.planned, kind };
+    results.planned.push(persistent);
+    this.#waiting.push(persistent);
+  }
+
+  /** Settles the faults that turned out not to apply. A call that was not made may come in another run. */
+  #settleMissed(faults: readonly SuiteFault[], { effects }: SuiteRun): void {
+    for (const fault of faults) {
+      const { call, reason = callNotMade } = effects.get(fault) ?? {};
+      if (call !== undefined || reason === callNotMade) continue;
+      this.#context.results.settle(fault, { result: "untested", reason, isNeedless: true });
+    }
+  }
+
+  #countTry(faults: readonly SuiteFault[]): void {
+    for (const fault of faults) {
+      const tries = (this.#triesByFault.get(fault) ?? 0) + 1;
+      this.#triesByFault.set(fault, tries);
+      if (tries >= triesMax) this.#context.results.settle(fault, { result: "untested", reason: callNotMade });
+    }
+  }
+
+  #confirm(suspect: TestComparison): Promise<void> {
+    const { results } = this.#context;
+    return results.inTurn(mostLikely(suspect.faults).planned.target, async () => {
+      // The cause may have been confirmed in another test meanwhile.
+      const own = suspect.faults.filter(({ planned }) => planned.test === suspect.test);
+      if ([mostLikely(suspect.faults), ...own].some(({ planned }) => results.isExempt(planned))) return;
+      this.#apply(await confirm(this.#confirming(), suspect), suspect.test, own);
+    });
+  }
+
+  #apply(confirmation: Confirmation | undefined, test: RecordedTest, faults: readonly Injected[]): void {
+    const { results } = this.#context;
+    switch (confirmation?.outcome) {
+      case "reduced": {
+        const { comparison } = confirmation;
+        if (comparison.decision.result === "suspect") results.report(comparison, comparison.decision.symptom);
+        else this.#settle(comparison, comparison.faults);
+        return;
+      }
+      case "cleared": {
+        const { tolerance: name } = confirmation;
+        for (const { planned } of faults) results.settle(planned, setAside(name ? [{ name, subject: test.id }] : []));
+        return;
+      }
+      case "widened":
+        this.#scope = confirmation.scope;
+        return;
+      case "unreliable":
+        results.leaveOut(test, "it failed in a later run without faults, or when a call was only slow");
+        return;
+      case undefined:
+    }
+  }
+
+  #confirming(): ConfirmContext {
+    const shared = { priority: this.#priority, tables: this.#tables, isConfirmation: true };
+    const { scheduler } = this.#context;
+    return { ...this.#context, scope: this.#scope, run: (request) => scheduler.run({ ...request, ...shared }) };
+  }
+}
+
+/** A correct application leaves no trace of such a fault, so a later test must not notice it. */
+function isSurvivable({ kind, planned }: Injected): boolean {
+  return groupOf(planned).faultsPerTest > 1 && faultCatalog[kind].visibility !== "error";
+}

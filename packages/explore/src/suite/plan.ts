@@ -1,0 +1,155 @@
+// Stage 2, plan: decides which faults the calls of a suite receive, and which of them share a run. The unit is the
+// target: one kind of fault at one call site, for one way of using it. Each target gets a bounded number of calls, from
+// different callers and from the cheapest tests, so the plan does not grow with the suite.
+import { partsOf } from "@azimuth/harness/data/request-parts.ts";
+import { lineOf, type CallSite, type CallSites } from "../calls/call-sites.ts";
+import { isItemCall, mayComeFrom, mayShareItem, type Call } from "../calls/call.ts";
+import { writeTerms } from "../calls/write-terms.ts";
+import type { ExploreFaultKind } from "../explore-types.ts";
+import { causeOf, faultCatalog, persistentForms } from "../faults/fault-catalog.ts";
+import type { RecordedTest } from "./record.ts";
+
+export interface SuiteFault {
+  readonly kind: ExploreFaultKind;
+  /** The call in the recording. */
+  readonly call: Call;
+  readonly test: RecordedTest;
+  readonly site: CallSite;
+  /** Faults with the same target would give the same finding. */
+  readonly target: string;
+}
+
+/** Faults of one group share a run. */
+export interface FaultGroup {
+  readonly kinds: readonly ExploreFaultKind[];
+  /** The calls that each target receives, unless a budget or a minimum coverage asks for more. */
+  readonly callsPerTarget: number;
+  /** If a correct test may fail after the fault, a second one in that test would show nothing. */
+  readonly faultsPerTest: number;
+  /** After its first run, a group runs this many times less often than the first one. */
+  readonly period: number;
+}
+
+export const faultGroups: readonly FaultGroup[] = [
+  {
+    kinds: ["partial-batch", "short-page", "empty-page", "duplicate-records", "expired-item"],
+    callsPerTarget: 12, faultsPerTest: Infinity, period: 1,
+  },
+  { kinds: ["lost-response"], callsPerTarget: 6, faultsPerTest: Infinity, period: 1 },
+  { kinds: ["stale-read", "hold", "early-expiry"], callsPerTarget: 2, faultsPerTest: 1, period: 4 },
+  {
+    kinds: [
+      "errors", "conflict", "lost-responses", "partial-batches", "table-creating",
+      "persistent-errors", "persistent-conflicts",
+    ],
+    callsPerTarget: 1, faultsPerTest: 1, period: 6,
+  },
+];
+
+export const suiteKinds = faultGroups.flatMap(({ kinds }) => kinds);
+
+export interface PlanScope {
+  readonly kinds: readonly ExploreFaultKind[];
+  readonly changedFiles: ReadonlySet<string> | undefined;
+}
+
+export interface SuitePlan {
+  readonly chosen: readonly SuiteFault[];
+  /** Further calls of the same targets. */
+  readonly reserve: readonly SuiteFault[];
+}
+
+export function planSuite(tests: readonly RecordedTest[], sites: CallSites, scope: PlanScope): SuitePlan {
+  const { kinds, changedFiles } = scope;
+  const isChanged = (call: Call): boolean => mayComeFrom(call, changedFiles);
+  const selected = suiteKinds.filter((kind) => kinds.includes(kind) || kinds.includes(persistentForms[kind] ?? kind));
+  const all = cheapestFirst(tests).flatMap((test) => {
+    const calls = test.calls.filter((call) => !sites.isByTest(call));
+    return calls.filter(isChanged).flatMap((call) => selected.filter((kind) => applies(kind, call, calls, sites))
+      .map((kind) => suiteFault(kind, call, test, sites)));
+  });
+  const chosen = [...Map.groupBy(all, ({ kind, target }) => `${kind} ${target}`).values()].flatMap((faults) => {
+    const varied = interleaved(interleaved(faults, ({ test }) => test.id), ({ call }) => callerOf(call, sites));
+    // A test's later calls of one shape would each need a run of their own.
+    const distinct = firstOfEach(varied, ({ call }) => call.nameInTest.shape);
+    return distinct.slice(0, groupOf(faults[0] as SuiteFault).callsPerTarget);
+  });
+  const isChosen = new Set(chosen);
+  const byTarget = (faults: readonly SuiteFault[]) => interleaved(faults, ({ kind, target }) => `${kind} ${target}`);
+  return { chosen: byTarget(chosen), reserve: byTarget(all.filter((fault) => !isChosen.has(fault))) };
+}
+
+export function suiteFault(kind: ExploreFaultKind, call: Call, test: RecordedTest, sites: CallSites): SuiteFault {
+  const site = sites.siteOf(call);
+  const usage = usageOf(kind, call, () => precedesWrite(call, test.calls, sites));
+  return { kind, call, test, site, target: `${site.id} ${causeOf(kind)} ${usage}` };
+}
+
+export function groupOf({ kind }: Pick<SuiteFault, "kind">): FaultGroup {
+  return faultGroups.find(({ kinds }) => kinds.includes(kind)) as FaultGroup;
+}
+
+/** Returns the faults of one group that can share a run. A fault may add calls of its shape, which renames the rest. */
+export function compatibleFaults(waiting: readonly SuiteFault[], group: FaultGroup): readonly SuiteFault[] {
+  const members = waiting.filter((fault) => groupOf(fault) === group);
+  const distinct = firstOfEach(members, ({ call }) => call.nameInTest.shape);
+  return [...Map.groupBy(distinct, ({ test }) => test).values()].flatMap((own) => own.slice(0, group.faultsPerTest));
+}
+
+/** Whether the application writes after this read and before it returns to the test, as far as the stacks show. */
+export function precedesWrite(read: Call, calls: readonly Call[], sites: CallSites): boolean {
+  const next = calls.find((call) => call.index > read.index && isItemCall(call) &&
+    (call.access === "write" || sites.testLines(call) !== sites.testLines(read)));
+  return next?.access === "write" && !sites.isByTest(next) && sites.testLines(next) === sites.testLines(read);
+}
+
+function applies(kind: ExploreFaultKind, call: Call, calls: readonly Call[], sites: CallSites): boolean {
+  if (kind === "hold") {
+    return isItemCall(call) && calls.some((other) => other !== call && other.began < call.ended &&
+      call.began < other.ended && [call.access, other.access].includes("write") && mayShareItem(call, other));
+  }
+  // A test that expects this call to fail says nothing about how the application treats another error.
+  if (call.response === undefined && kind !== "expired-item") return false;
+  // A table is a fixture, unless the application goes on to use it by itself.
+  const isFixture =
+    call.access === "definition" && (sites.testLines(call) === "" || !precedesWrite(call, calls, sites));
+  return !isFixture && faultCatalog[kind].appliesTo(call, calls);
+}
+
+/** One line of a library sends requests of many kinds, and a bug in one kind must not hide the others. */
+function usageOf(kind: ExploreFaultKind, { operation, request }: Call, writesNext: () => boolean): string {
+  switch (causeOf(kind)) {
+    case "short-page":
+      return [request["Select"] === "COUNT", "Limit" in request].join();
+    case "stale-read":
+      return String(writesNext());
+    case "lost-response": {
+      const terms = partsOf(operation, request).map(({ members }) => writeTerms(members));
+      const isRelative = terms.some(({ assignments }) => assignments.some(({ value }) => value === undefined));
+      return [terms.some(({ isConditional }) => isConditional), isRelative].join();
+    }
+    default:
+      return "";
+  }
+}
+
+function callerOf(call: Call, sites: CallSites): string {
+  return [...sites.applicationFrames(call).map(lineOf), ...Object.keys(call.request).sort()].join();
+}
+
+/** The cost of a test is the time from its first call to its last, in steps that the machine's load rarely changes. */
+function cheapestFirst(tests: readonly RecordedTest[]): readonly RecordedTest[] {
+  const seconds = ({ calls }: RecordedTest): number =>
+    Math.floor(((calls.at(-1)?.ended ?? 0) - (calls[0]?.began ?? 0)) / 1_000);
+  return tests.toSorted((one, other) => seconds(one) - seconds(other));
+}
+
+/** Orders the entries so that each key has its first one before any has its second. */
+function interleaved<Entry>(entries: readonly Entry[], keyOf: (entry: Entry) => string): readonly Entry[] {
+  return [...Map.groupBy(entries, keyOf).values()].flatMap((own) => [...own.entries()])
+    .sort(([one], [other]) => one - other).map(([, entry]) => entry);
+}
+
+function firstOfEach<Entry>(entries: readonly Entry[], keyOf: (entry: Entry) => string): readonly Entry[] {
+  return [...Map.groupBy(entries, keyOf).values()].map(([first]) => first as Entry);
+}

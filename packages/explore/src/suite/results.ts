@@ -1,0 +1,103 @@
+// What the search of a suite has learnt so far. All files share it, so that a cause is confirmed once and then exempt.
+import { lineOf } from "../calls/call-sites.ts";
+import { callTitle } from "../calls/describe-call.ts";
+import type { AppliedTolerance, ToleranceName } from "../compare/tolerances.ts";
+import type { ExploreAttempt, ExploreFinding, ExploreSymptom } from "../explore-types.ts";
+import { attemptOf, setAside, type Evaluation } from "../search/evaluation.ts";
+import type { TestComparison } from "./compare.ts";
+import { mostLikely } from "./confirm.ts";
+import type { SuiteFault } from "./plan.ts";
+import type { RecordedTest } from "./record.ts";
+
+export interface ResultListener {
+  describe(comparison: TestComparison, symptom: ExploreSymptom): ExploreFinding;
+  onFinding(finding: ExploreFinding): void;
+}
+
+export class SuiteResults {
+  readonly #listener: ResultListener;
+  readonly #attempts = new Map<SuiteFault, ExploreAttempt>();
+  /** Why each exempt target receives no more faults. */
+  readonly #exempt = new Map<string, string>();
+  /** The tests that failed after a fault of each target. */
+  readonly #testsByTarget = new Map<string, Set<string>>();
+  readonly #turnByTarget = new Map<string, Promise<void>>();
+  readonly #findingByKey = new Map<string, ExploreFinding>();
+  readonly planned: SuiteFault[] = [];
+  readonly tolerances: AppliedTolerance[] = [];
+  readonly leftOut = new Map<RecordedTest, string>();
+
+  constructor(listener: ResultListener) {
+    this.#listener = listener;
+  }
+
+  get findings(): readonly ExploreFinding[] {
+    return [...this.#findingByKey.values()];
+  }
+
+  isOpen(fault: SuiteFault): boolean {
+    return !this.#attempts.has(fault) && !this.isExempt(fault) && !this.isLeftOut(fault.test);
+  }
+
+  isExempt({ target }: SuiteFault): boolean {
+    return this.#exempt.has(target);
+  }
+
+  isLeftOut(test: RecordedTest): boolean {
+    return this.leftOut.has(test);
+  }
+
+  /** `pending` is the reason for a fault that the search did not reach. */
+  attemptOf(fault: SuiteFault, pending: string): ExploreAttempt {
+    const known = this.#exempt.get(fault.target);
+    const reason = known ?? (this.isLeftOut(fault.test) ? "its test was left out" : pending);
+    return this.#attempts.get(fault) ?? attempt(fault, { result: "untested", reason, isNeedless: known !== undefined });
+  }
+
+  settle(fault: SuiteFault, evaluation: Evaluation): void {
+    if ("tolerances" in evaluation) this.tolerances.push(...evaluation.tolerances ?? []);
+    this.#attempts.set(fault, attempt(fault, evaluation));
+  }
+
+  /** Notes the tolerance once for the call site. */
+  setAside(fault: SuiteFault, name: ToleranceName): void {
+    const { site: { frame }, call } = fault;
+    this.settle(fault, setAside([{ name, subject: frame ? lineOf(frame) : callTitle(call) }]));
+    if (name === "single-page") this.#exempt.set(fault.target, "this call site returns single pages");
+  }
+
+  leaveOut(test: RecordedTest, reason: string): void {
+    this.leftOut.set(test, reason);
+  }
+
+  noteSuspect({ test, faults }: TestComparison): void {
+    const { target, test: own } = mostLikely(faults).planned;
+    if (own !== test || test.id === "") return;
+    this.#testsByTarget.set(target, (this.#testsByTarget.get(target) ?? new Set<string>()).add(test.id));
+  }
+
+  /** Runs `work` after all earlier work on the same target. */
+  inTurn(target: string, work: () => Promise<void>): Promise<void> {
+    const turn = (this.#turnByTarget.get(target) ?? Promise.resolve()).then(work);
+    this.#turnByTarget.set(target, turn);
+    return turn;
+  }
+
+  report(comparison: TestComparison, symptom: ExploreSymptom): void {
+    const described = this.#listener.describe(comparison, symptom);
+    const { planned } = comparison.faults.at(-1) as TestComparison["faults"][number];
+    this.settle(planned, { result: described.level, symptom, summary: described.summary, items: [] });
+    this.#exempt.set(planned.target, "this call site already has a finding");
+    const known = this.#findingByKey.get(described.key);
+    const tests = [...known?.tests ?? [], ...described.tests ?? [], ...this.#testsByTarget.get(planned.target) ?? []];
+    const finding = {
+      ...known ?? described, tests: [...new Set(tests)], sameEffect: known ? [...known.sameEffect, described.id] : [],
+    };
+    this.#findingByKey.set(finding.key, finding);
+    if (known === undefined) this.#listener.onFinding(finding);
+  }
+}
+
+function attempt({ kind, call }: SuiteFault, evaluation: Evaluation): ExploreAttempt {
+  return attemptOf({ faults: [{ kind, target: call.nameInTest }], isSerial: false }, evaluation);
+}

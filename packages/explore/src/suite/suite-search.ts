@@ -1,0 +1,161 @@
+// The search of a test suite. It puts many faults into each run, and reduces each failure afterwards:
+//
+//   record.ts   the tests and their calls, without faults      compare.ts   each test against its clean runs
+//   plan.ts     the faults for each call site                  shrink.ts    a failure to one or two faults
+//   run.ts      selected tests with those faults               describe.ts  the finding
+//
+// file-search.ts takes one file through the stages, and scheduler.ts lets the files share runs.
+import { CallSites } from "../calls/call-sites.ts";
+import { isItemCall, nameText, type Call } from "../calls/call.ts";
+import { describeCall } from "../calls/describe-call.ts";
+import { ExploreError } from "../explore-error.ts";
+import type { ExploreAttempt } from "../explore-types.ts";
+import type { RunPlan } from "../faults/fault-catalog.ts";
+import { startsAtCursor } from "../faults/pages.ts";
+import { runNotes } from "../report/build-report.ts";
+import { plural } from "../report/wording.ts";
+import { countFaults } from "../search/evaluation.ts";
+import type { Runner } from "../search/runner.ts";
+import type { SearchContext, SearchSummary } from "../search/search-context.ts";
+import { describeTestFinding } from "./describe.ts";
+import { FileSearch } from "./file-search.ts";
+import { planSuite, suiteFault, suiteKinds, type SuiteFault } from "./plan.ts";
+import type { Recording } from "./record.ts";
+import { SuiteResults } from "./results.ts";
+import { runTests } from "./run.ts";
+import { Scheduler, type ScheduledRequest } from "./scheduler.ts";
+import { wholeSuite } from "./test-runs.ts";
+
+export class SuiteSearch {
+  readonly #context: SearchContext;
+  readonly #recording: Recording;
+  readonly #sites: CallSites;
+  readonly #results: SuiteResults;
+  readonly #searchByFile: ReadonlyMap<string, FileSearch>;
+  /** The faults that are tried only if a budget or a minimum coverage asks for more. */
+  #reserve: readonly SuiteFault[] = [];
+
+  constructor(context: SearchContext, recording: Recording, runners: readonly Runner[]) {
+    const { clock, options } = context;
+    const { tests, sample } = recording;
+    const names = new Set(sample.calls.flatMap(({ tableNames }) => tableNames));
+    const hasFixedNames = tests.every(({ references }) => references.every(({ calls }) =>
+      calls.every(({ tableNames }) => tableNames.every((name) => names.has(name)))));
+    const sites = new CallSites(sample.calls, sample.tests.files, hasFixedNames ? "name" : "schema");
+    const results = new SuiteResults({
+      onFinding: context.onFinding,
+      describe: (comparison, symptom) => describeTestFinding({ ...context, sites }, comparison, symptom),
+    });
+    const shared = {
+      sites, results, roles: options, now: () => clock.wallNow(),
+      scheduler: new Scheduler(clock, runners, (runner, requests) => this.#run(runner, requests)),
+      pagingSites: new Set(sample.calls.filter(startsAtCursor).map((call) => sites.siteOf(call).id)),
+    };
+    this.#context = context;
+    this.#recording = recording;
+    this.#sites = sites;
+    this.#results = results;
+    this.#searchByFile =
+      new Map([...Map.groupBy(tests, ({ file }) => file)].map(([file, own]) => [file, new FileSearch(shared, own)]));
+  }
+
+  async search(): Promise<void> {
+    const { changedFiles, options: { faults: kinds = suiteKinds, budgetMs, minCoverage = 0 } } = this.#context;
+    const { chosen, reserve } = planSuite(this.#recording.tests, this.#sites, { kinds, changedFiles });
+    this.#results.planned.push(...chosen);
+    this.#reserve = reserve;
+    await this.#searchFiles(chosen);
+    // A call that turned out not to be affected, or whose test was left out, is replaced by another.
+    await this.#searchFiles(this.#substitutes());
+    await this.#searchFiles(reserve, () => {
+      if (budgetMs !== undefined) return false;
+      const { tried, planned } = countFaults([...this.#attempts("").values()]);
+      return 100 * tried >= minCoverage * planned;
+    });
+  }
+
+  async replay(plan: RunPlan, isInteractive: boolean): Promise<void> {
+    const faults = plan.faults.map(({ kind, target }) => {
+      const isTarget = ({ nameInTest }: Call): boolean => nameText(nameInTest) === nameText(target);
+      const test = this.#recording.tests.find(({ calls }) => calls.some(isTarget));
+      if (test === undefined || !suiteKinds.includes(kind)) {
+        throw new ExploreError("The fault was not injected: no passing test makes this call. If you have changed the " +
+          "call or renamed its test, its id has changed too; run explore without --replay.");
+      }
+      return suiteFault(kind, test.calls.find(isTarget) as Call, test, this.#sites);
+    });
+    this.#results.planned.push(...faults);
+    await this.#searchByFile.get(faults[0]?.test.file ?? "")?.replay(faults, isInteractive);
+  }
+
+  summary(pending: string): SearchSummary {
+    const { findings, tolerances, leftOut } = this.#results;
+    const { sample, tests, mode } = this.#recording;
+    const attemptsByCall = Map.groupBy(this.#attempts(pending), ([{ call }]) => call);
+    const searched = new Set(tests.flatMap(({ calls }) => calls));
+    const { changedFiles, options: { replay, faults = [] } } = this.#context;
+    const reached = sample.calls.filter((call) => isItemCall(call) && !call.origin.isFixture);
+    // The calls of tests that were left out show which call sites were not tried.
+    const missed = new Set(replay === undefined && changedFiles === undefined
+      ? reached.filter((call) => !searched.has(call) && !this.#sites.isByTest(call)) : []);
+    const byTests = reached.filter((call) => this.#sites.isByTest(call));
+    const files = [...new Set(byTests.map(({ origin }) => origin.frames[0]?.file))];
+    const helpers = files.filter((file) => !sample.tests.files.includes(file ?? ""));
+    const others = faults.filter((kind) => !suiteKinds.includes(kind));
+    const notes: readonly (readonly [boolean, string])[] = [
+      [tests[0]?.id === wholeSuite, "The runner does not say which test makes a call, so every run has all tests, " +
+        "and fixtures receive faults too."],
+      [byTests.length > 0, `${plural(byTests.length, "call")} received no faults, because the tests' own code makes ` +
+        `them${helpers.length === 0 ? "" : `, also in ${helpers.join(", ")}`}.`],
+      [others.length > 0, `These faults need --one-at-a-time in a test suite: ${others.join(", ")}.`],
+    ];
+    return {
+      findings, tolerances: [{ name: "test-suite" }, ...tolerances],
+      masked: [...new Set(tolerances.flatMap(({ name, subject }) => (name === "random-values" && subject) || []))],
+      notes: [...notes.filter(([applies]) => applies).map(([, note]) => note), ...runNotes(mode, sample)],
+      coverage: sample.calls.filter((call) => attemptsByCall.has(call) || missed.has(call)).map((call) => ({
+        call: describeCall(call, this.#sites), attempts: (attemptsByCall.get(call) ?? []).map(([, attempt]) => attempt),
+      })),
+      suite: {
+        runners: [...sample.tests.runners], tests: sample.tests.results.size, durationMs: Math.round(sample.durationMs),
+        leftOut: [...this.#recording.leftOut, ...[...leftOut].map(([{ id }, reason]) => ({ test: id, reason }))],
+      },
+    };
+  }
+
+  #attempts(pending: string): ReadonlyMap<SuiteFault, ExploreAttempt> {
+    const entries = (faults: readonly SuiteFault[], reason: string) =>
+      faults.map((fault) => [fault, this.#results.attemptOf(fault, reason)] as const);
+    return new Map([
+      ...entries(this.#results.planned, pending),
+      ...entries(this.#reserve, "other calls of this call site come first; --budget gives time for more"),
+    ]);
+  }
+
+  #substitutes(): readonly SuiteFault[] {
+    const keyOf = ({ kind, target }: SuiteFault): string => `${kind} ${target}`;
+    const tried = new Set([...this.#attempts("")].filter(([, { result }]) => result !== "untested")
+      .map(([fault]) => keyOf(fault)));
+    const open = this.#reserve.filter((fault) => !tried.has(keyOf(fault)) && this.#results.isOpen(fault));
+    return [...Map.groupBy(open, keyOf).values()].map((own) => own.at(-1) as SuiteFault);
+  }
+
+  async #searchFiles(faults: readonly SuiteFault[], isEnough?: () => boolean): Promise<void> {
+    const searches = [...Map.groupBy(faults, ({ test }) => test.file)]
+      .map(([file, own]) => (this.#searchByFile.get(file) as FileSearch).search(own, isEnough));
+    for (const result of await Promise.allSettled(searches)) if (result.status === "rejected") throw result.reason;
+  }
+
+  async #run(runner: Runner, requests: readonly ScheduledRequest[]) {
+    const results = this.#results;
+    const faults = requests.flatMap((request) => request.faults);
+    const kinds = [...new Set(faults.map(({ kind }) => kind))].join(", ");
+    const activity = faults.length === 0 ? "a run without faults" : requests[0]?.isConfirmation === true
+      ? `confirming ${kinds}` : `${plural(faults.length, "fault")} in one run: ${kinds}`;
+    const done = results.planned.filter((fault) => !results.isOpen(fault)).length;
+    this.#context.onProgress({ phase: "search", activity, done, total: results.planned.length, remainingMs: null });
+    const run = await runTests(runner, this.#recording, requests);
+    results.tolerances.push(...run.tolerances);
+    return run;
+  }
+}

@@ -1,0 +1,43 @@
+// Reads the items of each write of a test as soon as the write has ended. The data of a test is then known at every
+// point of it, whatever its teardown deletes and whatever other workers do to other items.
+import { writesBetween, type Database, type Table } from "@azimuth/harness/data/database.ts";
+import { canonical, type Item } from "@azimuth/harness/data/item.ts";
+import type { Call } from "../calls/call.ts";
+import type { Change } from "../data/change-tracker.ts";
+import type { Interceptor } from "../sandbox/session.ts";
+
+/** The items after each write, in the order in which the writes ended. */
+export type WrittenItems = Map<Call, readonly Change[]>;
+
+export function recordWrites(database: Database, into: WrittenItems, isWanted: (call: Call) => boolean): Interceptor {
+  // The request may have an invalid key, which the cluster will reject.
+  const read = (table: Table, keys: readonly Item[] | undefined) =>
+    (keys === undefined ? database.scan(table) : database.get(table, keys)).catch(() => new Map<string, Item>());
+  return async (call, next) => {
+    if (call.access !== "write" || call.origin.isFixture || !isWanted(call)) return next();
+    const keysOf = (table: Table) => call.items?.filter((item) => item.table === table.name).map(({ key }) => key);
+    // A PartiQL statement does not name its keys, so its items are those that change.
+    const before = await Promise.all((call.items ? [] : call.tables).map((table) => read(table, undefined)));
+    const reply = await next();
+    const changes = await Promise.all(call.tables.map(async (table, at) => {
+      const items = await read(table, keysOf(table));
+      const keys = keysOf(table) ?? writesBetween(before[at] ?? new Map(), items).map(({ key }) => key);
+      return keys.map((key): Change => ({ table, key, before: undefined, after: items.get(canonical(key)) }));
+    }));
+    const earlier = call.items === undefined ? into.get(call) ?? [] : [];
+    into.delete(call);
+    into.set(call, [...earlier, ...changes.flat()]);
+    return reply;
+  };
+}
+
+/** Returns the last state of each item. An item that was deleted appears with its last content, and as deleted. */
+export function dataAfter(writes: readonly (readonly Change[])[]): readonly Change[] {
+  const [present, absent] = [new Map<string, Change>(), new Map<string, Change>()];
+  for (const change of writes.flat()) {
+    const id = `${change.table.name} ${canonical(change.key)}`;
+    absent.delete(id);
+    (change.after === undefined ? absent : present).set(id, change);
+  }
+  return [...present.values(), ...absent.values()];
+}

@@ -1,0 +1,175 @@
+// The search of whole test suites, with a runner and an SDK that report as the adapters do.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { ExploreOptions, ExploreReport } from "../src/explore-types.ts";
+import { originHeader } from "../src/runners/protocol.ts";
+import { shrink } from "../src/suite/shrink.ts";
+import { countAll, shopOf, writeBatch, type Shop } from "./samples.ts";
+import { simulatedSearch, type Process } from "./simulated-search.ts";
+
+/** Returns a client for one line of the test, which calls through these lines of app.js, innermost first. */
+type At = (...lines: number[]) => Shop;
+/** A key is "FILE NAME". */
+type Suite = Readonly<Record<string, (at: At, state: Set<string>) => Promise<unknown>>>;
+
+const words = { table: "Things", number: "n", text: "t", yes: "", no: "", other: "" };
+
+async function runSuite(process: Process, suite: Suite, isKnown: boolean): Promise<void> {
+  const emit: Process["emit"] = isKnown ? process.emit : () => undefined;
+  const state = new Set<string>();
+  let failures = 0;
+  emit({ event: "runner", runner: "sample" });
+  for (const [key, body] of Object.entries(suite)) {
+    const [file = "", name = ""] = `/test/${key}`.split(" ");
+    const names = process.selection?.[file];
+    if (process.selection !== undefined && names !== null && names?.includes(name) !== true) continue;
+    let testLine = 0;
+    const at: At = (...lines) => {
+      const frames = [...lines.map((line) => ({ file: "/app.js", line })), { file, line: ++testLine }];
+      const headers = isKnown ? { [originHeader]: encodeURIComponent(JSON.stringify({ frames })) } : undefined;
+      return shopOf({ ...process, db: (operation, input) => process.db(operation, input, headers) }, words);
+    };
+    await at(99).update("SET #n = :10");
+    emit({ event: "start", test: { file, name } });
+    const status = await body(at, state).then(() => "passed" as const, () => "failed" as const);
+    emit({ event: "result", test: { file, name }, status });
+    failures += Number(status === "failed");
+  }
+  assert.equal(failures, 0);
+}
+
+function search(suite: Suite, options: Partial<ExploreOptions> = {}, { isKnown = true, files = new Map<string, string>() } = {}) {
+  return simulatedSearch({
+    files, run: (process) => runSuite(process, suite, isKnown),
+    async setup(process) {
+      const shop = shopOf(process, words);
+      await shop.create(words.table);
+      for (const id of "abcd") await shop.update("SET #t = :old", undefined, id);
+    },
+  }, options);
+}
+
+function findingsOf({ error, findings }: ExploreReport): readonly string[] {
+  assert.equal(error, null);
+  return findings.map(({ faults, symptom }) => `${faults.map(({ kind, call }) => `${call.site?.line} ${kind}`).join()} ${symptom}`);
+}
+
+const old = { FilterExpression: "#t = :old" };
+const eventual = { ConsistentRead: false };
+const putNew = (shop: Shop) => shop.put(shop.newId(), { ConditionExpression: "attribute_not_exists(id)" });
+const mixed: Suite = {
+  "a.js creates": (at) => putNew(at(1)),
+  "a.js adds": (at) => putNew(at(1)).then(() => at(2).update("ADD #n :1")).then(() => at(3).put("e")),
+  "a.js counts": async (at) => assert.equal((await at(4).call("Scan", old))["Count"], 4),
+  "b.js imports": (at) => writeBatch(at(5), 1),
+  "b.js pages": async (at) => assert.equal(await countAll(at(6), undefined, old), 4),
+  "b.js resends": (at) => writeBatch(at(7), 99),
+  "b.js swallows": (at) => at(8).update("SET #n = :5").catch(() => undefined),
+};
+
+test("each bug is reported once at its line, also behind another one, with wrong data first", async () => {
+  const report = await search({ ...mixed, "b.js red": (at) => at(9).get("a").then(() => assert.fail()) });
+  assert.deepEqual(findingsOf(report).slice(0, 3).sort(),
+    ["2 lost-response data-differs", "5 partial-batch data-differs", "8 errors data-differs"]);
+  assert.deepEqual(findingsOf(report).slice(3), ["4 short-page command-failed", "1 lost-response command-failed"]);
+  assert.deepEqual(report.findings.at(-1)?.tests, ["test/a.js::creates", "test/a.js::adds"]);
+  assert.deepEqual(report.suite?.leftOut, [{ test: "test/b.js::red", reason: "it fails without faults" }]);
+  assert.deepEqual(report.sites.filter(({ result }) => result !== "findings").map(({ line, result }) => `${line} ${result}`),
+    ["3 survived", "6 survived", "7 survived", "9 untried"]);
+});
+
+test("the first fault comes after two clean runs, and the number of runs does not grow with the suite", async () => {
+  const { "a.js adds": adds, "a.js counts": counts } = mixed as Record<"a.js adds" | "a.js counts", Suite[string]>;
+  const runs: number[] = [];
+  for (const length of [15, 45]) {
+    let faultyRuns = 0;
+    const suite = Object.fromEntries(Array.from({ length }, (_, at) => [`${at % 3}.js t${at}`, at % 2 === 0 ? adds : counts]));
+    const report = await search(suite, { onProgress: ({ phase }) => void (faultyRuns += Number(phase === "search")) });
+    assert.deepEqual([report.findings.length, report.runs - faultyRuns], [3, 2]);
+    runs.push(report.runs);
+  }
+  assert.ok(Number(runs[1]) <= Number(runs[0]), runs.join());
+});
+
+test("a test's own read gets no fault, reading one's own write is a note, and a stale read that changes a write is a finding", async () => {
+  const report = await search({
+    "a.js checks": (at) => at(1).put("e").then(() => at().get("e", eventual)).then(assert.ok),
+    "a.js reads": (at) => at(1).put("f").then(() => at(2).get("f", eventual)).then(assert.ok),
+    async "a.js doubles"(at) {
+      await at(3).update("SET #n = :20");
+      const shop = at(4);
+      await shop.update(`SET #n = :${2 * (await shop.get("a", eventual)).n.N}`);
+    },
+  }, { faults: ["stale-read"] });
+  assert.deepEqual(findingsOf(report), ["4 stale-read data-differs"]);
+  assert.deepEqual(report.tolerances.find(({ name }) => name === "read-own-write")?.subjects, ["app.js:2"]);
+  assert.deepEqual(report.sites.map(({ line }) => line), [2, 4]);
+});
+
+test("a test that needs an earlier one is searched with it, whether in its file or in another", async () => {
+  for (const file of ["a.js", "b.js"]) {
+    const report = await search({
+      "a.js prepares": (at, state) => at(1).get("a").then(() => state.add("ready")),
+      [`${file} right`]: (at, state) => at(2).put("e").then(() => assert.ok(state.has("ready"))),
+      [`${file} wrong`]: async (at, state) => (state.has("ready") ? putNew(at(3)) : assert.fail()),
+    }, { faults: ["lost-response"] });
+    assert.deepEqual([findingsOf(report), report.sites.map(({ result }) => result)],
+      [["3 lost-response command-failed"], ["survived", "findings"]]);
+  }
+});
+
+test("a failure in a later test is traced to its fault, and its id replays it", async () => {
+  const suite: Suite = {
+    "a.js loads": async (at, state) => state.add(`${(await at(1).call("Scan"))["Count"]}`) && at(2).put("e"),
+    "a.js checks": (at, state) => at(3).get("e").then(() => assert.ok(state.has("4"))),
+  };
+  const report = await search(suite, { faults: ["short-page"] });
+  assert.deepEqual([findingsOf(report), report.findings[0]?.tests], [["1 short-page command-failed"], ["test/a.js::checks"]]);
+  assert.deepEqual(findingsOf(await search(suite, { replay: report.findings[0]?.id })), findingsOf(report));
+});
+
+test("a flaky test and one that fails when a call is only slow are left out, and accuse nobody", async () => {
+  let runs = 0;
+  const report = await search({
+    "a.js right": (at) => at(1).put("e"),
+    "a.js flaky": (at) => at(2).put("f").then(() => assert.equal(runs++, 0)),
+    async "a.js hurried"(at) {
+      const began = at().now();
+      await at(3).put("g");
+      assert.ok(at().now() - began < 70);
+    },
+  }, { faults: ["lost-response"] });
+  assert.deepEqual([findingsOf(report), report.suite?.leftOut.map((each) => each.test)], [[], ["test/a.js::flaky", "test/a.js::hurried"]]);
+});
+
+test("the call site is the caller of a wrapper", async () => {
+  const suite: Suite = { "a.js adds": (at) => at(1, 10, 30).update("ADD #n :1"), "a.js sets": (at) => at(1, 20, 40).update("SET #n = :1") };
+  assert.deepEqual(findingsOf(await search(suite, { faults: ["lost-response"] })), ["10 lost-response data-differs"]);
+});
+
+test("an accepted finding survives an edit that moves its line, and so does one from a search of one fault at a time", async () => {
+  const suiteAt = (line: number): Suite => ({ "a.js one": (at) => putNew(at(line)), "a.js two": (at) => at(9).get("a") });
+  for (const oneAtATime of [false, true]) {
+    const files = new Map([["/app.js", "create();\n"]]);
+    await search(suiteAt(1), { faults: ["lost-response"], accept: true, oneAtATime }, { files });
+    files.set("/app.js", "// A comment.\r\n  create();\r\ncreate();\r\n");
+    const exitCodeAt = async (line: number) => (await search(suiteAt(line), { faults: ["lost-response"] }, { files })).exitCode;
+    assert.deepEqual([await exitCodeAt(2), await exitCodeAt(3)], [0, oneAtATime ? 0 : 3]);
+  }
+});
+
+test("a suite of an unknown runner is screened and shrunk as a whole", async () => {
+  const report = await search(mixed, { suite: true, faults: ["lost-response", "short-page"] }, { isKnown: false });
+  assert.deepEqual(report.findings.map(({ faults }) => faults.map(({ kind, call }) => `${kind} ${call.title}`).join()),
+    ["short-page Scan on Things", "lost-response PutItem on Things"]);
+});
+
+test("shrinking finds the one or two faults that a failure needs, in few runs", async () => {
+  const faults = Array.from({ length: 64 }, (_, at) => at);
+  for (const [needed, runsMax] of [[[63], 1], [[17], 14], [[3, 40], 24]] as const) {
+    let runs = 0;
+    assert.deepEqual(await shrink(faults, 63, async (subset) => ++runs > 0 && needed.every((each) => subset.includes(each))), needed);
+    assert.ok(runs <= runsMax, `${runs} runs for ${needed.join()}`);
+  }
+  assert.equal(await shrink(faults, 63, async () => false), undefined);
+});

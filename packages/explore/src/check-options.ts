@@ -5,6 +5,7 @@ import { faultKinds, parsePlanId } from "./faults/fault-catalog.ts";
 
 /** Each job has its own cluster of about 260 MB. */
 const jobsMax = 32;
+const copiesMax = 8;
 const timerMsMax = 2 ** 31 - 1;
 
 /** Throws an ExploreError of one sentence. */
@@ -27,6 +28,7 @@ export function checkOptions(options: ExploreOptions): void {
     throw new ExploreError("The port must be a whole number from 1 to 65535.");
   }
   if (port !== undefined && jobs > 1) throw new ExploreError("Several jobs cannot share a fixed port; use one job.");
+  checkProcesses(options);
   if (!(minCoverage >= 0 && minCoverage <= 100)) {
     throw new ExploreError("The minimum coverage must be a percentage from 0 to 100.");
   }
@@ -49,5 +51,19 @@ export function checkOptions(options: ExploreOptions): void {
   }
   if (replay !== undefined && parsePlanId(replay) === undefined) {
     throw new ExploreError(`"${replay}" is not the id of a finding; an id looks like lost-response.PutItem.3f2a9c.1.`);
+  }
+}
+
+function checkProcesses({ service, ready, copies = 1, jobs = 1, faults = [], suite }: ExploreOptions): void {
+  if ((service === undefined) !== (ready === undefined)) throw new ExploreError("Give both --service and --ready.");
+  if (ready !== undefined && !(ready.startsWith("http://") && URL.canParse(ready))) {
+    throw new ExploreError(`--ready needs a URL such as http://127.0.0.1:3000/health, not "${ready}".`);
+  }
+  if (service !== undefined && jobs > 1) throw new ExploreError("Several jobs cannot share a service; use one job.");
+  if (!Number.isInteger(copies) || copies < 1 || copies > copiesMax) {
+    throw new ExploreError(`The number of copies must be a whole number from 1 to ${copiesMax}.`);
+  }
+  if (copies > 1 && (suite === true || faults.some((kind) => kind !== "interleave"))) {
+    throw new ExploreError("--copies tries only the fault interleave, and only on a script.");
   }
 }

@@ -55,6 +55,8 @@ export interface ExploreDeps {
   readTables(paths: readonly string[], parameters: ExploreOptions["parameters"]): Promise<readonly TableSetup[]>;
   startCluster(options: Pick<ExploreOptions, "otherServices">): Promise<TemporaryCluster>;
   startProxy(upstream: string, handle: (request: HttpRequest) => Promise<Reply>): Promise<Proxy>;
+  /** Returns the HTTP status of a GET, or undefined if nothing accepts the connection. */
+  statusOf(url: string): Promise<number | undefined>;
   /** Returns undefined if there is no such file. */
   readFile(path: string): string | undefined;
   writeFile(path: string, text: string): void;

@@ -6,13 +6,19 @@ export type ExploreFaultKind =
   | "lost-response" | "lost-responses" | "errors" | "throttling" | "kill" | "partial-batch" | "partial-batches"
   | "short-page" | "empty-page" | "stale-read" | "conflict" | "hold" | "duplicate-records" | "expired-item"
   | "early-expiry" | "failover" | "persistent-errors" | "persistent-throttling" | "persistent-conflicts"
-  | "table-creating";
+  | "table-creating" | "interleave";
 
 export interface ExploreOptions {
   /** The program under test: an executable with its arguments, or a command line for the shell. */
   readonly command: string | readonly string[];
   /** A shell command that creates the tables and their first items. */
   readonly setup?: string | undefined;
+  /** A shell command for an HTTP application that keeps running while the command drives it. It needs `ready`. */
+  readonly service?: string | undefined;
+  /** A URL that responds with a status below 500 once the service is ready. */
+  readonly ready?: string | undefined;
+  /** Runs so many copies of a script, interleaves their calls, and compares that with running them in turn. */
+  readonly copies?: number | undefined;
   /** Files that define tables, such as a CloudFormation template. The tables are created before the setup. */
   readonly tables?: string | readonly string[] | undefined;
   /** The values that those files cannot resolve by themselves. */

@@ -7,7 +7,7 @@
 //   compare/  whether data and output differ from the clean runs that serve as references
 //   search/   the search of a script, with one fault in each run
 //   suite/    the search of a test suite, with many faults in each run
-//   report/   the result as text, HTML and JUnit XML
+//   report/   the result as text, HTML, JUnit XML and SARIF
 import { resolve } from "node:path";
 import { refusalText } from "@azimuth/harness/guard/diagnosis.ts";
 import { GuardError } from "@azimuth/harness/guard/guard.ts";
@@ -120,7 +120,7 @@ class Exploration {
     const { command, setup, check, cwd: folder, env: environment, allowAws, tables = [], parameters } = this.#request;
     const { acceptedFile = acceptedFileDefault } = this.#request;
     this.#accepted = parseAccepted(this.#deps.readFile(this.#acceptedPath), acceptedFile);
-    for (const each of [setup, command, check]) {
+    for (const each of [setup, this.#request.service, command, check]) {
       if (each === undefined) continue;
       const warnings = this.#deps.checkCommand({ command: each, folder, environment, allowAws });
       for (const warning of warnings) this.#guarded.warnings.add(warning);
@@ -156,22 +156,25 @@ class Exploration {
 
   async #openRunner(): Promise<Runner> {
     const { command, setup, check, cwd: folder, env: environment, timeoutMs } = this.#request;
-    const { allowAws, port, variables, otherServices, results = [] } = this.#request;
+    const { allowAws, port, variables, otherServices, service, ready, copies = 1, results = [] } = this.#request;
     const opening = Sandbox.open(this.#deps, {
-      command, results: results.map((path) => resolve(folder, path)),
+      command, service, ready, results: results.map((path) => resolve(folder, path)),
       folder, environment, setup, allowAws, port, env: variables, otherServices,
       tables: this.#tables, guarded: this.#guarded, stopping: this.#stopping, times: this.#times,
     });
     this.#sandboxes.push(opening);
     const { suite, versionAttributes, exactAttributes, ignoreOutput } = this.#request;
-    const isSuite = suite ?? (results.length > 0 || undefined);
+    const isSuite = copies > 1 ? false : suite ?? (results.length > 0 || undefined);
     const compare = { suite: isSuite, versionAttributes, exactAttributes, ignoreOutput };
-    const settings = { command, check, compare, hasSetup: setup !== undefined, timeoutMs, counts: this.#counts };
+    const settings = {
+      command, check, compare, copies, timeoutMs, counts: this.#counts,
+      hasSetup: (setup ?? service) !== undefined, hasService: service !== undefined,
+    };
     return new Runner(this.#deps.clock, await opening, settings);
   }
 
   #report(failure: string | null, durationMs: number): ExploreReport {
-    const { command, accept = false, faults, replay: id, since, env } = this.#request;
+    const { command, accept = false, faults, replay: id, since, copies, env } = this.#request;
     const stopped = this.#stopped;
     const pending = stopped === "budget" ? "the budget ran out" : "the search ended early";
     const summary = this.#search?.summary(pending) ?? emptySummary;
@@ -180,7 +183,7 @@ class Exploration {
     const isUnchanged = since !== undefined && failure === null && stopped === null && faultCounts.planned === 0;
     const error = failure ?? (isUnchanged ? null : this.#shortfall(faultCounts, findings.length > 0));
     if (accept && error === null) {
-      const isComplete = stopped === null && [faults, id, since].every((option) => option === undefined);
+      const isComplete = stopped === null && [faults, id, since, copies].every((option) => option === undefined);
       this.#deps.writeFile(this.#acceptedPath,
         acceptedText(this.#accepted, commandText(command), findings, isComplete));
       findings = findings.map((finding) => ({ ...finding, isAccepted: finding.level === "difference" }));
@@ -231,8 +234,8 @@ class Exploration {
 /** Whether many faults share a run. A check judges a whole run, and a single test can afford a run for each fault. */
 function isScreened(options: ExploreOptions, first: FirstRun, replayed: RunPlan | undefined): boolean {
   if (replayed !== undefined) return replayed.faults.some(({ target }) => target.shape.length === testShapeLength);
-  const { oneAtATime = false, check, faults = suiteKinds } = options;
+  const { oneAtATime = false, check } = options;
   const tests = [...first.outcome.execution.tests.results.values()].filter(({ status }) => status !== "skipped");
   return first.isTestSuite && !oneAtATime && check === undefined && tests.length !== 1 &&
-    faults.some((kind) => suiteKinds.includes(kind));
+    suiteKinds(options).length > 0;
 }

@@ -117,6 +117,7 @@ async function logIn(shop: Shop): Promise<void> {
 }
 
 const filtered = { FilterExpression: "#t = :old" };
+const twoCopies = () => ({ copies: 2 });
 const fresh = { TableName: "Fresh" };
 
 export const samples: readonly Sample[] = [
@@ -254,6 +255,19 @@ export const samples: readonly Sample[] = [
   {
     name: "two workers that read and then write", faults: "hold", expected: ["hold data-differs"],
     run: (shop) => Promise.all([1, 2].map(() => compareAndSet(shop, (old) => shop.update(`SET #n = :${old + 1}`)))),
+  },
+  {
+    name: "two copies that read and then write", faults: "interleave", expected: ["interleave data-differs"], options: twoCopies,
+    run: (shop) => compareAndSet(shop, (old) => shop.update(`SET #n = :${old + 1}`)),
+  },
+  { name: "two copies with optimistic locking", faults: "interleave", expected: [], options: twoCopies, run: saveVersioned },
+  {
+    name: "two copies that both take a seat", faults: "interleave", expected: ["interleave output-differs"], options: twoCopies,
+    run: async (shop) => (await shop.get("e") === undefined ? shop.put("e") : Promise.reject(new Error(shop.no))),
+  },
+  {
+    name: "a copy that reports a conflict", faults: "interleave", expected: ["rejected-copy"], options: twoCopies,
+    run: (shop) => shop.get("a").then((item) => shop.update("ADD #n :5", `#n = :${item[shop.number].N}`)),
   },
   {
     name: "an ignored expiry after a conditional write", faults: "early-expiry", expected: ["early-expiry output-differs"], expiresIn: 600,

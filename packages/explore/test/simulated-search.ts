@@ -40,7 +40,7 @@ export const withoutFiles = {
   openGuard: async () =>
     ({ environment: {}, changes: {}, warnings: [], takeEvents: () => ({ refusedHosts: [], closedPorts: [] }), async close() {} }),
   openTestChannel: async () => ({ folder: "/tests", variables: {}, prepare() {}, poll: () => [], close() {} }),
-  checkCommand: () => [], readTables: async () => [], readFile: () => undefined,
+  statusOf: async () => undefined, checkCommand: () => [], readTables: async () => [], readFile: () => undefined,
 } satisfies Partial<ExploreDeps>;
 
 export async function simulatedSearch(program: SimulatedProgram, options: Partial<ExploreOptions> = {}): Promise<ExploreReport> {

@@ -14,8 +14,8 @@ const clusterFlags = ["tables", "parameter", "other-services"];
 
 export const explore = defineCommand({
   name: "explore",
-  summary: "Find bugs in a program by injecting a fault at each call",
-  details: "Runs PROGRAM many times on a temporary cluster, each time with one fault at one DynamoDB call, and " +
+  summary: "Find bugs in a program or through its tests by injecting faults",
+  details: "Runs PROGRAM many times on a temporary cluster, with faults at its DynamoDB calls, and " +
     "reports the runs whose outcome differs from that of fault-free runs. See docs/guides/explore.md.\n\n" +
     "Exit codes: 0 nothing found, 1 a violation (a failed check or a hang), 2 the search could not run, " +
     "3 differences only.",
@@ -26,6 +26,9 @@ export const explore = defineCommand({
     ...Object.fromEntries(clusterFlags.map((name) => [name, optionFlags[name] as Flag])),
     port: { value: "PORT", description: "Also serve DynamoDB at this port of both loopback addresses" },
     ...programFlags,
+    service: { value: "COMMAND", description: "Keep this HTTP application running while PROGRAM drives it" },
+    ready: { value: "URL", description: "A URL that responds once the service is ready" },
+    copies: { value: "N", description: "Interleave N copies of a script, and compare that with running them in turn" },
     budget: { value: "DURATION", description: "Stop after this time and list the untested faults (default: none)" },
     jobs: { value: "N", description: "The number of concurrent runs, each on its own cluster (default: 1)" },
     faults: { value: "KIND,...", description: "Inject only these faults, for example lost-response,kill" },
@@ -62,15 +65,16 @@ export const explore = defineCommand({
     html: { section: reports, value: "FILE", description: "Write the HTML report to FILE" },
     json: { section: reports, value: "FILE", description: "Write the JSON report to FILE" },
     junit: { section: reports, value: "FILE", description: "Write the JUnit report to FILE" },
+    sarif: { section: reports, value: "FILE", description: "Write the findings as SARIF to FILE" },
   },
   examples: [
     ["azimuth explore --setup ./create-tables.sh --check ./books-balance.sh -- python checkout.py",
       "Check an invariant after every fault"],
-    ["azimuth explore --budget 5min -- pytest -k checkout", "Inject faults into an existing test"],
+    ["azimuth explore -- npm test", "Search an existing test suite"],
   ],
   errorExitCode: 2,
   parse({ flags, program }): ExploreCommand {
-    const { setup, check, replay, accept, html, json, junit } = flags;
+    const { setup, check, replay, accept, html, json, junit, sarif, service, ready } = flags;
     if (flags.debug && replay === undefined) throw new UsageError("--debug needs --replay ID");
     if (flags.suite && flags.script) throw new UsageError("Give --suite or --script, not both");
     const { tables, parameters, otherServices } =
@@ -79,7 +83,7 @@ export const explore = defineCommand({
     const coverage = flags["min-coverage"];
     return {
       kind: "explore", reports: flags.reports,
-      files: Object.fromEntries(Object.entries({ html, json, junit }).filter(([, file]) => file !== undefined)),
+      files: Object.fromEntries(Object.entries({ html, json, junit, sarif }).filter(([, file]) => file !== undefined)),
       options: {
         command: parseProgram(program), setup, check, replay, accept, acceptedFile: flags.accepted,
         tables, parameters, otherServices, allowAws, variables,
@@ -88,6 +92,7 @@ export const explore = defineCommand({
         budgetMs: parseDurationFlag("budget", flags.budget), timeoutMs: parseDurationFlag("timeout", flags.timeout),
         jobs: flags.jobs === undefined ? undefined : Number(flags.jobs),
         minCoverage: coverage === undefined ? undefined : Number(coverage.replace(/%$/, "") || NaN),
+        service, ready, copies: flags.copies === undefined ? undefined : Number(flags.copies),
         since: flags.since, oneAtATime: flags["one-at-a-time"], results: flags.results,
         suite: flags.script ? false : flags.suite, ignoreOutput: flags["ignore-output"],
         versionAttributes: flags["version-attribute"], exactAttributes: flags["exact-attribute"],

@@ -1,13 +1,15 @@
 // Runs `azimuth explore`, the fault search, which reruns a program with one fault at each of its calls. It shows
 // progress and findings (bugs in the program) as they occur, prints the summary and writes the reports. Ctrl-C ends the
 // search, and the findings so far are still reported.
-import { join, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
 import type { ExploreOptions, ExploreProgress, ExploreReport } from "@azimuth/explore/explore-types.ts";
 import { explore } from "@azimuth/explore/explore.ts";
 import { exploreHtml } from "@azimuth/explore/report/explore-html.ts";
 import { exploreJunit } from "@azimuth/explore/report/explore-junit.ts";
+import { exploreSarif, type SarifOptions } from "@azimuth/explore/report/explore-sarif.ts";
 import { findingText, summaryText, type TextOptions } from "@azimuth/explore/report/explore-text.ts";
 import { acceptedFileDefault } from "@azimuth/explore/search/accepted-file.ts";
 import { refusalText } from "@azimuth/harness/guard/diagnosis.ts";
@@ -23,7 +25,7 @@ export interface ExploreCommand {
   /** The folder for the reports; undefined for the default. */
   readonly reports: string | undefined;
   /** The paths of single reports, which take precedence over the folder. */
-  readonly files: { readonly json?: string; readonly html?: string; readonly junit?: string };
+  readonly files: Partial<Readonly<Record<"json" | "html" | "junit" | "sarif", string>>>;
 }
 
 const barWidth = 20;
@@ -64,7 +66,7 @@ export async function runExploreCommand(context: CommandContext, command: Explor
     print(`The differences are recorded in ${options.acceptedFile ?? acceptedFileDefault}.\n`);
   }
   try {
-    const files = reportFiles(command, report, textOptions);
+    const files = reportFiles(command, report, { ...textOptions, folder: pathInRepository(invocation.folder) });
     for (const [file, text] of files) deps.writeFile(resolve(invocation.folder, file), text);
     if (files.length > 0) print(`Reports: ${files.map(([file]) => file).join(", ")}\n`);
   } catch (error) {
@@ -76,7 +78,7 @@ export async function runExploreCommand(context: CommandContext, command: Explor
 }
 
 /** A replay, and a search that never ran its command, write only the files that were requested. */
-function reportFiles({ options, reports, files }: ExploreCommand, report: ExploreReport, text: TextOptions) {
+function reportFiles({ options, reports, files }: ExploreCommand, report: ExploreReport, text: SarifOptions) {
   const folder = reports ?? (options.replay === undefined && report.runs > 0 ? "explore-reports" : undefined);
   const place = (given: string | undefined, name: string): string | undefined =>
     given ?? (folder === undefined ? undefined : join(folder, name));
@@ -84,7 +86,15 @@ function reportFiles({ options, reports, files }: ExploreCommand, report: Explor
     [place(files.html, "explore.html"), exploreHtml(report, text)],
     [place(files.json, "explore.json"), `${JSON.stringify(report, undefined, 2)}\n`],
     [place(files.junit, "explore.xml"), exploreJunit(report, text)],
+    [place(files.sarif, "explore.sarif"), exploreSarif(report, text)],
   ].filter((entry): entry is [string, string] => entry[0] !== undefined);
+}
+
+function pathInRepository(folder: string): string {
+  for (let root = folder; root !== dirname(root); root = dirname(root)) {
+    if (existsSync(join(root, ".git"))) return relative(root, folder).replaceAll("\\", "/");
+  }
+  return "";
 }
 
 export function replayCommand({ line, defaultData }: Invocation, options: ExploreOptions, id: string): string {
@@ -94,6 +104,7 @@ export function replayCommand({ line, defaultData }: Invocation, options: Explor
   const words = [
     "--replay", id, ...each("--setup", setup), ...each("--check", check), ...each("--tables", options.tables),
     ...each("--parameter", Object.entries(parameters).map((entry) => entry.join("="))),
+    ...each("--service", options.service), ...each("--ready", options.ready), ...each("--copies", options.copies),
     ...each("--port", options.port), ...each("--env", options.variables),
     ...each("--other-services", options.otherServices), ...(options.allowAws === true ? ["--allow-aws"] : []),
     ...(setupEachRun === true ? ["--setup-each-run"] : []),

@@ -5,6 +5,7 @@ import type { ExploreDeps } from "@azimuth/explore/explore-deps.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
 import { startRealProxy } from "@azimuth/explore/real-proxy.ts";
 import { openTestChannel } from "@azimuth/explore/runners/real-channel.ts";
+import { statusOf } from "@azimuth/explore/sandbox/real-status.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { checkCommand } from "@azimuth/harness/guard/real-check-command.ts";
 import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
@@ -21,7 +22,7 @@ export function realExploreDeps(environment: Environment): ExploreDeps {
     clock: createRealClock(),
     startProgram: startRealProgram,
     startProxy: startRealProxy,
-    openGuard, checkCommand, openTestChannel,
+    openGuard, checkCommand, openTestChannel, statusOf,
     readTables: (paths, parameters) => readTableFiles(paths, { parameters, region, environment }),
     startCluster: ({ otherServices }) => startCluster({
       inMemory: true, auth: false, record: false, reads: "latest", ttlSweepMs: dayMs, region,

@@ -20,6 +20,7 @@ export const tolerances = {
   "aged-timestamps": "A second run succeeded only after the timestamps of the failed run were moved back 15 minutes.",
   "new-operation": "A second run is a new operation, so the data after a failure was only searched for half-done " +
     "work; a --check that states your invariant checks it fully.",
+  "rejected-copy": "One copy failed after its write was rejected, so only a --check can judge the data.",
   "read-own-write": "A test expects an eventually consistent read to show its last write, and nothing wrong was " +
     "written. If callers rely on that, the read needs ConsistentRead.",
   "single-page": "The application returns one page at a time, and a test expects that page to be full.",

@@ -7,13 +7,14 @@ import type { FaultDefinition } from "./fault.ts";
 import { duplicateRecords, emptyPage, shortPage } from "./pages.ts";
 import { partialBatch, partialBatches } from "./partial-batches.ts";
 import { persistent } from "./persistent.ts";
-import { hold } from "./scheduling.ts";
+import { hold, interleave } from "./scheduling.ts";
 import { staleRead } from "./stale-read.ts";
 import { tableCreating } from "./table-creation.ts";
 
 /** The search tries the kinds in this order. The first ones apply to few calls and find the most per run. */
 export const faultCatalog: Readonly<Record<ExploreFaultKind, FaultDefinition>> = {
   hold,
+  interleave,
   "partial-batch": partialBatch,
   "short-page": shortPage,
   "stale-read": staleRead,

@@ -2,9 +2,10 @@
 // makes no other, so every call that arrives meanwhile belongs to another worker.
 //
 // - `hold` is the fault: one call waits until the other workers have gone as far as they can.
+// - `interleave` is the fault for `--copies`: one call of the first copy waits while the other copies run.
 // - `overlapProbe` delays each call a little, to find out whether the program has concurrent workers at all.
 // - `serialSchedule` runs the workers one after the other. Its outcomes are the legal ones for a concurrent program.
-import { sleep } from "@azimuth/harness/sleep.ts";
+import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { isItemCall, type Call, type TableNaming } from "../calls/call.ts";
 import { timestampsIn } from "../data/timestamps.ts";
@@ -29,6 +30,24 @@ export const hold: FaultDefinition = {
     if (!context.isTarget(call) || attempt > 1) return next();
     if (await untilOthersHavePassed(context, call)) context.injected(call);
     else context.skipped("no other client made a call meanwhile");
+    return next();
+  },
+};
+
+export const interleave: FaultDefinition = {
+  description: "another copy of the command runs between this call and the one before it",
+  visibility: "response",
+  appliesTo: isItemCall,
+  fix: hold.fix,
+  inject: ({ isTarget, injected, clock, session, pace }) => async (call, next, attempt) => {
+    if (!isTarget(call) || attempt > 1) return next();
+    const ended = new Ending();
+    void session.runOtherCopies().then(() => ended.end());
+    const { calls } = session.log;
+    while (!ended.isOver && calls.at(-1) === call) await sleep(clock, pollMs);
+    // The other copy may be waiting for a lock or a lease that this one holds.
+    await sleep(clock, holdMsMin + 2 * pace.spanMs + msUntilDeadline(calls, clock.wallNow(), holdMsMax), ended);
+    injected(call);
     return next();
   },
 };

@@ -5,17 +5,19 @@ import { htmlPage, resultsHtml, type ResultLine } from "@azimuth/harness/report/
 import { sequenceHtml, type SequenceMessage } from "@azimuth/harness/report/sequence-html.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
+import { sitesHtml, sitesStyle, sourceHtml } from "./sites-html.ts";
 import {
-  attemptName, effortText, faultsText, plural, reasonsFor, resultText, toleranceLines, type ReportOptions,
+  attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, toleranceLines, type ReportOptions,
 } from "./wording.ts";
 
 type Group = readonly [ExploreFinding, ...ExploreFinding[]];
+type CardOptions = ReportOptions & Pick<ExploreReport, "sites">;
 
 const rowsMax = 500;
 const openLinesMax = 8;
 /** A call with more attempts is drawn with its first ones and its last. */
 const attemptsShown = 3;
-const style = `
+const style = `${sitesStyle}
   dd details { margin: 0; }
   .item + .item { margin-top: .5rem; }
   .call code, .item code { display: block; }
@@ -31,9 +33,10 @@ const style = `
 const outcomeClasses = { passed: "passed", violations: "failed", differences: "differences", error: "none" } as const;
 
 export function exploreHtml(report: ExploreReport, options: ReportOptions): string {
-  const { command, outcome, error, findings, masked, notes, commandMs, overheadMs } = report;
+  const { command, outcome, error, findings, masked, notes, sites, suite, commandMs, overheadMs } = report;
   const groups = groupsOf(findings);
-  const cards = groups.map((group, position) => groupHtml(group, position, options));
+  const leftOut = suite?.leftOut.map(({ test, reason }) => `${test}: ${reason}`) ?? [];
+  const cards = groups.map((group, position) => groupHtml(group, position, { ...options, sites }));
   return htmlPage({ title: `Fault search: ${resultText(report)}`, style }, `<header>
 <h1>Fault search</h1>
 <p><code>${escaped(command)}</code></p>
@@ -46,7 +49,8 @@ comparisons took ${durationText(overheadMs)}.</p>
 ${pre(error)}${resultsHtml(groups.map(summaryLine))}
 </section>
 ${cards.length === 0 ? "" : `<h2>Findings</h2>\n${cards.join("\n")}`}
-${coverageHtml(report)}
+${sitesHtml(report)}
+${suite ? listHtml("Tests that were left out", leftOut) : coverageHtml(report)}
 ${listHtml("Tolerances that applied", toleranceLines(report))}
 ${listHtml("Masked, because clean runs differ there", masked)}
 ${listHtml("Set aside", reasonsFor(report, "set-aside"))}
@@ -55,12 +59,12 @@ ${listHtml("Notes", notes)}
 </main>`);
 }
 
-/** Groups the findings that have the same outcome and fix. Violations come first, and accepted findings last. */
+/** Groups a script's findings that have the same outcome and fix. Violations come first, accepted findings last. */
 function groupsOf(findings: readonly ExploreFinding[]): readonly Group[] {
   const rank = ({ level, isAccepted }: ExploreFinding): number => (isAccepted ? 2 : level === "violation" ? 0 : 1);
   const sorted = findings.toSorted((one, other) => rank(one) - rank(other));
-  const byOutcome = Map.groupBy(sorted, ({ level, isAccepted, summary, items, lines, checkOutput, fix }) =>
-    JSON.stringify([level, isAccepted, summary, items, lines, checkOutput, fix]));
+  const byOutcome = Map.groupBy(sorted, ({ level, isAccepted, summary, items, lines, checkOutput, fix, tests, key }) =>
+    JSON.stringify([level, isAccepted, summary, items, lines, checkOutput, fix, tests && key]));
   return [...byOutcome.values()].map(([first, ...others]) => [first as ExploreFinding, ...others]);
 }
 
@@ -69,11 +73,17 @@ function summaryLine([finding, ...others]: Group, position: number): ResultLine 
   const more = others.length === 0 ? "" : ` (and ${plural(others.length, "other fault")})`;
   return {
     label: isAccepted ? "accepted" : level, tone: isAccepted ? "quiet" : level === "violation" ? "bad" : "open",
-    html: `<a href="#finding-${position + 1}">${escaped(faultsText(finding))}</a>${more}: ${escaped(summary)}`,
+    html: `<a href="#finding-${position + 1}">${escaped(headOf(finding))}</a>${more}: ${escaped(summary)}`,
   };
 }
 
-function groupHtml([finding, ...others]: Group, position: number, { replayCommand }: ReportOptions): string {
+function headOf(finding: ExploreFinding): string {
+  return [placeText(finding.faults.at(-1)?.call.site), faultsText(finding)].filter(Boolean).join(": ");
+}
+
+function groupHtml([finding, ...others]: Group, position: number, { replayCommand, sites }: CardOptions): string {
+  const { tests = [], stack = [] } = finding;
+  const site = sites.find(({ id }) => id === finding.faults.at(-1)?.call.site?.id);
   const { level, isAccepted, summary, faults, following, followingCount, items, itemCount, lines } = finding;
   const more = (count: number, noun: string): string =>
     (count > 0 ? `<p class="quiet">and ${plural(count, `more ${noun}`)}</p>` : "");
@@ -85,6 +95,8 @@ function groupHtml([finding, ...others]: Group, position: number, { replayComman
   const rows: readonly (readonly [string, string])[] = [
     ...faults.map(({ kind, description, call }) =>
       ["Fault", `<strong>${kind}</strong> at call ${call.number}: ${escaped(description)}`] as const),
+    ["Tests", outputHtml(tests.join("\n"))],
+    ["Stack", outputHtml(stack.map((frame) => `${frame.file}:${frame.line}  ${frame.function ?? ""}`).join("\n"))],
     ["Items", items.map(({ table, expected, found }) =>
       `<div class="item">${escaped(table)}${pair([expected ?? "no item"], [found ?? "no item"])}</div>`).join("") +
       more(itemCount - items.length, "item")],
@@ -97,9 +109,9 @@ function groupHtml([finding, ...others]: Group, position: number, { replayComman
   const pairs = rows.filter(([, html]) => html !== "").map(([name, html]) => `<dt>${name}</dt><dd>${html}</dd>`);
   const messages = messagesOf(finding);
   return `<section class="card" id="finding-${position + 1}">
-<h3><span class="tag ${level}">${isAccepted ? "accepted " : ""}${level}</span> ${escaped(faultsText(finding))}</h3>
+<h3><span class="tag ${level}">${isAccepted ? "accepted " : ""}${level}</span> ${escaped(headOf(finding))}</h3>
 <p>${escaped(summary)}</p>
-<p class="fix"><strong>Fix:</strong> ${escaped(finding.fix)}</p>
+${site === undefined ? "" : sourceHtml(site)}<p class="fix"><strong>Fix:</strong> ${escaped(finding.fix)}</p>
 ${messages.length === 0 ? "" : sequenceHtml(messages)}${more(followingCount - following.length, "call")}
 <dl class="pairs">${pairs.join("\n")}</dl>
 </section>`;

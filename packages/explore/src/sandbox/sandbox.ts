@@ -16,7 +16,9 @@ import { ExploreError, SearchStopped } from "../explore-error.ts";
 import { folderVariable, type Selection, type TestChannel } from "../runners/protocol.ts";
 import { TestLog } from "../runners/test-log.ts";
 import { causesOf } from "./causes.ts";
+import { startCopies } from "./copies.ts";
 import { readInitialData, restore, type SetupResult } from "./reset.ts";
+import { Service } from "./service.ts";
 import { Session } from "./session.ts";
 
 export interface SandboxSettings extends ProgramOptions {
@@ -25,6 +27,8 @@ export interface SandboxSettings extends ProgramOptions {
   readonly command: CommandLine;
   readonly results: readonly string[];
   readonly setup: string | undefined;
+  readonly service: string | undefined;
+  readonly ready: string | undefined;
   readonly tables: readonly TableSetup[];
   readonly otherServices: string | undefined;
   /** The sandbox adds the guard's warnings and the hosts that it has refused here. */
@@ -38,9 +42,10 @@ export interface SandboxSettings extends ProgramOptions {
 export interface ExecutionSpec {
   readonly command: CommandLine;
   readonly variables?: Environment;
+  readonly copies?: number;
   readonly selection?: Selection | undefined;
   readonly isInteractive?: boolean;
-  /** Installs interceptors. `kill` kills the command with all its processes. */
+  /** Installs interceptors. `kill` kills the service, or without one the command, with all its processes. */
   readonly prepare?: (session: Session, kill: () => void) => void;
   /** Returns the time, by the monotonic clock, at which the command is killed as hung. */
   readonly deadline: (session: Session, began: number) => number;
@@ -51,6 +56,8 @@ export interface Execution extends ProgramExit {
   readonly otherRequests: number;
   readonly tests: TestLog;
   readonly events: GuardEvents;
+  /** How many calls came before the second copy began, and how many copies failed. */
+  readonly copies: { readonly firstCalls: number; readonly failed: number };
   readonly hasHung: boolean;
   readonly durationMs: number;
 }
@@ -65,6 +72,7 @@ export class Sandbox {
   readonly #settings: SandboxSettings;
   readonly #proxy: Proxy;
   #channel: TestChannel | undefined;
+  #service: Service | undefined;
   #guard: Guard | undefined;
   readonly cluster: TemporaryCluster;
   readonly database: Database;
@@ -104,6 +112,8 @@ export class Sandbox {
     const { database } = this;
     const setup = runsSetup ? undefined : this.#setup;
     this.#resets++;
+    if (setup === undefined) this.#service?.stop();
+    else await this.#startService();
     await this.timed(async () => {
       if (setup !== undefined) return restore(database, this.tracker, setup, String(this.#resets));
       await Promise.all((await database.listTables()).map((name) => database.deleteTable(name)));
@@ -135,11 +145,13 @@ export class Sandbox {
 
   /** Runs a command to its end, and kills what it left running. Throws SearchStopped if the search is stopped. */
   async execute(spec: ExecutionSpec): Promise<Execution> {
+    await this.#startService();
     return (await this.#execute(spec, false)).execution;
   }
 
   async close(): Promise<void> {
     this.#setupProgram?.signal("SIGKILL");
+    this.#service?.stop();
     this.#channel?.close();
     await Promise.all([this.#guard?.close(), this.#proxy.close(), this.cluster.stop()]);
   }
@@ -148,6 +160,8 @@ export class Sandbox {
     const { setup } = this.#settings;
     this.tracker = new ChangeTracker(this.database, new Map());
     const calls = [...await this.#createTables(), ...(setup === undefined ? [] : await this.#runSetupCommand(setup))];
+    // The tables that a service creates at its start belong to the setup.
+    calls.push(...await this.#startService());
     return { initial: await this.timed(() => readInitialData(this.database)), calls };
   }
 
@@ -157,6 +171,19 @@ export class Sandbox {
     session.removesExpired = false;
     const { call } = openDatabase((request) => session.handle(request) as Promise<HttpResponse>);
     await createTables(this.#settings.tables, call);
+    return session.log.calls;
+  }
+
+  /** Starts the service unless it is running, and returns the calls that it made meanwhile. */
+  async #startService(): Promise<readonly Call[]> {
+    if (this.#service === undefined) return [];
+    const session = (this.#session = this.#newSession());
+    session.removesExpired = false;
+    await this.#service.ensureRunning().catch((error: unknown) => {
+      const causes = causesOf({ code: 1, calls: session.log.calls, events: (this.#guard as Guard).takeEvents() });
+      throw error instanceof ExploreError ? new ExploreError([error.message, ...causes].join("\n")) : error;
+    });
+    await session.close();
     return session.log.calls;
   }
 
@@ -190,13 +217,15 @@ export class Sandbox {
     if (stopping.isOver) throw new SearchStopped();
     const [session, guard] = [this.#newSession(spec.selection), this.#guard as Guard];
     const kill = (): void => program.signal("SIGKILL");
-    spec.prepare?.(session, kill);
+    spec.prepare?.(session, () => (this.#service === undefined ? kill() : this.#service.restart()));
     this.#session = session;
     const began = clock.now();
-    const program = startProgram({
+    const copies = { firstCalls: 0, failed: 0 };
+    const program = startCopies(() => startProgram({
       command: spec.command, folder, environment: { ...guard.environment, ...spec.variables },
       isInteractive: spec.isInteractive ?? false,
-    });
+    }), spec.copies ?? 1, () => (copies.firstCalls = session.log.calls.length));
+    session.runOtherCopies = program.runOthers;
     let hasHung = false;
     const watch = clock.every(watchEveryMs, () => {
       hasHung ||= clock.now() > spec.deadline(session, began);
@@ -209,7 +238,9 @@ export class Sandbox {
     if (!keepsChildren || stopping.isOver) kill();
     // A request that a killed process had already sent must not count for the next session.
     if (exit.code === null) await sleep(clock, watchEveryMs);
+    await this.#service?.settled;
     await session.close();
+    copies.failed = program.exits.filter(({ code }) => code !== 0).length;
     const events = guard.takeEvents();
     for (const host of events.refusedHosts) this.#settings.guarded.refusedHosts.add(host);
     if (stopping.isOver) throw new SearchStopped();
@@ -217,7 +248,7 @@ export class Sandbox {
     const { log: { calls }, tests, otherRequests } = session;
     tests.update(true);
     for (const note of tests.notes) this.#settings.guarded.warnings.add(note);
-    return { program, execution: { ...exit, calls, tests, otherRequests, events, hasHung, durationMs } };
+    return { program, execution: { ...exit, calls, tests, copies, otherRequests, events, hasHung, durationMs } };
   }
 
   async #openGuard(): Promise<void> {
@@ -240,5 +271,9 @@ export class Sandbox {
     };
     this.#guard = await this.#deps.openGuard({ environment, target, variables, allowAws, env, port });
     for (const warning of this.#guard.warnings) guarded.warnings.add(warning);
+    const { service, ready, stopping } = this.#settings;
+    if (service === undefined || ready === undefined) return;
+    const spec = { command: service, ready, folder, stopping, environment: this.#guard.environment };
+    this.#service = new Service(this.#deps, spec);
   }
 }

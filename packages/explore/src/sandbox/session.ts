@@ -45,6 +45,8 @@ export class Session {
   removesExpired = true;
   /** Requests for AWS services other than DynamoDB. */
   otherRequests = 0;
+  /** Starts the command's other copies early, and resolves when they have ended. */
+  runOtherCopies: () => Promise<unknown> = async () => undefined;
   isClosed = false;
   /** An exception of the proxy itself, which invalidates the run. */
   failure: unknown;

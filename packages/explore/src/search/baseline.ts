@@ -26,6 +26,8 @@ export interface Profile extends CompareOptions {
   /** Whether the reference runs ran the workers one after the other. */
   readonly isSerial: boolean;
   readonly isTestSuite: boolean;
+  readonly hasService: boolean;
+  readonly copies: number;
   /** Whether the user's check passes before the command has run, so it must also pass after the command has failed. */
   readonly isCheckInvariant: boolean;
   /** The run whose calls receive the faults. */

@@ -15,6 +15,8 @@ export interface SuccessFacts {
   readonly addedCalls: number;
   /** How many more writes were applied than in a clean run. */
   readonly addedWrites: number;
+  /** Whether one more copy of the command failed than in a clean run, after a write was rejected. */
+  readonly hasRejectedCopy?: boolean;
 }
 
 export type SuccessDecision =
@@ -23,6 +25,7 @@ export type SuccessDecision =
 
 export function decideSuccess(facts: SuccessFacts): SuccessDecision {
   const { faults, data, higherVersions, printed } = facts;
+  if (facts.hasRejectedCopy === true) return { tolerances: [{ name: "rejected-copy" }] };
   const isLeaseLeft = data === "leases" && hasFailedCall(facts) &&
     faults.every(({ operation }) => operation === "DeleteItem");
   if (data !== "equal" && !isLeaseLeft) return { symptom: "data-differs" };
@@ -43,7 +46,7 @@ function outputTolerance(facts: SuccessFacts): ToleranceName | undefined {
     return hasFailedWrite && !differOnlyInNumbers(missing, additional) ? "failed-write-output" : undefined;
   }
   const hasOnlyRetried = addedCalls > 0 && addedWrites <= 0;
-  const isRace = faults.length === 0 || faults.some(({ kind }) => kind === "hold");
+  const isRace = faults.length === 0 || faults.some(({ kind }) => kind === "hold" || kind === "interleave");
   if (isRace) return repeated.length === 0 || hasOnlyRetried ? "added-lines" : undefined;
   const changesOnlyReads = faults.every(({ kind, access }) =>
     faultCatalog[kind].visibility === "response" && access === "read" && kind !== "duplicate-records");

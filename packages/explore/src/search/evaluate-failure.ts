@@ -35,8 +35,9 @@ const partlyChecked: Evaluation = { result: "clean-failure", tolerances: [{ name
 export async function evaluateFailure(run: FailedRun): Promise<Evaluation> {
   const { baseline, injection, changes } = run;
   const { execution } = injection;
-  const { isCheckInvariant, isTestSuite } = baseline.profile;
-  const end = injection.faults.some(({ kind }) => kind === "kill") ? "was killed" : exitText(execution);
+  const { isCheckInvariant, isTestSuite, hasService } = baseline.profile;
+  const isKilled = !hasService && injection.faults.some(({ kind }) => kind === "kill");
+  const end = isKilled ? "was killed" : exitText(execution);
   const violation = isCheckInvariant && changes.length > 0
     ? await run.check(execution, changes, `after the command ${end === "was killed" ? end : "had failed"}`) : undefined;
   if (violation !== undefined) return violation;

@@ -26,6 +26,8 @@ export function evaluateSuccess(
       : differsOnlyInLeases(data, changes, now - execution.durationMs, now) ? "leases" : "different",
     higherVersions: higherCounters, printed, addedCalls: added(isItemCall),
     addedWrites: added(({ access, response }) => access === "write" && response !== undefined),
+    hasRejectedCopy: execution.copies.failed > baseline.reference.execution.copies.failed &&
+      added(({ access, response }) => access === "write" && response === undefined) > 0,
   });
   if (decision.symptom === undefined) return setAside([...decision.tolerances, ...injection.tolerances]);
   const isData = decision.symptom === "data-differs";

@@ -62,8 +62,9 @@ export async function measureBaseline(
 
   const sites = new CallSites(calls, tests.files, naming);
   const sample = hasPassed(first) ? first : references[0] as Outcome;
+  const { compare, hasService, copies } = settings;
   const profile: Profile =
-    { ...settings.compare, ...schedule, mode, sites, isSerial, isTestSuite, isCheckInvariant, sample };
+    { ...compare, ...schedule, mode, hasService, copies, sites, isSerial, isTestSuite, isCheckInvariant, sample };
   report("second run on the same data");
   const twice = isTestSuite || sandbox.tracker.hasDeletedOwnTable ? undefined : await runAgain(runner, profile);
   return { kind: "baseline", baseline: new Baseline(profile, references, twice, () => clock.wallNow()) };

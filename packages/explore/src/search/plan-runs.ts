@@ -31,7 +31,7 @@ const lastResorts: readonly ExploreFaultKind[] = ["throttling", "failover"];
 const rounds = { first: 0, pairs: 1, ends: 2, lastResorts: 3, rest: 4 } as const;
 
 export function planRuns(baseline: Baseline, kinds: readonly ExploreFaultKind[]): readonly PlannedRun[] {
-  const { naming, concurrency, isSerial, isTestSuite, sample: { execution: { calls } } } = baseline.profile;
+  const { naming, concurrency, isSerial, isTestSuite, sample: { execution: { calls, copies } } } = baseline.profile;
   const isSelected = (kind: ExploreFaultKind): boolean =>
     kinds.includes(kind) || kinds.includes(persistentForms[kind] ?? kind);
   // Unless a test suite marks its fixtures, the tables that it creates count as fixtures.
@@ -41,6 +41,7 @@ export function planRuns(baseline: Baseline, kinds: readonly ExploreFaultKind[])
     .filter((call) => isItemCall(call) || hasOwnTables);
   const runs = faultKinds.filter((kind) => isSelected(kind) && isUseful(baseline, kind)).flatMap((kind) => {
     const targets = candidates.filter((call) => faultCatalog[kind].appliesTo(call, calls) &&
+      (kind !== "interleave" || call.index < copies.firstCalls) &&
       (kind !== "hold" || concurrency.shapes.has(call.names[naming].shape)));
     const groups = [...Map.groupBy(targets, ({ names }) => names[naming].shape).values()];
     return groups.slice(0, kind === "failover" ? failoversMax : Infinity).flatMap((same) =>
@@ -94,6 +95,8 @@ export function shapeKey({ faults }: Pick<PlannedRun, "faults">): string {
 }
 
 function isUseful({ profile }: Baseline, kind: ExploreFaultKind): boolean {
+  if (profile.copies > 1 || kind === "interleave") return profile.copies > 1 && kind === "interleave";
+  if (kind === "kill" && profile.hasService) return true;
   // A killed test runner reports nothing, and a suite creates its data anew in every run.
   return !(profile.isTestSuite && (kind === "kill" || kind === "throttling" || kind === "partial-batches"));
 }

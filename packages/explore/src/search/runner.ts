@@ -9,6 +9,8 @@ export interface RunnerSettings {
   readonly command: CommandLine;
   readonly check: string | undefined;
   readonly hasSetup: boolean;
+  readonly hasService: boolean;
+  readonly copies: number;
   readonly compare: Pick<ExploreOptions, "suite" | "versionAttributes" | "exactAttributes" | "ignoreOutput">;
   /** The user's limit for any run. */
   readonly timeoutMs: number | undefined;
@@ -57,7 +59,7 @@ export class Runner {
   /** Runs the command on the data as it is. */
   execute(mode: Mode, spec: Partial<ExecutionSpec>): Promise<Execution> {
     this.settings.counts.runs++;
-    return this.#execute(mode, { command: this.settings.command, ...spec });
+    return this.#execute(mode, { command: this.settings.command, copies: this.settings.copies, ...spec });
   }
 
   /** `exitCode` tells the check how the command ended; it is empty before the command has run. */

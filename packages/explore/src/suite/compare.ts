@@ -10,6 +10,7 @@ import { isFiltered, startsAtCursor } from "../faults/pages.ts";
 import { failureCause } from "../search/decide-failure.ts";
 import type { InjectedFault } from "../search/inject.ts";
 import { decideTest, type TestDecision } from "./decide.ts";
+import { halfDoneItems } from "./half-done.ts";
 import { precedesWrite, type SuiteFault } from "./plan.ts";
 import type { RecordedTest } from "./record.ts";
 import type { SuiteRun } from "./run.ts";
@@ -55,14 +56,16 @@ export function compareTest(
   // Only a request from the same line, with the same callers, can be the application's own retry.
   const stack = ({ origin }: Call): string => origin.frames.map(lineOf).join();
   const retries = stack(last.call) === "" ? [] : run.calls.filter((call) => stack(call) === stack(last.call));
+  const halfDone = last.kind === "kill" ? halfDoneItems(last.planned, run, last.call) : [];
   const decision = decideTest({
+    isHalfDone: halfDone.length > 0,
     kind: last.kind, cause: failureCause(faults, retries), dataDiffers: items.length > 0,
     status: run.status === "passed" ? "passed" : run.status === "unfinished" && execution.hasHung ? "hung" : "failed",
     writesDiffer: writesDiffer(context.sites, last, run, items.length > 0),
     returnsPage: returnsPage(context, last.call, run),
     isCleanup: test.calls.every((call) => call.index < last.planned.call.index || !isItemCall(call) || deletes(call)),
   });
-  return { test, run, faults, decision, items, tolerances };
+  return { test, run, faults, decision, items: halfDone.length > 0 ? halfDone : items, tolerances };
 }
 
 /** A failed test may have stopped early, so it is also compared with the clean runs up to its last common write. */

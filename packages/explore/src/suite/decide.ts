@@ -17,6 +17,8 @@ export interface TestFacts {
   readonly returnsPage: boolean;
   /** Whether the faulty call is the test's last write, and only deletes. */
   readonly isCleanup: boolean;
+  /** Whether a killed service left one of two writes that belong together. */
+  readonly isHalfDone: boolean;
 }
 
 export type TestDecision =
@@ -31,6 +33,7 @@ export function decideTest(facts: TestFacts): TestDecision {
     return status === "passed" ? { result: "suspect", symptom: "output-differs" } : { result: "passed" };
   }
   if (status === "passed" && !dataDiffers) return { result: "passed" };
+  if (facts.isHalfDone) return { result: "suspect", symptom: "not-recoverable" };
   if (status !== "passed" && cause === "error") return { result: "clean-failure" };
   const tolerance = toleranceFor(facts);
   if (tolerance !== undefined) return { result: "set-aside", tolerance };

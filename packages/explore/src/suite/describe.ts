@@ -22,7 +22,7 @@ export function describeTestFinding(
   const last = faults.at(-1) as Injected;
   const result = symptom === "hang" ? "violation" : "difference";
   const summary = `${effectText(last, symptom)}${run.status === "passed" ? " The test does not notice." : ""}`;
-  const problem: Problem = { result, symptom, summary, items: symptom === "data-differs" ? items : [] };
+  const problem: Problem = { result, symptom, summary, items: symptom === "output-differs" ? [] : items };
   const targets = faults.map(({ kind, planned }) => ({ kind, target: planned.call.nameInTest }));
   const plan = { faults: targets, isSerial: false };
   const execution = { calls: run.calls, output: run.status === "passed" ? "" : run.message };
@@ -54,6 +54,7 @@ export function anchorOf({ file, line }: Frame, lines: readonly string[]): strin
 
 function effectText({ kind, call }: Injected, symptom: ExploreSymptom): string {
   if (symptom === "hang") return "The test never ends.";
+  if (symptom === "not-recoverable") return "A crash after this write leaves the work half done.";
   const isData = symptom === "data-differs";
   switch (causeOf(kind)) {
     case "partial-batch":

@@ -53,7 +53,7 @@ export class FileSearch {
       const chosen = compatibleFaults(this.#waiting, group);
       await this.#evaluate(chosen, await scheduler.run({
         tests: chosen.map(({ test }) => test), scope: this.#scope, faults: chosen,
-        priority: this.#priority, tables: this.#tables, isConfirmation: false,
+        priority: this.#priority, tables: this.#tables, isConfirmation: group.isAlone === true,
       }));
     }
   }

@@ -5,7 +5,7 @@ import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { lineOf, type CallSite, type CallSites } from "../calls/call-sites.ts";
 import { isItemCall, mayComeFrom, mayShareItem, type Call } from "../calls/call.ts";
 import { writeTerms } from "../calls/write-terms.ts";
-import type { ExploreFaultKind } from "../explore-types.ts";
+import type { ExploreFaultKind, ExploreOptions } from "../explore-types.ts";
 import { causeOf, faultCatalog, persistentForms } from "../faults/fault-catalog.ts";
 import type { RecordedTest } from "./record.ts";
 
@@ -28,6 +28,8 @@ export interface FaultGroup {
   readonly faultsPerTest: number;
   /** After its first run, a group runs this many times less often than the first one. */
   readonly period: number;
+  /** Whether the fault affects all tests of its run, as killing their service does. */
+  readonly isAlone?: true;
 }
 
 export const faultGroups: readonly FaultGroup[] = [
@@ -44,9 +46,15 @@ export const faultGroups: readonly FaultGroup[] = [
     ],
     callsPerTarget: 1, faultsPerTest: 1, period: 6,
   },
+  { kinds: ["kill"], callsPerTarget: 1, faultsPerTest: 1, period: 6, isAlone: true },
 ];
 
-export const suiteKinds = faultGroups.flatMap(({ kinds }) => kinds);
+const allKinds = faultGroups.flatMap(({ kinds }) => kinds);
+
+/** Returns the selected faults that the search of a suite can try. A killed test runner would report nothing. */
+export function suiteKinds({ faults = allKinds, service }: ExploreOptions): readonly ExploreFaultKind[] {
+  return faults.filter((kind) => allKinds.includes(kind) && (kind !== "kill" || service !== undefined));
+}
 
 export interface PlanScope {
   readonly kinds: readonly ExploreFaultKind[];
@@ -62,7 +70,7 @@ export interface SuitePlan {
 export function planSuite(tests: readonly RecordedTest[], sites: CallSites, scope: PlanScope): SuitePlan {
   const { kinds, changedFiles } = scope;
   const isChanged = (call: Call): boolean => mayComeFrom(call, changedFiles);
-  const selected = suiteKinds.filter((kind) => kinds.includes(kind) || kinds.includes(persistentForms[kind] ?? kind));
+  const selected = allKinds.filter((kind) => kinds.includes(kind) || kinds.includes(persistentForms[kind] ?? kind));
   const all = cheapestFirst(tests).flatMap((test) => {
     const calls = test.calls.filter((call) => !sites.isByTest(call));
     return calls.filter(isChanged).flatMap((call) => selected.filter((kind) => applies(kind, call, calls, sites))
@@ -92,6 +100,7 @@ export function groupOf({ kind }: Pick<SuiteFault, "kind">): FaultGroup {
 /** Returns the faults of one group that can share a run. A fault may add calls of its shape, which renames the rest. */
 export function compatibleFaults(waiting: readonly SuiteFault[], group: FaultGroup): readonly SuiteFault[] {
   const members = waiting.filter((fault) => groupOf(fault) === group);
+  if (group.isAlone) return members.slice(0, 1);
   const distinct = firstOfEach(members, ({ call }) => call.nameInTest.shape);
   return [...Map.groupBy(distinct, ({ test }) => test).values()].flatMap((own) => own.slice(0, group.faultsPerTest));
 }

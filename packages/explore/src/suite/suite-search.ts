@@ -60,7 +60,8 @@ export class SuiteSearch {
   }
 
   async search(): Promise<void> {
-    const { changedFiles, options: { faults: kinds = suiteKinds, budgetMs, minCoverage = 0 } } = this.#context;
+    const { changedFiles, options } = this.#context;
+    const [{ budgetMs, minCoverage = 0 }, kinds] = [options, suiteKinds(options)];
     const { chosen, reserve } = planSuite(this.#recording.tests, this.#sites, { kinds, changedFiles });
     this.#results.planned.push(...chosen);
     this.#reserve = reserve;
@@ -78,7 +79,7 @@ export class SuiteSearch {
     const faults = plan.faults.map(({ kind, target }) => {
       const isTarget = ({ nameInTest }: Call): boolean => nameText(nameInTest) === nameText(target);
       const test = this.#recording.tests.find(({ calls }) => calls.some(isTarget));
-      if (test === undefined || !suiteKinds.includes(kind)) {
+      if (test === undefined || suiteKinds({ ...this.#context.options, faults: [kind] }).length === 0) {
         throw new ExploreError("The fault was not injected: no passing test makes this call. If you have changed the " +
           "call or renamed its test, its id has changed too; run explore without --replay.");
       }
@@ -101,13 +102,13 @@ export class SuiteSearch {
     const byTests = reached.filter((call) => this.#sites.isByTest(call));
     const files = [...new Set(byTests.map(({ origin }) => origin.frames[0]?.file))];
     const helpers = files.filter((file) => !sample.tests.files.includes(file ?? ""));
-    const others = faults.filter((kind) => !suiteKinds.includes(kind));
+    const others = faults.filter((kind) => !suiteKinds(this.#context.options).includes(kind));
     const notes: readonly (readonly [boolean, string])[] = [
       [tests[0]?.id === wholeSuite, "The runner does not say which test makes a call, so every run has all tests, " +
         "and fixtures receive faults too."],
       [byTests.length > 0, `${plural(byTests.length, "call")} received no faults, because the tests' own code makes ` +
         `them${helpers.length === 0 ? "" : `, also in ${helpers.join(", ")}`}.`],
-      [others.length > 0, `These faults need --one-at-a-time in a test suite: ${others.join(", ")}.`],
+      [others.length > 0, `The search of a test suite does not try these faults: ${others.join(", ")}.`],
     ];
     return {
       findings, tolerances: [{ name: "test-suite" }, ...tolerances],

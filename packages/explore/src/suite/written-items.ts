@@ -16,13 +16,14 @@ export function recordWrites(database: Database, into: WrittenItems, isWanted: (
   return async (call, next) => {
     if (call.access !== "write" || call.origin.isFixture || !isWanted(call)) return next();
     const keysOf = (table: Table) => call.items?.filter((item) => item.table === table.name).map(({ key }) => key);
-    // A PartiQL statement does not name its keys, so its items are those that change.
-    const before = await Promise.all((call.items ? [] : call.tables).map((table) => read(table, undefined)));
+    const before = await Promise.all(call.tables.map((table) => read(table, keysOf(table))));
     const reply = await next();
     const changes = await Promise.all(call.tables.map(async (table, at) => {
       const items = await read(table, keysOf(table));
+      // A PartiQL statement does not name its keys, so its items are those that change.
       const keys = keysOf(table) ?? writesBetween(before[at] ?? new Map(), items).map(({ key }) => key);
-      return keys.map((key): Change => ({ table, key, before: undefined, after: items.get(canonical(key)) }));
+      return keys.map((key): Change =>
+        ({ table, key, before: before[at]?.get(canonical(key)), after: items.get(canonical(key)) }));
     }));
     const earlier = call.items === undefined ? into.get(call) ?? [] : [];
     into.delete(call);
@@ -37,7 +38,8 @@ export function dataAfter(writes: readonly (readonly Change[])[]): readonly Chan
   for (const change of writes.flat()) {
     const id = `${change.table.name} ${canonical(change.key)}`;
     absent.delete(id);
-    (change.after === undefined ? absent : present).set(id, change);
+    // What an item was before may depend on which other tests ran.
+    (change.after === undefined ? absent : present).set(id, { ...change, before: undefined });
   }
   return [...present.values(), ...absent.values()];
 }

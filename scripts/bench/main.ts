@@ -13,6 +13,7 @@
 //   npm run bench -- --regions [--seconds 10]                three regions beside one: memory, and the cost of a put
 //   npm run bench -- --repair 1024                           the time to rebuild so many MB, and the cost of scrubs
 //   npm run bench -- --suite [--rounds 6] [--only in-memory,dyn]   a test suite's costs: start, memory, a test, reset
+//   npm run bench -- --search                                a fault search as a multiple of its test suite
 //
 // The systems run side by side and take turns, operation by operation and round by round, so that other load on the
 // machine affects them all. Every other round runs in reverse order. The output has the medians of the rounds and their
@@ -66,6 +67,7 @@ const flagTypes = {
   equal: { type: "boolean", default: false },
   start: { type: "boolean", default: false },
   regions: { type: "boolean", default: false },
+  search: { type: "boolean", default: false },
   suite: { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text, repair: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
@@ -159,6 +161,7 @@ async function bench(): Promise<void> {
   say(`on Node ${process.versions.node}`);
   if (flags.start) return measureStart();
   if (flags.suite) return reportSuite();
+  if (flags.search) return (await import("./suite/search-cost.ts")).measureSearchCost(directory);
   if (flags.regions) {
     const length = { seconds: numberOf("seconds", warmUpSeconds) };
     return measureRegions({ directory, say, load: (system) => load(system, "PutItem", length) });

@@ -6,6 +6,7 @@ import type { ExploreFaultKind } from "../src/explore-types.ts";
 import { decideFailure, type FailureFacts } from "../src/search/decide-failure.ts";
 import { decideSuccess, type SuccessFacts } from "../src/search/decide-success.ts";
 import { startsTestRunner } from "../src/search/test-command.ts";
+import { decideTest, type TestFacts } from "../src/suite/decide.ts";
 
 const successes: readonly [ExploreFaultKind, string, Partial<SuccessFacts & OutputComparison>, string][] = [
   ["lost-response", "PutItem", {}, ""],
@@ -54,6 +55,34 @@ const failures: readonly [Partial<FailureFacts>, string][] = [
 for (const [facts, expected] of failures) {
   test(`a failure with ${JSON.stringify(facts)} gives "${expected}"`, () => {
     assert.equal(decideFailure({ cause: "error", isTestSuite: false, hasChanges: false, canRunAgain: false, ...facts }), expected);
+  });
+}
+
+const tests: readonly [ExploreFaultKind, Partial<TestFacts>, string][] = [
+  ["lost-response", { cause: "retried", status: "passed" }, "passed"],
+  ["lost-response", { cause: "retried", status: "passed", dataDiffers: true }, "data-differs"],
+  ["lost-response", { cause: "retried", isCleanup: true }, "command-failed"],
+  ["lost-response", { cause: "retried", status: "hung" }, "hang"],
+  ["lost-response", { cause: "error" }, "clean-failure"],
+  ["errors", { cause: "error", dataDiffers: true }, "clean-failure"],
+  ["errors", { cause: "error", status: "passed", dataDiffers: true }, "data-differs"],
+  ["errors", { cause: "error", status: "passed", dataDiffers: true, isCleanup: true }, "failed-cleanup"],
+  ["kill", { cause: "error", isHalfDone: true }, "not-recoverable"],
+  ["stale-read", {}, "read-own-write"],
+  ["stale-read", { writesDiffer: true, dataDiffers: true }, "data-differs"],
+  ["short-page", {}, "command-failed"],
+  ["short-page", { returnsPage: true }, "single-page"],
+  ["short-page", { returnsPage: true, writesDiffer: true }, "command-failed"],
+  ["hold", {}, "worker-order"],
+  ["hold", { writesDiffer: true }, "command-failed"],
+  ["early-expiry", {}, "passed"],
+  ["early-expiry", { status: "passed" }, "output-differs"],
+];
+
+for (const [kind, facts, expected] of tests) {
+  test(`a test after ${kind} with ${JSON.stringify(facts)} gives "${expected}"`, () => {
+    const plain = { dataDiffers: false, writesDiffer: false, returnsPage: false, isCleanup: false, isHalfDone: false };
+    assert.equal(Object.values(decideTest({ kind, cause: "legal", status: "failed", ...plain, ...facts })).at(-1), expected);
   });
 }
 

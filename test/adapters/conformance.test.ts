@@ -20,7 +20,7 @@ interface Runner {
 }
 
 const node = process.env["AZIMUTH_TEST_NODE"] ?? process.execPath;
-const lacks = (name: string): string | false => !existsSync(join(runnerModules, name)) && "Run `npm ci` in test/adapters.";
+const lacks = (name: string): string | false => !existsSync(join(runnerModules, name)) && "Run `npm install` in test/adapters.";
 const lacksPython = (modules: string): string | false =>
   spawnSync("python3", ["-c", `import ${modules}`]).status !== 0 && `python3 needs ${modules}.`;
 const bin = (name: string): string[] => [node, join(runnerModules, ".bin", name)];

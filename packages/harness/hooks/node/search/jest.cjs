@@ -2,17 +2,17 @@
 // receives the events of jest-circus through the test environment. It stays outside Jest's sandbox.
 // @ts-check
 "use strict";
-const { statSync } = require("node:fs");
+const { readFileSync, statSync } = require("node:fs");
 const vm = require("node:vm");
 const { emit, hasSelection, isFileSelected, note } = require("./channel.cjs");
 const { circusListener } = require("./jest-circus.cjs");
 const { afterLoad, attempt, beforeCall, patchModule, wrap, wrapped } = require("./patches.cjs");
-const { useMapFiles } = require("./source-maps.cjs");
+const { useRunnerMaps } = require("./source-maps.cjs");
 const { becomeTestProcess, reportFile } = require("./tests.cjs");
 
 /**
  * @typedef {{ path: string }} TestFile
- * @typedef {{ globalConfig: { watch: boolean }, configs: { testRunner: string }[] }} Configuration
+ * @typedef {{ globalConfig: object, configs: { testRunner: string }[] }} Configuration
  * @typedef {{ global: object, handleTestEvent?: Function }} Environment
  * @typedef {{ getSourceMaps(): Map<string, string> }} Runtime
  */
@@ -37,10 +37,10 @@ function overrideConfiguration(exports) {
   const override = (/** @type {Configuration} */ read) => attempt(runner, () => {
     if (read.configs.some(({ testRunner }) => testRunner.includes("jest-circus"))) emit({ event: "runner", runner });
     else note("Fault search tells Jest's tests apart only with jest-circus, which is the default since Jest 27.");
-    const watchOverrides = read.globalConfig.watch && { onlyChanged: false };
-    return { ...read, globalConfig: Object.freeze({ ...read.globalConfig, ...overrides, ...watchOverrides }) };
+    return { ...read, globalConfig: Object.freeze({ ...read.globalConfig, ...overrides }) };
   }) ?? read;
-  wrap(exports, "readConfigs", (proceed) => {
+  wrap(exports, "readConfigs", (proceed, _, /** @type {[object]} */ [flags]) => {
+    for (const name of ["watch", "watchAll"]) Reflect.deleteProperty(Object(flags), name);
     const result = /** @type {Configuration | Promise<Configuration>} */ (proceed());
     return "then" in result ? result.then(override) : override(result);
   });
@@ -50,7 +50,8 @@ function overrideConfiguration(exports) {
 function selectFiles({ SearchSource }) {
   wrap(SearchSource.prototype, "getTestPaths", async (proceed) => {
     const found = /** @type {{ tests: TestFile[] }} */ (await proceed());
-    return attempt(runner, () => ({ ...found, tests: found.tests.filter(({ path }) => isFileSelected(path)) })) ?? found;
+    const tests = attempt(runner, () => found.tests.filter(({ path }) => isFileSelected(path)));
+    return tests === undefined ? found : { ...found, tests };
   });
 }
 
@@ -70,7 +71,8 @@ function fixOrder({ default: { prototype } }) {
 
 /** Patches the SDKs in the sandbox, which has its own module loader. A module's first argument is `module`. */
 function watchSandbox() {
-  const watch = (/** @type {Function} */ body) => wrapped(body, (proceed, _, /** @type {[NodeJS.Module?]} */ words) => {
+  /** @param {Function} body */
+  const watch = (body) => wrapped(body, (proceed, _, /** @type {[NodeJS.Module?]} */ words) => {
     const result = proceed();
     if (words[0]?.filename) patchModule(words[0]);
     return result;
@@ -100,7 +102,10 @@ function adaptFramework(exports) {
  */
 async function runFile(proceed, _, [, config, environment, runtime, file]) {
   attempt(runner, () => {
-    useMapFiles((source) => runtime.getSourceMaps().get(source));
+    useRunnerMaps((source) => {
+      const mapFile = runtime.getSourceMaps().get(source);
+      return mapFile && readFileSync(mapFile, "utf8");
+    });
     if (!config.testRunner.includes("jest-circus")) return;
     becomeTestProcess(runner);
     environment.handleTestEvent ??= () => undefined;
@@ -115,7 +120,7 @@ async function runFile(proceed, _, [, config, environment, runtime, file]) {
     reportFile(file, error);
     throw error;
   } finally {
-    useMapFiles(undefined);
+    useRunnerMaps(undefined);
   }
 }
 

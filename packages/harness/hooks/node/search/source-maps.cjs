@@ -15,7 +15,7 @@ const mapUrlByFile = new Map();
 /** @type {Map<string, LoadedMap | undefined>} */
 const mapByFile = new Map();
 /** @type {((file: string) => string | undefined) | undefined} */
-let findMapFile;
+let findRunnerMap;
 
 function watchCompiledCode() {
   beforeCall("Node", Module.prototype, "_compile", (_, /** @type {[string, string]} */ [code, file]) => {
@@ -35,9 +35,9 @@ function rememberCode(script, code) {
   if (url !== undefined) mapUrlByFile.set(pathOf(script), url);
 }
 
-/** @param {typeof findMapFile} find returns the file in which a runner keeps the map of a source file */
-function useMapFiles(find) {
-  findMapFile = find;
+/** @param {typeof findRunnerMap} find returns the JSON of the map that a runner keeps for a source file */
+function useRunnerMaps(find) {
+  findRunnerMap = find;
   mapByFile.clear();
 }
 
@@ -65,8 +65,8 @@ function loadMap(script) {
   const file = pathOf(script);
   const folder = dirname(file);
   try {
-    const cached = findMapFile?.(file);
-    if (cached !== undefined) return parseMap(readFileSync(cached, "utf8"), folder);
+    const cached = findRunnerMap?.(file);
+    if (cached) return parseMap(cached, folder);
     const map = mapUrlByFile.has(file) ? undefined : Module.findSourceMap(script);
     if (map) return { map, folder };
     const url = mapUrlByFile.get(file) ?? mapUrlOf(readFileSync(file, "utf8"));
@@ -103,4 +103,4 @@ function pathOf(script) {
   return isAbsolute(script) ? resolve(script) : script;
 }
 
-module.exports = { watchCompiledCode, rememberCode, useMapFiles, originalPosition, pathOf };
+module.exports = { watchCompiledCode, rememberCode, useRunnerMaps, originalPosition, pathOf };

@@ -5,7 +5,7 @@ const { resolve } = require("node:path");
 const vm = require("node:vm");
 const { isSelected } = require("./channel.cjs");
 const { attempt, beforeCall, wrapped } = require("./patches.cjs");
-const { rememberCode } = require("./source-maps.cjs");
+const { rememberCode, useRunnerMaps } = require("./source-maps.cjs");
 const { becomeTestProcess, currentTest, report, reportFile, start, stop, testNamer, trackBody } =
   require("./tests.cjs");
 
@@ -34,6 +34,11 @@ const refByTest = new WeakMap();
 function adaptWorker(startTests, bodies) {
   beforeCall(runner, vm, "runInThisContext", (_, /** @type {[string, vm.ScriptOptions?]} */ [code, options]) => {
     if (options?.filename) rememberCode(options.filename, code);
+  });
+  // Vitest 5 keeps a map beside the code.
+  useRunnerMaps((file) => {
+    const modules = Reflect.get(globalThis, "__vitest_worker__")?.evaluatedModules;
+    return modules?.getModuleById(file.replaceAll("\\", "/"))?.meta?.sourceMap;
   });
   return wrapped(startTests, (proceed, _, /** @type {[unknown, Record<string, unknown>]} */ [, callbacks]) => {
     if (!adaptedRunners.has(callbacks)) attempt(runner, () => listen(callbacks, bodies()));

@@ -4,9 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseEvent } from "./messages.ts";
 import type { AdapterContext, OpenAdapter, RunnerAdapter, TestChannel } from "./protocol.ts";
+import { openGoAdapter } from "./real-go.ts";
 import { lineReader } from "./real-line-reader.ts";
 
-const openers: readonly OpenAdapter[] = [];
+const openers: readonly OpenAdapter[] = [openGoAdapter];
 
 export async function openTestChannel(context: Omit<AdapterContext, "folder">): Promise<TestChannel> {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-tests-"));

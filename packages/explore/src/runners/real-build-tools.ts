@@ -1,0 +1,67 @@
+// What the adapters for compiled languages share: finding the tool behind a command, running it, and giving up with a
+// note, so that the search goes on with the suite as one test.
+import { execFile } from "node:child_process";
+import { existsSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { reachedCommands } from "@azimuth/harness/guard/reached-commands.ts";
+import { programName } from "@azimuth/harness/guard/shell-commands.ts";
+import type { Environment } from "@azimuth/harness/programs/program.ts";
+import { readText } from "@azimuth/harness/programs/real-text-file.ts";
+import type { AdapterContext, RunnerAdapter, TestEvent } from "./protocol.ts";
+
+export interface BuildTool {
+  /** The subject of notes. */
+  readonly name: string;
+  readonly projectFiles: readonly string[];
+  /** The variable that loads the adapter. */
+  readonly variable: string;
+  runsTests(program: string, words: readonly string[]): boolean;
+  /** Returns the changes to the environment. `folder` is where the tool runs. */
+  install(context: AdapterContext, folder: string): Promise<Environment>;
+}
+
+const toolTimeoutMs = 300_000;
+const scriptBytesMax = 256 * 1024;
+/** These programs may compute their commands, so a project file is taken as a sign of the tool. */
+const taskRunners = /^(g?make|task|just|mage|mise|(ba|z)?sh|.*\.sh)$/;
+
+export async function openBuildTool(tool: BuildTool, context: AdapterContext): Promise<RunnerAdapter> {
+  const commands = reachedCommands(context.command, context.projectFolder, readScript)
+    .map(({ words: [first = "", ...words], folder }) => ({ program: programName(first), words, folder }));
+  const named = commands.find(({ program, words }) => tool.runsTests(program, words));
+  const found = named ?? commands.find(({ program, folder }) =>
+    (taskRunners.test(program) || program.includes("$")) &&
+    tool.projectFiles.some((file) => existsSync(join(folder, file))));
+  if (found === undefined) return {};
+  const note = (reason: string): TestEvent[] =>
+    [{ event: "note", message: `The tests of ${tool.name} are searched as one test, because ${reason}.` }];
+  try {
+    const variables = await tool.install(context, found.folder);
+    const isSilent = (): boolean => named !== undefined && !existsSync(join(context.folder, "selection.json")) &&
+      statSync(join(context.folder, "events.jsonl")).size === 0;
+    const reason = `none was reported; the command must keep the value of ${tool.variable}`;
+    return { variables, poll: (hasExited) => (hasExited && isSilent() ? note(reason) : []) };
+  } catch (error) {
+    return { poll: (hasExited) => (hasExited ? note((error as Error).message) : []) };
+  }
+}
+
+/** Resolves to the standard output. */
+export function runTool([file = "", ...words]: readonly string[], cwd: string, env: Environment): Promise<string> {
+  return new Promise((resolve, reject) => {
+    execFile(file, words, { cwd, env, timeout: toolTimeoutMs }, (error, output, errors) => {
+      if (error === null) return resolve(output);
+      const cause = errors.trim().split(/\r?\n/).slice(0, 2).join(" ") || error.message;
+      reject(new Error(`${file} ${error.code === "ENOENT" ? "was not found" : `failed: ${cause}`}`));
+    });
+  });
+}
+
+function readScript(path: string): string {
+  try {
+    const stats = statSync(path);
+    return stats.isFile() && stats.size <= scriptBytesMax ? readText(path) : "";
+  } catch {
+    return "";
+  }
+}

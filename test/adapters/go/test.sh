@@ -1,0 +1,3 @@
+# The tool is named by a variable, as in many Makefiles.
+GO=go
+$GO test -count=1 -failfast -parallel 4 ./...

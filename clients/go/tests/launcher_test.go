@@ -1,0 +1,68 @@
+package tests
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"azimuth-db/azimuthtest"
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/config"
+	"github.com/aws/aws-sdk-go-v2/service/dynamodb"
+)
+
+func TestTheDefaultConfigurationReachesAClusterThatChecksSignatures(t *testing.T) {
+	cluster := azimuthtest.New(t, azimuthtest.Flags("--in-memory"))
+	cluster.Setenv()
+	settings, err := config.LoadDefaultConfig(ctx, config.WithSharedConfigProfile("default"))
+	equal(t, err, nil)
+	equal(t, aws.ToString(settings.BaseEndpoint), cluster.Endpoint)
+	equal(t, createProtectedTable(dynamodb.NewFromConfig(settings)), nil)
+	contains(t, createProtectedTable(dynamodb.NewFromConfig(cluster.Config())), "ResourceInUseException")
+}
+
+func TestARequestToAWSFailsTheTestEvenIfTheErrorIsSwallowed(t *testing.T) {
+	addresses, err := net.InterfaceAddrs()
+	equal(t, err, nil)
+	for _, address := range addresses {
+		if !address.(*net.IPNet).IP.IsLoopback() {
+			t.Skip("it needs a loopback-only network namespace")
+		}
+	}
+	const host = "dynamodb.xx-test-1.amazonaws.com"
+	contains(t, failureOf(t, func(t testing.TB) {
+		_, db := start(t)
+		toAWS := func(options *dynamodb.Options) { options.BaseEndpoint = aws.String("https://" + host) }
+		_ = addVisit(db, withoutRetries, toAWS)
+	}), "a request to "+host+" was refused")
+}
+
+func TestAFailedStartNamesItsCause(t *testing.T) {
+	failure := failureOf(t, func(t testing.TB) { azimuthtest.New(t, azimuthtest.Tables("absent.yaml")) })
+	contains(t, failure, "did not start a cluster\nazimuth: ")
+}
+
+func TestTheCommandIsFoundWithoutNpx(t *testing.T) {
+	project := filepath.Join(t.TempDir(), "my project")
+	script := func(path string) string {
+		file := filepath.Join(project, path)
+		equal(t, os.MkdirAll(filepath.Dir(file), 0o755), nil)
+		text := fmt.Sprintf("#!/bin/sh\necho {}\necho ran %s $1 $npm_config_yes >&2\n", path)
+		equal(t, os.WriteFile(file, []byte(text), 0o755), nil)
+		return file
+	}
+	failure := func() string { return failureOf(t, func(t testing.TB) { azimuthtest.New(t) }) }
+	npx := script("bin/npx")
+	t.Chdir(filepath.Dir(npx))
+	t.Setenv("PATH", filepath.Dir(npx))
+	t.Setenv("AZIMUTH_COMMAND", "")
+	contains(t, failure(), "neither in node_modules/.bin nor on PATH")
+	script("bin/azimuth")
+	contains(t, failure(), "ran bin/azimuth serve")
+	script("node_modules/.bin/azimuth")
+	contains(t, failure(), "ran node_modules/.bin/azimuth serve")
+	t.Setenv("AZIMUTH_COMMAND", `"`+npx+`" azimuth`)
+	contains(t, failure(), "ran bin/npx azimuth false")
+}

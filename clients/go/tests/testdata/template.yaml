@@ -1,0 +1,6 @@
+Resources:
+  Pages:
+    Type: AWS::Serverless::SimpleTable
+    Properties:
+      TableName: Pages
+      PrimaryKey: { Name: id, Type: String }

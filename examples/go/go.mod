@@ -1,4 +1,0 @@
-// `go mod tidy` adds the AWS SDK.
-module example.com/visits
-
-go 1.19

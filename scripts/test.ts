@@ -18,8 +18,9 @@ Options:
   --quick    run only the unit tests of the packages with uncommitted changes
              (or of the last commit), and the changed test files
   --all      also run the long files, as .ci/run does
-  --part P   run only the files that need no real clock (cpu-bound), or only
-             the others (real-time)
+  --part P   run only the files that need no real clock (cpu-bound), those
+             that need other languages' SDKs (sdks), or the rest (real-time)
+  --no-skip  count a skipped test as failed
   --list     print the selected files and run nothing
   --times    print the 30 slowest files
   --verbose  print the output of passing tests, as for a single file
@@ -33,7 +34,7 @@ Examples:
 const flag = { type: "boolean", default: false } as const;
 const options = {
   quick: flag, all: flag, part: { type: "string" }, list: flag, times: flag, verbose: flag,
-  help: { ...flag, short: "h" },
+  "no-skip": flag, help: { ...flag, short: "h" },
 } as const;
 const { values, positionals: words } = orExit(() => parseArgs({ options, allowPositionals: true }),
   (error) => `${error.message.split(". ")[0]}; \`npm test -- --help\` lists the options.`);
@@ -43,7 +44,7 @@ if (values.help) {
 } else {
   const changedPaths = values.quick ? orExit(findChangedPaths, () => "--quick needs git and a checkout.") : undefined;
   const part = parts.find((name) => name === values.part);
-  if (part !== values.part) exit(`--part must be ${parts.join(" or ")}.`, 2);
+  if (part !== values.part) exit(`--part must be one of ${parts.join(", ")}.`, 2);
   const selection = selectFiles(listTestFiles(), { words, all: values.all, changedPaths, part });
   const files = [...selection.parallel, ...selection.serial];
   if (files.length === 0 && values.quick) process.stdout.write("No package with tests has changed.\n");
@@ -62,6 +63,7 @@ async function runSelection({ parallel, serial, omitted }: Selection, fileCount:
     await run.runFiles(serial, 1);
   });
   progress.stop();
+  if (values["no-skip"]) progress.tally.failed += progress.tally.skipped;
   const { passed, failed, skipped } = progress.tally;
   const slowest = values.times ? [...run.secondsByFile].toSorted((left, right) => right[1] - left[1]).slice(0, 30) : [];
   const lines = [

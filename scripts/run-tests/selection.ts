@@ -15,8 +15,8 @@ export interface Filter {
   readonly part?: Part | undefined;
 }
 
-/** Each file is in one part. `.ci/run` runs the first at the lowest priority, beside the second. */
-export const parts = ["cpu-bound", "real-time"] as const;
+/** Each file is in one part. `.ci/run` runs the first at the lowest priority, beside the others. */
+export const parts = ["cpu-bound", "real-time", "sdks"] as const;
 export type Part = (typeof parts)[number];
 
 export interface Selection {
@@ -52,12 +52,16 @@ export const longFiles: readonly string[] = [
   "test/explore/search.test.ts",
   "test/explore/tutorial.test.ts",
   "test/lab/page.test.ts",
+  "test/moto/moto.test.ts",
+  "test/sdks/go-client.test.ts",
+  "test/sdks/java-client.test.ts",
+  "test/sdks/sdks.test.ts",
   "test/transfer/commands.test.ts",
   "test/upgrade/a6441abb/upgrade.test.ts",
 ];
 
 /** The folders of test/ whose results do not depend on how fast a cluster responds. */
-const toleratesLoad = /^test\/(compatibility|documents|lab|simulation|upgrade)\//;
+const toleratesLoad = /^test\/(compatibility|documents|lab|sdks|simulation|upgrade)\//;
 
 /** The tests in these folders use no real timer or timeout, so they pass however little CPU time they get. */
 const cpuBoundFolders: readonly string[] = [
@@ -92,6 +96,7 @@ export function findChangedPaths(): readonly string[] {
 }
 
 function partOf(path: string): Part {
+  if (path.startsWith("test/sdks/")) return "sdks";
   return cpuBoundFolders.some((folder) => path.startsWith(folder)) ? "cpu-bound" : "real-time";
 }
 

@@ -26,14 +26,21 @@ test("--quick selects the tests of changed packages and the changed test files",
   });
 });
 
-test("the two parts contain each file once, and no CPU-bound file depends on real time", () => {
-  const [cpuBound = [], realTime = []] = parts.map((part) => selectFiles(files, { words: [], all: true, part }))
+test("the parts contain each file once, and no CPU-bound file depends on real time", () => {
+  const [cpuBound = [], ...others] = parts.map((part) => selectFiles(files, { words: [], all: true, part }))
     .map(({ parallel, serial }) => [...parallel, ...serial]);
-  assert.deepEqual([...cpuBound, ...realTime].toSorted(), files);
+  assert.deepEqual([...cpuBound, ...others.flat()].toSorted(), files);
   assert.ok(cpuBound.includes("test/simulation/corpus.test.ts"));
   const realTimeUse = /\btimeout: \d|setTimeout|real-clock|performance\.now|Date\.now/;
   assert.deepEqual(cpuBound.filter((path) => realTimeUse.test(readFileSync(join(root, path), "utf8"))), []);
-  assert.equal(node("scripts/test.ts", "--part", "fast").stderr, "azimuth: --part must be cpu-bound or real-time.\n");
+  assert.equal(node("scripts/test.ts", "--part", "fast").stderr, "azimuth: --part must be one of cpu-bound, real-time, sdks.\n");
+});
+
+test("a test whose tools are missing is skipped with the reason, and fails with --no-skip", () => {
+  const options = { cwd: root, encoding: "utf8", env: { ...env, PATH: "" } } as const;
+  const withoutTools = (...flags: string[]) => spawnSync(process.execPath, ["scripts/test.ts", "sdks/go-client", ...flags], options);
+  assert.match(withoutTools().stdout, /Skipped \d+: it needs network namespaces and Go\n.*\n0 passed, 0 failed/);
+  assert.equal(withoutTools("--no-skip").status, 1);
 });
 
 test("--help prints the usage, and an unknown option is an error", () => {

@@ -147,6 +147,14 @@ test("the call site is the caller of a wrapper", async () => {
   assert.deepEqual(findingsOf(await search(suite, { faults: ["lost-response"] })), ["10 lost-response data-differs"]);
 });
 
+test("the call site is neither an adapter between two wrappers nor a second way into the same function", async () => {
+  const report = await search({
+    "a.js adds": (at) => at(1, 2, 5, 10).update("ADD #n :1"), "a.js subtracts": (at) => at(1, 2, 5, 10, 30).update("SET #n = #n - :1"),
+    "a.js gets": (at) => at(1, 3, 5, 20).get("a"),
+  }, { faults: ["lost-response"] });
+  assert.deepEqual(findingsOf(report), ["10 lost-response data-differs"]);
+});
+
 test("an accepted finding survives an edit that moves its line, and so does one from a search of one fault at a time", async () => {
   const suiteAt = (line: number): Suite => ({ "a.js one": (at) => putNew(at(line)), "a.js two": (at) => at(9).get("a") });
   for (const oneAtATime of [false, true]) {

@@ -13,8 +13,8 @@ export interface CallSite {
 export class CallSites {
   readonly #naming: TableNaming;
   readonly #isTestCode: (file: string) => boolean;
-  /** For each line, the shapes that each of its callers sends through it. */
-  readonly #shapesByLine = new Map<string, Map<string, Set<string>>>();
+  /** The wrappers whose callers even send different operations. */
+  readonly #dispatchers: ReadonlySet<string>;
   readonly #wrappers: ReadonlySet<string>;
 
   /** `calls` are those of a run without faults, and `testFiles` the files in which the runner found tests. */
@@ -22,16 +22,11 @@ export class CallSites {
     const own = calls.filter((call) => isItemCall(call) && !call.origin.isFixture);
     this.#naming = naming;
     this.#isTestCode = testCodeRule(testFiles, new Set(own.flatMap(({ origin }) => origin.frames.map(fileOf))));
-    for (const call of own) {
-      const lines = this.applicationFrames(call).map(lineOf);
-      for (const [at, line] of lines.entries()) {
-        const [callers, caller] = [this.#shapesByLine.get(line) ?? new Map(), lines.slice(at + 1).join()];
-        callers.set(caller, (callers.get(caller) ?? new Set()).add(call.names.schema.shape));
-        this.#shapesByLine.set(line, callers);
-      }
-    }
-    this.#wrappers = new Set([...this.#shapesByLine].filter(([, callers]) =>
-      new Set([...callers.values()].map((shapes) => [...shapes].sort().join())).size > 1).map(([line]) => line));
+    const passages = own.flatMap((call) => this.applicationFrames(call).map(lineOf)
+      .map((line, at, lines) => ({ line, caller: lines.slice(at + 1).join(), call })));
+    const lines = [...Map.groupBy(passages, ({ line }) => line)];
+    this.#dispatchers = new Set(lines.filter(([, through]) => isDispatcher(through)).map(([line]) => line));
+    this.#wrappers = new Set(lines.filter(([, through]) => isWrapper(through)).map(([line]) => line));
   }
 
   applicationFrames({ origin }: Call): readonly Frame[] {
@@ -40,7 +35,11 @@ export class CallSites {
 
   siteOf(call: Call): CallSite {
     const frames = this.applicationFrames(call);
-    const frame = frames.find((each) => !this.#wrappers.has(lineOf(each))) ?? frames.at(-1);
+    const dispatches = frames.map((each) => this.#dispatchers.has(lineOf(each)));
+    // A single line between two dispatchers only converts the request.
+    const frame = frames.find((each, at) =>
+      !dispatches[at] && !this.#wrappers.has(lineOf(each)) && !(dispatches[at - 1] && dispatches[at + 1])) ??
+      frames.at(-1);
     return { id: `${call.operation} ${frame ? lineOf(frame) : call.names[this.#naming].shape}`, frame };
   }
 
@@ -53,6 +52,28 @@ export class CallSites {
   testLines({ origin }: Call): string {
     return origin.frames.filter(({ file }) => this.#isTestCode(file)).map(lineOf).join();
   }
+}
+
+/** A call that passes through a line. `caller` is the rest of its stack, and is empty at an entry point. */
+interface Passage {
+  readonly caller: string;
+  readonly call: Call;
+}
+
+/** An entry point that other entry points use too stays the call site of them all. */
+function isWrapper(passages: readonly Passage[]): boolean {
+  const shapes = valuesByCaller(passages, ({ names }) => names.schema.shape);
+  return passages.every(({ caller }) => caller !== "") && new Set(shapes.map((own) => own.join())).size > 1;
+}
+
+function isDispatcher(passages: readonly Passage[]): boolean {
+  const operations = valuesByCaller(passages, ({ operation }) => operation);
+  return operations.some((one) => operations.some((other) => !one.some((operation) => other.includes(operation))));
+}
+
+function valuesByCaller(passages: readonly Passage[], valueOf: (call: Call) => string): readonly string[][] {
+  return [...Map.groupBy(passages, ({ caller }) => caller).values()]
+    .map((own) => [...new Set(own.map(({ call }) => valueOf(call)))].sort());
 }
 
 /**

@@ -6,7 +6,7 @@
 // deterministic program this is plain equality. For a concurrent one it accepts any winner, but not two winners or a
 // lost increment.
 import type { Change } from "../data/change-tracker.ts";
-import { canonical, itemText, type Item } from "@azimuth/harness/data/item.ts";
+import { canonical, itemText, keyOf, type Item } from "@azimuth/harness/data/item.ts";
 import type { ExploreItemChange } from "../explore-types.ts";
 import { Masks, wildcard, type MaskOptions } from "./masks.ts";
 
@@ -26,6 +26,7 @@ type Features = ReadonlyMap<string, number>;
 
 /** Sums are compared to this many digits, because their terms are added in varying order. */
 const sumDigits = 13;
+const itemLengthMax = 120;
 
 export class DataModel {
   readonly masks: Masks;
@@ -119,7 +120,7 @@ export class DataModel {
         const table = masks.pathText(masks.tableId(change));
         const names = expected === undefined || found === undefined ? [] : Object.keys({ ...expected, ...found })
           .filter((name) => canonical({ name: expected[name] ?? {} }) !== canonical({ name: found[name] ?? {} }));
-        const shown = (item: Item | undefined) => (item === undefined ? null : itemText(item, change.table.keyNames));
+        const shown = (item: Item | undefined) => (item ? briefText(item, change.table.keyNames, names) : null);
         const owner = change.table.name === table ? table : wildcard;
         return {
           table: change.table.name, expected: shown(expected), found: shown(found),
@@ -127,6 +128,12 @@ export class DataModel {
         };
       });
   }
+}
+
+/** A long item is shown with only its key and the attributes that differ. */
+function briefText(item: Item, keyNames: readonly string[], differing: readonly string[]): string {
+  const [whole, brief] = [itemText(item, keyNames), itemText(keyOf(item, [...keyNames, ...differing]), keyNames)];
+  return whole.length <= itemLengthMax || whole === brief ? whole : `${brief.slice(0, -1)}, …}`;
 }
 
 /** The multiset difference of two lists. */

@@ -11,6 +11,7 @@ import type { Baseline } from "../search/baseline.ts";
 import type { Mode } from "../search/runner.ts";
 import type { Search } from "../search/search.ts";
 
+const scriptCallsUsual = 50;
 const subjectsMax = 50;
 
 export function outcomeOf(
@@ -77,8 +78,10 @@ export function tolerancesOf(applied: readonly AppliedTolerance[]): ExploreRepor
 }
 
 export function notesOf(baseline: Baseline, hasCheck: boolean): readonly string[] {
-  const { mode, naming, concurrency: { workers }, isSerial, isCheckInvariant, sample } = baseline.profile;
+  const { mode, naming, concurrency: { workers }, isSerial, isTestSuite, isCheckInvariant, sample } = baseline.profile;
   const notes: readonly (readonly [boolean, string])[] = [
+    [!isTestSuite && sample.execution.calls.length > scriptCallsUsual,
+      "If the command is a test suite, --suite searches it much faster."],
     [naming === "schema", "Table names differ between runs, so tables are identified by their key schema."],
     [isSerial, `The command makes up to ${workers} calls concurrently. Its legal outcomes come from running its ` +
       "workers one after the other."],

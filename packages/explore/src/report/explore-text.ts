@@ -31,6 +31,8 @@ export function findingText(finding: ExploreFinding, { colour, replayCommand }: 
     (count > shown ? [`and ${count - shown} more`] : []);
   const { tests, stack = [] } = finding;
   const call = faults.at(-1)?.call;
+  const siteFrame = stack.findIndex(({ file, line }) => file === call?.site?.file && line === call.site.line);
+  const firstFrame = Math.max(0, siteFrame - 2);
   const subject = tests === undefined ? "" : `${placeText(call?.site)}  ${call?.title}`.trim();
   const others = tests !== undefined && tests.length > 1 ? ` (and ${tests.length - 1} more)` : "";
   const shown = tests === undefined ? following : following.slice(0, testCallsShown);
@@ -54,7 +56,7 @@ export function findingText(finding: ExploreFinding, { colour, replayCommand }: 
     ]],
     ["Output", finding.symptom === "output-differs" ? [] : output],
     ["Check", outputExcerpt(checkOutput ?? "", 8)],
-    ["Stack", stack.slice(0, framesShown).map((frame) => `${frame.file}:${frame.line}  ${frame.function ?? ""}`)],
+    ["Stack", stack.slice(firstFrame, firstFrame + framesShown).map((frame) => `${frame.file}:${frame.line}  ${frame.function ?? ""}`)],
     ["Fix", wrapped(finding.fix)],
     ["Replay", [replayCommand(finding.id)]],
   ];

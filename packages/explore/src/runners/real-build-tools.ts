@@ -13,8 +13,8 @@ export interface BuildTool {
   /** The subject of notes. */
   readonly name: string;
   readonly projectFiles: readonly string[];
-  /** The variable that loads the adapter. */
-  readonly variable: string;
+  /** What the command must do so that the adapter is loaded. */
+  readonly requirement: string;
   runsTests(program: string, words: readonly string[]): boolean;
   /** Returns the changes to the environment. `folder` is where the tool runs. */
   install(context: AdapterContext, folder: string): Promise<Environment>;
@@ -39,7 +39,7 @@ export async function openBuildTool(tool: BuildTool, context: AdapterContext): P
     const variables = await tool.install(context, found.folder);
     const isSilent = (): boolean => named !== undefined && !existsSync(join(context.folder, "selection.json")) &&
       statSync(join(context.folder, "events.jsonl")).size === 0;
-    const reason = `none was reported; the command must keep the value of ${tool.variable}`;
+    const reason = `none was reported; the command must ${tool.requirement}`;
     return { variables, poll: (hasExited) => (hasExited && isSilent() ? note(reason) : []) };
   } catch (error) {
     return { poll: (hasExited) => (hasExited ? note((error as Error).message) : []) };

@@ -6,8 +6,9 @@ import { parseEvent } from "./messages.ts";
 import type { AdapterContext, OpenAdapter, RunnerAdapter, TestChannel } from "./protocol.ts";
 import { openGoAdapter } from "./real-go.ts";
 import { lineReader } from "./real-line-reader.ts";
+import { openMavenAdapter } from "./real-maven.ts";
 
-const openers: readonly OpenAdapter[] = [openGoAdapter];
+const openers: readonly OpenAdapter[] = [openGoAdapter, openMavenAdapter];
 
 export async function openTestChannel(context: Omit<AdapterContext, "folder">): Promise<TestChannel> {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-tests-"));

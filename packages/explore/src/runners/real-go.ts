@@ -11,7 +11,7 @@ import { openBuildTool, runTool } from "./real-build-tools.ts";
 export const openGoAdapter: OpenAdapter = (context) => openBuildTool({
   name: "Go",
   projectFiles: ["go.mod", "go.work"],
-  variable: "GOFLAGS",
+  requirement: "keep the value of GOFLAGS",
   runsTests: (program, words) => ["gotestsum", "gotest", "ginkgo"].includes(program) ||
     (["go", "richgo"].includes(program) && words.some((word) => /^test$|\b(gotestsum|ginkgo)\b/.test(word))),
   install,

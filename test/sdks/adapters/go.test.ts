@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
-import { runWithChannel, skipUnless } from "./channel-run.ts";
+import { skipWithout } from "../tools.ts";
+import { runWithChannel } from "./channel-run.ts";
 
 const project = join(import.meta.dirname, "go");
-const skip = skipUnless("go", "version");
+const skip = skipWithout("Go");
 
 test("go test behind a script reports results, and the test and lines of each request", { skip }, async () => {
   const { log, output, statusByName, testByTable, linesByTable } = await runWithChannel(project, "sh test.sh");

@@ -1,9 +1,8 @@
 // Runs a command with the adapters of a real channel, against a server that answers every request with an empty object.
-import { execFile, spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { basename } from "node:path";
 import { parseOrigin } from "@azimuth/explore/runners/messages.ts";
 import { folderVariable, originHeader, type Selection } from "@azimuth/explore/runners/protocol.ts";
 import { openTestChannel } from "@azimuth/explore/runners/real-channel.ts";
@@ -54,9 +53,4 @@ export async function runWithChannel(projectFolder: string, command: string, opt
     server.close();
     channel.close();
   }
-}
-
-/** Returns the reason to skip a test, or false if the command works. */
-export function skipUnless(program: string, ...words: string[]): string | false {
-  return spawnSync(program, words, { stdio: "ignore" }).status !== 0 && `it needs ${basename(program)}`;
 }

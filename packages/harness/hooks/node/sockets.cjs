@@ -3,7 +3,7 @@
 // @ts-check
 "use strict";
 const { errorMonitor } = require("node:events");
-const { Socket } = require("node:net");
+const { isIP, Socket } = require("node:net");
 const { isLoopbackHost, isRefusedHost, plainHost, refusalMessage } = require("./aws-hosts.cjs");
 const { recordEvent } = require("./settings.cjs");
 
@@ -18,7 +18,12 @@ function guardSockets(currentSettings) {
   const { connect } = Socket.prototype;
   Socket.prototype.connect = function (/** @type {unknown[]} */ ...words) {
     const settings = currentSettings();
-    const { host, port } = destinationOf(words);
+    const [options, callback] = Array.isArray(words[0]) ? words[0] : words;
+    const { host, port } = destinationOf(options, callback);
+    if (options?.lookup && !isIP(host) && refuses(settings, host)) {
+      connect.call(this, { ...options, lookup: lookUpLoopback }, callback);
+      return refuseAtHandle(settings, this, host);
+    }
     const error = maybeRefuse(settings, host);
     if (error !== undefined) {
       // A connecting socket buffers writes. The caller adds its listeners in this tick or the next.
@@ -27,20 +32,49 @@ function guardSockets(currentSettings) {
       return this;
     }
     if (isLoopbackHost(host) && port > 0) watchForClosedPort(settings, this, port);
+    Reflect.apply(connect, this, words);
+    // This comes last, because `connect` resets the socket's `write`.
     checkFirstWrite(settings, this);
-    return Reflect.apply(connect, this, words);
+    return this;
   };
 }
 
 /**
- * Reads the arguments of `connect`, which Node's own modules pass as one list.
- * @param {unknown[]} words
+ * Reads the arguments of `connect`: options, a port and a host, or a path.
+ * @param {{ host?: unknown, port?: unknown, path?: unknown } | string | number} first
+ * @param {unknown} second
  */
-function destinationOf(words) {
-  const [first, second] = Array.isArray(words[0]) ? words[0] : words;
+function destinationOf(first, second) {
   const { host, port, path } = typeof first === "object" && first !== null ? first : { port: first, host: second };
   if (path) return { host: "", port: 0 };
   return { host: typeof host === "string" ? host : "localhost", port: Number(port) };
+}
+
+/**
+ * @param {HookSettings} settings
+ * @param {string} host
+ */
+function refuses({ allowAws, allowedHosts }, host) {
+  return !allowAws && isRefusedHost(host, allowedHosts);
+}
+
+/** @type {import("node:net").LookupFunction} */
+function lookUpLoopback(_host, { all }, callback) {
+  nextTick(callback, null, all ? [{ address: "127.0.0.1", family: 4 }] : "127.0.0.1", 4);
+}
+
+/**
+ * Refuses at the last moment. Recent versions of nock and MSW call `connect` with a `lookup` of their own, and
+ * replace the same method of the socket's handle in order to respond themselves.
+ * @param {HookSettings} settings
+ * @param {import("node:net").Socket} socket
+ * @param {string} host
+ */
+function refuseAtHandle(settings, socket, host) {
+  const handle = Reflect.get(socket, "_handle");
+  if (!handle || Object.hasOwn(handle, "connect")) return socket;
+  handle.connect = () => void nextTick(() => socket.destroy(maybeRefuse(settings, host)));
+  return socket;
 }
 
 /**
@@ -48,9 +82,9 @@ function destinationOf(words) {
  * @param {HookSettings} settings
  * @param {string} host
  */
-function maybeRefuse({ folder, allowAws, allowedHosts }, host) {
-  if (allowAws || !isRefusedHost(host, allowedHosts)) return undefined;
-  recordEvent(folder, "refused", plainHost(host));
+function maybeRefuse(settings, host) {
+  if (!refuses(settings, host)) return undefined;
+  recordEvent(settings.folder, "refused", plainHost(host));
   return Object.assign(new Error(`${refusalMessage(host)}.`), { code: "ERR_AZIMUTH_AWS_REFUSED" });
 }
 

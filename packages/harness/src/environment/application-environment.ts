@@ -22,10 +22,6 @@ export const endpointSettings = {
   AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "false", AWS_USE_FIPS_ENDPOINT: "false", AWS_USE_DUALSTACK_ENDPOINT: "false",
 };
 
-export function applicationEnvironment(inherited: Environment, target: ApplicationTarget): Environment {
-  return withVariables(inherited, applicationVariables(inherited, target));
-}
-
 /** Returns the changes to `inherited`, with undefined for a variable to remove. */
 export function applicationVariables(
   inherited: Environment, { endpoint, region, credentials, regions }: ApplicationTarget,

@@ -40,7 +40,8 @@ function toxProblem({ words, folder }: ReachedCommand, environment: Environment)
   return python === undefined ? undefined : problem(`Start it as \`${python} -m tox\``);
 }
 
-function readScript(path: string): string {
+/** Returns the text of a small regular file, and otherwise "". */
+export function readScript(path: string): string {
   try {
     const stats = statSync(path);
     return stats.isFile() && stats.size <= scriptBytesMax ? readText(path) : "";

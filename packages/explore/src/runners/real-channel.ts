@@ -7,8 +7,9 @@ import type { AdapterContext, OpenAdapter, RunnerAdapter, TestChannel } from "./
 import { openGoAdapter } from "./real-go.ts";
 import { lineReader } from "./real-line-reader.ts";
 import { openMavenAdapter } from "./real-maven.ts";
+import { openResultFiles } from "./real-result-files.ts";
 
-const openers: readonly OpenAdapter[] = [openGoAdapter, openMavenAdapter];
+const openers: readonly OpenAdapter[] = [openGoAdapter, openMavenAdapter, openResultFiles];
 
 export async function openTestChannel(context: Omit<AdapterContext, "folder">): Promise<TestChannel> {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-tests-"));

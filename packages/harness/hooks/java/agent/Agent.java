@@ -10,14 +10,14 @@ import java.util.jar.JarFile;
  */
 public final class Agent {
   private static final Adapter[] ADAPTERS = {
-    new Adapter("JUnit 4", "junit4/Junit4Adapter", "org/junit/runners/ParentRunner"),
-    new Adapter("JUnit 5", "platform/PlatformAdapter", "org/junit/platform/launcher/Launcher",
-        "META-INF/services/org.junit.platform.launcher.TestExecutionListener",
-        "META-INF/services/org.junit.platform.launcher.PostDiscoveryFilter"),
-    new Adapter("the AWS SDK v1", "sdk1/OriginHandler", "com/amazonaws/handlers/RequestHandler2",
-        "com/amazonaws/global/handlers/request.handler2s"),
-    new Adapter("the AWS SDK v2", "sdk2/OriginInterceptor", "software/amazon/awssdk/core/SdkClient",
-        "software/amazon/awssdk/services/dynamodb/execution.interceptors"),
+      new Adapter("JUnit 4", "junit4/Junit4Adapter", "org/junit/runners/ParentRunner"),
+      new Adapter("JUnit 5", "platform/PlatformAdapter", "org/junit/platform/launcher/Launcher",
+          "META-INF/services/org.junit.platform.launcher.TestExecutionListener",
+          "META-INF/services/org.junit.platform.launcher.PostDiscoveryFilter"),
+      new Adapter("the AWS SDK v1", "sdk1/OriginHandler", "com/amazonaws/handlers/RequestHandler2",
+          "com/amazonaws/global/handlers/request.handler2s"),
+      new Adapter("the AWS SDK v2", "sdk2/OriginInterceptor", "software/amazon/awssdk/core/SdkClient",
+          "software/amazon/awssdk/services/dynamodb/execution.interceptors"),
   };
 
   private Agent() {}

@@ -53,6 +53,8 @@ export const longFiles: readonly string[] = [
   "test/explore/tutorial.test.ts",
   "test/lab/page.test.ts",
   "test/moto/moto.test.ts",
+  "test/sdks/adapters/go.test.ts",
+  "test/sdks/adapters/maven.test.ts",
   "test/sdks/go-client.test.ts",
   "test/sdks/java-client.test.ts",
   "test/sdks/sdks.test.ts",

@@ -14,15 +14,17 @@ for (const sdk of sdks) await step(`the program for ${sdk.name}`, () => sdk.buil
 await step("the tests of clients/go", buildGoTests);
 await step("the tests of clients/java", buildJavaTests);
 // The compiler has already run with -Xlint and -Werror.
-for (const folder of ["clients/java", "test/sdks/programs/java"]) {
+for (const folder of ["clients/java", "test/sdks/programs/java", "test/sdks/adapters/maven"]) {
   await step(`Checkstyle in ${folder}`, () => succeed([...maven, "checkstyle:check"], { cwd: join(root, folder) }));
 }
-for (const folder of ["clients/go", "clients/go/tests", "test/sdks/programs/go"]) {
+for (const folder of ["clients/go", "clients/go/tests", "test/sdks/programs/go", "test/sdks/adapters/go"]) {
   const cwd = join(root, folder);
   await step(`gofmt in ${folder}`, async () => assert.equal(await succeed(["gofmt", "-l", "."], { cwd }), ""));
   await step(`go vet in ${folder}`, () => succeed(["go", "vet", "./..."], { cwd }));
   await step(`staticcheck in ${folder}`, () => succeed(["go", "run", "honnef.co/go/tools/cmd/staticcheck@v0.8.2", "./..."], { cwd }));
 }
+// These files compile only inside the standard library, where adapters/go.test.ts runs `go vet` on them.
+await step("gofmt in the hooks", async () => assert.equal(await succeed(["gofmt", "-l", "packages/harness/hooks/go"], { cwd: root }), ""));
 process.stdout.write(`${tally.passed} passed, ${tally.failed} failed\n`);
 process.exitCode = tally.failed === 0 ? 0 : 1;
 

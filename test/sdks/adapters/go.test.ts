@@ -39,3 +39,9 @@ test("a command that replaces GOFLAGS still runs, and gets a note", { skip }, as
   assert.ok(hasPassed, output);
   assert.match([...log.notes].join(), /must keep the value of GOFLAGS/);
 });
+
+test("go vet accepts the hooks, and works in a command that also runs tests", { skip }, async () => {
+  const { hasPassed, output, statusByName } = await runWithChannel(project, "go vet testing net/http ./... && go test -count=1 ./other");
+  assert.ok(hasPassed, output);
+  assert.deepEqual(statusByName, { TestOther: "passed" });
+});

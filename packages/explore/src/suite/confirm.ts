@@ -57,11 +57,11 @@ export async function confirm(context: ConfirmContext, suspect: TestComparison):
   return doubt ?? (comparison ? { outcome: "reduced", comparison } : { outcome: "cleared", tolerance: "not-repeated" });
 }
 
-/** A retry that was rejected is the most likely cause, and then the last fault before the test ended. */
+/** The likely cause is a rejected retry or a partial batch, and otherwise the last fault before the test ended. */
 export function mostLikely(faults: readonly Injected[]): Injected {
   const last = faults.at(-1) as Injected;
-  return faults.find(({ kind, call, planned }) =>
-    planned.test === last.planned.test && kind === "lost-response" && call.attempts.at(-1) !== "ok") ?? last;
+  return faults.filter(({ planned }) => planned.test === last.planned.test).find(({ kind, call }) =>
+    kind === "partial-batch" || (kind === "lost-response" && call.attempts.at(-1) !== "ok")) ?? last;
 }
 
 /** Returns undefined if the test passes in the control run. */

@@ -32,7 +32,7 @@ export function checkOptions(options: ExploreOptions): void {
   if (!(minCoverage >= 0 && minCoverage <= 100)) {
     throw new ExploreError("The minimum coverage must be a percentage from 0 to 100.");
   }
-  for (const name of ["versionAttributes", "exactAttributes", "ignoreOutput", "variables"] as const) {
+  for (const name of ["versionAttributes", "exactAttributes", "ignoreOutput", "variables", "results"] as const) {
     const list: unknown = options[name] ?? [];
     if (!Array.isArray(list) || list.some((each) => typeof each !== "string")) {
       throw new ExploreError(`${name} must be a list of strings.`);
@@ -54,7 +54,9 @@ export function checkOptions(options: ExploreOptions): void {
   }
 }
 
-function checkProcesses({ service, ready, copies = 1, jobs = 1, faults = [], suite }: ExploreOptions): void {
+function checkProcesses(options: ExploreOptions): void {
+  const { service, ready, copies = 1, jobs = 1, faults = [], results = [], suite } = options;
+  if (results.length > 0 && jobs > 1) throw new ExploreError("Several jobs cannot share --results; use one job.");
   if ((service === undefined) !== (ready === undefined)) throw new ExploreError("Give both --service and --ready.");
   if (ready !== undefined && !(ready.startsWith("http://") && URL.canParse(ready))) {
     throw new ExploreError(`--ready needs a URL such as http://127.0.0.1:3000/health, not "${ready}".`);

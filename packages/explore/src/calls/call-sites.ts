@@ -10,6 +10,9 @@ export interface CallSite {
   readonly frame: Frame | undefined;
 }
 
+/** Go, pytest and Maven load these files only for tests. */
+const runnersOwnFiles = /_test\.go$|(^|\/)conftest\.py$|(^|\/)src\/test\/(java|kotlin)\//;
+
 export class CallSites {
   readonly #naming: TableNaming;
   readonly #isTestCode: (file: string) => boolean;
@@ -82,7 +85,7 @@ function valuesByCaller(passages: readonly Passage[], valueOf: (call: Call) => s
  */
 function testCodeRule(testFiles: readonly string[], seen: ReadonlySet<string>): (file: string) => boolean {
   const files = new Set(testFiles);
-  const isTestFile = (file: string): boolean => files.has(file) || /_test\.go$|(^|\/)conftest\.py$/.test(file);
+  const isTestFile = (file: string): boolean => files.has(file) || runnersOwnFiles.test(file);
   const folder = commonFolder([...files]);
   const isSubject = (file: string): boolean => !isTestFile(file) &&
     [...files].some((test) => posix.basename(test).split(/[._-]/).includes(stemOf(file).split(/[._-]/)[0] as string));

@@ -7,7 +7,7 @@ import { runWithChannel } from "./channel-run.ts";
 
 const project = join(import.meta.dirname, "maven");
 const skip = skipWithout("Maven");
-const command = "mvn --batch-mode --no-transfer-progress -Dmaven.test.failure.ignore test failsafe:integration-test";
+const command = "mvn --batch-mode --no-transfer-progress test failsafe:integration-test";
 const variables = {
   AWS_ACCESS_KEY_ID: "test", AWS_SECRET_ACCESS_KEY: "test", AWS_REGION: "us-east-1", AWS_EC2_METADATA_DISABLED: "true",
   MAVEN_OPTS: `${process.env["MAVEN_OPTS"] ?? ""} -XX:TieredStopAtLevel=1`,
@@ -17,7 +17,8 @@ const [application, junit5, junit4] =
 const repeat = (count: number): string => `OrdersTest > Inner > repeats(org.junit.jupiter.api.RepetitionInfo) > #${count}`;
 
 test("JUnit 4 and 5 report results, and both SDKs the test and lines of each request", { skip }, async () => {
-  const { log, output, statusByName, testByTable, linesByTable } = await runWithChannel(project, command, { variables });
+  const { log, output, statusByName, testByTable, linesByTable } =
+    await runWithChannel(project, `${command} -Dmaven.test.failure.ignore`, { variables });
   assert.deepEqual([...log.notes, ...log.runners], ["JUnit"], `${[...log.notes]}\n${output}`);
   assert.deepEqual(statusByName, {
     "OrdersTest > fails()": "failed", "OrdersTest > disabled()": "skipped", [repeat(1)]: "passed", [repeat(2)]: "passed",
@@ -34,10 +35,12 @@ test("JUnit 4 and 5 report results, and both SDKs the test and lines of each req
   assert.equal(log.results.get(`${junit5}::OrdersTest > fails()`)?.message, 'java.lang.AssertionError: no "basket"\nat all');
 });
 
-test("a selection applies to the methods of JUnit 4 and 5", { skip }, async () => {
-  const selection = { [join(project, junit5)]: [repeat(2)], [join(project, junit4)]: ["OrdersIT > timed"] };
+test("a selection applies to the methods of JUnit 4 and 5, and Maven goes on after a failure", { skip }, async () => {
+  const selection = { [join(project, junit5)]: [repeat(2), "OrdersTest > fails()"], [join(project, junit4)]: ["OrdersIT > timed"] };
   const { statusByName, output } = await runWithChannel(project, command, { variables, selection });
-  assert.deepEqual(statusByName, { [repeat(1)]: "passed", [repeat(2)]: "passed", "OrdersIT > timed": "passed" }, output);
+  assert.deepEqual(statusByName, {
+    "OrdersTest > fails()": "failed", [repeat(1)]: "passed", [repeat(2)]: "passed", "OrdersIT > timed": "passed",
+  }, output);
 });
 
 test("without a compiler, the command runs unchanged and gets a note", async () => {

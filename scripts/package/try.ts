@@ -13,6 +13,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { CreateTableCommand, DynamoDBClient, GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { choosePorts } from "@azimuth/local-cluster/local-ports.ts";
 import { withoutColours } from "@azimuth/harness/programs/program.ts";
+import { hookProjects } from "../../test/runners/hook-projects.ts";
 import { root } from "../source-files.ts";
 
 const oldestNode = "18.20.8";
@@ -79,6 +80,10 @@ try {
     check("Vitest runs tests with the helpers", () => useRunner(current, runners.Vitest)),
     check("Jest runs tests with the helpers", () => useRunner(current, runners.Jest)),
   ]);
+  for (const [name, project] of Object.entries(hookProjects)) {
+    await check(`${name} respects a setup file, the suite's hooks and concurrent tests`, () =>
+      useHooks(name === "node:test" ? old : current, project));
+  }
   await check("the example of the helpers passes, and serve --in-memory needs no native module", () => useMemory(old));
   await check("its types compile strictly and on their own, for import and for require", () => compile(old));
 } finally {
@@ -258,6 +263,13 @@ async function useRunner({ folder, node }: Place, runner: (typeof runners)[keyof
   const output = withoutColours(failure);
   assert.match(output, summary);
   assert.match(output, /Fault search found a problem[^]*lost-response[^]*npx azimuth explore --replay/);
+}
+
+async function useHooks({ folder, node }: Place, project: (typeof hookProjects)[keyof typeof runners]): Promise<void> {
+  const { command: [command, ...words], files, summary } = project;
+  copyFileSync(join(root, "test", "runners", "hooks.cjs"), join(folder, "hooks.cjs"));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  assert.match(withoutColours(await run(folder, node, command, ...words)), summary);
 }
 
 /** Runs the example of the helpers in docs/guides/package.md, and the launcher, after removing RocksDB. */

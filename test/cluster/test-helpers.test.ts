@@ -53,6 +53,27 @@ test("a subtest's writes and faults are undone, and a snapshot can be restored a
   assert.equal(await visits(), "1");
 });
 
+test("a test's own cleanup runs after its faults have ended, and before its writes are undone", async (context) => {
+  let seen;
+  await context.test("the subtest", async (subtest) => {
+    subtest.after(async () => void (seen = await visits()));
+    await db.updateItem(add);
+    await azimuth.failRequests();
+  });
+  assert.deepEqual([seen, await visits()], ["2", "1"]);
+});
+
+test("a concurrent test keeps its writes when another one ends, and is refused faults", { concurrency: 2 }, async (context) => {
+  const written = Promise.withResolvers<void>();
+  const short = context.test("the short one", () => written.promise);
+  await context.test("the long one", async () => {
+    await db.updateItem(add).finally(written.resolve);
+    await short;
+    assert.equal(await visits(), "2");
+    await assert.rejects(azimuth.kill("az-1"), /must not run concurrently/);
+  });
+});
+
 test("a verdict passes only with evidence, and explains an error of its function", async () => {
   const passed = await azimuth.verdict(async () => {
     await azimuth.loseResponse("TransactWriteItems");

@@ -56,9 +56,11 @@ test("tags select the global tables that have them all, and a table that does no
   assert.deepEqual(await tablesOf({ resourceTags: { team: "ads" } }),
     ["No global table has the tags team=ads, so replication was not paused."]);
   const resourceArns = ["Tagged", "Other"].map((name) => `arn:aws:dynamodb:us-east-1:111122223333:table/${name}`);
-  assert.deepEqual(await tablesOf({ resourceArns }), ["Tagged", "The cluster has no global table Other, so its replication was not paused."]);
+  assert.deepEqual(await tablesOf({ resourceArns }),
+    ["Tagged", "The cluster has no global table Other, so its replication was not paused."]);
   const many = [...resourceArns, ...Array.from({ length: 598 }, (_, at) => `${resourceArns[1]}${at}`)];
-  assert.match(String(await tablesOf({ resourceArns: many })), /^Tagged,The cluster has no global table Other, .* and 594 more, so/);
+  assert.match(String(await tablesOf({ resourceArns: many })),
+    /^Tagged,The cluster has no global table Other, .* and 594 more, so/);
   assert.equal((await tablesOf({ resourceTags: { team: "shop" }, selectionMode: "COUNT(1)" })).length, 1);
   await assert.rejects(cluster.fault({ kind: "pause-replication", table: "Other" }), /There is no table Other in any region\.$/);
   await cluster.fault({ kind: "pause-replication", table: "Tagged" });

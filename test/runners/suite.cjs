@@ -15,6 +15,8 @@ function tableNamed(TableName) {
   };
 }
 
+exports.tableNamed = tableNamed;
+
 exports.declareTests = ({ describe, test, beforeAll }, useAzimuth) => {
   // An application may create its client on import, before the cluster has started.
   const db = new DynamoDB({});

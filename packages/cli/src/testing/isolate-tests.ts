@@ -1,47 +1,116 @@
 // Keeps tests independent. Each test ends with a restore of the snapshot from its start, so the data that `beforeAll`
 // hooks have written is there for every test. An observation (a recording of traffic in the control API) for each test
 // provides its request log.
+//
+// A restore would remove the items of every other running test. The writes of concurrent tests are therefore never
+// undone, and such tests are refused whatever acts on the whole cluster.
 import type { CallControl } from "../library/control-client.ts";
 import { dataMethods } from "../library/control-methods.ts";
-import type { Snapshot } from "../library/control-types.ts";
-import type { TestRunner } from "./test-runner.ts";
+import type { DataMethods, Snapshot } from "../library/control-types.ts";
+import type { StartingTest } from "./test-runner.ts";
 import type { LoggedRequest, TestCluster } from "./testing-types.ts";
 
 interface RunningTest {
-  readonly snapshot: Snapshot;
+  snapshot?: Snapshot;
   /** The observation's ID, or the reason why the cluster records no requests. */
-  readonly observation: string | Error;
+  observation?: string | Error;
+  /** Whether a test other than its parents and subtests has run at the same time. */
+  hasOverlapped: boolean;
+  hasUsedControl: boolean;
 }
 
-/** A reset waits up to a minute for the cluster. */
-const hookTimeoutMs = 120_000;
 const requestsMax = 20_000;
+const notConcurrently = "Faults, verdicts, resets, snapshots and the request log concern the whole cluster, so a " +
+  "test that uses them must not run concurrently with another test.";
 
-/** Adds the hooks, and returns the method that reads the current test's requests. */
-export function isolateTests(
-  runner: TestRunner, call: CallControl, { isReused }: { readonly isReused: boolean },
-): TestCluster["requests"] {
-  const data = dataMethods(call);
-  // node:test also calls the hooks for subtests, so tests can be nested.
-  const running: RunningTest[] = [];
-  if (isReused) runner.beforeAll(() => data.reset("drop"), hookTimeoutMs);
-  runner.beforeEach(async () => {
-    const snapshot = await data.snapshot();
-    const observation = await call<{ readonly id: string }>("/api/observations", {})
-      .then(({ id }) => id, (error: Error) => error);
-    running.push({ snapshot, observation });
-  }, hookTimeoutMs);
-  runner.afterEach(async () => {
-    const test = running.pop();
-    if (test === undefined) return;
-    // The cluster may have closed the observation of a very long test already.
-    await call("/api/observations/delete", { id: test.observation }).catch(() => undefined);
-    await data.restore(test.snapshot).finally(() => data.deleteSnapshot(test.snapshot));
-  }, hookTimeoutMs);
-  return async (filter = {}) => {
-    const observation = running.at(-1)?.observation ?? new Error("The request log is available only during a test.");
-    if (typeof observation !== "string") throw observation;
-    const body = { ...(typeof filter === "string" ? { operation: filter } : filter), observation, limit: requestsMax };
-    return (await call<{ readonly requests: LoggedRequest[] }>("/api/request-log", body)).requests;
+/** One cluster's state in a test file, which all calls of `useAzimuth` share. */
+export class TestIsolation {
+  readonly #call: CallControl;
+  readonly #data: DataMethods;
+  readonly #runningById = new Map<object, RunningTest>();
+  /** The number of calls of `useAzimuth` whose file or suite is running. */
+  #scopes = 0;
+  /** The last cleanup, which the next test must wait for. */
+  #cleaning: Promise<unknown> = Promise.resolve();
+
+  constructor(call: CallControl) {
+    this.#call = call;
+    this.#data = dataMethods(call);
+  }
+
+  /** Drops the tables of an earlier file or suite, but not those of an enclosing one, such as a setup file. */
+  async enterScope({ isReused }: { readonly isReused: boolean }): Promise<void> {
+    if (this.#scopes++ === 0 && isReused) await this.#data.reset("drop");
+  }
+
+  leaveScope(): void {
+    // A runner omits `beforeAll` after one that has failed, but still calls `afterAll`.
+    this.#scopes = Math.max(0, this.#scopes - 1);
+  }
+
+  /** Returns the function that ends the test, or undefined if an earlier call of `useAzimuth` has begun it. */
+  async begin({ id, isConcurrent, isSubtestOf }: StartingTest): Promise<(() => Promise<void>) | undefined> {
+    if (this.#runningById.has(id)) return undefined;
+    const others = [...this.#runningById].filter(([other]) => !isSubtestOf?.(other)).map(([, other]) => other);
+    if (others.some(({ hasUsedControl }) => hasUsedControl)) throw new Error(notConcurrently);
+    for (const other of others) other.hasOverlapped = true;
+    const test: RunningTest = { hasOverlapped: others.length > 0, hasUsedControl: false };
+    this.#runningById.set(id, test);
+    try {
+      await this.#cleaning;
+      if (!test.hasOverlapped) await this.#prepare(test, isConcurrent === true);
+    } catch (error) {
+      this.#runningById.delete(id);
+      throw error;
+    }
+    return () => {
+      this.#runningById.delete(id);
+      const cleaned = this.#cleaning.then(() => this.#clean(test));
+      this.#cleaning = cleaned.catch(() => undefined);
+      return cleaned;
+    };
+  }
+
+  /** Ends the test's faults, so that they do not affect the suite's own cleanup. */
+  async heal(id: object): Promise<void> {
+    if (this.#runningById.get(id)?.hasUsedControl === true) await this.#data.reset("keep");
+  }
+
+  /** Calls the control API for the current test. */
+  readonly call: CallControl = async (path, body) => {
+    const running = [...this.#runningById.values()];
+    if (running.some(({ hasOverlapped }) => hasOverlapped)) throw new Error(notConcurrently);
+    for (const test of running) test.hasUsedControl = true;
+    return this.#call(path, body);
   };
+
+  readonly requests: TestCluster["requests"] = async (filter = {}) => {
+    const test = [...this.#runningById.values()].at(-1);
+    if (test === undefined) throw new Error("The request log is available only during a test.");
+    const { observation } = test;
+    if (typeof observation === "object") throw observation;
+    const body = { ...(typeof filter === "string" ? { operation: filter } : filter), observation, limit: requestsMax };
+    return (await this.call<{ readonly requests: LoggedRequest[] }>("/api/request-log", body)).requests;
+  };
+
+  async #prepare(test: RunningTest, isConcurrent: boolean): Promise<void> {
+    try {
+      if (!isConcurrent) test.snapshot = await this.#data.snapshot();
+    } catch (error) {
+      // A test that began meanwhile may have deleted a table, and the snapshot is no longer needed.
+      if (!test.hasOverlapped) throw error;
+    }
+    test.observation = await this.#call<{ readonly id: string }>("/api/observations", {})
+      .then(({ id }) => id, (error: Error) => error);
+  }
+
+  async #clean({ snapshot, observation: id, hasOverlapped }: RunningTest): Promise<void> {
+    // The cluster may have closed the observation of a very long test already.
+    if (typeof id === "string") await this.#call("/api/observations/delete", { id }).catch(() => undefined);
+    try {
+      if (!hasOverlapped) await (snapshot === undefined ? this.#data.reset("keep") : this.#data.restore(snapshot));
+    } finally {
+      if (snapshot !== undefined) await this.#data.deleteSnapshot(snapshot);
+    }
+  }
 }

@@ -1,5 +1,6 @@
 // `import { useAzimuth } from "azimuth-db/node-test"`: the test helpers for Node's own test runner.
-import { afterEach, before, beforeEach, test, type TestContext } from "node:test";
+import { after, before, test } from "node:test";
+import { aroundNodeTests } from "./node-test-hooks.ts";
 import { exactPattern, fromHere, type TestRunner } from "./test-runner.ts";
 import type { TestCluster, TestClusterOptions } from "./testing-types.ts";
 import { useCluster } from "./use-cluster.ts";
@@ -10,8 +11,9 @@ const flagWithoutValue = /^--experimental-(strip-types|transform-types|test-modu
 
 const runner: TestRunner = {
   beforeAll: (hook, timeout) => before(hook, { timeout }),
-  beforeEach: (hook, timeout) => beforeEach(hook, { timeout }),
-  afterEach: afterEveryTest,
+  afterAll: (hook, timeout) => after(hook, { timeout }),
+  aroundEach: aroundNodeTests,
+  testFile: () => process.argv[1] ?? "",
   test: (name, body, timeout) => void test(name, { timeout }, () => body((more) => [
     process.execPath, ...loaderFlags(process.execArgv), "--test", "--test-reporter=spec",
     `--test-name-pattern=${exactPattern(name)}`, ...more, fromHere(process.argv[1] ?? ""),
@@ -20,19 +22,6 @@ const runner: TestRunner = {
 
 export function useAzimuth(options?: TestClusterOptions): TestCluster {
   return useCluster(runner, options);
-}
-
-/** Adds an `afterEach` hook. Node 20 omits those after a test that calls `skip()`, but runs its `after` hooks. */
-function afterEveryTest(hook: () => Promise<void>, timeout: number): void {
-  const running = new WeakSet<object>();
-  const end = async (context: object): Promise<void> => {
-    if (running.delete(context)) await hook();
-  };
-  beforeEach((context) => {
-    running.add(context);
-    (context as TestContext).after(() => end(context), { timeout });
-  });
-  afterEach(end, { timeout });
 }
 
 function loaderFlags(words: readonly string[]): readonly string[] {

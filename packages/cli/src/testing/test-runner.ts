@@ -8,10 +8,29 @@ type AddHook = (hook: () => Promise<void>, timeoutMs: number) => void;
 /** Returns the command that runs only the current test, with further arguments for the runner. */
 type SelectTest = (more: readonly string[]) => readonly string[];
 
+export interface StartingTest {
+  /** An object that identifies the test among those that are running. */
+  readonly id: object;
+  /** Whether the test is declared as concurrent. node:test does not tell. */
+  readonly isConcurrent?: boolean | undefined;
+  readonly isSubtestOf?: (id: object) => boolean;
+}
+
+export interface TestHooks {
+  /** Runs before the suite's `beforeEach` hooks. */
+  begin(test: StartingTest): Promise<void>;
+  /** Runs before the suite's `afterEach` hooks, where the runner allows that. */
+  heal(id: object): Promise<void>;
+  /** Runs after the suite's `afterEach` hooks. */
+  end(id: object): Promise<void>;
+}
+
 export interface TestRunner {
   readonly beforeAll: AddHook;
-  readonly beforeEach: AddHook;
-  readonly afterEach: AddHook;
+  readonly afterAll: AddHook;
+  aroundEach(hooks: TestHooks, timeoutMs: number): void;
+  /** Returns the path of the test file, also while a setup file is loaded. */
+  testFile(): string;
   /** Declares a test. */
   test(name: string, body: (commandWith: SelectTest) => Promise<void>, timeoutMs: number): void;
 }

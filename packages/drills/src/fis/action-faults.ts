@@ -46,7 +46,7 @@ export function translateAction(action: FisAction): Translation {
   if ("skipped" in translation) return translation;
   const invalid = action.target?.zones.find((zone) => zoneOf(zone) === undefined);
   if (invalid !== undefined) return { untested: `"${invalid}" is not an availability zone, such as us-east-1a` };
-  return (parameters && checkParameters(action, parameters)) ?? translation;
+  return parameters === undefined ? translation : checkParameters(action, parameters, translation);
 }
 
 function pauseReplication({ target }: FisAction): Translation {

@@ -41,8 +41,8 @@ export function sendCommand(action: FisAction): Translation {
   if (translate === undefined) return runDocument(action);
   const all = documentParametersOf(action);
   const { durationSeconds: _seconds, ...parameters } = all;
-  const translation = checkParameters(action, ["documentArn", "documentVersion", "documentParameters"]) ??
-    translate({ ...action, parameters });
+  const translation = checkParameters(action, ["documentArn", "documentVersion", "documentParameters"],
+    translate({ ...action, parameters }));
   // The document runs for its own time, whether the action is shorter or longer.
   const seconds = numberOf({ ...action, parameters: all }, "durationSeconds", action.durationMs / 1_000);
   return "faults" in translation ? { ...translation, forMs: seconds * 1_000 } : translation;
@@ -66,8 +66,6 @@ function documentParametersOf({ name, parameters }: FisAction): FisAction["param
 }
 
 export function blockPort(action: FisAction): Translation {
-  const unknown = checkParameters(action, [...toolParameters, "port", "protocol", "trafficType"]);
-  if (unknown !== undefined) return unknown;
   const { protocol = "tcp", trafficType = "ingress" } = action.parameters;
   const port = numberOf(action, "port", 0);
   if (port === 0 || !/^(tcp|udp)$/i.test(protocol) || !/^(in|e)gress$/i.test(trafficType)) {
@@ -76,20 +74,23 @@ export function blockPort(action: FisAction): Translation {
   }
   if (trafficType.toLowerCase() === "ingress") return { skipped: `it blocks the application's own port ${port}` };
   if (port === dnsPort) return { untested: "it blocks DNS, whose effect depends on the application's caches" };
-  return port === httpsPort && protocol.toLowerCase() === "tcp"
-    ? { faults: [{ kind: "endpoint", effect: "silent" }], differences: describeWidening(action) }
-    : { skipped: `it blocks ${protocol} port ${port}, and DynamoDB uses tcp port ${httpsPort}` };
+  if (port !== httpsPort || protocol.toLowerCase() !== "tcp") {
+    return { skipped: `it blocks ${protocol} port ${port}, and DynamoDB uses tcp port ${httpsPort}` };
+  }
+  return checkParameters(action, [...toolParameters, "port", "protocol", "trafficType"],
+    { faults: [{ kind: "endpoint", effect: "silent" }], differences: describeWidening(action) });
 }
 
 export function addLatency(action: FisAction, defaultJitterMs = 10): Translation {
-  return checkParameters(action, [...flowParameters, "delayMilliseconds", "jitterMilliseconds"]) ?? impair(action, {
-    ms: numberOf(action, "delayMilliseconds", 200), jitterMs: numberOf(action, "jitterMilliseconds", defaultJitterMs),
-  });
+  const ms = numberOf(action, "delayMilliseconds", 200);
+  const jitterMs = numberOf(action, "jitterMilliseconds", defaultJitterMs);
+  const known = [...flowParameters, "delayMilliseconds", "jitterMilliseconds"];
+  return checkParameters(action, known, impair(action, { ms, jitterMs }));
 }
 
 export function losePackets(action: FisAction): Translation {
-  return checkParameters(action, [...flowParameters, "lossPercent"]) ??
-    impair(action, { lossPercent: numberOf(action, "lossPercent", 7) });
+  const lossPercent = numberOf(action, "lossPercent", 7);
+  return checkParameters(action, [...flowParameters, "lossPercent"], impair(action, { lossPercent }));
 }
 
 function impair(action: FisAction, impairment: Impairment): Translation {

@@ -69,7 +69,11 @@ function translateAll(template: FisTemplate, skip: readonly string[]) {
     if ("skipped" in translation) skipped.push({ name, actionId, reason: translation.skipped });
     else if ("untested" in translation) untested.push({ name, actionId, reason: translation.untested });
     else translated.push(...stepsOf(action, translation));
-    if ("faults" in translation && translation.differences?.length) {
+    if (!("faults" in translation)) continue;
+    if (translation.unknownParameter !== undefined) {
+      untested.push({ name, actionId, reason: `its parameter "${translation.unknownParameter}" is unknown` });
+    }
+    if (translation.differences?.length) {
       differences.push(`The action ${name} is approximated: ${translation.differences.join("; ")}.`);
     }
   }
@@ -90,7 +94,7 @@ export function defaultTimeScale({ steps }: Drill): number {
 }
 
 function stepsOf(action: FisAction, translation: Translated): readonly DrillStep[] {
-  const { faults, forMs = action.durationMs, differences: _differences, ...targets } = translation;
+  const { faults, forMs = action.durationMs, differences: _notes, unknownParameter: _name, ...targets } = translation;
   if (forMs === 0) throw new TemplateError(`the action "${action.name}" needs the parameter "duration"`);
   return faults.map((fault) => {
     const parsed = parseFault({ ...fault, forMs });

@@ -15,6 +15,8 @@ export interface Translated extends Pick<DrillStep, "tableTags" | "tableNames" |
   readonly faults: readonly FaultInput[];
   /** The length of the faults, if it is not that of the action. */
   readonly forMs?: number;
+  /** A parameter that was not translated. The faults are injected, but the action counts as untested. */
+  readonly unknownParameter?: string;
   /** The ways in which the faults differ from the action on AWS. */
   readonly differences?: readonly string[];
 }
@@ -46,10 +48,10 @@ export function describeWidening({ target }: FisAction): readonly string[] {
   return [`on AWS it affects ${part}, and here the whole application`];
 }
 
-/** Returns "untested" for an action with a parameter that is not listed, because it may change the effect. */
-export function checkParameters({ parameters }: FisAction, known: readonly string[]): Translation | undefined {
-  const unknown = Object.keys(parameters).find((name) => name !== "duration" && !known.includes(name));
-  return unknown === undefined ? undefined : { untested: `its parameter "${unknown}" is unknown` };
+/** Adds to the translation the first of the action's parameters that is not listed. It may change the effect. */
+export function checkParameters(action: FisAction, known: readonly string[], translation: Translation): Translation {
+  const unknownParameter = Object.keys(action.parameters).find((name) => name !== "duration" && !known.includes(name));
+  return unknownParameter !== undefined && "faults" in translation ? { ...translation, unknownParameter } : translation;
 }
 
 export function numberOf({ name, parameters }: FisAction, parameter: string, otherwise: number): number {

@@ -50,6 +50,17 @@ test("init chooses the command of the language whose tests use DynamoDB", async 
   })) assert.equal((await init(t, { "package.json": '{"scripts":{"test":"vitest"}}', ...files })).settings.command, command);
 });
 
+test("init reads Maven's profile, execution, endpoint and system property", async (t) => {
+  const { settings } = await init(t, {
+    "pom.xml": "<artifactId>dynamodb</artifactId>\n<profile><id>slow</id>\n<artifactId>maven-failsafe-plugin</artifactId>\n" +
+      "<execution><id>it</id>\n<ENDPOINT>http://localhost:8000</ENDPOINT>",
+    "src/test/A.java": 'System.getProperty("dynamodb.url")',
+    ".github/workflows/ci.yml": "image: localstack/localstack",
+  });
+  const command = "mvn -Ddynamodb.url=$AWS_ENDPOINT_URL_DYNAMODB test failsafe:integration-test@it failsafe:verify@it -Pslow";
+  assert.deepEqual(settings, { command, port: 8000, "no-auth": true });
+});
+
 test("a moto suite that creates its tables gets neither tables nor an endpoint", async (t) => {
   const { settings, out } = await init(t, {
     "template.yaml": template, ".env": "DYNAMODB_URL=http://localhost:8000",

@@ -25,7 +25,7 @@ const starters: readonly { readonly pattern: RegExp; readonly advice: string }[]
     advice: "The project starts DynamoDB Local. Skip that step, because Azimuth takes its place",
   },
   {
-    pattern: /(?<![\w-])dynalite(\(| --)|ThreadedMotoServer\(|\bmoto_server -/,
+    pattern: /(?<![\w-]|def )dynalite(\(| --)|ThreadedMotoServer\(|\bmoto_server -/,
     advice: "The project starts dynalite or moto's server. Skip that step, or name the server in `other-services`",
   },
 ];
@@ -36,8 +36,7 @@ export function findMoto({ files }: Project): LineMatch | undefined {
 }
 
 export function proposeSkippedSteps({ files }: Project): Proposal {
-  // A step of continuous integration does not affect a local run.
-  const remaining = new Set(files.filter(({ path }) => !/^\.(github|circleci|travis|gitlab|devcontainer)/.test(path)));
+  const remaining = new Set(files);
   const steps: string[] = [];
   for (const { pattern, advice } of starters) {
     const firstOfEachFile = findLines([...remaining], pattern).filter(({ file }) => remaining.delete(file));

@@ -32,9 +32,12 @@ export function findFixedPorts(project: Project): readonly FixedPort[] {
 function isDynamoDbAddress(match: LineMatch): boolean {
   if (otherServer.test(match.line)) return false;
   // A health check uses the port inside its container.
-  if (!match.file.isSource) return !/curl|wget/.test(match.line) && dynamoDbName.test(textAround(match, 1));
+  if (/curl|wget/.test(match.line)) return false;
+  const isEmulatorPort = emulatorPorts.includes(Number(match.value));
+  if (isEmulatorPort && /endpoint/i.test(match.line)) return true;
+  if (!match.file.isSource) return dynamoDbName.test(textAround(match, 1));
   if (/endpoint/i.test(textAround(match, 1)) || dynamoDbName.test(match.line)) return true;
-  return emulatorPorts.includes(Number(match.value)) && dynamoDbName.test(textAround(match, 6));
+  return isEmulatorPort && dynamoDbName.test(textAround(match, 6));
 }
 
 /** Returns the Compose or CI service whose `ports` hold the match, or only its line if it is in no such list. */

@@ -1,5 +1,6 @@
 // Reads the source and configuration files of a project for `azimuth init`, and searches their lines. It follows no
-// symbolic link, and leaves out dependencies, build output, documentation and examples.
+// symbolic link, and leaves out dependencies, build output, documentation, examples, and the hidden files of
+// continuous integration, which do not affect a local run.
 import { readdirSync, readFileSync, statSync, type Dirent } from "node:fs";
 import { join, posix } from "node:path";
 import { decodeTemplate } from "@azimuth/harness/templates/document.ts";
@@ -39,11 +40,10 @@ export const dynamoDbName = /[dp]ynamo|dynalite|(?<![a-z])ddb/i;
 
 const dependencyFolder = /^(node_modules|vendor|site-packages|__pycache__|asset\..*|\..*)$/;
 const otherFolder = /^(dist|build|target|obj|coverage|docs?|examples?|samples?|bench(marks?)?|\w+-reports)$/;
-const hiddenFoldersRead = [".github", ".circleci", ".devcontainer"];
 const sourceName = /\.([cm]?[jt]sx?|py|go|java|kt|scala|groovy|rb|rs|cs|php|exs?)$/;
 const configurationName =
   /\.(ya?ml|json|template|toml|ini|cfg|conf|xml|properties|gradle|kts|sh|env)$|^\.env|^Makefile$/;
-const ignoredName = /^(azimuth[.-].*|.*-lock\.(json|yaml))$/;
+const ignoredName = /^(azimuth[.-].*|.*-lock\.(json|yaml)|\..*\.ya?ml|example.*_test\.go|.*[.-]d\.ts)$/;
 const testPath = /(^|[/._-])(tests?|testing|specs?|e2e|integration|conftest|jest|vitest)([/._-]|$)/i;
 
 export function readProject(folder: string): Project {
@@ -97,7 +97,7 @@ function entriesOf(folder: string): readonly Dirent[] {
 }
 
 function isProjectFolder(parent: string, name: string): boolean {
-  if (dependencyFolder.test(name)) return hiddenFoldersRead.includes(name);
+  if (dependencyFolder.test(name)) return false;
   // Below src, such a name belongs to a package, as in com/example.
   return !otherFolder.test(name) || parent.split("/").includes("src");
 }
@@ -105,7 +105,7 @@ function isProjectFolder(parent: string, name: string): boolean {
 function maybeReadFile(folder: string, path: string): ProjectFile | undefined {
   const name = posix.basename(path);
   const isSource = sourceName.test(name);
-  if (!isSource && (!configurationName.test(name) || ignoredName.test(name))) return undefined;
+  if (ignoredName.test(name) || !(isSource || configurationName.test(name))) return undefined;
   let text: string;
   try {
     if (statSync(join(folder, path)).size > projectLimits.fileBytesMax) return undefined;
@@ -115,6 +115,6 @@ function maybeReadFile(folder: string, path: string): ProjectFile | undefined {
   }
   const lines = text.split("\n").map((line) =>
     line.length > projectLimits.lineLengthMax || /^\s*(#|\/\/|\/?\*|<!--)/.test(line) ? "" : line);
-  const isTest = testPath.test(path) && !path.startsWith(".github/");
+  const isTest = testPath.test(path);
   return { path, text, lines, isSource, isTest, mentionsDynamoDb: dynamoDbName.test(path) || dynamoDbName.test(text) };
 }

@@ -2,7 +2,7 @@
 // language with the most tests that mention DynamoDB.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { findLines, type Project, type ProjectFile } from "./project-files.ts";
+import { dynamoDbName, findLines, type LineMatch, type Project, type ProjectFile } from "./project-files.ts";
 import type { Proposal } from "./proposal.ts";
 
 interface TestCommand {
@@ -53,13 +53,26 @@ function pythonCommand(project: Project): TestCommand | undefined {
 }
 
 function mavenCommand(project: Project): TestCommand | undefined {
-  const maven = has(project, "mvnw") ? "./mvnw" : "mvn";
-  const [failsafe] = findLines(filesAt(project, "pom.xml"), /maven-failsafe-plugin/);
-  if (failsafe === undefined) return commandOfFile(project, "pom.xml", `${maven} test`);
+  const properties = findLines(project.files, /System\.getProperty\("([\w.-]+)"/).map(({ value }) => value)
+    .filter((name) => dynamoDbName.test(name) && /(endpoint|url|uri)$/i.test(name));
+  const options = [...new Set(properties)].map((name) => ` -D${name}=$AWS_ENDPOINT_URL_DYNAMODB`).join("");
+  const command = `${has(project, "mvnw") ? "./mvnw" : "mvn"}${options} test`;
+  const failsafe = findLines(filesAt(project, "pom.xml"), />maven-failsafe-plugin</).at(-1);
+  if (failsafe === undefined) return commandOfFile(project, "pom.xml", command);
   return {
-    command: `${maven} test failsafe:integration-test failsafe:verify`,
+    command: `${command} ${failsafeGoals(failsafe)}`,
     reason: `${failsafe.place} has integration tests. These goals skip the phase in which plugins start an emulator.`,
   };
+}
+
+/** Returns the goals of the Failsafe plugin, with the profile and the execution that configure it. */
+function failsafeGoals({ file: { lines }, index }: LineMatch): string {
+  const sinceLastProfile = lines.slice(0, index).join("").split("</profile>").at(-1) ?? "";
+  const plugin = lines.slice(index).join("").split("</plugin>")[0] ?? "";
+  const profile = /<profile>\s*<id>([\w.-]+)</.exec(sinceLastProfile)?.[1];
+  const execution = /<execution>\s*<id>([\w.-]+)</.exec(plugin)?.[1];
+  const suffix = execution === undefined ? "" : `@${execution}`;
+  return `failsafe:integration-test${suffix} failsafe:verify${suffix}${profile === undefined ? "" : ` -P${profile}`}`;
 }
 
 function gradleCommand(project: Project): TestCommand | undefined {

@@ -30,6 +30,15 @@ test("random ids are masked, but the other values and the number of items are no
     [false, true, true]);
 });
 
+test("a mask hides neither a plain word in place of an id nor a time that is a month later", () => {
+  const at = (token: string, until: number) => change("Users", { id: "a", token, until: 1_800_000_000 + until });
+  const model = modelOf([[at("a123456789", 0)], [at("b123456789", 1)], [at("c123456789", 2)]]);
+  assert.deepEqual([at("d123456789", 900), at("null", 3), at("d123456789", 2_592_000)].map((each) => differs(model, each)),
+    [false, true, true]);
+  const output = new OutputModel(["token a123456789", "token b123456789"]);
+  assert.deepEqual(["token c123456789", "token undefined"].map((line) => output.compare(line).missing.length), [0, 1]);
+});
+
 test("a version may be higher but not lower", () => {
   const at = (version: number) => change("Docs", { id: "a", version });
   const model = modelOf([[at(2)], [at(2)], [at(2)]]);
@@ -63,7 +72,7 @@ test("no word and no form of a value excuses a difference in the output", () => 
   const pairs = [
     ...["pages", "calls", "attempts", "seconds", "ms", "orders"].map((word) => [`billed 40 ${word}`, `billed 20 ${word}`]),
     ["version: 2", "version: 3"], ["total 1500000000", "total 1600000000"], ["due 10:00:00", "due 11:00:00"], ["paid ✓", "paid ✗"],
-    ["id 00000000-0000-4000-8000-000000000001", "id 00000000-0000-4000-8000-000000000002"], ["[{}]", "[]"],
+    ["id 00000000-0000-4000-8000-000000000001", "id 00000000-0000-4000-8000-000000000002"], ["got [{}]", "got []"], ["a > b", "a < b"],
   ];
   for (const [clean = "", found = ""] of pairs) assert.deepEqual(new OutputModel([clean, clean]).compare(found).missing, [clean]);
   for (const line of ["already paid", "page 2", "expired"]) {

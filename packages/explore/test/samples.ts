@@ -116,6 +116,11 @@ async function logIn(shop: Shop): Promise<void> {
   shop.print(item === undefined ? shop.no : item[shop.number].N < seconds(shop) ? shop.other : shop.yes);
 }
 
+async function takeAndDrop(shop: Shop, condition?: string): Promise<void> {
+  await shop.update(`SET #n = :${seconds(shop) + 600}`, condition, "e");
+  await shop.call("DeleteItem", { Key: key("e") }).catch(ignore);
+}
+
 const filtered = { FilterExpression: "#t = :old" };
 const twoCopies = () => ({ copies: 2 });
 const fresh = { TableName: "Fresh" };
@@ -207,6 +212,15 @@ export const samples: readonly Sample[] = [
     run: (shop) => shop.put("e").catch(ignore),
   },
   { name: "a reported error after a long back-off", faults: "errors", expected: [], hasOldSdk: true, run: (shop) => shop.put("e") },
+  {
+    name: "a swallowed error that leaves another random value", faults: "errors", expected: ["errors data-differs"],
+    async run(shop) {
+      const rotate = () => shop.call("PutItem", { Item: { ...key("e"), [shop.text]: { S: shop.newId() } } });
+      await rotate().then(() => rotate().catch(ignore));
+    },
+  },
+  { name: "a session that is not deleted", faults: "errors", expected: ["errors data-differs"], run: (shop) => takeAndDrop(shop) },
+  { name: "a lease that is not released", faults: "errors", expected: ["expiring-lease"], run: (shop) => takeAndDrop(shop, "#n <> :0") },
   {
     name: "a swallowed throttling error", faults: "errors throttling", expected: ["throttling data-differs"],
     run: (shop) => shop.put("e").catch(allowing("Provisioned")),

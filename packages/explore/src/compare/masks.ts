@@ -4,6 +4,7 @@
 import type { TableNaming } from "../calls/call.ts";
 import type { Change } from "../data/change-tracker.ts";
 import { canonical, type Item, type Value } from "@azimuth/harness/data/item.ts";
+import { resemblance } from "./value-forms.ts";
 import type { IsVersion } from "./versions.ts";
 
 export interface MaskOptions {
@@ -22,7 +23,9 @@ export interface Leaf {
 }
 
 /** "all" masks every value at the path. "unshared" masks the values that some reference run lacks. */
-type Rule = { readonly kind: "all" } | { readonly kind: "unshared"; readonly shared: ReadonlySet<string> };
+type Rule =
+  | { readonly kind: "all" }
+  | { readonly kind: "unshared"; readonly shared: ReadonlySet<string>; resembles(text: string): boolean };
 
 export const wildcard = "*";
 /** A value with a constant prefix, such as ORDER#…, keeps the prefix. */
@@ -86,6 +89,7 @@ export class Masks {
   masked({ path, text }: Leaf): string {
     const rule = this.#ruleByPath.get(path);
     if (rule === undefined || (rule.kind === "unshared" && rule.shared.has(text))) return text;
+    if (rule.kind === "unshared" && !rule.resembles(text)) return text;
     const prefix = prefixPattern.exec(text)?.[0];
     return rule.kind === "unshared" && rule.shared.has(`${prefix}${wildcard}`) ? `${prefix}${wildcard}` : wildcard;
   }
@@ -130,7 +134,9 @@ export class Masks {
     // The reference runs have both orders of two workers, so the recurring values are all the legal alternatives.
     if (workers === 2 && isRecurring && varyingType !== "N") return undefined;
     if (isRecurring && varyingType !== undefined) return { kind: "all" };
-    return shared.size < runs.size ? { kind: "unshared", shared } : undefined;
+    if (shared.size === runs.size) return undefined;
+    const random = [...runs.keys()].filter((value) => !shared.has(value) && !value.endsWith(wildcard));
+    return { kind: "unshared", shared, resembles: resemblance(random) };
   }
 
   #map(path: string, item: Item, mask: (leaf: Leaf) => string): Item {

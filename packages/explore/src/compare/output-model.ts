@@ -3,6 +3,7 @@
 // part. The caller decides which differences matter.
 import { withoutColours } from "@azimuth/harness/programs/program.ts";
 import { wildcard } from "./masks.ts";
+import { isGenerated, isPlainWord } from "./value-forms.ts";
 
 export interface OutputComparison {
   /** Lines that every reference run printed and this run did not. */
@@ -31,6 +32,8 @@ export class OutputModel {
   readonly #sharedWords: ReadonlySet<string>;
   /** For each masked line, how often the reference runs print it. */
   readonly #counts = new Map<string, { readonly line: Line; readonly text: string; least: number; most: number }>();
+  /** For each masked line, the fewest generated ids and timestamps that it has in a reference run. */
+  readonly #idsByKey = new Map<string, number>();
   /** Words that every reference run prints equally often, in whichever line. */
   readonly #wordCounts: ReadonlyMap<string, number>;
   readonly #first: readonly string[];
@@ -49,11 +52,12 @@ export class OutputModel {
       !/^-?\d/.test(word) && wordCounts.every((counts) => counts.get(word) === count)));
     this.#first = runs[0] ?? [];
     this.#orders = new Set(runs.map((lines) => this.#orderOf(lines)));
-    const lineCounts = runs.map((lines) => countsOf(lines.map((text) => this.#masked(text).join(" "))));
+    const lineCounts = runs.map((lines) => countsOf(lines.map((text) => this.#keyOf(text))));
     for (const text of runs.flat()) {
-      const line = this.#masked(text);
-      const counts = lineCounts.map((each) => each.get(line.join(" ")) ?? 0);
-      this.#counts.set(line.join(" "), { line, text, least: Math.min(...counts), most: Math.max(...counts) });
+      const [line, key] = [this.#masked(text), this.#keyOf(text)];
+      this.#idsByKey.set(key, Math.min(this.#idsByKey.get(key) ?? Infinity, wordsOf(text).filter(isGenerated).length));
+      const counts = lineCounts.map((each) => each.get(key) ?? 0);
+      this.#counts.set(key, { line, text, least: Math.min(...counts), most: Math.max(...counts) });
     }
   }
 
@@ -71,8 +75,9 @@ export class OutputModel {
     const seen = new Map<string, number>();
     const additional = lines.filter((text) => {
       const words = wordsOf(text);
-      const isBelowCount = (key: string): boolean => (seen.get(key) ?? 0) < (this.#counts.get(key)?.most ?? 0);
-      const key = [this.#masked(text).join(" ")].find(isBelowCount)
+      const isBelowCount = (key: string): boolean => (seen.get(key) ?? 0) < (this.#counts.get(key)?.most ?? 0) &&
+        words.filter((word) => !isPlainWord(word)).length >= (this.#idsByKey.get(key) ?? 0);
+      const key = [this.#keyOf(text)].find(isBelowCount)
         ?? patterns.find(({ line }) => isBelowCount(line.join(" ")) && matches(line, words))?.line.join(" ");
       if (key !== undefined) seen.set(key, (seen.get(key) ?? 0) + 1);
       return key === undefined;
@@ -80,7 +85,7 @@ export class OutputModel {
     const missing = [...this.#counts].filter(([key, { least }]) => (seen.get(key) ?? 0) < least)
       .map(([, { text }]) => text);
     if (missing.length > 0) return { ...sameOutput, missing, additional };
-    const expected = (text: string) => this.#counts.get(this.#masked(text).join(" "));
+    const expected = (text: string) => this.#counts.get(this.#keyOf(text));
     const known = lines.filter((text) => expected(text) !== undefined);
     const surplus = additional.filter((text) => expected(text) && expected(text)?.least === expected(text)?.most);
     return {
@@ -98,7 +103,7 @@ export class OutputModel {
   }
 
   #orderOf(lines: readonly string[]): string {
-    return lines.map((text) => this.#masked(text).join(" ")).join("\n");
+    return lines.map((text) => this.#keyOf(text)).join("\n");
   }
 
   /** Returns the candidates with a word that `lines` has less often (-1) or more often (1) than the reference runs. */
@@ -107,6 +112,12 @@ export class OutputModel {
     const hasOtherCount = (word: string): boolean =>
       sign * ((counts.get(word) ?? 0) - (this.#wordCounts.get(word) ?? NaN)) > 0;
     return candidates.filter((text) => wordsOf(text).some(hasOtherCount));
+  }
+
+  /** Punctuation counts, except beside a random value, which may contain any. */
+  #keyOf(text: string): string {
+    const line = this.#masked(text);
+    return line.includes(wildcard) ? line.join(" ") : text.replaceAll(/\s+/g, " ");
   }
 
   /** Neighbouring masked words become one, because a random value may contain any number of words. */

@@ -7,7 +7,7 @@ export const tolerances = {
   "list-order": "The command has concurrent workers, so the order of lists was not compared.",
   "expiring-items": "Items that expire within ten seconds were not compared.",
   "higher-version": "A version was higher than in the clean runs; --exact-attribute makes that a difference.",
-  "expiring-lease": "A failed DeleteItem left an item whose timestamp is less than 15 minutes ahead.",
+  "expiring-lease": "A failed DeleteItem left a lock whose timestamp is less than 15 minutes ahead.",
   "test-suite": "The command is a test suite: its output was not compared and it was not killed; --script does both.",
   "ignored-output": "Text that matches --ignore-output was not compared.",
   "long-output": "Only the end of the output was compared.",

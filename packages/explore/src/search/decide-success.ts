@@ -7,8 +7,9 @@ import { faultCatalog } from "../faults/fault-catalog.ts";
 
 export interface SuccessFacts {
   readonly faults: readonly { readonly kind: ExploreFaultKind; readonly operation: string; readonly access: string }[];
-  /** "leases": only items with a timestamp in the next minutes differ. */
+  /** "leases": only items differ that a conditional write gave a timestamp in the next minutes. */
   readonly data: "equal" | "leases" | "different";
+  readonly leaseTable?: string | undefined;
   readonly higherVersions: readonly string[];
   readonly printed: OutputComparison;
   /** How many more calls the run made than a clean run. */
@@ -30,7 +31,7 @@ export function decideSuccess(facts: SuccessFacts): SuccessDecision {
     faults.every(({ operation }) => operation === "DeleteItem");
   if (data !== "equal" && !isLeaseLeft) return { symptom: "data-differs" };
   const tolerances: AppliedTolerance[] = higherVersions.map((subject) => ({ name: "higher-version", subject }));
-  if (isLeaseLeft) tolerances.push({ name: "expiring-lease" });
+  if (isLeaseLeft) tolerances.push({ name: "expiring-lease", subject: facts.leaseTable });
   if (printed.isReordered) tolerances.push({ name: "line-order" });
   const [subject] = [...printed.additional, ...printed.repeated, ...printed.missing];
   if (subject === undefined) return { tolerances };
@@ -48,11 +49,14 @@ function outputTolerance(facts: SuccessFacts): ToleranceName | undefined {
   const hasOnlyRetried = addedCalls > 0 && addedWrites <= 0;
   const isRace = faults.length === 0 || faults.some(({ kind }) => kind === "hold" || kind === "interleave");
   if (isRace) return repeated.length === 0 || hasOnlyRetried ? "added-lines" : undefined;
-  const changesOnlyReads = faults.every(({ kind, access }) =>
-    faultCatalog[kind].visibility === "response" && access === "read" && kind !== "duplicate-records");
+  const changesOnlyReads = faults.every(({ kind, access }) => access === "read" && kind !== "duplicate-records");
   if (!changesOnlyReads) return "added-lines";
-  // Each further read explains one new line. A line that is printed twice may be an item that was processed twice.
-  return hasOnlyRetried && repeated.length === 0 && additional.length <= addedCalls ? "added-lines" : undefined;
+  // After a faulty read, only a program that reads again has a reason to say more.
+  if (!hasOnlyRetried) return undefined;
+  if (hasFailedCall(facts)) return "added-lines";
+  // Each further read explains one line. After a page, a repeated line may be an item that was processed twice.
+  const mayRepeat = repeated.length === 0 || faults.every(({ kind }) => kind === "stale-read");
+  return mayRepeat && additional.length + repeated.length <= addedCalls ? "added-lines" : undefined;
 }
 
 function hasFailedCall({ faults }: SuccessFacts): boolean {

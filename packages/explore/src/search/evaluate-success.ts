@@ -1,7 +1,9 @@
 // Compares a run in which the command reported success with the reference runs (those without faults), and describes
 // the result of decide-success.ts.
-import { isItemCall, type Call } from "../calls/call.ts";
+import { isItemCall, mayShareItem, nameText, type Call } from "../calls/call.ts";
+import { writeTerms } from "../calls/write-terms.ts";
 import type { DataModel } from "../compare/data-model.ts";
+import { lostWrite } from "../compare/lost-write.ts";
 import type { OutputComparison } from "../compare/output-model.ts";
 import type { Change } from "../data/change-tracker.ts";
 import { timestampsIn } from "../data/timestamps.ts";
@@ -14,17 +16,22 @@ import type { Injection } from "./inject.ts";
 export function evaluateSuccess(
   baseline: Baseline, injection: Injection, changes: readonly Change[], now: number,
 ): Evaluation {
-  const { execution, faults } = injection;
+  const { execution, execution: { calls }, faults } = injection;
   const { data } = baseline.modelsFor(execution.calls);
   const { anomalies, higherCounters } = data.compare(changes);
   const printed = baseline.compareOutput(execution.stdout);
   const added = (counts: (call: Call) => boolean): number =>
     execution.calls.filter(counts).length - baseline.reference.execution.calls.filter(counts).length;
+  const lost = anomalies.length > 0 ? []
+    : faults.filter(({ call }) => isApplied(baseline, call)).flatMap(({ call }) => lostWrite(call, calls, changes));
+  const isLock = faults.every(({ call }) =>
+    calls.some((other) => other !== call && mayShareItem(other, call) && writeTerms(other.request).isConditional));
   const decision = decideSuccess({
     faults: faults.map(({ kind, call: { operation, access } }) => ({ kind, operation, access })),
-    data: anomalies.length === 0 ? "equal"
-      : differsOnlyInLeases(data, changes, now - execution.durationMs, now) ? "leases" : "different",
-    higherVersions: higherCounters, printed, addedCalls: added(isItemCall),
+    data: lost.length > 0 ? "different" : anomalies.length === 0 ? "equal"
+      : isLock && differsOnlyInLeases(data, changes, now - execution.durationMs, now) ? "leases" : "different",
+    leaseTable: faults[0]?.call.tableNames[0], higherVersions: higherCounters, printed,
+    addedCalls: added(isItemCall),
     addedWrites: added(({ access, response }) => access === "write" && response !== undefined),
     hasRejectedCopy: execution.copies.failed > baseline.reference.execution.copies.failed &&
       added(({ access, response }) => access === "write" && response === undefined) > 0,
@@ -34,8 +41,14 @@ export function evaluateSuccess(
   return {
     result: "difference", symptom: decision.symptom, lines: linesOf(printed),
     summary: `The command reported success, but its ${isData ? "data" : "output"} differs from the clean runs.`,
-    items: isData ? data.differences(changes) : [],
+    items: lost.length > 0 || !isData ? lost : data.differences(changes),
   };
+}
+
+/** Whether the clean runs apply this write. Among concurrent workers, the same name may belong to another one. */
+function isApplied({ reference, profile: { naming, concurrency } }: Baseline, { access, names }: Call): boolean {
+  return access === "write" && concurrency.workers === 1 && reference.execution.calls.some((call) =>
+    call.response !== undefined && nameText(call.names[naming]) === nameText(names[naming]));
 }
 
 function differsOnlyInLeases(data: DataModel, changes: readonly Change[], began: number, now: number): boolean {
@@ -45,5 +58,5 @@ function differsOnlyInLeases(data: DataModel, changes: readonly Change[], began:
 }
 
 export function linesOf({ missing, additional, repeated }: OutputComparison): NonNullable<Problem["lines"]> {
-  return { expected: missing, found: [...additional, ...repeated] };
+  return { expected: missing, found: [...additional, ...repeated.map((line) => `${line} (once more)`)] };
 }

@@ -35,7 +35,7 @@ export async function runFirst(runner: Runner, mode: Mode): Promise<FirstRun> {
   const [began, written] = [clock.now(), new Map()];
   const execution = await runner.execute(mode, {
     prepare(session) {
-      session.interceptors = [recordWrites(sandbox.database, written, () => isSuite(session.tests.runners))];
+      session.interceptors = [recordWrites(runner, written, () => isSuite(session.tests.runners))];
     },
   });
   const outcome = await runner.observe(mode, execution);

@@ -72,7 +72,7 @@ async function observe(runner: Runner, mode: Mode, selection?: Selection): Promi
   await runner.sandbox.reset(mode.runsSetup);
   const execution = await runner.execute(mode, {
     selection,
-    prepare: (session) => void (session.interceptors = [recordWrites(runner.sandbox.database, written, () => true)]),
+    prepare: (session) => void (session.interceptors = [recordWrites(runner, written)]),
   });
   return { execution, written };
 }

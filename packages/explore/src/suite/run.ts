@@ -47,7 +47,7 @@ export async function runTests(runner: Runner, recording: Recording, requests: r
   await runner.sandbox.reset(mode.runsSetup);
   const { execution, effects, tolerances } = await executePlan(runner, { faults: planned, isSerial: false }, {
     profile: { mode, naming: "schema", pace: measurePace(held), concurrency: sequential }, selection,
-    observer: recordWrites(runner.sandbox.database, written, () => true),
+    observer: recordWrites(runner, written),
     hangAfterMs: () => (runner.settings.timeoutMs ?? hangMsDefault) + 2 * sample.durationMs,
     latestEnd: afterLastResult(runner, recording, selection),
     isInteractive: requests.some(({ isInteractive }) => isInteractive === true),

@@ -1,22 +1,26 @@
 // Reads the items of each write of a test as soon as the write has ended. The data of a test is then known at every
 // point of it, whatever its teardown deletes and whatever other workers do to other items.
-import { writesBetween, type Database, type Table } from "@azimuth/harness/data/database.ts";
+import { writesBetween, type Table } from "@azimuth/harness/data/database.ts";
 import { canonical, type Item } from "@azimuth/harness/data/item.ts";
 import type { Call } from "../calls/call.ts";
 import type { Change } from "../data/change-tracker.ts";
 import type { Interceptor } from "../sandbox/session.ts";
+import type { Runner } from "../search/runner.ts";
 
 /** The items after each write, in the order in which the writes ended. */
 export type WrittenItems = Map<Call, readonly Change[]>;
 
-export function recordWrites(database: Database, into: WrittenItems, isWanted: (call: Call) => boolean): Interceptor {
+export function recordWrites(runner: Runner, into: WrittenItems, isWanted: () => boolean = () => true): Interceptor {
+  const { sandbox: { database }, settings: { hasService } } = runner;
   // The request may have an invalid key, which the cluster will reject.
   const read = (table: Table, keys: readonly Item[] | undefined) =>
     (keys === undefined ? database.scan(table) : database.get(table, keys)).catch(() => new Map<string, Item>());
   return async (call, next) => {
-    if (call.access !== "write" || call.origin.isFixture || !isWanted(call)) return next();
+    if (call.access !== "write" || call.origin.isFixture || !isWanted()) return next();
     const keysOf = (table: Table) => call.items?.filter((item) => item.table === table.name).map(({ key }) => key);
-    const before = await Promise.all(call.tables.map((table) => read(table, keysOf(table))));
+    // Each read slows the test down. Only PartiQL and the work of a killed service need the earlier state.
+    const compared = hasService || call.items === undefined ? call.tables : [];
+    const before = await Promise.all(compared.map((table) => read(table, keysOf(table))));
     const reply = await next();
     const changes = await Promise.all(call.tables.map(async (table, at) => {
       const items = await read(table, keysOf(table));

@@ -30,6 +30,7 @@ export interface Selection {
 export const longFiles: readonly string[] = [
   "test/access/ports.test.ts",
   "test/access/strict-signatures.test.ts",
+  "test/adapters/conformance.test.ts",
   "test/cluster/encrypted-snapshots.test.ts",
   "test/cluster/encryption.test.ts",
   "test/cluster/lost-disks.test.ts",
@@ -63,7 +64,7 @@ export const longFiles: readonly string[] = [
 ];
 
 /** The folders of test/ whose results do not depend on how fast a cluster responds. */
-const toleratesLoad = /^test\/(compatibility|documents|lab|sdks|simulation|upgrade)\//;
+const toleratesLoad = /^test\/(adapters|compatibility|documents|lab|sdks|simulation|upgrade)\//;
 
 /** The tests in these folders use no real timer or timeout, so they pass however little CPU time they get. */
 const cpuBoundFolders: readonly string[] = [

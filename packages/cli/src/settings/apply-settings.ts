@@ -51,7 +51,7 @@ function selectSettings({ command, words }: SettingsRequest, all: readonly Setti
 /** Converts paths that are relative to the settings file into paths from the working directory. */
 function withPathsFrom(base: string, setting: Setting): Setting {
   const { key, value } = setting;
-  if (base === "." || typeof value === "boolean" || !/\b(FILE|DIR)/.test(key.value ?? "")) return setting;
+  if (base === "." || typeof value === "boolean" || !/\b(FILE|DIR|PATH)/.test(key.value ?? "")) return setting;
   const convert = (text: string): string => {
     const start = key.shape === "map" ? text.indexOf("=") + 1 : 0;
     const path = text.slice(start);

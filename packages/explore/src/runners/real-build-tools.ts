@@ -4,9 +4,9 @@ import { execFile } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { reachedCommands } from "@azimuth/harness/guard/reached-commands.ts";
+import { readScript } from "@azimuth/harness/guard/real-check-command.ts";
 import { programName } from "@azimuth/harness/guard/shell-commands.ts";
 import type { Environment } from "@azimuth/harness/programs/program.ts";
-import { readText } from "@azimuth/harness/programs/real-text-file.ts";
 import type { AdapterContext, RunnerAdapter, TestEvent } from "./protocol.ts";
 
 export interface BuildTool {
@@ -21,7 +21,6 @@ export interface BuildTool {
 }
 
 const toolTimeoutMs = 300_000;
-const scriptBytesMax = 256 * 1024;
 /** These programs may compute their commands, so a project file is taken as a sign of the tool. */
 const taskRunners = /^(g?make|task|just|mage|mise|(ba|z)?sh|.*\.sh)$/;
 
@@ -55,13 +54,4 @@ export function runTool([file = "", ...words]: readonly string[], cwd: string, e
       reject(new Error(`${file} ${error.code === "ENOENT" ? "was not found" : `failed: ${cause}`}`));
     });
   });
-}
-
-function readScript(path: string): string {
-  try {
-    const stats = statSync(path);
-    return stats.isFile() && stats.size <= scriptBytesMax ? readText(path) : "";
-  } catch {
-    return "";
-  }
 }

@@ -45,6 +45,13 @@ testInNamespace("the guard's layers keep programs away from AWS", import.meta.fi
       await inner.run(`${program} ${inner.mock.aws}`);
       assert.deepEqual(inner.mock.seen, ["POST / PLANTED"]);
     });
+
+    test(`${program}: the profile has the cluster's key without the variables that name the files`, options, async (context) => {
+      const { mock, run } = await guarded(context);
+      await run(`unset AWS_CONFIG_FILE AWS_SHARED_CREDENTIALS_FILE; ${program}`);
+      assert.deepEqual(mock.seen, ["POST / CLUSTER"]);
+      assert.match(await run(["node", "-p", "fs.readFileSync(os.homedir() + '/.aws/credentials', 'utf8')"]), /PLANTED/);
+    });
   }
 
   test("the Node hook covers TLS, HTTP/2, threads and a proxy in the code", async (context) => {

@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { parse } from "acorn";
 import { isRefusedHost } from "../hooks/node/aws-hosts.cjs";
 import { applicationVariables } from "../src/environment/application-environment.ts";
 import { expandVariables } from "../src/environment/variable-templates.ts";
@@ -21,6 +22,13 @@ test("AWS's hosts are recognised in all partitions and spellings, and no others"
   const aws = ["SQS.us-east-1.amazonaws.com.", "a.amazonaws.com.cn", "a.api.aws", "a.on.aws", "169.254.169.254", "[fd00:ec2::254]"];
   const others = ["notamazonaws.com", "amazonaws.com.example.test", "localhost", "s3.localhost.localstack.cloud"];
   assert.deepEqual([...aws, ...others].filter((host) => isRefusedHost(host)), aws);
+});
+
+test("the Node hook has only the syntax of Node 14", () => {
+  for (const name of ["preload", "guard", "settings", "sockets", "children", "aws-files", "aws-hosts"]) {
+    const text = readFileSync(new URL(`../hooks/node/${name}.cjs`, import.meta.url), "utf8");
+    assert.doesNotThrow(() => parse(text, { ecmaVersion: 2020, allowReturnOutsideFunction: true }), name);
+  }
 });
 
 test("profiles keep their names and harmless settings, however the file was saved", () => {

@@ -46,7 +46,9 @@ function childEnvironment({ folder, variables, prefixes, addedProxies }, given) 
   const environment = {};
   // Node also passes on the members that `env` inherits from its prototype.
   for (const name in given) environment[name] = given[name];
-  for (const name of owner === undefined ? Object.keys(variables) : addedProxies) environment[name] ??= variables[name];
+  for (const name of owner === undefined ? Object.keys(variables) : addedProxies) {
+    environment[name] = environment[name] ?? variables[name];
+  }
   for (const { name, value, separator } of prefixes) {
     const own = environment[name];
     if (!own?.includes(value)) environment[name] = own ? value + separator + own : value;

@@ -2,6 +2,7 @@
 // @ts-check
 "use strict";
 const net = require("node:net");
+const { guardAwsFiles } = require("./aws-files.cjs");
 const { guardChildren } = require("./children.cjs");
 const { readSettings } = require("./settings.cjs");
 const { guardSockets } = require("./sockets.cjs");
@@ -20,6 +21,7 @@ function guardProcess(folder) {
   }
   if (isInstalled) return;
   const current = () => Reflect.get(net, settingsKey);
+  guardAwsFiles(current);
   guardSockets(current);
   guardChildren(current);
 }

@@ -15,7 +15,10 @@ function readSettings(folder) {
   try {
     return JSON.parse(readFileSync(join(folder, "settings.json"), "utf8"));
   } catch {
-    return { folder, allowAws: false, allowedHosts: [], variables: {}, replaced: {}, prefixes: [], addedProxies: [] };
+    return {
+      folder, allowAws: false, allowedHosts: [], variables: {}, replaced: {}, prefixes: [], addedProxies: [],
+      generatedFiles: [],
+    };
   }
 }
 

@@ -72,7 +72,7 @@ function lookUpLoopback(_host, { all }, callback) {
  */
 function refuseAtHandle(settings, socket, host) {
   const handle = Reflect.get(socket, "_handle");
-  if (!handle || Object.hasOwn(handle, "connect")) return socket;
+  if (!handle || Object.prototype.hasOwnProperty.call(handle, "connect")) return socket;
   handle.connect = () => void nextTick(() => socket.destroy(maybeRefuse(settings, host)));
   return socket;
 }
@@ -85,7 +85,10 @@ function refuseAtHandle(settings, socket, host) {
 function maybeRefuse(settings, host) {
   if (!refuses(settings, host)) return undefined;
   recordEvent(settings.folder, "refused", plainHost(host));
-  return Object.assign(new Error(`${refusalMessage(host)}.`), { code: "ERR_AZIMUTH_AWS_REFUSED" });
+  // The SDK for JavaScript v2 would overwrite both members, and then retry for half a minute.
+  const fixed = (/** @type {unknown} */ value) => ({ get: () => value, set() {}, configurable: true });
+  return Object.defineProperties(new Error(`${refusalMessage(host)}.`),
+    { code: fixed("ERR_AZIMUTH_AWS_REFUSED"), retryable: fixed(false) });
 }
 
 /**

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from azimuth_aws_files import patch_config_loader
 from azimuth_children import patch_subprocess
 from azimuth_imports import after_import
 from azimuth_settings import settings
@@ -14,4 +15,5 @@ def install(folder: str) -> None:
     if not is_installed:
         after_import("socket", patch_socket)
         after_import("http.client", patch_http)
+        after_import("botocore.configloader", patch_config_loader)
         after_import("subprocess", patch_subprocess)

@@ -30,7 +30,7 @@ class _Settings:
                 stored = _read_json(os.path.join(self.folder, "settings.json"))
             except OSError:
                 # A process that has outlived its guard still refuses AWS.
-                stored = {"allowAws": False, "allowedHosts": [], "variables": {}, "prefixes": []}
+                stored = {"allowAws": False, "allowedHosts": [], "variables": {}, "prefixes": [], "generatedFiles": []}
             self._values = {**stored, **_read_json(_HOSTS_FILE)}
         return self._values[name]
 

@@ -54,6 +54,8 @@ export interface HookSettings {
   readonly variables: Environment;
   /** The user's values of the variables for files and proxies, with null for none. A nested guard starts from these. */
   readonly replaced: Readonly<Record<string, string | null>>;
+  /** The default paths of the AWS files, each with the generated file that SDKs read instead. */
+  readonly generatedFiles: readonly (readonly [string, string])[];
   readonly prefixes: readonly Prefix[];
   /** The names of the proxy variables, if the user has no proxy. */
   readonly addedProxies: readonly string[];

@@ -1,6 +1,6 @@
 // The guard's first layer: every source from which an SDK takes credentials gives the cluster's key, or nothing.
 import { writeFileSync } from "node:fs";
-import { homedir } from "node:os";
+import { homedir, userInfo } from "node:os";
 import { join } from "node:path";
 import type { ApplicationTarget } from "../environment/application-environment.ts";
 import type { Environment } from "../programs/program.ts";
@@ -35,6 +35,23 @@ export function writeAwsFiles(folder: string, environment: Environment, target: 
     AWS_SDK_LOAD_CONFIG: "1",
     BOTO_CONFIG: join(folder, "boto"),
   };
+}
+
+/** Pairs the default paths of the AWS files with the generated files in `folder`. */
+export function generatedFiles(folder: string, environment: Environment): readonly (readonly [string, string])[] {
+  const homes = new Set([environment["HOME"], environment["USERPROFILE"], accountHome()]);
+  const pathByName = { config: ".aws/config", credentials: ".aws/credentials", boto: ".boto" };
+  return [...homes].flatMap((home) =>
+    (home ? Object.entries(pathByName).map(([name, path]) => [join(home, path), join(folder, name)] as const) : []));
+}
+
+/** Returns the home that SDKs use without HOME. The user of a container may have no account. */
+function accountHome(): string | undefined {
+  try {
+    return userInfo().homedir;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Returns the variables of other credential providers, each with the value undefined. */

@@ -12,7 +12,7 @@ import { storedGoFlags } from "../programs/real-go-flags.ts";
 import { runnerVariables } from "../programs/runner-settings.ts";
 import { allowsAws, type Guard, type GuardSpec, type HookSettings } from "./guard.ts";
 import { proxyNames, proxyVariables, userProxies } from "./proxy-settings.ts";
-import { otherProviderVariables, writeAwsFiles } from "./real-aws-files.ts";
+import { generatedFiles, otherProviderVariables, writeAwsFiles } from "./real-aws-files.ts";
 import { eventReader } from "./real-events.ts";
 import { hookPrefixes, prefixVariables } from "./real-hooks.ts";
 import { forwardPort, type Listener } from "./real-listeners.ts";
@@ -102,6 +102,7 @@ function hookSettings(spec: GuardSpec, folder: string, isolation: Isolation): Ho
   return {
     folder, allowAws, prefixes, allowedHosts: allowedHostsOf(spec), addedProxies: isolation.addedProxies,
     variables: { ...variables, ...prefixVariables({ ...environment, ...variables }, prefixes) },
+    generatedFiles: allowAws ? [] : generatedFiles(folder, environment),
     replaced: Object.fromEntries(Object.keys(isolation.variables).map((name) => [name, environment[name] ?? null])),
   };
 }

@@ -104,6 +104,7 @@ const document = (name: string, parameters: object = {}) =>
 test("an action is untested unless it is translated, or known not to affect DynamoDB", () => {
   const unknown: [string, object][] = [
     ["ssm:send-command", document("Block-DynamoDB")], ["ssm:start-automation-execution", document("Deny")],
+    ["ssm:send-command", document("AWSFIS-Run-Network-Blackhole-Port", { Port: "<PORT>" })],
     ["network:disrupt-vpc-endpoint", {}], ["directconnect:virtual-interface-disconnect", {}], ["dynamodb:new-action", {}],
     ["network:disrupt-connectivity", { scope: "prefix-list" }], ["network:disrupt-connectivity", { scope: "dynamodb", percent: "5" }],
     ["eks:inject-kubernetes-custom-resource", { kubernetesKind: "NetworkChaos" }], ["eks:pod-network-latency", { sources: "10.0.0.0/8" }],

@@ -6,8 +6,8 @@ import { isRegionName } from "@azimuth/regions/region-names.ts";
 import { addLatency, blockPort, losePackets, runDocument, sendCommand } from "./host-network.ts";
 import { splitList, TemplateError, type FisAction } from "./template.ts";
 import {
-  actionFaultsMax, checkParameters, describeWidening, experimentRegion, numberOf, otherRegion, zoneCount, zoneOf,
-  zonesOf, type Translation,
+  actionFaultsMax, checkParameters, describeWidening, experimentRegion, numberOf, otherRegion, ParameterError,
+  zoneCount, zoneOf, zonesOf, type Translation,
 } from "./translation.ts";
 
 type Translator = readonly [actionId: RegExp, translate: (action: FisAction) => Translation, parameters?: string[]];
@@ -38,11 +38,17 @@ const translators: readonly Translator[] = [
   [/^aws:lambda:invocation-(add-delay|error|http-integration-response)$/, ofApplication],
 ];
 
-/** Throws a TemplateError for an invalid parameter. */
+/** Throws a TemplateError for a missing parameter, or an exceeded limit. */
 export function translateAction(action: FisAction): Translation {
   const [, translate, parameters] = translators.find(([actionId]) => actionId.test(action.actionId)) ?? [];
   if (translate === undefined) return { untested: "Azimuth does not know this action" };
-  const translation = translate(action);
+  let translation: Translation;
+  try {
+    translation = translate(action);
+  } catch (error) {
+    if (!(error instanceof ParameterError)) throw error;
+    return { untested: error.message };
+  }
   if ("skipped" in translation) return translation;
   const invalid = action.target?.zones.find((zone) => zoneOf(zone) === undefined);
   if (invalid !== undefined) return { untested: `"${invalid}" is not an availability zone, such as us-east-1a` };

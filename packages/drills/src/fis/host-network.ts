@@ -1,8 +1,9 @@
 // Translates the FIS actions that impair the network of the application's own machines: latency, packet loss and
 // blocked ports, for ECS tasks, EKS pods and (through SSM documents) EC2 instances. Source: the FIS actions reference.
-import { splitList, stringsByName, TemplateError, type FisAction } from "./template.ts";
+import { splitList, stringsByName, type FisAction } from "./template.ts";
 import {
-  checkParameters, describeWidening, experimentRegion, numberOf, zoneOf, zonesOf, type Translated, type Translation,
+  checkParameters, describeWidening, experimentRegion, numberOf, ParameterError, zoneOf, zonesOf, type Translated,
+  type Translation,
 } from "./translation.ts";
 
 /** These parameters say how FIS installs and runs its tools, and do not change the fault. */
@@ -59,7 +60,7 @@ function documentParametersOf({ name, parameters }: FisAction): FisAction["param
     document = JSON.parse(parameters["documentParameters"] ?? "{}",
       (_, value: unknown) => (Array.isArray(value) ? value.join(",") : value));
   } catch {
-    throw new TemplateError(`${what} is not valid JSON`);
+    throw new ParameterError(`${what} is not valid JSON`);
   }
   return Object.fromEntries(Object.entries(stringsByName(document, what))
     .map(([key, value]) => [key.charAt(0).toLowerCase() + key.slice(1), value]));
@@ -69,8 +70,7 @@ export function blockPort(action: FisAction): Translation {
   const { protocol = "tcp", trafficType = "ingress" } = action.parameters;
   const port = numberOf(action, "port", 0);
   if (port === 0 || !/^(tcp|udp)$/i.test(protocol) || !/^(in|e)gress$/i.test(trafficType)) {
-    throw new TemplateError(
-      `the action "${action.name}" needs a port, the protocol tcp or udp, and the traffic type ingress or egress`);
+    return { untested: "it needs a port, the protocol tcp or udp, and the traffic type ingress or egress" };
   }
   if (trafficType.toLowerCase() === "ingress") return { skipped: `it blocks the application's own port ${port}` };
   if (port === dnsPort) return { untested: "it blocks DNS, whose effect depends on the application's caches" };

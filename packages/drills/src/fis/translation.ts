@@ -1,7 +1,7 @@
 // The result of translating one action of an AWS Fault Injection Service template, and what the translators share.
 import type { FaultInput } from "@azimuth/faults/fault.ts";
 import type { DrillStep } from "../drill.ts";
-import { TemplateError, type FisAction } from "./template.ts";
+import type { FisAction } from "./template.ts";
 
 /** All texts are clauses, such as "its scope is s3". */
 export type Translation =
@@ -54,9 +54,12 @@ export function checkParameters(action: FisAction, known: readonly string[], tra
   return unknownParameter !== undefined && "faults" in translation ? { ...translation, unknownParameter } : translation;
 }
 
-export function numberOf({ name, parameters }: FisAction, parameter: string, otherwise: number): number {
+/** A parameter with an unusable value, such as a placeholder. It makes its action untested, with this clause. */
+export class ParameterError extends Error {}
+
+export function numberOf({ parameters }: FisAction, parameter: string, otherwise: number): number {
   const text = parameters[parameter];
   if (text === undefined) return otherwise;
   if (/^\d+(\.\d+)?$/.test(text)) return Number(text);
-  throw new TemplateError(`"${parameter}" of the action "${name}" must be a number, not ${JSON.stringify(text)}`);
+  throw new ParameterError(`its "${parameter}" must be a number, not ${JSON.stringify(text)}`);
 }

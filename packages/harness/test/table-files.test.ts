@@ -155,11 +155,12 @@ test("a Jest configuration gives its tables and items, and does not see the user
   const tables = `[{ ...${JSON.stringify(onDemand)}, data: [${item}] }]`;
   const all = { L: [{ NULL: true }, { M: { on: { BOOL: true } } }, { B: "YQ==" }, { NS: ["2"] }] };
   const Item = { id: { N: "1" }, key: { S: "any" }, all };
-  for (const files of [
+  const projects: Record<string, string>[] = [
     { "c.cjs": `setInterval(console.log, 10); module.exports = async () => ({ tables: ${tables} });` },
     { "c.ts": 'import tables from "./list"; export default { tables };', "list.ts": `export default ${tables} as object[];` },
     { "c.mjs": `export default { tables: async () => ${tables} };` },
-  ]) {
+  ];
+  for (const files of projects) {
     assert.deepEqual(await read(files, { environment: { AWS_ACCESS_KEY_ID: "planted" } }), [onDemand, { TableName: "orders", Item }]);
   }
   await assert.rejects(read({ "c.cjs": "throw new Error('broken')" }), /c.cjs: the script failed with Error: broken/);

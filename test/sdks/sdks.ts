@@ -49,7 +49,7 @@ export const sdks: readonly Sdk[] = [
       await succeed(["target/bin/pip", "install", "--requirement", "requirements.txt"], { cwd: python });
       return succeed(["target/bin/python", "-c", "import boto3; print(boto3.__version__)"], { cwd: python });
     },
-    command: () => [join(python, "target/bin/python"), join(python, "orders.py")],
+    command: () => [join(python, "target/bin/python"), join(python, "put_order.py")],
   },
 ];
 

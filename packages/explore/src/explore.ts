@@ -115,7 +115,7 @@ class Exploration {
     return plan === undefined ? suite.search() : suite.replay(plan, isInteractive);
   }
 
-  /** Finds the mistakes that need no cluster. */
+  /** Reads the input, and rejects what is invalid before a cluster starts. */
   async #readInputs(): Promise<void> {
     const { command, setup, check, cwd: folder, env: environment, allowAws, tables = [], parameters } = this.#request;
     const { acceptedFile = acceptedFileDefault } = this.#request;
@@ -209,6 +209,8 @@ class Exploration {
     const { minCoverage = 0 } = this.#request;
     if (this.#stopped === "interrupt") return "The search was interrupted.";
     const isOutOfTime = this.#stopped === "budget";
+    const [suspect] = this.#search?.unconfirmed ?? [];
+    if (suspect !== undefined) return `The budget ran out before a failure was confirmed: ${suspect}.`;
     if (counts.tried === 0 && !hasFindings) {
       return isOutOfTime ? "The budget ran out before any fault was tried." : "No fault applied to any call.";
     }
@@ -231,11 +233,9 @@ class Exploration {
   }
 }
 
-/** Whether many faults share a run. A check judges a whole run, and a single test can afford a run for each fault. */
+/** Whether many faults share a run. A check judges a whole run, so it needs a run for each fault. */
 function isScreened(options: ExploreOptions, first: FirstRun, replayed: RunPlan | undefined): boolean {
   if (replayed !== undefined) return replayed.faults.some(({ target }) => target.shape.length === testShapeLength);
   const { oneAtATime = false, check } = options;
-  const tests = [...first.outcome.execution.tests.results.values()].filter(({ status }) => status !== "skipped");
-  return first.isTestSuite && !oneAtATime && check === undefined && tests.length !== 1 &&
-    suiteKinds(options).length > 0;
+  return first.isTestSuite && !oneAtATime && check === undefined && suiteKinds(options).length > 0;
 }

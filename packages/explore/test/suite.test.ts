@@ -166,6 +166,21 @@ test("an accepted finding survives an edit that moves its line, and so does one 
   }
 });
 
+test("a test that passes on the first page alone is noted", async () => {
+  const report = await search({ "a.js lists": (at) => at(1).call("Scan") }, { faults: ["short-page"] });
+  assert.deepEqual([findingsOf(report), report.tolerances.find(({ name }) => name === "unread-page")?.subjects], [[], ["app.js:1"]]);
+});
+
+test("a search whose budget ends before a failure is confirmed does not pass", async () => {
+  const suite: Suite = { "a.js right": (at) => at(1).put("e"), "a.js wrong": (at) => at().sleep(1_000).then(() => putNew(at(2))) };
+  for (const oneAtATime of [false, true]) {
+    const options = { faults: ["lost-response"], oneAtATime } as const;
+    const { exitCode, error } = await search(suite, { ...options, budgetMs: (await search(suite, options)).durationMs - 500 });
+    assert.equal(exitCode, 2);
+    assert.match(error ?? "", /before a failure was confirmed: lost-response/);
+  }
+});
+
 test("a suite of an unknown runner is screened and shrunk as a whole", async () => {
   const report = await search(mixed, { suite: true, faults: ["lost-response", "short-page"] }, { isKnown: false });
   assert.deepEqual(report.findings.map(({ faults }) => faults.map(({ kind, call }) => `${kind} ${call.title}`).join()),

@@ -35,7 +35,7 @@ def search_arguments(item: pytest.Item, marker: pytest.Mark) -> list[str]:
     more = marker.kwargs.get("pytest_args", [])
     if isinstance(more, str):
         raise AzimuthError(f"The pytest_args of the marker {MARKER} must be a list of strings.")
-    return [*flags, *accept, "--suite", "--", *_pytest_command(item), *more]
+    return [*flags, *accept, "--suite", "--one-at-a-time", "--", *_pytest_command(item), *more]
 
 
 def run_search(command: Sequence[str], arguments: Sequence[str], *, folder: Path, reports: Path) -> tuple[int, str]:

@@ -50,7 +50,7 @@ const sameCauseAs: Partial<Readonly<Record<ExploreFaultKind, ExploreFaultKind>>>
   "empty-page": "short-page",
 };
 
-/** Returns the fault that stands for all faults that expose the same mistakes as this one. */
+/** Returns the fault that stands for all faults that expose the same bugs as this one. */
 export function causeOf(kind: ExploreFaultKind): ExploreFaultKind {
   return sameCauseAs[kind] ?? kind;
 }

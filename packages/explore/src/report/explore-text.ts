@@ -56,7 +56,8 @@ export function findingText(finding: ExploreFinding, { colour, replayCommand }: 
     ]],
     ["Output", finding.symptom === "output-differs" ? [] : output],
     ["Check", outputExcerpt(checkOutput ?? "", 8)],
-    ["Stack", stack.slice(firstFrame, firstFrame + framesShown).map((frame) => `${frame.file}:${frame.line}  ${frame.function ?? ""}`)],
+    ["Stack", stack.slice(firstFrame, firstFrame + framesShown)
+      .map((frame) => `${frame.file}:${frame.line}  ${frame.function ?? ""}`)],
     ["Fix", wrapped(finding.fix)],
     ["Replay", [replayCommand(finding.id)]],
   ];

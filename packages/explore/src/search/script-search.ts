@@ -32,6 +32,10 @@ export class ScriptSearch {
     this.#runner = runner;
   }
 
+  get unconfirmed(): readonly string[] {
+    return [...this.#search?.unconfirmed ?? []];
+  }
+
   async search(first: FirstRun): Promise<void> {
     try {
       await this.#searchFrom(first);

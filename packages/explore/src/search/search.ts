@@ -8,7 +8,7 @@ import { callTitle } from "../calls/describe-call.ts";
 import { differOnlyInNumbers } from "../compare/output-model.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import type { ExploreAttempt, ExploreFaultKind, ExploreFinding } from "../explore-types.ts";
-import type { RunPlan } from "../faults/fault-catalog.ts";
+import { planId, type RunPlan } from "../faults/fault-catalog.ts";
 import { serialSchedule } from "../faults/scheduling.ts";
 import { serialOrder, type Baseline } from "./baseline.ts";
 import { describeFinding, effectKey } from "./finding.ts";
@@ -59,6 +59,8 @@ export class Search {
   readonly planned: PlannedRun[];
   readonly attempts = new Map<PlannedRun, ExploreAttempt>();
   readonly tolerances: AppliedTolerance[] = [];
+  /** The ids of the runs that are being confirmed. Those that remain when the search stops forbid a pass. */
+  readonly unconfirmed = new Set<string>();
   #hasRace = false;
 
   constructor(baseline: Baseline, { kinds, minCoverage, changedFiles }: SearchScope, listener: SearchListener) {
@@ -136,7 +138,9 @@ export class Search {
         if (trial.evaluation.result !== "untested") this.#addPairs(run, trial);
         return trial.evaluation;
       }
+      this.unconfirmed.add(planId(plan));
       const evaluation = await this.#confirm(runner, plan, trial, trial.evaluation);
+      this.unconfirmed.delete(planId(plan));
       if (evaluation !== undefined) return evaluation;
     }
     return { result: "untested", reason: "the outcome varies too much without faults" };

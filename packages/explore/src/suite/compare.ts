@@ -6,6 +6,7 @@ import { DataModel, type ItemDifference } from "../compare/data-model.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import { findVersions, versionTest, type AttributeRoles } from "../compare/versions.ts";
 import type { Change } from "../data/change-tracker.ts";
+import { causeOf } from "../faults/fault-catalog.ts";
 import { isFiltered, startsAtCursor } from "../faults/pages.ts";
 import { failureCause } from "../search/decide-failure.ts";
 import type { InjectedFault } from "../search/inject.ts";
@@ -119,6 +120,11 @@ function returnsPage({ sites, pagingSites }: CompareContext, call: Call, { calls
   const next = calls.find((other) => other.index > call.index && other.nameInTest.shape === call.nameInTest.shape);
   if (next !== undefined && startsAtCursor(next) && sites.testLines(next) === sites.testLines(call)) return false;
   return pagingSites.has(sites.siteOf(call).id) || ("Limit" in call.request && !isFiltered(call));
+}
+
+/** A test with weak assertions passes although the application never asked for the rest of the result. */
+export function leavesPageUnread({ kind, call }: Injected, { calls }: TestRun): boolean {
+  return causeOf(kind) === "short-page" && !calls.some((other) => other.index > call.index && startsAtCursor(other));
 }
 
 function deletes({ operation, request }: Call): boolean {

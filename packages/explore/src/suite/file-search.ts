@@ -5,7 +5,9 @@ import { requestIdentity } from "../calls/call.ts";
 import { faultCatalog, persistentForms } from "../faults/fault-catalog.ts";
 import { setAside } from "../search/evaluation.ts";
 import { callNotMade } from "../search/inject.ts";
-import { compareTest, injectedFaults, type CompareContext, type Injected, type TestComparison } from "./compare.ts";
+import {
+  compareTest, injectedFaults, leavesPageUnread, type CompareContext, type Injected, type TestComparison,
+} from "./compare.ts";
 import { confirm, control, mostLikely, type Confirmation, type ConfirmContext } from "./confirm.ts";
 import { compatibleFaults, faultGroups, groupOf, type FaultGroup, type SuiteFault } from "./plan.ts";
 import type { RecordedTest, Scope } from "./record.ts";
@@ -94,11 +96,15 @@ export class FileSearch {
       earlier.push(...own.filter(isSurvivable));
     }
     const scope = this.#scope;
+    for (const suspect of suspects) results.unconfirmed.add(suspect);
     if (unexplained !== undefined) {
       const request = { tests: [unexplained], scope, faults: [] };
       this.#apply(await control(this.#confirming(), request, { test: unexplained }), unexplained, []);
     }
-    for (const suspect of suspects) if (scope === this.#scope) await this.#confirm(suspect);
+    for (const suspect of suspects) {
+      if (scope === this.#scope) await this.#confirm(suspect);
+      results.unconfirmed.delete(suspect);
+    }
     if (scope === this.#scope && faults.every((fault) => results.isOpen(fault))) this.#countTry(faults);
   }
 
@@ -110,7 +116,10 @@ export class FileSearch {
     if (decision.result === "set-aside") return results.setAside(last.planned, decision.tolerance);
     if (decision.result !== "passed") return results.settle(last.planned, { result: "clean-failure" });
     const applied = tolerances.filter(({ name }) => name === "higher-version" || name === "worker-order");
-    for (const { planned } of own) results.settle(planned, setAside(applied));
+    for (const fault of own) {
+      if (leavesPageUnread(fault, run)) results.setAside(fault.planned, "unread-page");
+      else results.settle(fault.planned, setAside(applied));
+    }
     const kind = persistentForms[last.kind];
     const later = run.calls.filter(({ index }) => index > last.call.index);
     if (kind === undefined || !later.map(requestIdentity).includes(requestIdentity(last.call))) return;

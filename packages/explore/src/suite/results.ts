@@ -25,6 +25,8 @@ export class SuiteResults {
   readonly #findingByKey = new Map<string, ExploreFinding>();
   readonly planned: SuiteFault[] = [];
   readonly tolerances: AppliedTolerance[] = [];
+  /** The failures that are being confirmed. Those that remain when the search stops forbid a pass. */
+  readonly unconfirmed = new Set<TestComparison>();
   readonly leftOut = new Map<RecordedTest, string>();
 
   constructor(listener: ResultListener) {

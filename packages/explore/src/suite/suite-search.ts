@@ -7,7 +7,7 @@
 // file-search.ts takes one file through the stages, and scheduler.ts lets the files share runs.
 import { CallSites } from "../calls/call-sites.ts";
 import { isItemCall, nameText, type Call } from "../calls/call.ts";
-import { describeCall } from "../calls/describe-call.ts";
+import { callTitle, describeCall } from "../calls/describe-call.ts";
 import { ExploreError } from "../explore-error.ts";
 import type { ExploreAttempt } from "../explore-types.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
@@ -17,6 +17,7 @@ import { plural } from "../report/wording.ts";
 import { countFaults } from "../search/evaluation.ts";
 import type { Runner } from "../search/runner.ts";
 import type { SearchContext, SearchSummary } from "../search/search-context.ts";
+import { mostLikely } from "./confirm.ts";
 import { describeTestFinding } from "./describe.ts";
 import { FileSearch } from "./file-search.ts";
 import { planSuite, suiteFault, suiteKinds, type SuiteFault } from "./plan.ts";
@@ -57,6 +58,11 @@ export class SuiteSearch {
     this.#results = results;
     this.#searchByFile =
       new Map([...Map.groupBy(tests, ({ file }) => file)].map(([file, own]) => [file, new FileSearch(shared, own)]));
+  }
+
+  get unconfirmed(): readonly string[] {
+    return [...this.#results.unconfirmed].map(({ faults }) => mostLikely(faults))
+      .map(({ kind, call }) => `${kind} at ${callTitle(call)}`);
   }
 
   async search(): Promise<void> {

@@ -5,4 +5,5 @@
 
 const folder = process.env["AZIMUTH_GUARD"];
 if (folder) require("./guard.cjs").guardProcess(folder);
-if (process.env["AZIMUTH_TESTS"]) require("./search/install.cjs");
+// The adapters use the syntax of Node 16.
+if (process.env["AZIMUTH_TESTS"] && parseInt(process.versions.node) >= 16) require("./search/install.cjs");

@@ -105,6 +105,8 @@ test("an action is untested unless it is translated, or known not to affect Dyna
   const unknown: [string, object][] = [
     ["ssm:send-command", document("Block-DynamoDB")], ["ssm:start-automation-execution", document("Deny")],
     ["ssm:send-command", document("AWSFIS-Run-Network-Blackhole-Port", { Port: "<PORT>" })],
+    ["eks:pod-network-latency", { sources: "a.b.dax-clusters.us-east-1.amazonaws.com" }],
+    ["eks:pod-network-latency", { sources: "streams.dynamodb.us-east-1.amazonaws.com" }],
     ["network:disrupt-vpc-endpoint", {}], ["directconnect:virtual-interface-disconnect", {}], ["dynamodb:new-action", {}],
     ["network:disrupt-connectivity", { scope: "prefix-list" }], ["network:disrupt-connectivity", { scope: "dynamodb", percent: "5" }],
     ["eks:inject-kubernetes-custom-resource", { kubernetesKind: "NetworkChaos" }], ["eks:pod-network-latency", { sources: "10.0.0.0/8" }],

@@ -18,7 +18,9 @@ const httpsPort = 443;
 const dnsPort = 53;
 /** Matches the regional, FIPS, dual-stack, account and VPC endpoints, and captures the region. */
 const dynamoDbHost =
-  /(?:^|\.)(?:dynamodb(?:-fips)?|ddb)\.([a-z\d-]+)\.(?:(?:vpce\.)?amazonaws\.com(?:\.cn)?|api\.aws)$/;
+  /(?:^|(?<!streams)\.)(?:dynamodb(?:-fips)?|ddb)\.([a-z\d-]+)\.(?:(?:vpce\.)?amazonaws\.com(?:\.cn)?|api\.aws)$/;
+/** DAX and DynamoDB Streams have endpoints of their own, which no fault selects. */
+const relatedHost = /\.dax-clusters\.|(^|\.)streams[.-]dynamodb/;
 const domainName = /^(?:[\w-]+\.)+[a-z]+$/;
 
 type Impairment = { readonly ms: number; readonly jitterMs: number } | { readonly lossPercent: number };
@@ -109,7 +111,8 @@ function impair(action: FisAction, impairment: Impairment): Translation {
     const translated = impairCalls(action, impairment, experimentRegion);
     return region === experimentRegion ? translated : { ...translated, preferredRegion: region };
   }
-  const unknown = sources.findIndex((source) => source !== "s3" && !domainName.test(source) && !zoneOf(source));
+  const unknown = sources.findIndex((source) =>
+    relatedHost.test(source) || (source !== "s3" && !domainName.test(source) && !zoneOf(source)));
   if (unknown !== -1) return { untested: `its source "${given[unknown]}" may include DynamoDB` };
   const [own, named] = [zonesOf(action.target?.zones), zonesOf(sources)];
   return named.length === 0 ? { skipped: "its sources are neither DynamoDB nor a zone" }

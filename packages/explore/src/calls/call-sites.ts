@@ -32,8 +32,11 @@ export class CallSites {
     this.#wrappers = new Set(lines.filter(([, through]) => isWrapper(through)).map(([line]) => line));
   }
 
+  /** Files outside the working directory count only if the application has no frame inside it. */
   applicationFrames({ origin }: Call): readonly Frame[] {
-    return origin.frames.filter(({ file }) => !this.#isTestCode(file));
+    const frames = origin.frames.filter(({ file }) => !this.#isTestCode(file));
+    const inside = frames.filter(({ file }) => !file.startsWith("../"));
+    return inside.length > 0 ? inside : frames;
   }
 
   siteOf(call: Call): CallSite {

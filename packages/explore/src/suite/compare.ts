@@ -111,8 +111,10 @@ function writesDiffer(sites: CallSites, fault: Injected, run: TestRun, dataDiffe
   const applied = ({ writes }: TestRun): number => writes.filter((write) => write.call.response !== undefined).length;
   if (kind === "hold") return applied(run) > applied(planned.test);
   if (precedesWrite(call, run.calls, sites)) return dataDiffers;
-  // Without the test's lines, a write that is missing after a failure may belong to a later step of the test.
-  const isOmitted = run.status === "passed" ? dataDiffers : sites.testLines(call) !== "";
+  // A missing write counts only if the application has hidden it, so that the test went on to a later line.
+  const hasGoneOn = run.calls.some((other) =>
+    other.index > call.index && other.access === "read" && sites.testLines(other) !== sites.testLines(call));
+  const isOmitted = run.status === "passed" ? dataDiffers : hasGoneOn;
   return isOmitted && precedesWrite(planned.call, planned.test.calls, sites);
 }
 

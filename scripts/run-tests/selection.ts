@@ -71,6 +71,7 @@ const cpuBoundFolders: readonly string[] = [
   "packages/cluster/", "packages/control-plane/", "packages/expression/", "packages/global-tables/",
   "packages/iam/", "packages/lab/", "packages/model/", "packages/operations/", "packages/partiql/",
   "packages/partition/", "packages/raft/", "packages/replication/", "packages/transfer/", "test/simulation/",
+  "packages/explore/",
 ];
 
 export function listTestFiles(): readonly string[] {

@@ -25,7 +25,10 @@ export function describeTestFinding(
   const problem: Problem = { result, symptom, summary, items: symptom === "output-differs" ? [] : items };
   const targets = faults.map(({ kind, planned }) => ({ kind, target: planned.call.nameInTest }));
   const plan = { faults: targets, isSerial: false };
-  const execution = { calls: run.calls, output: run.status === "passed" ? "" : run.message };
+  // Without an adapter the message is the output of the whole suite, most of which a clean run has too.
+  const usual = new Set(test.message.split("\n").map(withoutDigits));
+  const unusual = run.message.split("\n").filter((line) => test.id !== "" || !usual.has(withoutDigits(line)));
+  const execution = { calls: run.calls, output: run.status === "passed" ? "" : unusual.join("\n") };
   const { frame, id } = last.planned.site;
   const keyAt = (place: Frame | undefined): string => {
     const anchor = place ? anchorOf(place, context.sourceLines(place.file)) : id;
@@ -42,6 +45,10 @@ export function describeTestFinding(
     key: keyAt(frame), isAccepted: result === "difference" && keys.some(context.isAccepted),
     tests: [test.id || run.name].filter((name) => name !== ""),
   };
+}
+
+function withoutDigits(line: string): string {
+  return line.replaceAll(/\d/g, "");
 }
 
 /** Identifies a line by its text, and among equal lines by its rank, so that edits elsewhere do not change it. */

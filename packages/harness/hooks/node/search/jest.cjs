@@ -14,7 +14,7 @@ const { becomeTestProcess, reportFile } = require("./tests.cjs");
  * @typedef {{ path: string }} TestFile
  * @typedef {{ globalConfig: object, configs: { testRunner: string }[] }} Configuration
  * @typedef {{ global: object, handleTestEvent?: Function }} Environment
- * @typedef {{ getSourceMaps(): Map<string, string> }} Runtime
+ * @typedef {{ getSourceMaps(): Map<string, string> | Record<string, string> }} Runtime
  */
 
 const runner = "Jest";
@@ -103,7 +103,9 @@ function adaptFramework(exports) {
 async function runFile(proceed, _, [, config, environment, runtime, file]) {
   attempt(runner, () => {
     useRunnerMaps((source) => {
-      const mapFile = runtime.getSourceMaps().get(source);
+      // Before Jest 27 this is a plain object.
+      const maps = runtime.getSourceMaps();
+      const mapFile = maps instanceof Map ? maps.get(source) : maps[source];
       return mapFile && readFileSync(mapFile, "utf8");
     });
     if (!config.testRunner.includes("jest-circus")) return;

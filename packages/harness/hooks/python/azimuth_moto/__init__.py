@@ -5,7 +5,9 @@ Every Python process loads this file. The rest of the package needs botocore, an
 
 from __future__ import annotations
 
+import atexit
 import os
+import sys
 import time
 
 from azimuth_imports import after_import
@@ -35,6 +37,15 @@ def install() -> None:
     settings = Settings()
 
     def patch_moto(models: Any) -> None:
+        # moto 4 introduced accounts, and with them the backends whose resets the bridge follows.
+        if settings.replaces_dynamodb and not hasattr(models, "DEFAULT_ACCOUNT_ID"):
+            settings.replaces_dynamodb = False
+            message = "azimuth: DynamoDB calls stay in moto. Only moto 4 or newer can send them to the cluster."
+            # pytest captures what is written during an import.
+            atexit.register(lambda: print(message, file=sys.stderr))
+        if not hasattr(models, "botocore_stubber"):
+            return
+
         from .bridge import Bridge
         from .cluster import Cluster
 

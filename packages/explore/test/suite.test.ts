@@ -183,6 +183,23 @@ test("a test that passes on the first page alone is noted", async () => {
   assert.deepEqual([findingsOf(report), report.tolerances.find(({ name }) => name === "unread-page")?.subjects], [[], ["app.js:1"]]);
 });
 
+test("a function that returns its cursor is no finding, but its neighbour is, and so is a loop that stops at an empty page", async () => {
+  const source = [
+    "def first():", "  return scan()  # LastEvaluatedKey is ignored", "", "def page():", "  r = scan()", "  return r['LastEvaluatedKey']",
+  ];
+  const counts = (line: number): Suite[string] => async (at) => assert.equal((await at(line).call("Scan", old))["Count"], 4);
+  const report = await search({
+    "a.js first": counts(2), "a.js page": counts(5),
+    async "a.js loop"(at) {
+      const shop = at(6);
+      let page = await shop.call("Scan", old);
+      assert.ok(page["Count"] > 0);
+      while (page["LastEvaluatedKey"]) page = await shop.call("Scan", { ...old, ExclusiveStartKey: page["LastEvaluatedKey"] });
+    },
+  }, { faults: ["short-page", "empty-page"] }, { files: new Map([["/app.js", source.join("\n")]]) });
+  assert.deepEqual(findingsOf(report), ["2 short-page command-failed", "6 empty-page command-failed"]);
+});
+
 test("a search whose budget ends before a failure is confirmed does not pass", async () => {
   const suite: Suite = { "a.js right": (at) => at(1).put("e"), "a.js wrong": (at) => at().sleep(1_000).then(() => putNew(at(2))) };
   for (const oneAtATime of [false, true]) {

@@ -15,14 +15,16 @@ import { halfDoneItems } from "./half-done.ts";
 import { precedesWrite, type SuiteFault } from "./plan.ts";
 import type { RecordedTest } from "./record.ts";
 import type { SuiteRun } from "./run.ts";
+import { usesCursor } from "./single-pages.ts";
 import type { TestRun } from "./test-runs.ts";
 import { dataAfter } from "./written-items.ts";
 
 export interface CompareContext {
   readonly sites: CallSites;
   readonly roles: AttributeRoles;
-  /** The call sites that continue from a cursor in some clean run. */
+  /** The call sites at which some test asks for the next page. */
   readonly pagingSites: ReadonlySet<string>;
+  sourceLines(file: string): readonly string[];
   now(): number;
 }
 
@@ -63,7 +65,7 @@ export function compareTest(
     kind: last.kind, cause: failureCause(faults, retries), dataDiffers: items.length > 0,
     status: run.status === "passed" ? "passed" : run.status === "unfinished" && execution.hasHung ? "hung" : "failed",
     writesDiffer: writesDiffer(context.sites, last, run, items.length > 0),
-    returnsPage: returnsPage(context, last.call, run),
+    returnsPage: returnsPage(context, last, run),
     isCleanup: test.calls.every((call) => call.index < last.planned.call.index || !isItemCall(call) || deletes(call)),
   });
   return { test, run, faults, decision, items: halfDone.length > 0 ? halfDone : items, tolerances };
@@ -118,10 +120,14 @@ function writesDiffer(sites: CallSites, fault: Injected, run: TestRun, dataDiffe
   return isOmitted && precedesWrite(planned.call, planned.test.calls, sites);
 }
 
-function returnsPage({ sites, pagingSites }: CompareContext, call: Call, { calls }: TestRun): boolean {
+function returnsPage(context: CompareContext, { kind, call }: Injected, { calls }: TestRun): boolean {
+  const { sites, pagingSites, sourceLines } = context;
   const next = calls.find((other) => other.index > call.index && other.nameInTest.shape === call.nameInTest.shape);
   if (next !== undefined && startsAtCursor(next) && sites.testLines(next) === sites.testLines(call)) return false;
-  return pagingSites.has(sites.siteOf(call).id) || ("Limit" in call.request && !isFiltered(call));
+  // A loop that stops at an empty page uses the cursor too, so only a short page shows that there is no loop.
+  const passesCursorOn = kind === "short-page" &&
+    sites.applicationFrames(call).some(({ file, line }) => usesCursor(sourceLines(file), line));
+  return passesCursorOn || pagingSites.has(sites.siteOf(call).id) || ("Limit" in call.request && !isFiltered(call));
 }
 
 /** A test with weak assertions passes although the application never asked for the rest of the result. */

@@ -99,7 +99,10 @@ export function groupOf({ kind }: Pick<SuiteFault, "kind">): FaultGroup {
 
 /** Returns the faults of one group that can share a run. A fault may add calls of its shape, which renames the rest. */
 export function compatibleFaults(waiting: readonly SuiteFault[], group: FaultGroup): readonly SuiteFault[] {
-  const members = waiting.filter((fault) => groupOf(fault) === group);
+  // A short page comes before an empty one, because it may show that the call site returns single pages.
+  const shortPages = new Set(waiting.filter(({ kind }) => kind === "short-page").map(({ target }) => target));
+  const members = waiting.filter((fault) =>
+    groupOf(fault) === group && !(fault.kind === "empty-page" && shortPages.has(fault.target)));
   if (group.isAlone) return members.slice(0, 1);
   const distinct = firstOfEach(members, ({ call }) => call.nameInTest.shape);
   return [...Map.groupBy(distinct, ({ test }) => test).values()].flatMap((own) => own.slice(0, group.faultsPerTest));

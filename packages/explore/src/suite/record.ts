@@ -1,6 +1,6 @@
 // Stage 1, record: two runs without faults show which tests pass reliably, which calls they make, and which of them
 // depend on each other. The second run has only the files that use DynamoDB.
-import { canonical, keyOf } from "@azimuth/harness/data/item.ts";
+import { canonical, keyOf, shortened, visible } from "@azimuth/harness/data/item.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
 import { isItemCall, type Call } from "../calls/call.ts";
 import { itemsIn } from "../calls/responses.ts";
@@ -29,6 +29,8 @@ export interface Recording {
   readonly leftOut: NonNullable<ExploreReport["suite"]>["leftOut"];
   split(observed: Observed): ReadonlyMap<string, TestRun>;
 }
+
+const causeLengthMax = 120;
 
 export async function record(runner: Runner, given: FirstRun): Promise<Recording> {
   let { mode } = given;
@@ -60,11 +62,16 @@ export async function record(runner: Runner, given: FirstRun): Promise<Recording
   if (tests.length === 0) throw cleanRunError(runner, { execution: second.execution, check: undefined }, true);
   const leftOut = [
     ...[...first.execution.tests.results.values()].filter(({ status }) => status !== "passed" && status !== "skipped")
-      .map(({ id }) => ({ test: id, reason: "it fails without faults" })),
+      .map(({ id, message }) => ({ test: id, reason: `it fails without faults${causeText(message)}` })),
     ...passed.filter((run) => !passesAgain(run))
       .map(({ id }) => ({ test: id, reason: "it passed only one of two runs without faults" })),
   ];
   return { mode, sample: first.execution, tests, leftOut, split };
+}
+
+function causeText(message: string): string {
+  const [line = ""] = message.trim().split("\n");
+  return line === "" ? "" : ` (${visible(shortened(line, causeLengthMax))})`;
 }
 
 async function observe(runner: Runner, mode: Mode, selection?: Selection): Promise<Observed> {

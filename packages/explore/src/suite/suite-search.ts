@@ -11,7 +11,6 @@ import { callTitle, describeCall } from "../calls/describe-call.ts";
 import { ExploreError } from "../explore-error.ts";
 import type { ExploreAttempt } from "../explore-types.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
-import { startsAtCursor } from "../faults/pages.ts";
 import { runNotes } from "../report/build-report.ts";
 import { plural } from "../report/wording.ts";
 import { countFaults } from "../search/evaluation.ts";
@@ -25,6 +24,7 @@ import type { Recording } from "./record.ts";
 import { SuiteResults } from "./results.ts";
 import { runTests } from "./run.ts";
 import { Scheduler, type ScheduledRequest } from "./scheduler.ts";
+import { sitesPagedByCaller } from "./single-pages.ts";
 import { wholeSuite } from "./test-runs.ts";
 
 export class SuiteSearch {
@@ -50,7 +50,7 @@ export class SuiteSearch {
     const shared = {
       sites, results, roles: options, now: () => clock.wallNow(),
       scheduler: new Scheduler(clock, runners, (runner, requests) => this.#run(runner, requests)),
-      pagingSites: new Set(sample.calls.filter(startsAtCursor).map((call) => sites.siteOf(call).id)),
+      pagingSites: sitesPagedByCaller(sample.calls, sites), sourceLines: context.sourceLines,
     };
     this.#context = context;
     this.#recording = recording;

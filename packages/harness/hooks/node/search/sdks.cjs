@@ -37,6 +37,9 @@ function adaptVersion3(classes) {
 
 /** @param {Function} service */
 function adaptVersion2(service) {
+  // This SDK ignores the variable, and its ten retries would take up to 51 s at each lasting error.
+  const attempts = Number(process.env["AWS_MAX_ATTEMPTS"]);
+  if (attempts >= 1) service.prototype.defaultRetryCount = attempts - 1;
   wrap(service.prototype, "addAllRequestListeners", (proceed, _, /** @type {[Version2Request]} */ [request]) => {
     proceed();
     const value = encodeOrigin(captureOrigin());

@@ -42,9 +42,9 @@ export function clientEnvironment(cluster: ClientCluster, options: EnvironmentOp
       .map(([name, value]) => `export ${name}='${value.replaceAll("'", "'\\''")}'`),
     // Programs differ in which spelling they prefer, and some understand `*` only if it stands alone.
     '[ "${NO_PROXY-}" != "${no_proxy-}" ] || no_proxy=',
-    `NO_PROXY="${host}\${NO_PROXY:+,$NO_PROXY}\${no_proxy:+,$no_proxy}"`,
+    `export NO_PROXY="${host}\${NO_PROXY:+,$NO_PROXY}\${no_proxy:+,$no_proxy}"`,
     `case "$NO_PROXY," in *",*,"*) NO_PROXY="*" ;; esac`,
-    'export NO_PROXY no_proxy="$NO_PROXY"',
+    'export no_proxy="$NO_PROXY"',
     "",
   ].join("\n");
 }

@@ -104,5 +104,6 @@ test("a table is called missing only if the program failed and never had it", ()
   assert.equal(explain([call("PutItem", notFound)], false), "");
   assert.equal(explain([call("GetItem", notFound), call("CreateTable")]), "");
   assert.equal(explain([call("DeleteTable", notFound)]), "");
+  assert.match(explain([call("CreateTable", "ValidationException"), call("PutItem", notFound)]), /^CreateTable for Orders was rejected/);
   assert.match(explain([], false), /no DynamoDB request.*--port.*--env.*may have called AWS/);
 });

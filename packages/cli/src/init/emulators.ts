@@ -17,7 +17,7 @@ const starters: readonly { readonly pattern: RegExp; readonly advice: string }[]
     advice: "The tests embed DynamoDB Local. Give them an ordinary client for AWS_ENDPOINT_URL_DYNAMODB instead",
   },
   {
-    pattern: /preset\W+(@shelf\/jest-dynamodb|jest-dynalite)/,
+    pattern: /preset\W+(@shelf\/jest-dynamodb|jest-dynalite)|(@shelf\/jest-dynamodb|jest-dynalite)\/jest-preset/,
     advice: "A Jest preset manages an emulator and its tables. Remove the preset",
   },
   {

@@ -59,5 +59,9 @@ export function cleanRunError(
   const hint = hasPassedBefore
     ? " It passed in an earlier run: it is flaky, or it keeps state outside DynamoDB that --setup must reset."
     : causesOf(failed).map((cause) => ` ${cause}`).join("");
-  return new ExploreError(`${subject} ${end} without any fault.${hint}\n${lastLines(failed.output, 20)}`.trim());
+  // The end of a runner's output is usually a stack or a summary, and not the cause.
+  const test = [...failed.tests.results.values()].find(({ status }) => status === "failed");
+  const cause = test === undefined ? "" : `\nThe first test that failed is ${test.id}: ${lastLines(test.message, 5)}`;
+  const output = lastLines(failed.output, 20);
+  return new ExploreError(`${subject} ${end} without any fault.${hint}${cause}\n${output}`.trim());
 }

@@ -35,7 +35,12 @@ export function diagnose({ hasFailed, events, calls, tableFlags = "--tables FILE
       "If the program has a dummy key of its own, start the cluster with --no-auth.");
   }
   const missing = missingTables(calls ?? []);
-  if (missing.length > 0) {
+  const rejected = calls?.find(({ operation, tables: [table = ""], error }) =>
+    operation === "CreateTable" && error === "ValidationException" && missing.includes(table));
+  if (rejected !== undefined) {
+    messages.push(`CreateTable for ${listText(rejected.tables)} was rejected with a ValidationException. Some ` +
+      "emulators accept definitions that DynamoDB does not.");
+  } else if (missing.length > 0) {
     messages.push(`The program used ${missing.length === 1 ? "a table that does" : "tables that do"} not exist: ` +
       `${listText(missing)}. You can create the tables with ${tableFlags}.`);
   }

@@ -200,6 +200,23 @@ test("a function that returns its cursor is no finding, but its neighbour is, an
   assert.deepEqual(findingsOf(report), ["2 short-page command-failed", "6 empty-page command-failed"]);
 });
 
+test("a call is found again although its table lists its indexes in another order in each run", async () => {
+  const names = ["one", "two"];
+  const schemaOf = (AttributeName: string) => [{ AttributeName, KeyType: "HASH" }];
+  const report = await search({
+    async "a.js creates"(at) {
+      await at().db("CreateTable", {
+        TableName: "Indexed", BillingMode: "PAY_PER_REQUEST", KeySchema: schemaOf("id"),
+        AttributeDefinitions: ["id", ...names].map((AttributeName) => ({ AttributeName, AttributeType: "S" })),
+        GlobalSecondaryIndexes:
+          names.reverse().map((IndexName) => ({ IndexName, KeySchema: schemaOf(IndexName), Projection: { ProjectionType: "ALL" } })),
+      });
+      await at(1).put("e", { TableName: "Indexed", ConditionExpression: "attribute_not_exists(id)" });
+    },
+  }, { faults: ["lost-response"] });
+  assert.deepEqual(findingsOf(report), ["1 lost-response command-failed"]);
+});
+
 test("a search whose budget ends before a failure is confirmed does not pass", async () => {
   const suite: Suite = { "a.js right": (at) => at(1).put("e"), "a.js wrong": (at) => at().sleep(1_000).then(() => putNew(at(2))) };
   for (const oneAtATime of [false, true]) {

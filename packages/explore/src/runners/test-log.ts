@@ -50,7 +50,7 @@ export class TestLog {
 
   /** Returns the path relative to the project, so that ids are the same on every machine. */
   pathOf(file: string): string {
-    return relative(this.#folder, file).replaceAll("\\", "/");
+    return relative(this.#folder, file).replaceAll("\\", "/") || ".";
   }
 
   #follow(event: Extract<TestEvent, { test: TestRef }>): void {

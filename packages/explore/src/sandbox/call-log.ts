@@ -60,12 +60,14 @@ export class CallLog {
     const name = (prefix: string, identify: (table: string) => string): CallName =>
       this.#name(operation, shapeOf(operation, parts, (table) => `${prefix}${identify(table)}`));
     const schema = name("schema ", (table) => tableOf(table)?.schema ?? "");
+    // The schema depends on the order of the indexes, which some libraries choose anew in each process.
+    const byKeys = shapeOf(operation, parts, (table) => tableOf(table)?.keyNames.join() ?? "");
     const owner = isExempt || origin.isFixture ? "fixture" : origin.test ?? "";
     const call: Call = {
       index: this.calls.length, operation, access, isExempt, origin, request, tableNames, tables,
       items: items.length === parts.length ? items : undefined,
       names: { name: name("", (table) => table), schema },
-      nameInTest: this.#name(operation, digest(`${owner} ${schema.shape}`, testShapeLength)),
+      nameInTest: this.#name(operation, digest(`${owner} ${byKeys}`, testShapeLength)),
       began: at, ended: at, overlaps: [...this.pending][0], attempts: [], response: undefined, hasResponse: false,
       followsExpiry: false,
     };

@@ -75,7 +75,7 @@ test("the guide's other examples work, and its marked test fails with the search
   const { output } = python(folder, ["-m", "pytest"]);
   assert.match(output, /1 failed, 1 passed/);
   assertShows(output, blocks("text", "Fault search on one test").join(""));
-  assert.match(output, /--replay \S+ -- \S+ -m pytest test_accounts\.py::test_a_deposit_counts_once/);
+  assert.match(output, /--replay \S+ --suite -- \S+ -m pytest test_accounts\.py::test_a_deposit_counts_once/);
 });
 
 test("the plugin's own tests pass", { skip }, (context) => {

@@ -79,7 +79,8 @@ export interface LoggedRequest {
 
 /** The budget is two minutes by default. */
 export interface TestSearchOptions
-  extends Pick<ExploreOptions, "budgetMs" | "faults" | "jobs" | "timeoutMs" | "check" | "accept" | "acceptedFile"> {
+  extends Pick<ExploreOptions, "budgetMs" | "faults" | "jobs" | "timeoutMs" | "check" | "accept" | "acceptedFile">,
+  Pick<ExploreOptions, "minCoverage" | "versionAttributes" | "exactAttributes"> {
   /** Further arguments of the test runner that the test needs, such as `["--config", "jest.db.config.js"]`. */
   readonly runnerArgs?: readonly string[];
 }

@@ -136,13 +136,17 @@ async function pack(): Promise<string> {
     readonly filename: string; readonly size: number; readonly files: readonly { readonly path: string }[];
   }];
   const paths = packed.files.map(({ path }) => path);
-  const own = ["LICENSE", "README.md", "package.json", "packages/cli/bin/azimuth.js", "proto/azimuth.proto"];
+  const hooks = await run(join(root, "packages", "harness"), process.execPath, "git", "ls-files", "hooks");
+  const own = [
+    "LICENSE", "README.md", "package.json", "azimuth.schema.json", "packages/cli/bin/azimuth.js", "proto/azimuth.proto",
+    ...hooks.trim().split("\n").map((path) => `dist/${path}`),
+  ];
   const built = /^dist\/(lib\/[\w-]+\.(js|cjs|d\.c?ts)|(page|lab)\/[\w-]+\.(html|css|js|svg)|licences\.txt)$/;
   const drills = /^drills\/[\w-]+\.yaml$/;
   const others = paths.filter((path) => !own.includes(path) && !built.test(path) && !drills.test(path));
   assert.deepEqual(others, [], "unexpected files");
   const needed = ["dist/lib/index.d.ts", "dist/lib/storage-node.js", "dist/page/index.html", "dist/licences.txt"];
-  assert.deepEqual(needed.filter((path) => !paths.includes(path)), [], "missing files");
+  assert.deepEqual([...own, ...needed].filter((path) => !paths.includes(path)), [], "missing files");
   assert.ok(packed.size < packageBytesMax, `${packed.size} bytes`);
   return join(home, packed.filename);
 }

@@ -50,6 +50,15 @@ test("the bugs of a service are reported at their lines once its file has change
   assert.match(report("explore.html"), /class="here"><code>11<\/code><code> {2}await db\.update\(/);
 });
 
+test("a changed call that only a failing test reaches gives no result", async (context) => {
+  const { cwd, explore } = await project(context);
+  appendFileSync(join(cwd, "checks.mjs"), `import { get } from "../shop.mjs";
+    test("reads", async () => assert.ok(await get("Accounts", "nobody")));`);
+  const { status, output } = explore(service, "--since", "HEAD");
+  assert.equal(status, 2, output);
+  assert.match(output, /^1 call site: 1 was not tried\.$/m);
+});
+
 test("a service that does not start and an unknown commit are errors", async (context) => {
   const { explore } = await project(context);
   assert.match(explore("echo broken; exit 4").output, /exited with code 4 before http:\S+ responded\.\nbroken/);

@@ -180,7 +180,9 @@ class Exploration {
     const summary = this.#search?.summary(pending) ?? emptySummary;
     const faultCounts = countFaults(summary.coverage.flatMap(({ attempts }) => attempts));
     let findings = summary.findings.toSorted(bySeverity);
-    const isUnchanged = since !== undefined && failure === null && stopped === null && faultCounts.planned === 0;
+    // A suite's coverage also has the changed calls of tests that were left out.
+    const hasNoCall = summary.suite === undefined ? faultCounts.planned === 0 : summary.coverage.length === 0;
+    const isUnchanged = since !== undefined && stopped === null && hasNoCall;
     const error = failure ?? (isUnchanged ? null : this.#shortfall(faultCounts, findings.length > 0));
     if (accept && error === null) {
       const isComplete = stopped === null && [faults, id, since, copies].every((option) => option === undefined);

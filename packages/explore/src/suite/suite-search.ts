@@ -6,7 +6,7 @@
 //
 // file-search.ts takes one file through the stages, and scheduler.ts lets the files share runs.
 import { CallSites } from "../calls/call-sites.ts";
-import { isItemCall, nameText, type Call } from "../calls/call.ts";
+import { isItemCall, mayComeFrom, nameText, type Call } from "../calls/call.ts";
 import { callTitle, describeCall } from "../calls/describe-call.ts";
 import { ExploreError } from "../explore-error.ts";
 import type { ExploreAttempt } from "../explore-types.ts";
@@ -103,8 +103,8 @@ export class SuiteSearch {
     const { changedFiles, options: { replay, faults = [] } } = this.#context;
     const reached = sample.calls.filter((call) => isItemCall(call) && !call.origin.isFixture);
     // The calls of tests that were left out show which call sites were not tried.
-    const missed = new Set(replay === undefined && changedFiles === undefined
-      ? reached.filter((call) => !searched.has(call) && !this.#sites.isByTest(call)) : []);
+    const missed = new Set(replay !== undefined ? [] : reached.filter((call) =>
+      !searched.has(call) && !this.#sites.isByTest(call) && mayComeFrom(call, changedFiles)));
     const byTests = reached.filter((call) => this.#sites.isByTest(call));
     const files = [...new Set(byTests.map(({ origin }) => origin.frames[0]?.file))];
     const helpers = files.filter((file) => !sample.tests.files.includes(file ?? ""));

@@ -10,7 +10,7 @@ export interface Attempt {
 }
 
 /** Both SDKs retry a call to DynamoDB ten times by default. */
-const attemptsMax = 11;
+export const attemptsMax = 11;
 /** Their pause doubles with each attempt, and is at most this long after the first. */
 const firstPauseMs = 100;
 /** The margin for a busy machine, and for a pause that the application has configured. */

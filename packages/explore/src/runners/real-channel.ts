@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { parseEvent } from "./messages.ts";
 import type { AdapterContext, OpenAdapter, RunnerAdapter, TestChannel } from "./protocol.ts";
 import { openGoAdapter } from "./real-go.ts";
-import { lineReader } from "./real-line-reader.ts";
+import { lineReader } from "@azimuth/harness/programs/real-line-reader.ts";
 import { openMavenAdapter } from "./real-maven.ts";
 import { openResultFiles } from "./real-result-files.ts";
 

@@ -4,14 +4,13 @@
 // Older SDKs send no invocation id. There, a request that equals one that has just failed is that call's next attempt.
 import type { Call, CallName, CallOrigin } from "../calls/call.ts";
 import { shapeOf } from "../calls/call-shape.ts";
+import { attemptsMax } from "@azimuth/faults/unmarked-retries.ts";
 import { accessOf, itemOf, partsOf } from "@azimuth/harness/data/request-parts.ts";
 import type { Database, Table } from "@azimuth/harness/data/database.ts";
 import { canonical, digest, keyOf, type Item, type Json } from "@azimuth/harness/data/item.ts";
 
 /** A program that polls without a pause makes more calls than this. They are served, but not kept. */
 export const callsMax = 20_000;
-/** The SDKs without an invocation id retry a DynamoDB request ten times by default. */
-const attemptsMax = 11;
 /** The shape of a `nameInTest` is longer than the others, which tells them apart in an id. */
 export const testShapeLength = 10;
 

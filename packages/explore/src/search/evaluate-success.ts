@@ -24,12 +24,12 @@ export function evaluateSuccess(
     execution.calls.filter(counts).length - baseline.reference.execution.calls.filter(counts).length;
   const lost = anomalies.length > 0 ? []
     : faults.filter(({ call }) => isApplied(baseline, call)).flatMap(({ call }) => lostWrite(call, calls, changes));
-  const isLock = faults.every(({ call }) =>
+  const isLock = (): boolean => faults.every(({ call }) =>
     calls.some((other) => other !== call && mayShareItem(other, call) && writeTerms(other.request).isConditional));
   const decision = decideSuccess({
     faults: faults.map(({ kind, call: { operation, access } }) => ({ kind, operation, access })),
     data: lost.length > 0 ? "different" : anomalies.length === 0 ? "equal"
-      : isLock && differsOnlyInLeases(data, changes, now - execution.durationMs, now) ? "leases" : "different",
+      : isLock() && differsOnlyInLeases(data, changes, now - execution.durationMs, now) ? "leases" : "different",
     leaseTable: faults[0]?.call.tableNames[0], higherVersions: higherCounters, printed,
     addedCalls: added(isItemCall),
     addedWrites: added(({ access, response }) => access === "write" && response !== undefined),

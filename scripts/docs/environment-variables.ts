@@ -119,6 +119,7 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_SECRET_ACCESS_KEY: "Its secret key.",
       AZIMUTH_GUARD: "The folder with the generated AWS files and the settings of the hooks for Node and Python.",
       AZIMUTH_TESTS: "The folder through which `explore` selects tests and learns their results.",
+      AZIMUTH_KEEP_GOING: "Under `explore`: makes Go and Maven go on after a failed test.",
       AZIMUTH_GO_TEST: "Under `explore`: keeps a process that a Go test starts from reporting results.",
       AZIMUTH_EXIT_CODE: "For the --check command of `explore`: the program's exit code, or `killed`.",
       AZIMUTH_FAULT_SEARCH: "`1` for the commands of `explore`, so that a test's fixture uses the search's cluster.",

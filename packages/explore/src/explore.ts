@@ -28,7 +28,7 @@ import { Sandbox, sdkAttempts } from "./sandbox/sandbox.ts";
 import { acceptedFileDefault, acceptedText, parseAccepted, type AcceptedEntry } from "./search/accepted-file.ts";
 import { changedFilesSince } from "./search/changed-files.ts";
 import { countFaults } from "./search/evaluation.ts";
-import { runFirst, type FirstRun } from "./search/first-run.ts";
+import { runFirst } from "./search/first-run.ts";
 import { usesDebugger } from "./search/replay.ts";
 import { Runner, type Mode } from "./search/runner.ts";
 import { ScriptSearch } from "./search/script-search.ts";
@@ -104,8 +104,9 @@ class Exploration {
     const script = (this.#search = new ScriptSearch(context, runner));
     if (plan !== undefined && (debug || usesDebugger(runner, env))) return script.replayOnce(mode, plan, isInteractive);
     this.#progress("baseline", "clean run");
-    const first = await runFirst(runner, mode);
-    if (!isScreened(this.#request, first, plan)) {
+    const keepsGoing = mayBeSuiteSearch(this.#request, plan);
+    const first = await runFirst(runner, { ...mode, keepsGoing });
+    if (!keepsGoing || (plan === undefined && !first.isTestSuite)) {
       return plan === undefined ? script.search(first) : script.replay(first, plan, isInteractive);
     }
     this.#progress("baseline", "clean run 2");
@@ -235,9 +236,9 @@ class Exploration {
   }
 }
 
-/** Whether many faults share a run. A check judges a whole run, so it needs a run for each fault. */
-function isScreened(options: ExploreOptions, first: FirstRun, replayed: RunPlan | undefined): boolean {
+/** Whether a test suite would be searched test by test. A check judges a whole run, so it needs a run for each fault. */
+function mayBeSuiteSearch(options: ExploreOptions, replayed: RunPlan | undefined): boolean {
   if (replayed !== undefined) return replayed.faults.some(({ target }) => target.shape.length === testShapeLength);
-  const { oneAtATime = false, check } = options;
-  return first.isTestSuite && !oneAtATime && check === undefined && suiteKinds(options).length > 0;
+  const { oneAtATime = false, suite = true, copies = 1, check } = options;
+  return suite && copies === 1 && !oneAtATime && check === undefined && suiteKinds(options).length > 0;
 }

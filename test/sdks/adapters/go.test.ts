@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
+import { keepGoingVariable } from "@azimuth/explore/runners/protocol.ts";
 import { skipWithout } from "../tools.ts";
 import { runWithChannel } from "./channel-run.ts";
 
@@ -10,7 +11,8 @@ const project = join(import.meta.dirname, "go");
 const skip = skipWithout("Go");
 
 test("go test behind a script reports results, and the test and lines of each request", { skip }, async () => {
-  const { log, output, statusByName, testByTable, linesByTable } = await runWithChannel(project, "sh test.sh");
+  const variables = { [keepGoingVariable]: "1" };
+  const { log, output, statusByName, testByTable, linesByTable } = await runWithChannel(project, "sh test.sh", { variables });
   assert.deepEqual([...log.notes, ...log.runners], ["go test"], `${[...log.notes]}\n${output}`);
   assert.deepEqual(statusByName, {
     TestPasses: "passed", TestPanics: "failed", TestSkips: "skipped", TestTable: "passed", "TestTable/a_b": "passed",

@@ -14,6 +14,7 @@ export const goPatches: readonly GoPatch[] = [{
   hooks: ["testing/tests.go", "testing/origin.go"],
   statements: {
     "MainStart(": "azimuthOpen()",
+    "(m *M) Run(": "defer azimuthKeepGoing(m, &code)",
     "runTests(": "azimuthOverrideFlags()",
     "tRunner(": "fn = azimuthWrap(fn)",
     "(t *T) Run(": "defer azimuthSwitchTo(&t.common)",

@@ -6,6 +6,8 @@
 import type { CommandLine, Environment } from "@azimuth/harness/programs/program.ts";
 
 export const folderVariable = "AZIMUTH_TESTS";
+/** It is set if the search judges by results, so that an adapter may hide a failed test from its build tool. */
+export const keepGoingVariable = "AZIMUTH_KEEP_GOING";
 /** Its value is a RequestOrigin as percent-encoded JSON. */
 export const originHeader = "x-azimuth-origin";
 

@@ -3,6 +3,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import type { Change } from "../data/change-tracker.ts";
 import type { ExploreOptions } from "../explore-types.ts";
+import { keepGoingVariable } from "../runners/protocol.ts";
 import type { Execution, ExecutionSpec, Sandbox } from "../sandbox/sandbox.ts";
 
 export interface RunnerSettings {
@@ -22,6 +23,8 @@ export interface RunnerSettings {
 export interface Mode {
   readonly runsSetup: boolean;
   readonly removesExpired: boolean;
+  /** Whether build tools go on after a failed test. */
+  readonly keepsGoing?: boolean;
 }
 
 export interface Outcome {
@@ -57,9 +60,13 @@ export class Runner {
   }
 
   /** Runs the command on the data as it is. */
-  execute(mode: Mode, spec: Partial<ExecutionSpec>): Promise<Execution> {
-    this.settings.counts.runs++;
-    return this.#execute(mode, { command: this.settings.command, copies: this.settings.copies, ...spec });
+  async execute(mode: Mode, spec: Partial<ExecutionSpec>): Promise<Execution> {
+    const { command, copies, counts } = this.settings;
+    counts.runs++;
+    if (mode.keepsGoing !== true) return this.#execute(mode, { command, copies, ...spec });
+    const execution = await this.#execute(mode, { command, copies, variables: { [keepGoingVariable]: "1" }, ...spec });
+    const hasFailedTest = [...execution.tests.results.values()].some(({ status }) => status === "failed");
+    return execution.code === 0 && hasFailedTest ? { ...execution, code: 1 } : execution;
   }
 
   /** `exitCode` tells the check how the command ended; it is empty before the command has run. */

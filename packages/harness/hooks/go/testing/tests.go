@@ -39,6 +39,8 @@ var (
 	azimuthEvents *os.File
 	// The names of the top-level tests to run, or nil for all.
 	azimuthSelected map[string]bool
+	// Whether the command has -failfast.
+	azimuthHadFailFast bool
 
 	azimuthLock    sync.Mutex
 	azimuthCurrent *azimuthTest
@@ -79,7 +81,15 @@ func azimuthOpen() {
 // azimuthOverrideFlags makes the tests run one at a time, and go on after a failure.
 func azimuthOverrideFlags() {
 	if azimuthEvents != nil {
+		azimuthHadFailFast = azimuthHadFailFast || *failFast
 		*parallel, *failFast = 1, false
+	}
+}
+
+// azimuthKeepGoing hides a failure from the go command, which under -failfast would start no further package.
+func azimuthKeepGoing(m *M, code *int) {
+	if azimuthHadFailFast && os.Getenv("AZIMUTH_KEEP_GOING") != "" {
+		m.exitCode, *code = 0, 0
 	}
 }
 

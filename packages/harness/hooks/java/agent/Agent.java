@@ -27,8 +27,8 @@ public final class Agent {
     if (System.getenv("AZIMUTH_TESTS") == null) {
       return;
     }
-    // With a selection the search judges by results, not by the exit code, so Maven can go on to its other tests.
-    if (Channel.SELECTION != null) {
+    // Here the search judges by results, not by the exit code, so Maven can go on to its other tests.
+    if (Channel.SELECTION != null || System.getenv("AZIMUTH_KEEP_GOING") != null) {
       System.setProperty("maven.test.failure.ignore", "true");
       System.setProperty("jacoco.haltOnFailure", "false");
     }

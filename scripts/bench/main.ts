@@ -2,6 +2,7 @@
 //
 //   npm run bench -- [--quick] [--only azimuth,etcd] [--operations PutItem,GetItem] [--seconds 5]
 //                    [--rounds 6] [--connections 64] [--json FILE] [--profile DIR] [--directory DIR]
+//   npm run bench -- --against COMMIT[,COMMIT]               the same, with the clusters of other commits
 //   npm run bench -- --record [--rounds 40] [--seconds 1]    the cost of the request log and tracing
 //   npm run bench -- --access [--rounds 40] [--seconds 1]    the cost of authorization
 //   npm run bench -- --partitions 4,64 --items 1000000       Azimuth beside itself with more partitions or items
@@ -26,6 +27,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { findCommits, loadCommit, UnusableCommitError, type Commit } from "./against/commits.ts";
 import { asUser } from "./as-user.ts";
 import { syncedAppends } from "./disk.ts";
 import type { LoadResponse, LoadLength, LoadOrder, LoadResult } from "./load-generator.ts";
@@ -71,8 +73,11 @@ const flagTypes = {
   suite: { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text, repair: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
-  json: text, profile: text, directory: text,
+  json: text, profile: text, directory: text, against: text,
 } as const;
+/** The flags that replace the comparison of systems with another measurement. */
+const otherModes =
+  ["record", "access", "encryption", "tls", "equal", "start", "regions", "search", "suite", "soak", "repair"] as const;
 const flags = readFlags();
 
 const seconds = numberOf("seconds", 2.5);
@@ -97,6 +102,7 @@ const settingTarget = 0.1;
 const latencySeconds = 1;
 const syncedAppendsCount = 500;
 const functionsShown = 45;
+const commits = await readCommits();
 
 const directory = mkdtempSync(join(flags.directory ?? tmpdir(), "azimuth-bench-"));
 const systems: Labelled[] = [];
@@ -132,6 +138,18 @@ function readFlags() {
   const usage = readFileSync(import.meta.filename, "utf8").split("\n").filter((line) => line.startsWith("//   "));
   process.stdout.write(`${usage.map((line) => line.slice("//   ".length)).join("\n")}\n`);
   return process.exit(0);
+}
+
+async function readCommits(): Promise<readonly Commit[]> {
+  if (flags.against === undefined) return [];
+  const mode = otherModes.find((name) => flags[name]);
+  if (mode !== undefined) return exitWithUsageError(`--against cannot be combined with --${mode}`);
+  try {
+    return await findCommits(flags.against.split(",").map((revision) => revision.trim()));
+  } catch (error) {
+    if (!(error instanceof UnusableCommitError)) throw error;
+    return exitWithUsageError(error.message);
+  }
 }
 
 function exitWithUsageError(reason: string): never {
@@ -173,6 +191,7 @@ async function bench(): Promise<void> {
   if (flags.tls || flags.encryption || flags.equal) return compareWithFirst(comparedSettings());
   for (const name of chosenSystems) await start(name);
   for (const { label, shape } of otherShapes) await start("azimuth", label, shape);
+  for (const commit of commits) await start("azimuth", commit.label, {}, await loadCommit(commit, say));
   if (systems.length === 0) return;
   if (flags.soak !== undefined) return soak(systems[0] as System);
   say(`warming up, ${warmUpSeconds} s each`);
@@ -182,7 +201,7 @@ async function bench(): Promise<void> {
   for (let round = 1; round <= rounds; round++) {
     say(`round ${round} of ${rounds}`);
     for (const [operation, system] of round % 2 === 1 ? turns() : turns().toReversed()) {
-      const profiled = flags.profile !== undefined && round === rounds && system.label === "azimuth";
+      const profiled = flags.profile !== undefined && round === rounds && system.name === "azimuth";
       cells.push(profiled ? await measureProfiled(system, operation) : await measure(system, operation));
     }
   }
@@ -303,14 +322,16 @@ function memoryOf({ processes }: System): string {
   return `${sizes.reduce((sum, size) => sum + size)} MB (${each})`;
 }
 
-async function start(name: SystemName, label: string = name, shape: ClusterShape = {}): Promise<void> {
+async function start(
+  name: SystemName, label: string = name, shape: ClusterShape = {}, starter = startSystem,
+): Promise<void> {
   say(`starting ${label}`);
   const path = join(directory, label);
   mkdirSync(path);
   const options = process.env.NODE_OPTIONS;
   if (flags.profile !== undefined && name === "azimuth") process.env.NODE_OPTIONS = inspectorOptions;
   try {
-    systems.push({ ...await startSystem(name, path, shape), label });
+    systems.push({ ...await starter(name, path, shape), label });
   } catch (error) {
     if (!(error instanceof MissingSystemError)) throw error;
     say(`${error.message}; going on without it.`);
@@ -342,11 +363,11 @@ async function measure(system: Labelled, operation: OperationName): Promise<Cell
 }
 
 async function measureProfiled(system: Labelled, operation: OperationName): Promise<Cell> {
-  const into = flags.profile as string;
+  const into = join(flags.profile as string, system.label === "azimuth" ? "" : system.label);
   mkdirSync(into, { recursive: true });
   const profiled = system.processes.filter(({ name }) => name !== "console");
   const profilers = await Promise.all(profiled.map(({ name }) =>
-    Profiler.connect(inspectorAddress(join(directory, system.name, "logs", `${name}.log`)))));
+    Profiler.connect(inspectorAddress(join(directory, system.label, "logs", `${name}.log`)))));
   await Promise.all(profilers.map((profiler) => profiler.start()));
   const cell = await measure(system, operation);
   const sums = new Map<string, ProfileSum>();
@@ -358,7 +379,7 @@ async function measureProfiled(system: Labelled, operation: OperationName): Prom
   }
   const summary = profileTable(sums, cell.operations, functionsShown);
   const total = `all threads and processes: ${cell.cpuMicroseconds.toFixed(1)} µs per operation, profiler included`;
-  process.stdout.write(`\nprofile of ${operation}\n${summary}\n${total}\n\n`);
+  process.stdout.write(`\nprofile of ${operation}, ${system.label}\n${summary}\n${total}\n\n`);
   return cell;
 }
 

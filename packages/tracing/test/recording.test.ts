@@ -78,5 +78,5 @@ test("spans are exported only to an endpoint that was given as a URL, by a proto
     { OTEL_EXPORTER_OTLP_ENDPOINT: "localhost:4318" }, { ...on, OTEL_EXPORTER_OTLP_PROTOCOL: "grpc" }, on,
   ].map((environment) => readOtlpSettings(environment).kind), ["off", "off", "off", "off", "invalid", "invalid", "on"]);
   assert.deepEqual(readOtlpSettings({ ...on, OTEL_EXPORTER_OTLP_PROTOCOL: "grpc", OTEL_EXPORTER_OTLP_TRACES_PROTOCOL: "http/json" }),
-    { kind: "on", protocol: "http/json" });
+    { kind: "on", protocol: "http/json", sampling: { ofAllTraces: 1, ofNewTraces: 1 } });
 });

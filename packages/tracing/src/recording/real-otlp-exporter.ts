@@ -5,14 +5,16 @@ import { ROOT_CONTEXT, SpanKind, SpanStatusCode, trace, TraceFlags } from "@open
 import type { Attributes, HrTime } from "@opentelemetry/api";
 import { OTLPTraceExporter as JsonExporter } from "@opentelemetry/exporter-trace-otlp-http";
 import { OTLPTraceExporter as ProtobufExporter } from "@opentelemetry/exporter-trace-otlp-proto";
-import { resourceFromAttributes } from "@opentelemetry/resources";
-import { AlwaysOnSampler, BatchSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
+import { detectResources, envDetector, resourceFromAttributes } from "@opentelemetry/resources";
+import {
+  AlwaysOnSampler, BatchSpanProcessor, TraceIdRatioBasedSampler, TracerProvider,
+} from "@opentelemetry/sdk-trace";
 import type { SpanExporter as SdkExporter } from "@opentelemetry/sdk-trace";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { describeSpan } from "../explain/wording.ts";
 import type { RecordedSpan } from "../trace-types.ts";
-import type { OtlpProtocol } from "./otlp-settings.ts";
+import type { OtlpProtocol, Sampling } from "./otlp-settings.ts";
 import type { SpanExporter } from "./span-recorder.ts";
 
 export interface OtlpExporterOptions {
@@ -20,6 +22,7 @@ export interface OtlpExporterOptions {
   readonly zone: string;
   readonly kind: "request-router" | "storage-node";
   readonly protocol: OtlpProtocol;
+  readonly sampling?: Sampling;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -29,15 +32,17 @@ const warningIntervalMs = 60_000;
 
 export function createOtlpExporter(options: OtlpExporterOptions): SpanExporter {
   const { name, zone, kind, protocol } = options;
+  const ratio = options.sampling?.ofAllTraces ?? 1;
   const exporter = withWarnings(protocol === "http/json" ? new JsonExporter() : new ProtobufExporter(), options);
   // The SDK asks for the IDs synchronously, while it starts a span.
   let next = { traceId: "", spanId: "" };
   const provider = new TracerProvider({
-    resource: resourceFromAttributes({
+    // The variables may be meant for an application, so they do not replace the attributes that identify this process.
+    resource: detectResources({ detectors: [envDetector] }).merge(resourceFromAttributes({
       "service.namespace": "azimuth", "service.name": `azimuth-${kind}`, "service.instance.id": name,
       "cloud.availability_zone": zone,
-    }),
-    sampler: new AlwaysOnSampler(),
+    })),
+    sampler: ratio === 1 ? new AlwaysOnSampler() : new TraceIdRatioBasedSampler(ratio),
     idGenerator: { generateTraceId: () => next.traceId, generateSpanId: () => next.spanId },
     spanProcessors: [new BatchSpanProcessor({ exporter, ...batching })],
   });

@@ -10,7 +10,7 @@ import { StrongTables } from "./strong/strong-tables.ts";
 export interface GlobalTables {
   /** The parts, which the router starts and stops with its own. */
   readonly parts: readonly Lifecycle[];
-  readonly membership: Pick<Membership, "inspect">;
+  readonly membership: Pick<Membership, "inspect" | "rejectIfPaused">;
   readonly eventual: Pick<EventualReplication, "report">;
   readonly strong: Pick<StrongTables, "before">;
 }

@@ -1,6 +1,7 @@
 // Executes the changes of a global table's members, and spreads its settings. The durable state is the table's
 // definition in each region's control plane, and every step is idempotent (control-plane/src/decide/global-tables). So
 // all routers of a region run the same jobs without a lease, and a failover or a network partition only delays them.
+import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
 import type { Timer } from "@azimuth/foundation/clock.ts";
 import { memberIn } from "@azimuth/model/global-table.ts";
 import type { RegionFinding, UpdateReplicasCommand } from "@azimuth/model/replicas/replica-commands.ts";
@@ -10,6 +11,7 @@ import { isUnavailable, type MembershipDeps } from "./membership-deps.ts";
 import { MembershipJob } from "./membership-job.ts";
 import { ask, membershipService } from "./membership-messages.ts";
 import { createMembershipService } from "./membership-service.ts";
+import { rejectPausedSettings } from "./paused-settings.ts";
 
 /** The period of the jobs. Each takes one step in it, so that clients can observe every state. */
 const tickMs = 200;
@@ -35,6 +37,11 @@ export class Membership {
 
   stop(): void {
     this.#timer?.cancel();
+  }
+
+  /** Throws if a client's command changes the shared settings of a table whose replication is paused. */
+  rejectIfPaused(command: ControlCommand): void {
+    rejectPausedSettings(this.#deps, command);
   }
 
   /** Adds to a client's command what the control plane cannot know: the other regions' tables and keys, and items. */

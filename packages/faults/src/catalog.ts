@@ -26,7 +26,7 @@ const from = {
 
 const rampTime = { ...duration, default: 0, advanced: true } as const;
 /** The parameters of a kind that has `atLevel`. */
-const ramp = {
+export const ramp = {
   rampUpMs: { ...rampTime, label: "Ramp up (ms)", help: "The strength rises from zero over this time at the start." },
   rampDownMs: { ...rampTime, label: "Ramp down (ms)", help: "The strength falls to zero over this time at the end." },
 } as const;
@@ -34,7 +34,7 @@ const ramp = {
 const requestShare = {
   ...percentage, label: "Requests (%)", help: "The share of matching requests to select.", default: 100,
 } as const;
-const requestSelection = {
+export const requestSelection = {
   operation: { ...filter, label: "Operation", help: "Match only this operation, such as PutItem." },
   table: { ...filter, label: "Table", help: "Match only requests for this table." },
   key: {
@@ -116,7 +116,7 @@ export const faultCatalog = {
     title: "Restart",
     description: "Stops the process if it is running, and starts it again.",
     impact: "The same as for a graceful shutdown, until the process is back.",
-    defaultForMs: tenMinutesMs,
+    defaultForMs: 0,
     example: { target: "az-2" },
     describe: (fault) => `${fault.target} is restarted`,
   }),

@@ -28,6 +28,7 @@ export function faultForm(picture, { kinds, chosen, target, choose, close }) {
   const advanced = fields(true);
   const isEndless = kind.defaultForMs === null;
   const isBrief = kind.defaultForMs === 0;
+  const isInstant = chosen === "restart" || chosen === "corrupt";
   const onsubmit = (/** @type {any} */ event) => {
     close();
     submit(event, kind);
@@ -42,7 +43,7 @@ export function faultForm(picture, { kinds, chosen, target, choose, close }) {
     ...fields(undefined),
     field("Duration", element("select", { key: isBrief ? "brief" : isEndless ? "endless" : "timed", name: "seconds" },
       isBrief ? element("option", { value: "0", selected: true }, "none") : null,
-      ...durations.filter(([seconds]) => chosen !== "corrupt" && (seconds > 0 || isEndless)).map(([value, label]) =>
+      ...durations.filter(([seconds]) => !isInstant && (seconds > 0 || isEndless)).map(([value, label]) =>
         element("option", { value: String(value), selected: value === 30 && !isBrief }, label)))),
     element("button", { key: "submit", class: "primary", type: "submit" }, "Inject fault"),
     element("p", { key: "description", class: "quiet whole-row" }, kind.description),

@@ -82,6 +82,9 @@ function faultCommand(entry: CatalogEntry, prefix: string): CommandDefinition<Pr
   const [first = "", ...rest] = description.split(/(?<=\.) /);
   const forDefault = defaultForMs === null ? "until it is healed"
     : defaultForMs === 0 ? "at once" : durationText(defaultForMs);
+  const isInstant = name === "restart" || name === "corrupt";
+  const forDescription = isInstant ? "Has no effect, because this fault has no duration"
+    : `End the fault after this time, such as 30s (default: ${forDefault})`;
   const everywhere = target?.required ? "" : ` (default: ${target?.default})`;
   return {
     name: `${prefix}${name}`,
@@ -95,13 +98,13 @@ function faultCommand(entry: CatalogEntry, prefix: string): CommandDefinition<Pr
     }],
     flags: {
       ...Object.fromEntries(flagParameters(entry).map(([key, parameter]) => [kebabCase(key), flagOf(parameter)])),
-      for: { value: "DURATION", description: `End the fault after this time, such as 30s (default: ${forDefault})` },
+      for: { value: "DURATION", description: forDescription },
       ...(entry.confirmation && { yes: { short: "y", description: "Do not ask for confirmation at a terminal" } }),
       ...whereFlags,
     },
     examples: [
       [faultExample(entry, prefix), title],
-      ...name === "corrupt" ? [] : [[`${faultExample(entry, prefix)} --for 30s`, "The same for 30 seconds"] as const],
+      ...isInstant ? [] : [[`${faultExample(entry, prefix)} --for 30s`, "The same for 30 seconds"] as const],
     ],
     parse: ({ flags, args }) => parseInjection(entry, flags, joinLeaders(args)),
     run: runOnCluster,

@@ -1,15 +1,15 @@
 // Generates docs/reference/commands.md from the definitions of the commands.
 import { commandSet } from "@azimuth/cli/commands/all-commands.ts";
+import { optionFlags } from "@azimuth/cli/commands/cluster.ts";
 import { findCommand, subcommandsOf, type CommandDefinition } from "@azimuth/cli/parser/definition.ts";
 import { flagSections, usageOf, type HelpRow } from "@azimuth/cli/parser/help.ts";
-import { clusterOptions } from "@azimuth/operator/options.ts";
 import { code, page, prose, shellBlock, table } from "./markdown.ts";
 
 export function commandsPage(): string {
   return page("Commands", "packages/cli/src/commands", [
     "`azimuth --help` lists the commands, and `azimuth COMMAND --help` describes one. In a checkout, or a project " +
-      "that has installed the package, run them as `npx azimuth`. In a checkout, `npm start`, `npm run stop` and " +
-      "`npm run reset` are the first three; put their options after `--`.",
+      "that has [installed the package](../install.md), run them as `npx azimuth`. In a checkout, `npm start`, " +
+      "`npm run stop` and `npm run reset` are the first three; put their options after `--`.",
     table(["Group", "Commands"], Object.entries(commandSet.groups).map(([title, names]) =>
       [title, names.map((name) => `[${name}](#${name})`).join(", ")])),
     "Options may stand before or after the command. An unknown option is an error. These options select the cluster:",
@@ -35,8 +35,9 @@ function sectionOf(name: string): readonly string[] {
 
 function commandBlocks(command: CommandDefinition): readonly string[] {
   const common = Object.keys(commandSet.commonFlags).filter((name) => name in command.flags);
-  const isStart = command.name === "start";
-  const startFlags = clusterOptions.flatMap(({ flag, negatedFlag }) => [flag, negatedFlag]);
+  const isStart = Object.keys(optionFlags).every((name) => name in command.flags);
+  // A start option is listed here only if the command gives it another meaning or default.
+  const startFlags = Object.keys(optionFlags).filter((name) => command.flags[name] === optionFlags[name]);
   const elsewhere = [...common, ...(isStart ? startFlags : [])];
   const own = Object.fromEntries(Object.entries(command.flags).filter(([name]) => !elsewhere.includes(name)));
   const others = [...(isStart ? ["the [start options](options.md)"] : []), ...common.map((name) => code(`--${name}`))];

@@ -42,7 +42,7 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_ROOT_SECRET_ACCESS_KEY: "Its secret key.",
       AZIMUTH_TLS_CERT: "The absolute path of your own PEM certificate for the endpoint and the console.",
       AZIMUTH_TLS_KEY: "The absolute path of its private key.",
-      AZIMUTH_HTTP_NAMES: "More host names of the endpoint and the console, separated by commas.",
+      AZIMUTH_HTTP_NAMES: "More host names of the endpoint, the console and the admin ports, separated by commas.",
       AZIMUTH_PLAIN_PEERS: "`1` turns off TLS between nodes and routers.",
       AZIMUTH_TCP_PEERS: "`1` makes processes on one machine use TCP instead of Unix sockets.",
       AZIMUTH_S3_ACCESS_KEY_ID: "The access key for --s3-endpoint.",
@@ -58,7 +58,8 @@ export const variableSections: readonly VariableSection[] = [
     variables: {
       OTEL_EXPORTER_OTLP_ENDPOINT: "The OTLP receiver to which spans are exported, such as `http://127.0.0.1:4318`.",
       OTEL_EXPORTER_OTLP_PROTOCOL: "`http/protobuf` (default) or `http/json`.",
-      OTEL_TRACES_SAMPLER: "`always_on` traces every request at any load.",
+      OTEL_TRACES_SAMPLER: "The traces to export, such as `always_off` or `traceidratio`. `always_on` traces every " +
+        "request at any load.",
     },
   },
   {
@@ -84,7 +85,6 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_ADVERTISE: "The address at which peers reach a node, if it is not the listen address.",
       AZIMUTH_ENDPOINT: "The URL at which clients reach a router.",
       AZIMUTH_HTTP: "The admin address of a node or router, which serves status and metrics.",
-      AZIMUTH_HTTP_NAMES: "Further host names under which the admin address may be called.",
       AZIMUTH_DATA: "The data directory of a node.",
       AZIMUTH_LOG_FILE: "A file that also receives the log.",
       AZIMUTH_TLS: "The folder of the cluster's certificate authority, which turns on mutual TLS.",

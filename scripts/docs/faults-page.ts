@@ -1,20 +1,25 @@
 // Generates docs/reference/faults.md from the fault catalog.
 import { faultExample } from "@azimuth/cli/commands/fault.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
-import { catalogEntries, durationMsMax, type CatalogEntry } from "@azimuth/faults/catalog.ts";
+import { catalogEntries, durationMsMax, ramp, requestSelection, type CatalogEntry } from "@azimuth/faults/catalog.ts";
 import type { Parameter } from "@azimuth/faults/fault-definition.ts";
 import { kebabCase } from "@azimuth/operator/options/declaration.ts";
 import { code, page, shellBlock, table } from "./markdown.ts";
 
 const processNames = { "storage-node": "storage nodes", "request-router": "routers" };
+/** The parameters that several kinds share, which the page lists once. */
+const sharedGroups: readonly { readonly title: string; readonly parameters: CatalogEntry["parameters"] }[] = [
+  { title: "Selecting requests", parameters: requestSelection },
+  { title: "Ramps", parameters: ramp },
+];
 
 export function faultsPage(): string {
   return page("Fault reference", "packages/faults/src/catalog.ts", [
     "These are the faults that the [command line](commands.md#fault), the console, [drills](../guides/drills.md) and " +
       "`startCluster` can inject. The [guide](../guides/faults.md) shows how to use them.",
-    "A target is a process (`node-2`, `router-1`), a zone (`az-2`) or `leader of TABLE`. Every fault takes a " +
-      "duration: `--for 30s` on the command line, `for` in a drill, `forMs` in JSON and in the library. " +
-      "`azimuth heal` ends all faults early.",
+    "A target is a process (`node-2`, `router-1`), a zone (`az-2`) or `leader of TABLE`. Every fault but " +
+      "`restart` and `corrupt` takes a duration: `--for 30s` on the command line, `for` in a drill, `forMs` in JSON " +
+      "and in the library. `azimuth heal` ends all faults early.",
     table(["Kind", "Fault", "Applies to", "Default duration"], catalogEntries.map((entry) => [
       `[${code(entry.name)}](#${entry.name})`, entry.title,
       entry.eligible === "any" ? "any process" : entry.eligible.map((kind) => processNames[kind]).join(", "),
@@ -23,16 +28,30 @@ export function faultsPage(): string {
     ])),
     ...[...Map.groupBy(catalogEntries, ({ category }) => category)]
       .flatMap(([category, entries]) => [`## ${category}`, ...entries.flatMap(sectionOf)]),
+    ...sharedGroups.flatMap(({ title, parameters }) => [`## ${title}`, ...parameterTables(Object.entries(parameters))]),
   ]);
 }
 
 function sectionOf(entry: CatalogEntry): readonly string[] {
-  const parameters = Object.entries(entry.parameters).filter(([name, { required }]) => name !== "target" || !required);
+  const groups = sharedGroups.filter(({ parameters }) =>
+    Object.entries(parameters).every(([name, parameter]) => entry.parameters[name] === parameter));
+  const links = groups.map(({ title }) => title.toLowerCase())
+    .map((text) => `[${text}](#${text.replaceAll(" ", "-")})`);
+  const own = Object.entries(entry.parameters)
+    .filter(([name, { required }]) => name !== "target" || !required)
+    .filter(([name]) => !groups.some(({ parameters }) => name in parameters));
   return [
     `### ${entry.name}`,
     `**${entry.title}.** ${entry.description}`,
     `What applications see: ${entry.impact.charAt(0).toLowerCase()}${entry.impact.slice(1)}`,
     shellBlock([faultExample(entry)]),
+    ...parameterTables(own),
+    links.length === 0 ? "" : `It also takes the parameters for ${links.join(" and ")}.`,
+  ];
+}
+
+function parameterTables(parameters: readonly (readonly [string, Parameter])[]): readonly string[] {
+  return [
     table(["Parameter", "Flag", "Description", "Values", "Default"], parameters.map(([name, parameter]) => [
       code(name), name === "target" ? "" : code(`--${kebabCase(name)}`), parameter.help, valuesOf(parameter),
       parameter.required ? "required" : String(parameter.default ?? ""),

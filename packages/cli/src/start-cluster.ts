@@ -143,8 +143,8 @@ export interface VerdictOptions {
   /** The seed for the faults that `work` injects with a `percent`; a random one by default. */
   readonly seed?: number;
   /**
-   * Assertions as in a drill file (docs/guides/drills.md), such as `{ errors: "1%", warnings: 0 }`. `findings` is 0
-   * unless it is given.
+   * Assertions as in a drill file (docs/reference/drill-files.md), such as `{ errors: "1%", warnings: 0 }`.
+   * `findings` is 0 unless it is given.
    */
   readonly expect?: Readonly<Record<string, unknown>> | readonly Readonly<Record<string, unknown>>[];
   /** Omits the findings that match all fields of one of these rules. */

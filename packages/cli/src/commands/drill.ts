@@ -101,7 +101,7 @@ export const drillNew = defineCommand({
   async run({ invocation, print }, { name }) {
     const file = (await import("../drills/drill-files.ts")).writeNewDrill(invocation.folder, name);
     print(`Wrote ${file}. Run it with \`${invocation.line(`drill run ${file}`, invocation.defaultData)}\`; ` +
-      "docs/guides/drills.md describes the format.\n");
+      "docs/reference/drill-files.md describes the format.\n");
   },
 });
 

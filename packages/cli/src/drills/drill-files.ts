@@ -82,7 +82,7 @@ function parseAt(path: string, shown: string, options: TemplateOptions = {}): Dr
   const read = readDrillFile(text);
   if (read.kind === "drill") return read.drill;
   const { line, message } = read;
-  throw new CommandError(`${shown}, line ${line}: ${message}. docs/guides/drills.md describes the format.`);
+  throw new CommandError(`${shown}, line ${line}: ${message}. docs/reference/drill-files.md describes the format.`);
 }
 
 /** Returns undefined if the text is not an experiment template of the AWS Fault Injection Service. */
@@ -97,7 +97,7 @@ function parseTemplate(text: string, shown: string, options: TemplateOptions): D
 }
 
 const template = `# A drill: a workload, a schedule of faults, and assertions. This one runs as it is.
-# docs/guides/drills.md describes the format.
+# docs/reference/drill-files.md describes the format.
 name: NAME
 description: One of three zones loses power, and clients hardly notice.
 

@@ -1,5 +1,5 @@
 // Parses a drill file (a fault experiment, in YAML) into a Drill, or returns one error message with its line.
-// docs/guides/drills.md describes the format; packages/faults defines the fields of a fault.
+// docs/reference/drill-files.md describes the format; packages/faults defines the fields of a fault.
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { isSeed, parseFault } from "@azimuth/faults/parse-fault.ts";
 import { LineCounter, parseDocument } from "yaml";

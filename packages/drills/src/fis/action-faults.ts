@@ -1,5 +1,5 @@
 // Translates one action of an AWS Fault Injection Service template into the faults that an application would see in
-// its calls to DynamoDB. docs/guides/fis.md has the same mapping as a table. Source: the FIS actions reference.
+// its calls to DynamoDB. docs/reference/fis.md has the same mapping as a table. Source: the FIS actions reference.
 //
 // An action is skipped only if it is known not to affect those calls. Any other that cannot be translated is untested.
 import { isRegionName } from "@azimuth/regions/region-names.ts";

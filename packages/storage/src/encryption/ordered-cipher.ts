@@ -2,7 +2,7 @@
 // plus a pseudorandom offset that depends on all bytes before it. Two keys therefore agree up to their first
 // difference, compare there as before, and are unrelated after it. This is the order-preserving form of Chenette, Lewi,
 // Weis and Wu, "Practical Order-Revealing Encryption with Limited Leakage" (2016), with bytes as digits;
-// docs/guides/encryption.md says what it leaks.
+// docs/reference/encryption.md says what it leaks.
 //
 // The offset is the CBC-MAC of the bytes before, in blocks of up to 15 bytes and their count. Only a last block has
 // fewer than 15, so no message is a prefix of another, as CBC-MAC requires.

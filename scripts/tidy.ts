@@ -1,14 +1,14 @@
 // Checks the rules that neither the compiler nor the linter covers: the lengths of lines, functions and files, files
-// per folder, opening comments, unowned to-do markers, one title per document, broken links, unused exports, and
+// per folder, opening comments, unowned to-do markers, the documents, package descriptions, unused exports, and
 // mutations whose quoted source no longer exists.
 //   node scripts/tidy.ts        prints each finding as path:line: message
-import { existsSync } from "node:fs";
-import { join, posix } from "node:path";
+import { posix } from "node:path";
 import { findStaleBugs } from "@azimuth/lab/bugs/plant.ts";
+import { checkDocuments, type Finding } from "./check-documents.ts";
 import { functionLengths } from "./function-lengths.ts";
 import { findStaleMutations } from "./mutation/detectors.ts";
 import { findRetiredWords } from "./retired-words.ts";
-import { binary, root, sourceFiles, type SourceFile } from "./source-files.ts";
+import { sourceFiles, type SourceFile } from "./source-files.ts";
 
 /** The style aims at 110; tests may keep a case on one line. */
 const lineColumnsMax = 120;
@@ -20,17 +20,11 @@ const filesPerFolderMax = 25;
 const code = /\.(tsx?|js|cjs|mjs|css)$/;
 const leftover = /\b(TODO|FIXME|XXX|HACK)\b(?!\([a-z-]+\))/;
 
-export interface Finding {
-  readonly path: string;
-  readonly line: number;
-  readonly message: string;
-}
-
 export function findUntidy(files: readonly SourceFile[]): readonly Finding[] {
-  const paths = new Set(files.map(({ path }) => path));
   return [
     ...files.filter(({ path }) => code.test(path)).flatMap((file) => untidyCode(file)),
-    ...files.filter(({ path }) => path.endsWith(".md")).flatMap((file) => untidyDocument(file, paths)),
+    ...checkDocuments(files),
+    ...missingDescriptions(files),
     ...files.flatMap((file) => findRetiredWords(file).map((finding) => ({ path: file.path, ...finding }))),
     ...fullFolders(files),
     ...deadExports(files),
@@ -75,21 +69,11 @@ function longFunctions(path: string, text: string): readonly Finding[] {
       ({ path, line, message: `${name} has ${lines} lines, more than ${functionLinesMax}` }));
 }
 
-function untidyDocument({ path, text }: SourceFile, paths: ReadonlySet<string>): readonly Finding[] {
-  const findings: Finding[] = [];
-  const prose = text.replaceAll(/^```[^]*?^```/gm, (block) => "\n".repeat(block.split("\n").length - 1));
-  const titles = prose.split("\n").filter((line) => line.startsWith("# ")).length;
-  if (titles !== 1) findings.push({ path, line: 1, message: `has ${titles} titles, not one` });
-  for (const match of prose.matchAll(/\]\(([^)#\s]+)(#[^)]*)?\)/g)) {
-    const target = match[1] as string;
-    if (/^[a-z]+:/.test(target)) continue;
-    const reached = posix.join(posix.dirname(path), target).replace(/\/$/, "");
-    const exists = paths.has(reached) || [...paths].some((one) => one.startsWith(`${reached}/`))
-      || (binary.test(reached) && existsSync(join(root, reached)));
-    const line = prose.slice(0, match.index).split("\n").length;
-    if (!exists) findings.push({ path, line, message: `links to ${target}, which does not exist` });
-  }
-  return findings;
+function missingDescriptions(files: readonly SourceFile[]): readonly Finding[] {
+  return files
+    .filter(({ path }) => /^(packages|services)\/[^/]+\/package\.json$/.test(path))
+    .filter(({ text }) => !(JSON.parse(text) as { readonly description?: string }).description)
+    .map(({ path }) => ({ path, line: 1, message: "has no description" }));
 }
 
 /** Finds exports whose name occurs nowhere else. Types are exempt, because they name parts of signatures. */

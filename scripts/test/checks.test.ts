@@ -91,6 +91,30 @@ test("a document has one title and no broken links; its code blocks are ignored"
   assert.match(untidy("README.md", "# One\n\n[gone](docs/gone.md)\n").join(), /does not exist/);
 });
 
+test("an anchor must name a heading of the page that the link reaches", () => {
+  const page = "# One\n\n## The `--for` flag, [again](docs/there.md#there)\n\n## One\n\n```\n## Code\n```\n";
+  assert.deepEqual(untidy("README.md", `${page}[a](#the---for-flag-again) [b](#one-1)\n`), []);
+  for (const link of ["#there", "#one-2", "#code", "docs/there.md#one"]) {
+    assert.deepEqual(untidy("README.md", `${page}[a](${link})\n`), [`links to ${link}, which does not exist`]);
+  }
+});
+
+test("a page links to the installation before it says npx azimuth", () => {
+  const command = "```sh\nnpx azimuth status\n```\n";
+  const link = "[Install](../install.md)\n";
+  const linesFound = (body: string) => findUntidy([
+    { path: "docs/install.md", text: `# Install\n${command}` }, { path: "docs/guides/one.md", text: `# One\n${body}` },
+  ]).map(({ line }) => line);
+  assert.deepEqual(linesFound(link + command), []);
+  assert.deepEqual(linesFound(command + link), [3]);
+  assert.deepEqual(linesFound("Run `npx -y azimuth`.\n"), [2]);
+});
+
+test("every package has a description", () => {
+  assert.deepEqual(untidy("packages/raft/package.json", '{ "description": "Consensus" }'), []);
+  assert.deepEqual(untidy("services/console/package.json", "{}"), ["has no description"]);
+});
+
 test("a mutation whose text no longer matches the source is found, and so is one that does not parse", () => {
   const mutation = { name: "one", file: "a.ts", from: "a + b", to: "a - b" };
   assert.deepEqual(mutate("const c = a + b;\n", mutation), { text: "const c = a - b;\n" });

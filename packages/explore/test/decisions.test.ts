@@ -76,6 +76,10 @@ const tests: readonly [ExploreFaultKind, Partial<TestFacts>, string][] = [
   ["short-page", {}, "command-failed"],
   ["short-page", { returnsPage: true }, "single-page"],
   ["short-page", { returnsPage: true, writesDiffer: true }, "command-failed"],
+  ["short-page", { status: "passed", ignoresCursor: true }, "output-differs"],
+  ["lost-response", { isCallerOption: true }, "caller-option"],
+  ["lost-response", { isCallerOption: true, dataDiffers: true }, "data-differs"],
+  ["errors", { cause: "error", isHalfDone: true }, "not-recoverable"],
   ["hold", {}, "worker-order"],
   ["hold", { writesDiffer: true }, "command-failed"],
   ["early-expiry", {}, "passed"],
@@ -84,7 +88,10 @@ const tests: readonly [ExploreFaultKind, Partial<TestFacts>, string][] = [
 
 for (const [kind, facts, expected] of tests) {
   test(`a test after ${kind} with ${JSON.stringify(facts)} gives "${expected}"`, () => {
-    const plain = { dataDiffers: false, writesDiffer: false, returnsPage: false, isCleanup: false, isHalfDone: false };
+    const plain = {
+      dataDiffers: false, writesDiffer: false, returnsPage: false, isCleanup: false, isHalfDone: false,
+      ignoresCursor: false, isCallerOption: false,
+    };
     assert.equal(Object.values(decideTest({ kind, cause: "legal", status: "failed", ...plain, ...facts })).at(-1), expected);
   });
 }

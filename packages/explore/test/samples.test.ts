@@ -60,3 +60,21 @@ test("the result line gives the coverage of a partial search, and a minimum cove
   assert.equal(cut.exitCode, 2);
   assert.match(cut.error ?? "", /tried 1\d of 20 faults \(\d+%\), and --min-coverage is 100%/);
 });
+
+test("a script gets its first fault in its third run, and a bug at its last call long before the turn of that call", async () => {
+  let [runs, firstFault, firstFinding] = [0, 0, 0];
+  const stop = new AbortController();
+  const run: Sample["run"] = async (shop) => {
+    runs++;
+    for (let count = 0; count < 40; count++) await shop.update(`SET field${count} = :1`);
+    const { Attributes } = await shop.update("ADD #n :1", undefined, "new");
+    if (Attributes[shop.number].N === "2") firstFault ||= runs;
+  };
+  const onFinding = (): void => {
+    firstFinding = runs;
+    stop.abort();
+  };
+  await searchSample({ faults: "lost-response", run, options: () => ({ onFinding, signal: stop.signal }) }, suggestive);
+  assert.equal(firstFault, 3);
+  assert.ok(firstFinding > 0 && firstFinding < 24, `${firstFinding} runs`);
+});

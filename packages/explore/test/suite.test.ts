@@ -25,7 +25,8 @@ async function runSuite(process: Process, suite: Suite, isKnown: boolean): Promi
     if (process.selection !== undefined && names !== null && names?.includes(name) !== true) continue;
     let testLine = 0;
     const at: At = (...lines) => {
-      const frames = [...lines.map((line) => ({ file: "/app.js", line })), { file, line: ++testLine }];
+      if (!state.has("one line")) testLine++;
+      const frames = [...lines.map((line) => ({ file: "/app.js", line, function: "f" })), { file, line: testLine }];
       const headers = isKnown ? { [originHeader]: encodeURIComponent(JSON.stringify({ frames })) } : undefined;
       return shopOf({ ...process, db: (operation, input) => process.db(operation, input, headers) }, words);
     };
@@ -132,7 +133,7 @@ test("a test that needs an earlier one is searched with it, whether in its file 
 
 test("a failure in a later test is traced to its fault, and its id replays it", async () => {
   const suite: Suite = {
-    "a.js loads": async (at, state) => state.add(`${(await at(1).call("Scan"))["Count"]}`) && at(2).put("e"),
+    "a.js loads": async (at, state) => state.add(`${(await at(1).call("Scan", old))["Count"]}`) && at(2).put("e"),
     "a.js checks": (at, state) => at(3).get("e").then(() => assert.ok(state.has("4"))),
   };
   const report = await search(suite, { faults: ["short-page"] });
@@ -179,8 +180,47 @@ test("an accepted finding survives an edit that moves its line, and so does one 
 });
 
 test("a test that passes on the first page alone is noted", async () => {
-  const report = await search({ "a.js lists": (at) => at(1).call("Scan") }, { faults: ["short-page"] });
+  const report = await search({ "a.js lists": (at) => at(1).call("Scan", old) }, { faults: ["short-page"] });
   assert.deepEqual([findingsOf(report), report.tolerances.find(({ name }) => name === "unread-page")?.subjects], [[], ["app.js:1"]]);
+});
+
+test("a Scan of a whole table that ignores its cursor is a finding, also if the test has one item and passes", async () => {
+  const report = await search({
+    async "a.js lists"(at) {
+      for (const id of "bcd") await at().call("DeleteItem", { Key: { id: { S: id } } });
+      assert.equal((await at(1).call("Scan"))["Count"], 1);
+    },
+    "b.js pages": (at) => countAll(at(2)),
+    async "c.js drains"(at) {
+      const shop = at(4);
+      for (let page; (page = await shop.call("Scan"))["Count"] > 0;) await shop.call("DeleteItem", { Key: { id: page["Items"][0].id } });
+    },
+    "b.js samples": (at) => at(3).call("Scan", { Limit: 9 }),
+  }, { faults: ["short-page"] });
+  assert.deepEqual(findingsOf(report), ["1 short-page output-differs"]);
+});
+
+test("an error between two writes that keep a total is a finding, unless the first is undone or the test makes both", async () => {
+  const transfer = (line: number, { undoes = false, isOneCall = true }): Suite[string] => async (at, state) => {
+    if (isOneCall) state.add("one line");
+    await at(line).update("SET #n = #n - :3");
+    await at(line + 1).update("ADD #n :3", undefined, `to-${line}`).catch(async (error) => {
+      if (undoes) await at(line + 2).update("SET #n = #n + :3");
+      throw error;
+    });
+  };
+  const report = await search({
+    "a.js separate": transfer(10, { isOneCall: false }), "a.js wrong": transfer(20, {}), "a.js right": transfer(30, { undoes: true }),
+  }, { faults: ["errors"] });
+  assert.deepEqual(findingsOf(report), ["21 errors not-recoverable"]);
+});
+
+test("a condition that the test passes to a general function is a note, and the application's own is a finding", async () => {
+  const report = await search({
+    "a.js puts": (at) => at(1).put("e"), "a.js asks": (at) => putNew(at(1)), "a.js creates": (at) => putNew(at(2)),
+  }, { faults: ["lost-response"] });
+  assert.deepEqual(findingsOf(report), ["2 lost-response command-failed"]);
+  assert.deepEqual(report.tolerances.find(({ name }) => name === "caller-option")?.subjects, ["app.js:1"]);
 });
 
 test("a function that returns its cursor is no finding, but its neighbour is, and so is a loop that stops at an empty page", async () => {

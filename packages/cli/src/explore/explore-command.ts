@@ -119,6 +119,7 @@ export function replayCommand({ line, defaultData }: Invocation, options: Explor
 
 function progressLine({ print, columns }: CommandContext) {
   const erase = columns === undefined ? "" : "\r\u001b[K";
+  const began = performance.now();
   let printedAt = -Infinity;
   return {
     clear: (): void => print(erase),
@@ -130,7 +131,8 @@ function progressLine({ print, columns }: CommandContext) {
         ? `[${"#".repeat(filled)}${"-".repeat(barWidth - filled)}] ${done}/${total}${left}: ${activity}`
         : `Preparing: ${activity}`;
       if (columns !== undefined) return print(`${erase}${line.slice(0, columns - 1)}`);
-      if (phase !== "search" || performance.now() - printedAt < progressEveryMs) return;
+      const quietSince = phase === "search" ? printedAt : Math.max(began, printedAt);
+      if (performance.now() - quietSince < progressEveryMs) return;
       printedAt = performance.now();
       print(`${line}\n`);
     },

@@ -15,6 +15,7 @@ const runnersOwnFiles = /_test\.go$|(^|\/)conftest\.py$|(^|\/)src\/test\/(java|k
 
 export class CallSites {
   readonly #naming: TableNaming;
+  readonly #testFiles: ReadonlySet<string>;
   readonly #isTestCode: (file: string) => boolean;
   /** The wrappers whose callers even send different operations. */
   readonly #dispatchers: ReadonlySet<string>;
@@ -24,6 +25,7 @@ export class CallSites {
   constructor(calls: readonly Call[], testFiles: readonly string[], naming: TableNaming) {
     const own = calls.filter((call) => isItemCall(call) && !call.origin.isFixture);
     this.#naming = naming;
+    this.#testFiles = new Set(testFiles);
     this.#isTestCode = testCodeRule(testFiles, new Set(own.flatMap(({ origin }) => origin.frames.map(fileOf))));
     const passages = own.flatMap((call) => this.applicationFrames(call).map(lineOf)
       .map((line, at, lines) => ({ line, caller: lines.slice(at + 1).join(), call })));
@@ -52,6 +54,11 @@ export class CallSites {
   /** Whether the test's own code makes the call, to prepare data or to check a result. */
   isByTest({ origin: { frames: [innermost] } }: Call): boolean {
     return innermost !== undefined && this.#isTestCode(innermost.file);
+  }
+
+  /** Whether a test file stands for the application, as it does if no other file makes calls. */
+  isInTestFile(call: Call): boolean {
+    return this.applicationFrames(call).some(({ file }) => this.#testFiles.has(file) || runnersOwnFiles.test(file));
   }
 
   /** Returns the lines of the test from which the application was called, or "" if the stack does not show them. */

@@ -25,6 +25,8 @@ export const tolerances = {
     "written. If callers rely on that, the read needs ConsistentRead.",
   "single-page": "The application returns one page at a time, and a test expects that page to be full.",
   "unread-page": "A test passed although the application skipped the next page. Check whether it needs all items.",
+  "caller-option": "A test asked for a condition or for the old item, and the SDK's retry changed that result. " +
+    "Callers that use the option must expect this.",
   "worker-order": "Concurrent calls ended in another order, with the same totals.",
   "failed-cleanup": "A test passed although the deletions at its end had failed.",
   "many-faults": "A test failed only under more than two faults at once, whose delays add up.",

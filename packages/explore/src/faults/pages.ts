@@ -25,9 +25,10 @@ export const shortPage: FaultDefinition = {
       const isNextPage = cursor !== undefined && cursorText(call.request[cursorNames(call).start]) === cursor;
       if (left === 0 || !(isTarget(call) || isNextPage)) return next();
       const count = scannedCount(await read(next, call.request));
-      if (count < 2 && !isNextPage) skipped("the page has fewer than two items");
-      if (count < 2) return next();
-      const page = await read(next, { ...call.request, Limit: Math.floor(count / 2) });
+      const countMin = isWholeScan(call) ? 1 : 2;
+      if (count < countMin && !isNextPage) skipped("the page has fewer than two items");
+      if (count < countMin) return next();
+      const page = await read(next, { ...call.request, Limit: Math.max(1, Math.floor(count / 2)) });
       if (page === undefined) return next();
       left--;
       cursor = cursorText(page[cursorNames(call).next]);
@@ -61,7 +62,9 @@ export const emptyPage: FaultDefinition = {
       }
       marker = { cursor: cursorText(page[names.next]), start: call.request[names.start] };
       injected(call);
-      return jsonResponse({ ...page, Items: page["Items"] && [], Count: page["Count"] && 0 });
+      // The next page reads this item again, so the totals stay those of a single page.
+      const counts = { Count: page["Count"] && 0, ScannedCount: page["ScannedCount"] && 0 };
+      return jsonResponse({ ...page, Items: page["Items"] && [], ...counts });
     };
   },
 };
@@ -101,6 +104,11 @@ function cursorNames({ operation }: Call): { readonly start: string; readonly ne
 
 export function startsAtCursor(call: Call): boolean {
   return call.request[cursorNames(call).start] !== undefined;
+}
+
+/** Whether the call asks for every item of a table or an index. */
+export function isWholeScan(call: Call): boolean {
+  return call.operation === "Scan" && !("Limit" in call.request) && !isFiltered(call) && !startsAtCursor(call);
 }
 
 function cursorText(cursor: unknown): string | undefined {

@@ -54,8 +54,15 @@ export function effortText(report: ExploreReport): string {
   const calls = coverage.filter((each) => each.attempts.some(isTried)).length;
   const untested = tried === planned ? "" : `; ${planned - tried} untested`;
   const end = stopped === null ? "" : stopped === "budget" ? "; the budget ran out" : "; interrupted";
+  if (report.suite !== undefined && stopped === null && tried < planned && report.sites.every(isFullyTried)) {
+    return `${plural(runs, "run")} in ${durationText(durationMs)}; the others repeat these faults at the same lines`;
+  }
   return `${plural(tried, "fault")} tried at ${calls} of ${plural(coverage.length, "call")}, ` +
     `in ${plural(runs, "run")} and ${durationText(durationMs)}${untested}${end}`;
+}
+
+function isFullyTried({ faults }: ExploreReport["sites"][number]): boolean {
+  return faults.every(({ result }) => result !== "untested");
 }
 
 export function faultsText({ faults }: Pick<ExploreFinding, "faults">): string {

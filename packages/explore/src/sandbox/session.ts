@@ -5,7 +5,7 @@
 // its table. The fault "expired-item" switches that off, which is what DynamoDB does for up to a few days.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { isItemCall, type Call } from "../calls/call.ts";
-import { isRetryable, parseJson, responseText } from "../calls/responses.ts";
+import { errorResponse, isRetryable, parseJson, responseText } from "../calls/responses.ts";
 import type { ChangeTracker } from "../data/change-tracker.ts";
 import { expiryOf, type Database } from "@azimuth/harness/data/database.ts";
 import { digest, type Item, type Json } from "@azimuth/harness/data/item.ts";
@@ -92,6 +92,7 @@ export class Session {
     };
     try {
       const reply = await pass(0, request);
+      if (tests.runners.size > 0 && attempt > 1 && backsOffForMinutes(http, reply)) return finalServerError();
       if (invocation === undefined && isRetryable(reply)) this.log.expectRetry(call);
       if (reply === "reset") return reply;
       if (call.attempts[attempt - 1] === "no response yet") {
@@ -138,6 +139,16 @@ export class Session {
       this.#nextExpiryByTable.set(table.name, next);
     }
   }
+}
+
+/** The SDK for Go v1 ignores AWS_MAX_ATTEMPTS, and its ten retries would take longer than most test suites. */
+function backsOffForMinutes({ headers }: HttpRequest, reply: Reply): boolean {
+  return String(headers["user-agent"]).includes("aws-sdk-go/1.") && (reply === "reset" || reply.status === 500);
+}
+
+/** That SDK does not retry the status 501. */
+function finalServerError(): HttpResponse {
+  return errorResponse(501, "InternalServerError", { message: "Internal server error" });
 }
 
 /** Serialises a request with its idempotency token replaced. A token that is too long stays, to be rejected. */

@@ -19,8 +19,9 @@ export type Measured =
 const referencesMin = 3;
 const serialRunsMax = 6;
 
+/** `second` is a further clean run, if one has been made. */
 export async function measureBaseline(
-  runner: Runner, firstRun: FirstRun, report: (activity: string) => void,
+  runner: Runner, firstRun: FirstRun, report: (activity: string) => void, second?: Outcome,
 ): Promise<Measured> {
   const { clock, sandbox, settings } = runner;
   const { mode, began, outcome: first, isTestSuite, isCheckInvariant } = firstRun;
@@ -42,7 +43,7 @@ export async function measureBaseline(
     serial.push(outcome);
   }
   const isSerial = serial.length > referencesMin;
-  const references = isSerial ? serial : [first];
+  const references = isSerial ? serial : [first, ...(second ? [second] : [])];
   while (references.length < referencesMin && references.every(hasPassed)) {
     report(`clean run ${references.length + 1}`);
     if (references.length === referencesMin - 1) await sleep(clock, began + spreadMs - clock.now());
@@ -83,7 +84,7 @@ async function runAgain(runner: Runner, profile: Profile): Promise<Outcome | und
   return execution.hasHung || cannotStart ? undefined : runner.observe(mode, execution);
 }
 
-function namingOf(one: Execution, other: Execution): TableNaming {
+export function namingOf(one: Execution, other: Execution): TableNaming {
   const known = new Set(one.calls.flatMap(({ tableNames }) => tableNames));
   return other.calls.every(({ tableNames }) => tableNames.every((name) => known.has(name))) ? "name" : "schema";
 }

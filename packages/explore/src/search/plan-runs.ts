@@ -28,9 +28,11 @@ const secondOfPair: readonly ExploreFaultKind[] = ["lost-response", "stale-read"
 /** These faults rarely find what the others do not, so each shape receives them once, at the end. */
 const lastResorts: readonly ExploreFaultKind[] = ["throttling", "failover"];
 
-const rounds = { first: 0, pairs: 1, ends: 2, lastResorts: 3, rest: 4 } as const;
+const rounds = { urgent: 0, first: 1, otherShapes: 2, pairs: 3, ends: 4, lastResorts: 5, rest: 6 } as const;
 
-export function planRuns(baseline: Baseline, kinds: readonly ExploreFaultKind[]): readonly PlannedRun[] {
+export function planRuns(
+  baseline: Baseline, kinds: readonly ExploreFaultKind[], suspects: readonly PlannedFault[] = [],
+): readonly PlannedRun[] {
   const { naming, concurrency, isSerial, isTestSuite, sample: { execution: { calls, copies } } } = baseline.profile;
   const isSelected = (kind: ExploreFaultKind): boolean =>
     kinds.includes(kind) || kinds.includes(persistentForms[kind] ?? kind);
@@ -39,21 +41,23 @@ export function planRuns(baseline: Baseline, kinds: readonly ExploreFaultKind[])
     !isTestSuite || calls.some(({ isExempt, operation }) => isExempt && operation === "CreateTable");
   const candidates = calls.filter(({ isExempt, origin }) => !isExempt && !(origin.isFixture && isTestSuite))
     .filter((call) => isItemCall(call) || hasOwnTables);
+  const isSuspect = (kind: ExploreFaultKind, { names }: Call): boolean =>
+    suspects.some((fault) => fault.kind === kind && nameText(fault.target) === nameText(names[naming]));
   const runs = faultKinds.filter((kind) => isSelected(kind) && isUseful(baseline, kind)).flatMap((kind) => {
     const targets = candidates.filter((call) => faultCatalog[kind].appliesTo(call, calls) &&
       (kind !== "interleave" || call.index < copies.firstCalls) &&
       (kind !== "hold" || concurrency.shapes.has(call.names[naming].shape)));
     const groups = [...Map.groupBy(targets, ({ names }) => names[naming].shape).values()];
-    return groups.slice(0, kind === "failover" ? failoversMax : Infinity).flatMap((same) =>
+    return groups.slice(0, kind === "failover" ? failoversMax : Infinity).flatMap((same, shape) =>
       (lastResorts.includes(kind) ? same.slice(0, 1) : same).map((call, at): PlannedRun => ({
         faults: [{ kind, target: call.names[naming] }], call,
-        priority: priorityOf(kind, roundOf(kind, at, same.length)),
+        priority: priorityOf(kind, isSuspect(kind, call) ? rounds.urgent : roundOf(kind, shape, at, same.length)),
         ...(isSampled(at, same.length) ? {} : { omitted: `${occurrencesMax} other calls of this shape are tried` }),
       })));
   });
   // The reference runs of a concurrent program are serial, so its ordinary runs are checked too.
   const ordinary = Array.from({ length: isSerial && kinds.includes("hold") ? ordinaryRuns : 0 }, (): PlannedRun =>
-    ({ faults: [], call: calls.find(isItemCall) as Call, priority: priorityOf("hold", rounds.first) + 0.5 }));
+    ({ faults: [], call: calls.find(isItemCall) as Call, priority: priorityOf("hold", rounds.urgent) + 0.5 }));
   return [...runs, ...ordinary];
 }
 
@@ -101,10 +105,13 @@ function isUseful({ profile }: Baseline, kind: ExploreFaultKind): boolean {
   return !(profile.isTestSuite && (kind === "kill" || kind === "throttling" || kind === "partial-batches"));
 }
 
-function roundOf(kind: ExploreFaultKind, at: number, count: number): number {
+/** Each kind has one turn before any has a second. Races come before that, because they would blur other results. */
+function roundOf(kind: ExploreFaultKind, shape: number, at: number, count: number): number {
   if (lastResorts.includes(kind)) return rounds.lastResorts;
   const isSpecific = faultKinds.indexOf(kind) < faultKinds.indexOf("lost-response");
-  if (at === 0 || (isSpecific && at === 1)) return rounds.first;
+  if (kind === "hold" && at <= 1) return rounds.urgent;
+  if (shape === 0 && at === 0) return rounds.first;
+  if (at === 0 || (isSpecific && at === 1)) return rounds.otherShapes;
   return at === 1 || at === count - 1 ? rounds.ends : rounds.rest;
 }
 

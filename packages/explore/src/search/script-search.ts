@@ -1,5 +1,6 @@
 // The search of a script or a single test, with one fault or a pair in each run: it measures the baseline, and then
 // searches or replays. It starts again with the setup before every run if the baseline becomes outdated.
+import { sleep } from "@azimuth/harness/sleep.ts";
 import { CallSites } from "../calls/call-sites.ts";
 import { describeCall } from "../calls/describe-call.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
@@ -10,10 +11,11 @@ import { baselineTolerances, coverageOf, maskedOf, notesOf } from "../report/bui
 import type { Baseline } from "./baseline.ts";
 import { attemptOf } from "./evaluation.ts";
 import { describeFinding } from "./finding.ts";
-import { runFirst, type FirstRun } from "./first-run.ts";
+import { runFirst, spreadMs, type FirstRun } from "./first-run.ts";
 import { measureBaseline } from "./measure-baseline.ts";
 import { replay, replayOnce, type Replayed } from "./replay.ts";
-import type { Mode, Runner } from "./runner.ts";
+import { hasPassed, type Mode, type Outcome, type Runner } from "./runner.ts";
+import { screen } from "./screen.ts";
 import type { SearchContext, SearchSummary } from "./search-context.ts";
 import { BaselineOutdated, Search } from "./search.ts";
 
@@ -71,9 +73,8 @@ export class ScriptSearch {
     };
   }
 
-  async #measure(first: FirstRun): Promise<Baseline | undefined> {
-    const measured = await measureBaseline(this.#runner, first, (activity) =>
-      this.#context.onProgress({ phase: "baseline", activity, done: 0, total: 0, remainingMs: null }));
+  async #measure(first: FirstRun, second?: Outcome): Promise<Baseline | undefined> {
+    const measured = await measureBaseline(this.#runner, first, (activity) => this.#prepare(activity), second);
     if (measured.kind === "baseline") return (this.#baseline = measured.baseline);
     const { execution, check } = measured.outcome;
     const finding = describeFinding({ faults: [], isSerial: false }, { execution, faults: [] }, {
@@ -87,12 +88,18 @@ export class ScriptSearch {
   async #searchFrom(first: FirstRun): Promise<void> {
     const { clock, options, changedFiles, isAccepted, onFinding, onProgress } = this.#context;
     const { faults: kinds = faultKinds, jobs = 1, minCoverage = 0 } = options;
-    const baseline = await this.#measure(first);
+    const scope = { kinds, minCoverage, changedFiles };
+    this.#prepare("clean run 2");
+    await sleep(clock, first.began + spreadMs - clock.now());
+    const second = hasPassed(first.outcome) ? await this.#runner.runClean(first.mode) : undefined;
+    this.#prepare("many faults in one run");
+    const suspects = second && await screen(this.#runner, first, second, scope);
+    const baseline = await this.#measure(first, second);
     if (baseline === undefined) return;
     const earlier = this.#search?.findings ?? [];
     this.#findings.push(...earlier);
     const began = clock.now();
-    const search: Search = new Search(baseline, { kinds, minCoverage, changedFiles }, {
+    const search: Search = new Search(baseline, { ...scope, suspects }, {
       isAccepted,
       onFinding: (finding) => (earlier.some(({ key }) => key === finding.key) ? undefined : onFinding(finding)),
       onRun: (activity) => {
@@ -129,6 +136,10 @@ export class ScriptSearch {
     this.#coverage = call ? [{ call: describeCall(call, sites), attempts: [attemptOf(plan, evaluation)] }] : [];
     if (finding !== undefined) this.#add(finding);
     if (evaluation.result === "untested") throw new ExploreError(`The replay has no result: ${evaluation.reason}.`);
+  }
+
+  #prepare(activity: string): void {
+    this.#context.onProgress({ phase: "baseline", activity, done: 0, total: 0, remainingMs: null });
   }
 
   #add(finding: ExploreFinding): void {

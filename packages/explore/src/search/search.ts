@@ -21,6 +21,8 @@ import { hasPassed, type Runner } from "./runner.ts";
 import { runTrial } from "./trial.ts";
 
 export interface SearchScope {
+  /** The faults that screening suggests to try first. */
+  readonly suspects?: RunPlan["faults"] | undefined;
   readonly kinds: readonly ExploreFaultKind[];
   /** Runs that are normally omitted are made too, as far as this percentage needs them. */
   readonly minCoverage: number;
@@ -63,12 +65,13 @@ export class Search {
   readonly unconfirmed = new Set<string>();
   #hasRace = false;
 
-  constructor(baseline: Baseline, { kinds, minCoverage, changedFiles }: SearchScope, listener: SearchListener) {
+  constructor(baseline: Baseline, scope: SearchScope, listener: SearchListener) {
+    const { kinds, minCoverage, changedFiles, suspects } = scope;
     this.baseline = baseline;
     this.#kinds = kinds;
     this.#minCoverage = minCoverage;
     this.#listener = listener;
-    this.planned = planRuns(baseline, kinds).filter(({ call }) => mayComeFrom(call, changedFiles));
+    this.planned = planRuns(baseline, kinds, suspects).filter(({ call }) => mayComeFrom(call, changedFiles));
     this.#waiting = this.planned.filter(({ omitted }) => omitted === undefined);
     this.#omitted = this.planned.filter(({ omitted }) => omitted !== undefined);
   }

@@ -7,7 +7,7 @@ import type { AppliedTolerance } from "../compare/tolerances.ts";
 import { findVersions, versionTest, type AttributeRoles } from "../compare/versions.ts";
 import type { Change } from "../data/change-tracker.ts";
 import { causeOf } from "../faults/fault-catalog.ts";
-import { isFiltered, startsAtCursor } from "../faults/pages.ts";
+import { isFiltered, isWholeScan, startsAtCursor } from "../faults/pages.ts";
 import { failureCause } from "../search/decide-failure.ts";
 import type { InjectedFault } from "../search/inject.ts";
 import { decideTest, type TestDecision } from "./decide.ts";
@@ -24,6 +24,8 @@ export interface CompareContext {
   readonly roles: AttributeRoles;
   /** The call sites at which some test asks for the next page. */
   readonly pagingSites: ReadonlySet<string>;
+  /** The recorded writes whose condition or old item the test has asked for. */
+  readonly optionalWrites: ReadonlySet<Call>;
   sourceLines(file: string): readonly string[];
   now(): number;
 }
@@ -57,14 +59,15 @@ export function compareTest(
   if (run === undefined || run.status === "skipped" || last === undefined) return undefined;
   const { items, tolerances } = compareData(context, test, run);
   // Only a request from the same line, with the same callers, can be the application's own retry.
-  const stack = ({ origin }: Call): string => origin.frames.map(lineOf).join();
   const retries = stack(last.call) === "" ? [] : run.calls.filter((call) => stack(call) === stack(last.call));
-  const halfDone = last.kind === "kill" ? halfDoneItems(last.planned, run, last.call) : [];
+  const halfDone = halfDoneItems(last.planned, run, last.call, context.sites);
   const decision = decideTest({
     isHalfDone: halfDone.length > 0,
     kind: last.kind, cause: failureCause(faults, retries), dataDiffers: items.length > 0,
     status: run.status === "passed" ? "passed" : run.status === "unfinished" && execution.hasHung ? "hung" : "failed",
     writesDiffer: writesDiffer(context.sites, last, run, items.length > 0),
+    isCallerOption: context.optionalWrites.has(last.planned.call),
+    ignoresCursor: faults.some((fault) => fault.planned.test === test && ignoresCursor(context, fault, run)),
     returnsPage: returnsPage(context, last, run),
     isCleanup: test.calls.every((call) => call.index < last.planned.call.index || !isItemCall(call) || deletes(call)),
   });
@@ -133,6 +136,19 @@ function returnsPage(context: CompareContext, { kind, call }: Injected, { calls 
 /** A test with weak assertions passes although the application never asked for the rest of the result. */
 export function leavesPageUnread({ kind, call }: Injected, { calls }: TestRun): boolean {
   return causeOf(kind) === "short-page" && !calls.some((other) => other.index > call.index && startsAtCursor(other));
+}
+
+/** A Scan of everything that stops at its first page is wrong once the table has 1 MB, whatever the test asserts. */
+function ignoresCursor(context: CompareContext, fault: Injected, run: TestRun): boolean {
+  const { call, planned: { site } } = fault;
+  if (site.frame === undefined || context.sites.isInTestFile(call) || !isWholeScan(call)) return false;
+  // A loop that deletes what it reads needs no cursor.
+  const startsAgain = run.calls.some((other) => other.index > call.index && stack(other) === stack(call));
+  return !startsAgain && leavesPageUnread(fault, run) && !returnsPage(context, fault, run);
+}
+
+function stack({ origin }: Call): string {
+  return origin.frames.map(lineOf).join();
 }
 
 function deletes({ operation, request }: Call): boolean {

@@ -15,9 +15,13 @@ export interface TestFacts {
   readonly writesDiffer: boolean;
   /** Whether the application leaves it to its caller to ask for the next page. */
   readonly returnsPage: boolean;
+  /** Whether the application asked for a whole table, received a cursor and did nothing with it. */
+  readonly ignoresCursor: boolean;
+  /** Whether the test, and not the application, made the write conditional or asked for its old item. */
+  readonly isCallerOption: boolean;
   /** Whether the faulty call is the test's last write, and only deletes. */
   readonly isCleanup: boolean;
-  /** Whether a killed service left one of two writes that belong together. */
+  /** Whether a kill or an error left one of two writes that belong together. */
   readonly isHalfDone: boolean;
 }
 
@@ -32,8 +36,12 @@ export function decideTest(facts: TestFacts): TestDecision {
   if (kind === "early-expiry") {
     return status === "passed" ? { result: "suspect", symptom: "output-differs" } : { result: "passed" };
   }
-  if (status === "passed" && !dataDiffers) return { result: "passed" };
-  if (facts.isHalfDone) return { result: "suspect", symptom: "not-recoverable" };
+  if (status === "passed" && !dataDiffers) {
+    return facts.ignoresCursor ? { result: "suspect", symptom: "output-differs" } : { result: "passed" };
+  }
+  if (facts.isHalfDone && (kind === "kill" || status !== "passed")) {
+    return { result: "suspect", symptom: "not-recoverable" };
+  }
   if (status !== "passed" && cause === "error") return { result: "clean-failure" };
   const tolerance = toleranceFor(facts);
   if (tolerance !== undefined) return { result: "set-aside", tolerance };
@@ -44,6 +52,7 @@ function toleranceFor(facts: TestFacts): ToleranceName | undefined {
   const { kind, cause, status, dataDiffers, writesDiffer, returnsPage, isCleanup } = facts;
   if (kind === "stale-read" && !writesDiffer) return "read-own-write";
   if ((kind === "short-page" || kind === "empty-page") && returnsPage && !writesDiffer) return "single-page";
+  if (kind === "lost-response" && status === "failed" && !dataDiffers && facts.isCallerOption) return "caller-option";
   if (kind === "hold" && status === "failed" && !dataDiffers && !writesDiffer) return "worker-order";
   return cause === "error" && isCleanup ? "failed-cleanup" : undefined;
 }

@@ -61,12 +61,15 @@ export function anchorOf({ file, line }: Frame, lines: readonly string[]): strin
 
 function effectText({ kind, call }: Injected, symptom: ExploreSymptom): string {
   if (symptom === "hang") return "The test never ends.";
-  if (symptom === "not-recoverable") return "A crash after this write leaves the work half done.";
+  if (symptom === "not-recoverable") {
+    return `${kind === "kill" ? "A crash after" : "An error at"} this write leaves the work half done.`;
+  }
   const isData = symptom === "data-differs";
   switch (causeOf(kind)) {
     case "partial-batch":
       return isData ? "Unprocessed items are dropped." : "A partial batch gives another result.";
     case "short-page":
+      if (symptom === "output-differs") return "Only the first page of the Scan is read, which ends at 1 MB.";
       return `A read of several pages ${isData ? "leads to other data" : "gives another result"} than one of one page.`;
     case "lost-response":
       if (isData) return "A retried write leaves other data than a single one.";

@@ -7,6 +7,8 @@ import { isItemCall, mayComeFrom, mayShareItem, type Call } from "../calls/call.
 import { writeTerms } from "../calls/write-terms.ts";
 import type { ExploreFaultKind, ExploreOptions } from "../explore-types.ts";
 import { causeOf, faultCatalog, persistentForms } from "../faults/fault-catalog.ts";
+import { isWholeScan } from "../faults/pages.ts";
+import { beginsPair } from "./half-done.ts";
 import type { RecordedTest } from "./record.ts";
 
 export interface SuiteFault {
@@ -79,7 +81,7 @@ export function planSuite(tests: readonly RecordedTest[], sites: CallSites, scop
   const chosen = [...Map.groupBy(all, ({ kind, target }) => `${kind} ${target}`).values()].flatMap((faults) => {
     const varied = interleaved(interleaved(faults, ({ test }) => test.id), ({ call }) => callerOf(call, sites));
     // A test's later calls of one shape would each need a run of their own.
-    const distinct = firstOfEach(varied, ({ call }) => call.nameInTest.shape);
+    const distinct = firstOfEach(preferred(varied), ({ call }) => call.nameInTest.shape);
     return distinct.slice(0, groupOf(faults[0] as SuiteFault).callsPerTarget);
   });
   const isChosen = new Set(chosen);
@@ -89,7 +91,7 @@ export function planSuite(tests: readonly RecordedTest[], sites: CallSites, scop
 
 export function suiteFault(kind: ExploreFaultKind, call: Call, test: RecordedTest, sites: CallSites): SuiteFault {
   const site = sites.siteOf(call);
-  const usage = usageOf(kind, call, () => precedesWrite(call, test.calls, sites));
+  const usage = usageOf(kind, call, test, sites);
   return { kind, call, test, site, target: `${site.id} ${causeOf(kind)} ${usage}` };
 }
 
@@ -122,6 +124,8 @@ function applies(kind: ExploreFaultKind, call: Call, calls: readonly Call[], sit
   }
   // A test that expects this call to fail says nothing about how the application treats another error.
   if (call.response === undefined && kind !== "expired-item") return false;
+  // A cursor after the only item still shows whether the application would ask for a second page.
+  if (kind === "short-page" && isWholeScan(call) && hasOneItem(call)) return true;
   // A table is a fixture, unless the application goes on to use it by itself.
   const isFixture =
     call.access === "definition" && (sites.testLines(call) === "" || !precedesWrite(call, calls, sites));
@@ -129,12 +133,15 @@ function applies(kind: ExploreFaultKind, call: Call, calls: readonly Call[], sit
 }
 
 /** One line of a library sends requests of many kinds, and a bug in one kind must not hide the others. */
-function usageOf(kind: ExploreFaultKind, { operation, request }: Call, writesNext: () => boolean): string {
+function usageOf(kind: ExploreFaultKind, call: Call, test: RecordedTest, sites: CallSites): string {
+  const { operation, request } = call;
   switch (causeOf(kind)) {
     case "short-page":
       return [request["Select"] === "COUNT", "Limit" in request].join();
     case "stale-read":
-      return String(writesNext());
+      return String(precedesWrite(call, test.calls, sites));
+    case "errors":
+      return String(beginsPair(test, test.writes.findIndex((write) => write.call === call) - 1, sites));
     case "lost-response": {
       const terms = partsOf(operation, request).map(({ members }) => writeTerms(members));
       const isRelative = terms.some(({ assignments }) => assignments.some(({ value }) => value === undefined));
@@ -143,6 +150,16 @@ function usageOf(kind: ExploreFaultKind, { operation, request }: Call, writesNex
     default:
       return "";
   }
+}
+
+/** A short page that omits items gives a clearer finding than one that only has a cursor. */
+function preferred(faults: readonly SuiteFault[]): readonly SuiteFault[] {
+  const clear = faults.filter(({ kind, call }) => kind !== "short-page" || !hasOneItem(call));
+  return clear.length > 0 ? clear : faults;
+}
+
+function hasOneItem({ response }: Call): boolean {
+  return response?.["ScannedCount"] === 1;
 }
 
 function callerOf(call: Call, sites: CallSites): string {

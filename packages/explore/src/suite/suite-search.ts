@@ -16,6 +16,7 @@ import { plural } from "../report/wording.ts";
 import { countFaults } from "../search/evaluation.ts";
 import type { Runner } from "../search/runner.ts";
 import type { SearchContext, SearchSummary } from "../search/search-context.ts";
+import { writesWithCallerOptions } from "./caller-options.ts";
 import { mostLikely } from "./confirm.ts";
 import { describeTestFinding } from "./describe.ts";
 import { FileSearch } from "./file-search.ts";
@@ -50,6 +51,7 @@ export class SuiteSearch {
     const shared = {
       sites, results, roles: options, now: () => clock.wallNow(),
       scheduler: new Scheduler(clock, runners, (runner, requests) => this.#run(runner, requests)),
+      optionalWrites: writesWithCallerOptions(sample.calls, sites),
       pagingSites: sitesPagedByCaller(sample.calls, sites), sourceLines: context.sourceLines,
     };
     this.#context = context;

@@ -11,15 +11,15 @@ import type { Runner } from "../search/runner.ts";
 export type WrittenItems = Map<Call, readonly Change[]>;
 
 export function recordWrites(runner: Runner, into: WrittenItems, isWanted: () => boolean = () => true): Interceptor {
-  const { sandbox: { database }, settings: { hasService } } = runner;
+  const { database } = runner.sandbox;
   // The request may have an invalid key, which the cluster will reject.
   const read = (table: Table, keys: readonly Item[] | undefined) =>
     (keys === undefined ? database.scan(table) : database.get(table, keys)).catch(() => new Map<string, Item>());
   return async (call, next) => {
     if (call.access !== "write" || call.origin.isFixture || !isWanted()) return next();
     const keysOf = (table: Table) => call.items?.filter((item) => item.table === table.name).map(({ key }) => key);
-    // Each read slows the test down. Only PartiQL and the work of a killed service need the earlier state.
-    const compared = hasService || call.items === undefined ? call.tables : [];
+    // Each read slows the test down. Only PartiQL and half-done work need the earlier state.
+    const compared = call.operation === "BatchWriteItem" ? [] : call.tables;
     const before = await Promise.all(compared.map((table) => read(table, keysOf(table))));
     const reply = await next();
     const changes = await Promise.all(call.tables.map(async (table, at) => {

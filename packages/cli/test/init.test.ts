@@ -96,3 +96,11 @@ test("init replaces a settings file only with --force, and never the target of a
   await run("init --force -- make check");
   assert.deepEqual([read("azimuth.yaml"), read("other.txt")], [out, "port: 1"]);
 });
+
+test("init lists a unittest file that pytest would not collect, and names a table that the AWS CLI creates", async (t) => {
+  const { settings, out } = await init(t, {
+    "unit/Orders.py": "class Orders(unittest.TestCase):", "tables.sh": "aws dynamodb create-table --table-name orders",
+  });
+  assert.equal(settings.command, "python3 -m pytest unit/Orders.py");
+  assert.match(out, /tables\.sh:1 creates a table/);
+});

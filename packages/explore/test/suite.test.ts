@@ -223,6 +223,16 @@ test("a condition that the test passes to a general function is a note, and the 
   assert.deepEqual(report.tolerances.find(({ name }) => name === "caller-option")?.subjects, ["app.js:1"]);
 });
 
+test("a failed test whose concurrent writes end in another order has no wrong data", async () => {
+  const report = await search({
+    async "a.js both"(at) {
+      await Promise.all([putNew(at(1)), at().sleep(1).then(() => at(2).update("SET #n = :1"))]);
+      await at(3).put("e");
+    },
+  }, { faults: ["lost-response"] });
+  assert.deepEqual(findingsOf(report), ["1 lost-response command-failed"]);
+});
+
 test("a function that returns its cursor is no finding, but its neighbour is, and so is a loop that stops at an empty page", async () => {
   const source = [
     "def first():", "  return scan()  # LastEvaluatedKey is ignored", "", "def page():", "  r = scan()", "  return r['LastEvaluatedKey']",

@@ -37,5 +37,9 @@ export async function proposeTables({ folder, files }: Project): Promise<Proposa
       steps.push(`Add ${path} to \`tables\` once this is resolved: ${error.message.replace(join(folder, "/"), "")}`);
     }
   }
+  const [byCli] = findLines(files, /\bdynamodb\b.*\screate-table\b/);
+  if (byCli !== undefined && creation === undefined && settings.length === 0) {
+    steps.push(`${byCli.place} creates a table with the AWS CLI. If the tests need it, put that into \`setup\`.`);
+  }
   return { settings, notes, steps };
 }

@@ -2,6 +2,7 @@
 // language with the most tests that mention DynamoDB.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { commandText } from "@azimuth/harness/programs/program.ts";
 import { dynamoDbName, findLines, type LineMatch, type Project, type ProjectFile } from "./project-files.ts";
 import type { Proposal } from "./proposal.ts";
 
@@ -45,11 +46,15 @@ function nodeCommand(project: Project): TestCommand | undefined {
 
 function pythonCommand(project: Project): TestCommand | undefined {
   const test = project.files.find(({ path }) => /(^|\/)(test_\w+|\w+_test|tests)\.py$/.test(path));
-  if (test === undefined) return undefined;
+  const cases = findLines(project.files.filter(({ path }) => path.endsWith(".py")), /^class .*\bTestCase\):/);
+  // pytest collects a file with another name only if the command lists it.
+  const listed = test === undefined ? [...new Set(cases.map(({ file }) => file.path))] : [];
+  if (test === undefined && listed.length === 0) return undefined;
   const local = [".venv/bin/python", "venv/bin/python"].find((path) => has(project, path));
   const manager = ["uv", "poetry", "pdm"].find((name) => has(project, `${name}.lock`));
   const python = local ?? (manager === undefined ? "python3" : `${manager} run python`);
-  return { command: `${python} -m pytest`, reason: `${test.path} is a Python test.` };
+  const command = `${python} -m ${commandText(["pytest", ...listed])}`;
+  return { command, reason: `${test?.path ?? listed[0]} is a Python test.` };
 }
 
 function mavenCommand(project: Project): TestCommand | undefined {

@@ -25,7 +25,7 @@ export const shortPage: FaultDefinition = {
       const isNextPage = cursor !== undefined && cursorText(call.request[cursorNames(call).start]) === cursor;
       if (left === 0 || !(isTarget(call) || isNextPage)) return next();
       const count = scannedCount(await read(next, call.request));
-      const countMin = isWholeScan(call) ? 1 : 2;
+      const countMin = isUnbounded(call) ? 1 : 2;
       if (count < countMin && !isNextPage) skipped("the page has fewer than two items");
       if (count < countMin) return next();
       const page = await read(next, { ...call.request, Limit: Math.max(1, Math.floor(count / 2)) });
@@ -108,7 +108,19 @@ export function startsAtCursor(call: Call): boolean {
 
 /** Whether the call asks for every item of a table or an index. */
 export function isWholeScan(call: Call): boolean {
-  return call.operation === "Scan" && !("Limit" in call.request) && !isFiltered(call) && !startsAtCursor(call);
+  return call.operation === "Scan" && isUnbounded(call);
+}
+
+/** Whether the call asks for every item of a Scan, or of a range of the table's sort key. */
+export function isUnbounded(call: Call): boolean {
+  const { operation, request, tables: [table] } = call;
+  if ("Limit" in request || isFiltered(call) || startsAtCursor(call)) return false;
+  const equalities = String(request["KeyConditionExpression"]).match(/(?<![<>])=/g)?.length;
+  return operation === "Scan" || (equalities === 1 && table?.keyNames.length === 2 && !("IndexName" in request));
+}
+
+export function hasOneItem({ response }: Call): boolean {
+  return scannedCount(response) === 1;
 }
 
 function cursorText(cursor: unknown): string | undefined {

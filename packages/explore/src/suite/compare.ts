@@ -1,13 +1,13 @@
 // Stage 4, compare: holds the run of one test against its runs without faults, and passes the facts to decide.ts.
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { lineOf, type CallSites } from "../calls/call-sites.ts";
-import { isItemCall, type Call } from "../calls/call.ts";
+import { isItemCall, nameText, type Call } from "../calls/call.ts";
 import { DataModel, type ItemDifference } from "../compare/data-model.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import { findVersions, versionTest, type AttributeRoles } from "../compare/versions.ts";
 import type { Change } from "../data/change-tracker.ts";
 import { causeOf } from "../faults/fault-catalog.ts";
-import { isFiltered, isWholeScan, startsAtCursor } from "../faults/pages.ts";
+import { hasOneItem, isFiltered, isWholeScan, startsAtCursor } from "../faults/pages.ts";
 import { failureCause } from "../search/decide-failure.ts";
 import type { InjectedFault } from "../search/inject.ts";
 import { decideTest, type TestDecision } from "./decide.ts";
@@ -76,17 +76,24 @@ export function compareTest(
 
 /** A failed test may have stopped early, so it is also compared with the clean runs up to its last common write. */
 export function compareData(context: CompareContext, test: RecordedTest, run: TestRun) {
-  const whole = compareWrites(context, test, run, Infinity);
+  const whole = compareWrites(context, test, run, () => true);
   if (run.status === "passed" || whole.items.length === 0) return whole;
+  if ([test, run].some(hasConcurrentWrites)) {
+    const made = new Set(run.writes.map(({ call }) => nameText(call.nameInTest)));
+    return compareWrites(context, test, run, ({ call }) => made.has(nameText(call.nameInTest)));
+  }
   const shapeAt = ({ writes }: TestRun, at: number) => writes[at]?.call.nameInTest.shape;
   const other = run.writes.findIndex((_write, at) => shapeAt(run, at) !== shapeAt(test, at));
-  return compareWrites(context, test, run, other < 0 ? run.writes.length : other);
+  return compareWrites(context, test, run, (_write, at) => at < (other < 0 ? run.writes.length : other));
 }
 
-function compareWrites(context: CompareContext, test: RecordedTest, run: TestRun, count: number) {
+type WriteFilter = (write: TestRun["writes"][number], at: number) => boolean;
+
+function compareWrites(context: CompareContext, test: RecordedTest, run: TestRun, isExpected: WriteFilter) {
   const dataOf = (writes: TestRun["writes"]): readonly Change[] => dataAfter(writes.map(({ changes }) => changes))
     .filter(({ after }) => after !== undefined || run.status === "passed");
-  const [found, expected] = [dataOf(run.writes), test.references.map(({ writes }) => dataOf(writes.slice(0, count)))];
+  const found = dataOf(run.writes);
+  const expected = test.references.map(({ writes }) => dataOf(writes.filter(isExpected)));
   const names = new Set(test.calls.flatMap(({ tableNames }) => tableNames));
   const naming = [found, ...expected].flat().every(({ table }) => names.has(table.name)) ? "name" : "schema";
   const versions = new Set([test, run].flatMap(({ calls }) => findVersions(calls, naming, context.now())));
@@ -123,10 +130,12 @@ function writesDiffer(sites: CallSites, fault: Injected, run: TestRun, dataDiffe
   return isOmitted && precedesWrite(planned.call, planned.test.calls, sites);
 }
 
-function returnsPage(context: CompareContext, { kind, call }: Injected, { calls }: TestRun): boolean {
+function returnsPage(context: CompareContext, { kind, call, planned }: Injected, { calls, status }: TestRun): boolean {
   const { sites, pagingSites, sourceLines } = context;
   const next = calls.find((other) => other.index > call.index && other.nameInTest.shape === call.nameInTest.shape);
   if (next !== undefined && startsAtCursor(next) && sites.testLines(next) === sites.testLines(call)) return false;
+  // This page lacks no item, so the test can only have noticed its cursor.
+  if (kind === "short-page" && hasOneItem(planned.call) && status !== "passed") return true;
   // A loop that stops at an empty page uses the cursor too, so only a short page shows that there is no loop.
   const passesCursorOn = kind === "short-page" &&
     sites.applicationFrames(call).some(({ file, line }) => usesCursor(sourceLines(file), line));

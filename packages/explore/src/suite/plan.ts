@@ -7,7 +7,7 @@ import { isItemCall, mayComeFrom, mayShareItem, type Call } from "../calls/call.
 import { writeTerms } from "../calls/write-terms.ts";
 import type { ExploreFaultKind, ExploreOptions } from "../explore-types.ts";
 import { causeOf, faultCatalog, persistentForms } from "../faults/fault-catalog.ts";
-import { isWholeScan } from "../faults/pages.ts";
+import { hasOneItem, isUnbounded } from "../faults/pages.ts";
 import { beginsPair } from "./half-done.ts";
 import type { RecordedTest } from "./record.ts";
 
@@ -125,7 +125,7 @@ function applies(kind: ExploreFaultKind, call: Call, calls: readonly Call[], sit
   // A test that expects this call to fail says nothing about how the application treats another error.
   if (call.response === undefined && kind !== "expired-item") return false;
   // A cursor after the only item still shows whether the application would ask for a second page.
-  if (kind === "short-page" && isWholeScan(call) && hasOneItem(call)) return true;
+  if (kind === "short-page" && isUnbounded(call) && hasOneItem(call)) return true;
   // A table is a fixture, unless the application goes on to use it by itself.
   const isFixture =
     call.access === "definition" && (sites.testLines(call) === "" || !precedesWrite(call, calls, sites));
@@ -156,10 +156,6 @@ function usageOf(kind: ExploreFaultKind, call: Call, test: RecordedTest, sites: 
 function preferred(faults: readonly SuiteFault[]): readonly SuiteFault[] {
   const clear = faults.filter(({ kind, call }) => kind !== "short-page" || !hasOneItem(call));
   return clear.length > 0 ? clear : faults;
-}
-
-function hasOneItem({ response }: Call): boolean {
-  return response?.["ScannedCount"] === 1;
 }
 
 function callerOf(call: Call, sites: CallSites): string {

@@ -27,7 +27,7 @@ const probes = new Set(["DescribeTable", "DeleteTable"]);
 export function diagnose({ hasFailed, events, calls, tableFlags = "--tables FILE" }: Evidence): string[] {
   const { refusedHosts, closedPorts } = events;
   const messages = refusedHosts.length > 0 ? [refusalText(refusedHosts)] : [];
-  if (calls?.length === 0) return [...messages, noRequestText(events)];
+  if (calls?.length === 0) return [...messages, noRequestText(events, hasFailed)];
   if (!hasFailed) return messages;
   if (closedPorts.length > 0) messages.push(closedPortText(closedPorts));
   if (calls?.some(({ error }) => keyErrors.has(error ?? ""))) {
@@ -52,12 +52,13 @@ export function refusalText(hosts: readonly string[]): string {
     "AWS_ENDPOINT_URL, or in a variable of its own with --env 'NAME={endpoint}'. --allow-aws permits calls to AWS.";
 }
 
-function noRequestText({ refusedHosts, closedPorts }: GuardEvents): string {
+function noRequestText({ refusedHosts, closedPorts }: GuardEvents, hasFailed: boolean): string {
   const fact = "The cluster received no DynamoDB request.";
   if (closedPorts.length > 0) return `${fact} ${closedPortText(closedPorts)}`;
   if (refusedHosts.length > 0) return fact;
-  return `${fact} If the program has a port in its code, add --port PORT; if it reads a variable of its own, add ` +
-    "--env 'NAME={endpoint}'. If a wrapper removed the environment, the program may have called AWS.";
+  const early = hasFailed ? " The program may have failed before its first call; see its output." : "";
+  return `${fact}${early} If the program has a port in its code, add --port PORT; if it reads a variable of its own, ` +
+    "add --env 'NAME={endpoint}'. If a wrapper removed the environment, the program may have called AWS.";
 }
 
 function closedPortText(ports: readonly number[]): string {

@@ -108,7 +108,8 @@ export interface ExploreSite extends Pick<ExploreCall, "title" | "details"> {
   readonly calls: number;
   /** Each fault that applies, with its most significant result. */
   readonly faults: readonly ({ readonly kind: ExploreFaultKind } & Pick<ExploreAttempt, "result" | "reason">)[];
-  readonly result: "survived" | "findings" | "partly-tried" | "untried";
+  /** "noted": it has no finding, but only because a tolerance applied. */
+  readonly result: "survived" | "noted" | "findings" | "partly-tried" | "untried";
 }
 
 export interface ExploreItemChange {

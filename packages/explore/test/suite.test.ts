@@ -182,6 +182,7 @@ test("an accepted finding survives an edit that moves its line, and so does one 
 test("a test that passes on the first page alone is noted", async () => {
   const report = await search({ "a.js lists": (at) => at(1).call("Scan", old) }, { faults: ["short-page"] });
   assert.deepEqual([findingsOf(report), report.tolerances.find(({ name }) => name === "unread-page")?.subjects], [[], ["app.js:1"]]);
+  assert.deepEqual(report.sites.map(({ result }) => result), ["noted"]);
 });
 
 test("a Scan of a whole table that ignores its cursor is a finding, also if the test has one item and passes", async () => {

@@ -19,7 +19,7 @@ const reasonsShown = 8;
 const framesShown = 6;
 const testCallsShown = 3;
 const marks: Readonly<Record<ExploreAttempt["result"], string>> = {
-  violation: "!", difference: "~", passed: "", "clean-failure": "", "set-aside": "", untested: "?",
+  violation: "!", difference: "~", passed: "", "clean-failure": "", "set-aside": "*", untested: "?",
 };
 
 export function findingText(finding: ExploreFinding, { colour, replayCommand }: TextOptions): string {
@@ -75,7 +75,8 @@ export function summaryText(report: ExploreReport, { colour }: TextOptions): str
   const { findings, notes, outcome, suite } = report;
   const tone = ({ passed: "green", violations: "red", differences: "yellow", error: "yellow" } as const)[outcome];
   return [
-    ...section(`${suite ? "Call sites" : "Calls"} and faults (! violation, ~ difference, ? untested)`,
+    ...section(suite ? "Call sites and faults (! violation, ~ difference, * noted as a tolerance, ? untested)"
+      : "Calls and faults (! violation, ~ difference, ? untested)",
       suite ? siteLines(report) : coverageLines(report), rowsShown),
     ...section("Tests that were left out",
       suite?.leftOut.map(({ test, reason }) => `${visible(test)}: ${reason}`) ?? [], reasonsShown),

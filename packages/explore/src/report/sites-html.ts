@@ -5,7 +5,9 @@ import type { ExploreReport, ExploreSite } from "../explore-types.ts";
 import { placeText, plural, sitesText } from "./wording.ts";
 
 const sitesMax = 1_000;
-const siteWords = { findings: "findings", untried: "not tried", "partly-tried": "partly tried", survived: "survived" };
+const siteWords = {
+  findings: "findings", noted: "notes", untried: "not tried", "partly-tried": "partly tried", survived: "survived",
+};
 const faultWords = {
   passed: "survived", "clean-failure": "failed cleanly", "set-aside": "set aside", untested: "not tried",
   violation: "violation", difference: "difference",

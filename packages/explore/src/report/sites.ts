@@ -32,5 +32,7 @@ export function sitesOf(
 function resultOf(faults: ExploreSite["faults"]): ExploreSite["result"] {
   if (faults.some(({ result }) => result === "violation" || result === "difference")) return "findings";
   const untested = faults.filter(({ result }) => result === "untested");
-  return untested.length === faults.length ? "untried" : untested.length > 0 ? "partly-tried" : "survived";
+  if (untested.length === faults.length) return "untried";
+  if (untested.length > 0) return "partly-tried";
+  return faults.some(({ result }) => result === "set-aside") ? "noted" : "survived";
 }

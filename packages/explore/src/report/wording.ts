@@ -78,6 +78,7 @@ export function placeText(site: ExploreCall["site"]): string {
 export function sitesText({ sites }: ExploreReport): string {
   const phrases = {
     survived: ["survived every fault", "survived every fault"], findings: ["has findings", "have findings"],
+    noted: ["has only notes", "have only notes"],
     "partly-tried": ["was partly tried", "were partly tried"], untried: ["was not tried", "were not tried"],
   };
   const parts = Object.entries(phrases).flatMap(([name, [one, many]]) => {
@@ -97,6 +98,7 @@ export function reasonsFor(report: ExploreReport, result: "set-aside" | "unteste
     attempts.filter((attempt) => attempt.result === result).map((attempt) => ({ call, attempt })));
   return [...Map.groupBy(own, ({ attempt }) => attempt.reason)].map(([reason, [first, ...more]]) => {
     const others = more.length === 0 ? "" : ` and ${more.length} more`;
-    return `${attemptName(first?.attempt as ExploreAttempt)} at call ${first?.call.number}${others}: ${reason}`;
+    const place = (report.suite && placeText(first?.call.site)) || `call ${first?.call.number}`;
+    return `${attemptName(first?.attempt as ExploreAttempt)} at ${place}${others}: ${reason}`;
   });
 }

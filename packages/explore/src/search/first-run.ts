@@ -3,6 +3,7 @@
 import { commandText, exitText, lastLines } from "@azimuth/harness/programs/program.ts";
 import { isItemCall } from "../calls/call.ts";
 import { ExploreError } from "../explore-error.ts";
+import { outputExcerpt } from "../report/output-excerpt.ts";
 import { causesOf } from "../sandbox/causes.ts";
 import { recordWrites, type WrittenItems } from "../suite/written-items.ts";
 import type { Mode, Outcome, Runner } from "./runner.ts";
@@ -62,6 +63,6 @@ export function cleanRunError(
   // The end of a runner's output is usually a stack or a summary, and not the cause.
   const test = [...failed.tests.results.values()].find(({ status }) => status === "failed");
   const cause = test === undefined ? "" : `\nThe first test that failed is ${test.id}: ${lastLines(test.message, 5)}`;
-  const output = lastLines(failed.output, 20);
+  const output = outputExcerpt(failed.output, 20).join("\n");
   return new ExploreError(`${subject} ${end} without any fault.${hint}${cause}\n${output}`.trim());
 }

@@ -6,7 +6,7 @@ import { causeOf, faultCatalog } from "../faults/fault-catalog.ts";
 import type { Frame } from "../runners/protocol.ts";
 import type { Problem } from "../search/evaluation.ts";
 import { describeFinding, effectKey } from "../search/finding.ts";
-import type { Injected, TestComparison } from "./compare.ts";
+import { leavesPageUnread, type Injected, type TestComparison } from "./compare.ts";
 
 export interface DescribeContext {
   readonly sites: CallSites;
@@ -21,7 +21,7 @@ export function describeTestFinding(
   const { test, run, faults, items } = comparison;
   const last = faults.at(-1) as Injected;
   const result = symptom === "hang" ? "violation" : "difference";
-  const summary = `${effectText(last, symptom)}${run.status === "passed" ? " The test does not notice." : ""}`;
+  const summary = `${effectText(last, symptom, leavesPageUnread(last, run))}${run.status === "passed" ? " The test does not notice." : ""}`;
   const problem: Problem = { result, symptom, summary, items: symptom === "output-differs" ? [] : items };
   const targets = faults.map(({ kind, planned }) => ({ kind, target: planned.call.nameInTest }));
   const plan = { faults: targets, isSerial: false };
@@ -59,7 +59,7 @@ export function anchorOf({ file, line }: Frame, lines: readonly string[]): strin
   return `${file} ${text} ${plain.slice(0, line).filter((other) => other === text).length}`;
 }
 
-function effectText({ kind, call }: Injected, symptom: ExploreSymptom): string {
+function effectText({ kind, call }: Injected, symptom: ExploreSymptom, isPageUnread: boolean): string {
   if (symptom === "hang") return "The test never ends.";
   if (symptom === "not-recoverable") {
     return `${kind === "kill" ? "A crash after" : "An error at"} this write leaves the work half done.`;
@@ -70,7 +70,8 @@ function effectText({ kind, call }: Injected, symptom: ExploreSymptom): string {
       return isData ? "Unprocessed items are dropped." : "A partial batch gives another result.";
     case "short-page":
       if (symptom === "output-differs") return "Only the first page of the Scan is read, which ends at 1 MB.";
-      return `A read of several pages ${isData ? "leads to other data" : "gives another result"} than one of one page.`;
+      if (isPageUnread) return `The next page is never read, so the ${isData ? "data" : "result"} is incomplete.`;
+      return `The ${isData ? "data" : "result"} changes when the items arrive in several pages.`;
     case "lost-response":
       if (isData) return "A retried write leaves other data than a single one.";
       return call.attempts.at(-1) === "ok" ? "A retried write gives another result than a single one."

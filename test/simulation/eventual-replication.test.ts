@@ -205,6 +205,40 @@ test("indexes and streams follow arriving changes, and an expiry is a deletion b
     [["INSERT", "REMOVE by the service"], ["INSERT", "REMOVE"]]);
 });
 
+const enableExpiry = { TableName, TimeToLiveSpecification: { Enabled: true, AttributeName: "expires" } };
+const [expiredHere, expiredElsewhere] = [["INSERT", "REMOVE by the service"], ["INSERT", "REMOVE"]];
+
+/** Returns regions that all sweep faster than they replicate, with an item from Oregon that expires in `seconds`. */
+async function withExpiringItem(seconds: number): Promise<ThreeRegions> {
+  const regions = await ThreeRegions.start(`expiry in ${seconds}`, { ttlSweepMs: 500 });
+  await regions.createGlobalTable(TableName);
+  const expires = { N: String(Math.floor(regions.region(west).wallNow() / 1000) + seconds) };
+  await regions.call(west, "PutItem", { TableName, Item: { ...itemOf("a", "brief"), expires } });
+  await expectEverywhere(regions, { a: "brief" });
+  for (const target of [east, west]) regions.inject({ kind: "replication-lag", target, ms: 2000 });
+  return regions;
+}
+
+for (const [when, seconds] of [["after", 4], ["long before", -86_400]] as const) {
+  test(`only one region's record shows the service, for an item that expires ${when} time to live is enabled`, async () => {
+    const regions = await withExpiringItem(seconds);
+    await regions.call(east, "UpdateTimeToLive", enableExpiry);
+    await regions.wait(7000);
+    await expectEverywhere(regions, {});
+    assert.deepEqual([await eventsIn(regions, east), await eventsIn(regions, ohio), await eventsIn(regions, west)],
+      [expiredElsewhere, expiredElsewhere, expiredHere]);
+  });
+}
+
+test("one other region deletes an expired item whose writer is down", async () => {
+  const regions = await withExpiringItem(0);
+  regions.inject({ kind: "kill", target: west });
+  await regions.call(east, "UpdateTimeToLive", enableExpiry);
+  await regions.until("the item has left Ohio", async () => (await regions.call(ohio, "Scan", { TableName }))["Count"] === 0);
+  await regions.wait(1000);
+  assert.deepEqual([await eventsIn(regions, east), await eventsIn(regions, ohio)], [expiredHere, expiredElsewhere]);
+});
+
 async function eventsIn(regions: ThreeRegions, region: string): Promise<readonly string[]> {
   const { Table } = await regions.call(region, "DescribeTable", { TableName });
   const StreamArn = (Table as { LatestStreamArn: string }).LatestStreamArn;

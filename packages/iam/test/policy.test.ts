@@ -70,3 +70,8 @@ test("a compiled policy that two users share gives each their own resources", ()
     evaluate(principal, { action: "d:Get", resource: `${tables}/${table}`, keys: keysOf([["aws:username", name]]) }).decision);
   assert.deepEqual(decisions, ["allowed", "implicitDeny", "allowed", "implicitDeny"]);
 });
+
+test("a stored resource policy loads although a new one could not name its actions", () => {
+  const stored = document({ Effect: "Deny", Principal: "*", Action: ["dynamodb:ListStreams", "s3:GetObject", "dynamodb:Scan"] });
+  assert.equal(readPolicy(stored, { name: "", kind: "resource" }).about("dynamodb:Scan").length, 1);
+});

@@ -44,6 +44,32 @@ test("a stream has a policy of its own", async () => {
   await denied(streams.getRecords({ ShardIterator }));
 });
 
+test("a policy may name only the actions of its table or stream", async () => {
+  const { arn } = await newUser("actor");
+  const { ResourceArn: table, StreamArn: stream } =
+    await newTable("Actions", { StreamSpecification: { StreamEnabled: true, StreamViewType: "KEYS_ONLY" } });
+  const naming = (names: readonly string[], element = "Action") =>
+    policy({ [element]: names.map((name) => `dynamodb:${name}`), Principal: { AWS: arn } });
+  const put = (ResourceArn: string | undefined, Policy: string) => root.db.putResourcePolicy({ ResourceArn, Policy });
+  const invalid = (names: string) => ({
+    name: "ValidationException",
+    message: `One or more parameter values were invalid: Invalid policy document: The following action names are invalid: ${names}`,
+  });
+  await assert.rejects(put(table, naming(["GetRecords", "Scan", "DescribeStream"])),
+    invalid(`"dynamodb:GetRecords", "dynamodb:DescribeStream"`));
+  for (const [owner, name] of [
+    [table, "ListTables"], [table, "TransactWriteItems"], [table, "ExecuteStatement"], [table, "RestoreTableFromBackup"],
+    [stream, "ListStreams"], [stream, "GetItem"],
+  ] as const) {
+    for (const element of ["Action", "NotAction"]) await assert.rejects(put(owner, naming([name], element)), invalid(`"dynamodb:${name}"`));
+  }
+  await assert.rejects(root.db.createTable({ ...tableInput("Never"), ResourcePolicy: naming(["GetRecords"]) }),
+    invalid(`"dynamodb:GetRecords"`));
+  await assert.rejects(put(table, policy({ Action: "s3:GetObject", Principal: { AWS: arn } })), /inconsistent with specified vendor$/);
+  await put(table, naming(["getitem", "Get*", "ConditionCheckItem", "PartiQLSelect", "PutResourcePolicy"]));
+  await put(stream, naming(["GetRecords", "GetShardIterator", "DescribeStream", "PutResourcePolicy"]));
+});
+
 test("a denial holds for the root, which is warned of it and can always delete it", async () => {
   const table = await newTable("Locked");
   const Policy = policy({ Effect: "Deny", Action: "*", Principal: "*", Resource: table.ResourceArn });

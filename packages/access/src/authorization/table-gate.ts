@@ -49,9 +49,10 @@ export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
   };
 
   const preventLockOut = (sender: Sender, need: Need, input: unknown): void => {
-    const { Policy, ConfirmRemoveSelfResourceAccess: isConfirmed } = objectIn(input);
+    const { Policy, ResourceArn, ConfirmRemoveSelfResourceAccess: isConfirmed } = objectIn(input);
     if (isConfirmed === true || typeof Policy !== "string") return;
-    const policy = { document: checkedResourcePolicy(Policy), revision: "" };
+    const document = checkedResourcePolicy(Policy, typeof ResourceArn === "string" ? ResourceArn : "");
+    const policy = { document, revision: "" };
     if (authorizer.explain(sender, { ...need, policy }).decision === "allowed") return;
     throw new DynamoDbException("AccessDeniedException",
       "The new resource policy will not allow you to update the resource policy in the future.");

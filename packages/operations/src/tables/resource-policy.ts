@@ -11,23 +11,30 @@ import type { ControlPlan, RouterOperation } from "../plan.ts";
 import { throwIfRejected } from "../request/reply-text.ts";
 import { readRequest } from "../request/request-shape.ts";
 import { tableOfArn } from "../request/resource-arn.ts";
+import { checkPolicyActions } from "./policy-actions.ts";
 import { respondAboutTable } from "./table-lookup.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 
 type PolicyRequest = Partial<Readonly<Record<"ResourceArn" | "ExpectedRevisionId" | "Policy", string>>>;
 
 const policyBytesMax = 20_480;
+const streamArnPattern = /^([^/]+\/[^/]+)\/stream\/(.+)$/;
 
 export const resourcePolicyOnRouter: readonly RouterOperation[] = (["Get", "Put", "Delete"] as const).map((verb) =>
   ({ name: `${verb}ResourcePolicy`, tableNames: () => [], parse: (input, context) => parse(input, context, verb) }));
 
-/** Returns the document in its stored, normalised form. Throws unless it is a valid resource policy. */
-export function checkedResourcePolicy(text: string): string {
+/**
+ * Returns the document in its stored, normalised form. Throws unless it is a valid policy for the table or stream with
+ * this ARN, which a new table omits.
+ */
+export function checkedResourcePolicy(text: string, resourceArn = ""): string {
   if (Buffer.byteLength(text) > policyBytesMax) {
     throw invalidParameter(`Maximum policy size of ${policyBytesMax} bytes exceeded`);
   }
   try {
-    if (!readNewPolicy(text, { name: "", kind: "resource" }).statements.some(isPublic)) return normalForm(text);
+    const policy = readNewPolicy(text, { name: "", kind: "resource" });
+    checkPolicyActions(policy, streamArnPattern.test(resourceArn) ? "stream" : "table");
+    if (!policy.statements.some(isPublic)) return normalForm(text);
   } catch (error) {
     throw error instanceof MalformedPolicy ? invalidParameter(`Invalid policy document: ${error.message}`) : error;
   }
@@ -41,7 +48,7 @@ function parse(input: unknown, context: ParseContext, verb: "Get" | "Put" | "Del
   });
   checkMembers(`${verb}ResourcePolicy`, request, context);
   const { ResourceArn: arn = "", ExpectedRevisionId: expected, Policy: text } = request;
-  const [, ofTable = arn, stream] = /^([^/]+\/[^/]+)\/stream\/(.+)$/.exec(arn) ?? [];
+  const [, ofTable = arn, stream] = streamArnPattern.exec(arn) ?? [];
   const name = tableOfArn(ofTable, context, "policy");
   if (verb === "Get") {
     return respondAboutTable(name, (table) => {
@@ -52,7 +59,7 @@ function parse(input: unknown, context: ParseContext, verb: "Get" | "Put" | "Del
         `Requested resource not found: Stream: ${stream} not found`);
     });
   }
-  const document = verb === "Put" ? checkedResourcePolicy(text!) : undefined;
+  const document = verb === "Put" ? checkedResourcePolicy(text!, arn) : undefined;
   return {
     kind: "control",
     command: { operation: "SetResourcePolicy", name, stream, document, expected },

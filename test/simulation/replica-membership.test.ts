@@ -200,3 +200,66 @@ test("the last two replicas do not both delete their data when each has deleted 
   heal();
   await untilStates(regions, [ohio, west], "ACTIVE ACTIVE");
 });
+
+const deleteWest = { Delete: { RegionName: west } };
+
+test("a creation in a region that is down can be cancelled, and repeated when the region is back", async () => {
+  const regions = await ThreeRegions.start("cancel");
+  await regions.createTable(east, TableName);
+  await regions.call(east, "PutItem", item("a"));
+  const restart = regions.inject({ kind: "kill", target: west });
+  await updateReplicas(regions, east, { Create: { RegionName: west } });
+  await untilStates(regions, [east], "UPDATING[us-west-2 CREATING]");
+  await updateReplicas(regions, east, deleteWest);
+  assert.equal(await statesOf(regions, [east]), "ACTIVE");
+  restart();
+  await untilStates(regions, [east, west], "ACTIVE none");
+  await updateReplicas(regions, east, { Create: { RegionName: west } });
+  await regions.untilActive(TableName, [east, west]);
+  assert.equal(await countIn(regions, west), 1);
+});
+
+for (const [role, dead, asked, meanwhile] of [
+  ["its own region", west, east, "ACTIVE[us-east-2 ACTIVE, us-west-2 DELETING]"],
+  ["its source", east, ohio, "ACTIVE[us-east-1 ACTIVE]"],
+  ["a third region", ohio, east, "ACTIVE[us-east-2 ACTIVE]"],
+] as const) {
+  test(`a replica that is being filled can be deleted only once ${role} is down`, async () => {
+    const regions = await ThreeRegions.start(`cancel ${dead}`);
+    await regions.createGlobalTable(TableName, { replicas: [ohio] });
+    await regions.call(east, "PutItem", item("a"));
+    await regions.call(ohio, "UpdateTable", { TableName, DeletionProtectionEnabled: true });
+    regions.inject({ kind: "pause-replication", target: west });
+    await updateReplicas(regions, east, { Create: { RegionName: west } });
+    await untilStates(regions, [ohio], "ACTIVE[us-east-1 ACTIVE, us-west-2 CREATING]");
+    assert.match(await refusalOf(regions, asked, "UpdateTable", { TableName, ReplicaUpdates: [deleteWest] }), /^ResourceInUse/);
+    const restart = regions.inject({ kind: "kill", target: dead });
+    await updateReplicas(regions, asked, deleteWest);
+    await untilStates(regions, [asked], meanwhile);
+    restart();
+    await untilStates(regions, [east, ohio, west], "ACTIVE[us-east-2 ACTIVE] ACTIVE[us-east-1 ACTIVE] none");
+    assert.deepEqual([await countIn(regions, east), await countIn(regions, ohio)], [1, 1]);
+  });
+}
+
+for (const dead of [[west], [ohio], [ohio, west]]) {
+  test(`a conversion to strong consistency is cancelled without ${dead.join(" and ")}, and loses no write`, async () => {
+    const regions = await ThreeRegions.start(`cancel strong ${dead.join()}`);
+    await regions.createTable(east, TableName);
+    const restarts = dead.map((target) => regions.inject({ kind: "kill", target }));
+    const both = (action: string) => ({
+      TableName, ReplicaUpdates: [{ [action]: { RegionName: ohio } }], GlobalTableWitnessUpdates: [{ [action]: { RegionName: west } }],
+    });
+    await regions.call(east, "UpdateTable", { ...both("Create"), MultiRegionConsistency: "STRONG" });
+    await regions.wait(5000);
+    const hasQuorum = dead.length === 1;
+    if (hasQuorum) await regions.call(east, "PutItem", item("during"));
+    await regions.call(east, "UpdateTable", both("Delete"));
+    await untilStates(regions, [east], "ACTIVE");
+    await regions.call(east, "PutItem", item("after"));
+    assert.equal(await countIn(regions, east), hasQuorum ? 2 : 1);
+    for (const restart of restarts) restart();
+    await untilStates(regions, [east, ohio, west], "ACTIVE none none");
+    await regions.until("the witness is gone", () => !regions.operator(west).map().tables.some(({ global }) => global));
+  });
+}

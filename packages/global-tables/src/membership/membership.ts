@@ -3,7 +3,7 @@
 // all routers of a region run the same jobs without a lease, and a failover or a network partition only delays them.
 import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
 import type { Timer } from "@azimuth/foundation/clock.ts";
-import { memberIn } from "@azimuth/model/global-table.ts";
+import { memberIn, peersOf, type GlobalTable } from "@azimuth/model/global-table.ts";
 import type { RegionFinding, UpdateReplicasCommand } from "@azimuth/model/replicas/replica-commands.ts";
 import type { GlobalTablesDeps } from "../global-tables-deps.ts";
 import { LocalTables } from "./local-tables.ts";
@@ -48,13 +48,17 @@ export class Membership {
   async inspect(command: UpdateReplicasCommand): Promise<UpdateReplicasCommand> {
     const { name, change } = command;
     if (change.kind !== "create" && change.kind !== "delete") return command;
-    const asked = change.kind === "create"
-      ? change.replicas.map(({ region, key }) => this.#inspectRegion(region, name, key?.named))
-      : change.regions.map((region) => this.#inspectRegion(region, name, undefined));
     const table = this.#deps.catalog.find(name);
+    const asked = change.kind === "create" ? change.replicas
+      : regionsToInspect(table?.global, change.regions).map((region) => ({ region, key: undefined }));
     const mustBeEmpty = change.kind === "create" && change.consistency === "STRONG" && table !== undefined;
-    const [hasItems, ...regions] = await Promise.all([mustBeEmpty && this.#deps.local.hasItems(table), ...asked]);
-    return { ...command, findings: { hasItems, regions: regions.filter((finding) => finding !== undefined) } };
+    const [hasItems, ...answers] = await Promise.all([
+      mustBeEmpty && this.#deps.local.hasItems(table),
+      ...asked.map(({ region, key }) => this.#inspectRegion(region, name, key?.named)),
+    ]);
+    const regions = answers.filter((finding) => finding !== undefined);
+    const unreachable = asked.filter((_, position) => answers[position] === undefined).map(({ region }) => region);
+    return { ...command, findings: { hasItems, regions, unreachable } };
   }
 
   async #inspectRegion(region: string, name: string, key: string | undefined): Promise<RegionFinding | undefined> {
@@ -79,4 +83,11 @@ export class Membership {
     }
     for (const id of ended) this.#jobByMember.delete(id);
   }
+}
+
+/** A deletion can cancel a creation that any member holds up, so all are asked while one is CREATING. */
+function regionsToInspect(global: GlobalTable | undefined, deleted: readonly string[]): readonly string[] {
+  const peers = global === undefined ? [] : peersOf(global).filter(({ status }) => status !== "DELETING");
+  if (!peers.some(({ status }) => status === "CREATING")) return deleted;
+  return [...new Set([...deleted, ...peers.map(({ region }) => region)])];
 }

@@ -73,6 +73,8 @@ function stepOfNewMember({ global, filling, status }: Replica, own: GlobalMember
   const source = peers.find(({ region }) => region === own.source);
   const ofSource = source === undefined ? "gone" : seen.answerOf(source)?.kind;
   if (filling === undefined) return status === "CREATING" ? undefined : { kind: "activated" };
+  // A member of a strongly consistent table stays until it is DELETING, because its vote may close the journal.
+  if (own.deletedBy !== undefined && global.consistency === "EVENTUAL") return { kind: "discard" };
   if (ofSource === undefined) return undefined;
   if (ofSource !== "member") return { kind: "discard" };
   if (global.consistency === "STRONG") {
@@ -89,8 +91,10 @@ function stepOfNewMember({ global, filling, status }: Replica, own: GlobalMember
   return isFilled ? { kind: "filled" } : undefined;
 }
 
-function stepOfDeletedMember({ global }: Replica, own: GlobalMember, seen: Observations): Step {
+function stepOfDeletedMember({ global, filling }: Replica, own: GlobalMember, seen: Observations): Step {
   if (seen.waitedMs < visibleMs) return undefined;
+  // The creation was cancelled before the table served any client.
+  if (filling !== undefined) return { kind: "discard" };
   const peers = peersOf(global);
   const outcomes = peers.map((peer) => {
     const answer = seen.answerOf(peer);

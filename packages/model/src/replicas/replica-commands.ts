@@ -67,6 +67,8 @@ export interface ReplicaFindings {
   readonly hasItems: boolean;
   /** The regions that responded. */
   readonly regions: readonly RegionFinding[];
+  /** The regions that were asked and did not respond. */
+  readonly unreachable?: readonly string[];
 }
 
 export interface RegionFinding {

@@ -6,7 +6,8 @@
 //   deletion:    deletedBy → drained: DELETING → discard in its region → departed in the others
 //
 // Two regions' copies are merged member by member. A member's fields only move forward, so the order and repetition of
-// messages do not matter. A member is removed only when its own region has said that it is gone.
+// messages do not matter. A member is removed only when its own region has said that it is gone,
+// or when its creation is cancelled before its table is known to exist (remove-replicas.ts).
 import { isSameJson, parseSettingKey } from "@azimuth/model/replicas/global-settings.ts";
 import {
   memberIn, membersOf, peersOf, type GlobalMember, type GlobalState,
@@ -106,7 +107,7 @@ function withStatus(member: GlobalMember, status: GlobalMember["status"]): Globa
 }
 
 /** Removes members. A strongly consistent table cannot lose one, and the last replica becomes a regional table. */
-function without(table: Replica, isGone: (member: GlobalMember) => boolean): TableDefinition {
+export function without(table: Replica, isGone: (member: GlobalMember) => boolean): TableDefinition {
   const { global } = table;
   const gone = peersOf(global).filter(isGone).map(({ id }) => id);
   if (gone.length === 0) return table;

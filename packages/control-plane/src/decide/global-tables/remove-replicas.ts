@@ -1,12 +1,16 @@
 // Decides the requests by which a replica leaves its global table: a Delete from another region, DeleteTable in its
 // own, and Disassociate. Each only marks the member, because its latest writes must reach the other regions first.
+//
+// DynamoDB refuses to delete a member that is CREATING. Azimuth accepts that while a member's region is unreachable,
+// because the creation would otherwise keep the table UPDATING for as long as that region is down.
 import { dayMs } from "@azimuth/model/backup.ts";
-import { memberIn, peersOf, type GlobalTable } from "@azimuth/model/global-table.ts";
+import { memberIn, peersOf, type GlobalMember, type GlobalTable } from "@azimuth/model/global-table.ts";
 import type { ReplicaFindings } from "@azimuth/model/replicas/replica-commands.ts";
 import { isNewReplica, type TableDefinition } from "@azimuth/model/table.ts";
 import { putTable } from "../../state/control-records.ts";
 import { stillInUse } from "../busy-table.ts";
 import { refused, type ControlDecision, type DecisionContext } from "../decision.ts";
+import { without } from "./membership-events.ts";
 import {
   inUse, invalid, isBusy, isReplica, noReplicas, notMembers, updated, withMembers, type Replica,
 } from "./replica.ts";
@@ -42,11 +46,26 @@ export function decideDeleteReplicas(
   } else if (regions.some((region) => isRecentSource(global, region, now))) {
     return wasSource;
   }
-  if (isBusy(table) || leaving.some((region) => memberIn(global, region)?.status !== "ACTIVE")) return inUse;
-  const guarded = findings?.regions.find(({ isProtected }) => isProtected);
+  const members = peersOf(global).filter(({ region }) => leaving.includes(region));
+  const unreachable = findings?.unreachable ?? [];
+  const isSettled = !isBusy(table) && members.every(({ status }) => status === "ACTIVE");
+  const isCancelled = unreachable.length > 0 && isCancellable(global, members);
+  if (!isSettled && !isCancelled) return inUse;
+  // A member that this region has never heard from has served no client. It discards its table, if it has one.
+  if (members.every(({ region, creation }) => creation !== undefined && unreachable.includes(region))) {
+    return updated(without(table, (member) => members.includes(member)), now, table);
+  }
+  const guarded = findings?.regions.find(({ region, isProtected }) => isProtected && leaving.includes(region));
   if (guarded !== undefined) return protectedIn(table, guarded.region);
   const deletedBy = global.region;
   return updated(withMembers(table, (each) => (leaving.includes(each.region) ? { ...each, deletedBy } : each)), now);
+}
+
+/** Returns whether a member is being created, and neither the members nor this region are leaving already. */
+function isCancellable(global: GlobalTable, members: readonly GlobalMember[]): boolean {
+  const own = memberIn(global)!;
+  return own.status === "ACTIVE" && members.some(({ status }) => status === "CREATING")
+    && [own, ...members].every(({ deletedBy }) => deletedBy === undefined);
 }
 
 /** `decideOrdinary` checks the deletion as that of a regional table. */

@@ -39,17 +39,21 @@ export async function untilEqual(regions: ThreeRegions, read: () => Promise<unkn
   assert.deepEqual(value, expected);
 }
 
-/** Gives the table's writes the target and the policy that Application Auto Scaling would register. */
-export async function scaleWrites(regions: ThreeRegions, region: string): Promise<void> {
+/** Gives the table's reads or writes the target and the policy that Application Auto Scaling would register. */
+export async function scale(regions: ThreeRegions, region: string, direction: "read" | "write"): Promise<void> {
   const common = { arn: `arn:aws:application-autoscaling:${region}:000000000000:scalable-target/1`, createdAt: 0 };
-  const policy = { ...common, name: "writes", percent: 70, outCooldownSeconds: 0, inCooldownSeconds: 0, isInDisabled: true, given: {} };
+  const policy = { ...common, name: `${direction}s`, percent: 70, outCooldownSeconds: 0, inCooldownSeconds: 0, isInDisabled: true, given: {} };
   const target = {
-    ...common, direction: "write", minUnits: 1, maxUnits: 100, roleArn: "", policies: [policy],
+    ...common, direction, minUnits: 1, maxUnits: 100, roleArn: "", policies: [policy],
     isOutSuspended: false, isInSuspended: false, isScheduledSuspended: false,
   } as const;
   const operator = regions.operator(region);
-  operator.send({ operation: "SetScaling", name: TableName, whose: { direction: "write" }, target });
+  operator.send({ operation: "SetScaling", name: TableName, whose: { direction }, target });
   await regions.until("the target is registered", () => operator.map().tables.some(({ scaling }) => scaling !== undefined));
+}
+
+export function scaleWrites(regions: ThreeRegions, region: string): Promise<void> {
+  return scale(regions, region, "write");
 }
 
 /** Returns the error of a request that must fail, as "Type: message". */

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TableAutoScalingDescription, TableDescription } from "@aws-sdk/client-dynamodb";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { describe, scaleWrites, untilEqual, updateReplicas } from "./replica-requests.ts";
+import { describe, scale, scaleWrites, untilEqual, updateReplicas } from "./replica-requests.ts";
 import { east, ohio, ThreeRegions, west } from "./three-regions.ts";
 
 const TableName = "orders";
@@ -77,7 +77,7 @@ test("a replica overrides read capacity and table class until a change elsewhere
   await untilAll(regions, (table) => [unitsOf(table), table.BillingModeSummary?.BillingMode], thrice(["0/0", "PAY_PER_REQUEST"]));
 });
 
-test("auto scaling of writes is shared, and that of reads belongs to one replica", async () => {
+test("auto scaling of writes is shared, and a replica overrides that of reads until it is set for all", async () => {
   const regions = await ThreeRegions.start("scaling");
   await regions.createTable(east, TableName, { BillingMode: "PROVISIONED", ProvisionedThroughput: units(5, 5) });
   await scaleWrites(regions, east);
@@ -103,6 +103,37 @@ test("auto scaling of writes is shared, and that of reads belongs to one replica
     [{ PolicyName: "DynamoDBReadCapacityUtilization:table/orders", TargetTrackingScalingPolicyConfiguration: { TargetValue: 60 } }]);
   const targets = regions.operator(west).map().tables.find(({ name }) => name === TableName)?.scaling;
   assert.deepEqual(targets?.map(({ arn }) => arn.split(":")[3]), [west, west]);
+  await scale(regions, east, "read");
+  for (const region of [east, west]) await untilTargets(regions, region, undefined, ["read 1-100 at 70", "write 8-40 at 60"]);
+});
+
+function untilTargets(regions: ThreeRegions, region: string, index: string | undefined, expected: readonly string[]) {
+  return untilEqual(regions, async () => {
+    const targets = regions.operator(region).map().tables.find(({ name }) => name === TableName)?.scaling ?? [];
+    return targets.filter((target) => target.index === index && target.arn.includes(region))
+      .map(({ direction, minUnits, maxUnits, policies }) => `${direction} ${minUnits}-${maxUnits} at ${policies[0]?.percent}`).toSorted();
+  }, expected);
+}
+
+test("a new index is scaled like its table in each region, and its targets are deleted with it", async () => {
+  const regions = await ThreeRegions.start("scaled index");
+  await regions.createTable(east, TableName, { BillingMode: "PROVISIONED", ProvisionedThroughput: units(5, 5) });
+  await scaleWrites(regions, east);
+  await updateReplicas(regions, east, { Create: { RegionName: west } });
+  await regions.untilActive(TableName, [east, west]);
+  const ScalingPolicyUpdate = { TargetTrackingScalingPolicyConfiguration: { TargetValue: 50 } };
+  const reads = { MinimumUnits: 2, MaximumUnits: 9, ScalingPolicyUpdate };
+  await regions.call(east, "UpdateTableReplicaAutoScaling",
+    { TableName, ReplicaUpdates: [{ RegionName: west, ReplicaProvisionedReadCapacityAutoScalingUpdate: reads }] });
+  await regions.call(east, "UpdateTable", newIndex("byOwner", "owner", "S", { ProvisionedThroughput: units(3, 3) }));
+  await untilTargets(regions, east, "byOwner", ["write 1-100 at 70"]);
+  await untilTargets(regions, west, "byOwner", ["read 2-9 at 50", "write 1-100 at 70"]);
+  await untilEqual(regions, async () => indexesOf((await describe(regions, east))!), "byOwner ACTIVE 3/3, id:S, owner:S");
+  await updateReplicas(regions, east, { Create: { RegionName: ohio } });
+  await regions.untilActive(TableName, all);
+  await untilTargets(regions, ohio, "byOwner", ["write 1-100 at 70"]);
+  await regions.call(east, "UpdateTable", { TableName, GlobalSecondaryIndexUpdates: [{ Delete: { IndexName: "byOwner" } }] });
+  for (const region of all) await untilTargets(regions, region, "byOwner", []);
 });
 
 test("of two incompatible indexes that regions created while they were cut off, all keep the earlier", async () => {
@@ -159,3 +190,27 @@ test("random changes in all regions, during cuts and with skewed clocks, converg
   }
   assert.ok(accepted >= 20, `only ${accepted} changes were accepted`);
 });
+
+for (const consistency of ["EVENTUAL", "STRONG"] as const) {
+  test(`shared settings cannot change while replication is paused, with ${consistency} consistency`, async () => {
+    const regions = await ThreeRegions.start(`paused ${consistency}`);
+    await regions.createGlobalTable(TableName, { consistency });
+    const resume = regions.inject({ kind: "pause-replication", target: west });
+    const maximum = { TableName, OnDemandThroughput: { MaxWriteRequestUnits: 50 } };
+    for (const [region, operation, input] of [
+      [west, "UpdateTable", maximum], [east, "UpdateTable", maximum], [west, "UpdateTable", newIndex("byOwner", "owner", "S")],
+      [west, "UpdateTimeToLive", { TableName, TimeToLiveSpecification: { Enabled: true, AttributeName: "ends" } }],
+      [east, "UpdateTable", { TableName, ReplicaUpdates: [{ Update: { RegionName: west, TableClassOverride: "STANDARD" } }] }],
+    ] as const) {
+      const { status, body } = await regions.attempt(region, operation, input);
+      assert.equal(status, 500, JSON.stringify(input));
+      assert.match(JSON.stringify(body), /settings of orders cannot change.*paused/);
+    }
+    await regions.call(west, "UpdateTable", { TableName, DeletionProtectionEnabled: true });
+    assert.equal((await describe(regions, west))?.OnDemandThroughput, undefined);
+    resume();
+    regions.inject({ kind: "pause-replication", target: west, table: "another" });
+    await regions.call(west, "UpdateTable", maximum);
+    await untilAll(regions, (table) => table.OnDemandThroughput, thrice(maximum.OnDemandThroughput));
+  });
+}

@@ -32,6 +32,7 @@ export function needsCurrentMap(operation: string, input: unknown): boolean {
 export async function executeControl(
   deps: PipelineDeps, { command, followUp, reply }: ControlPlan, context: DispatchContext,
 ): Promise<string> {
+  deps.membership?.rejectIfPaused(command);
   const inspected = command.operation === "UpdateReplicas" ? await deps.membership?.inspect(command) : undefined;
   const result = await send(deps, inspected ?? command, context);
   if (result.status !== "ok") {

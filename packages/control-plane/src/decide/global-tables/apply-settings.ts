@@ -24,9 +24,14 @@ export function withAppliedSettings(table: Replica, now: number): Replica {
   const [key, timeToLive] = [valueOf("encryptionKey"), valueOf("timeToLive")];
   const encryption = key ? { key: arnInRegion(key, global.region) } : {};
   const tableClass = valueOf("tableClass") ?? table.tableClass;
-  const { timeToLive: _timeToLive, scaling: _scaling, ...rest } = withSettings(sized, { tableClass, encryption }, now);
-  const scaling = scalingOf(table, member);
-  return { ...rest, global, ...(timeToLive ? { timeToLive } : {}), ...(scaling.length > 0 ? { scaling } : {}) };
+  const { timeToLive: _timeToLive, ...rest } = withSettings(sized, { tableClass, encryption }, now);
+  return withAppliedScaling({ ...rest, global, ...(timeToLive ? { timeToLive } : {}) });
+}
+
+export function withAppliedScaling(table: Replica): Replica {
+  const { scaling: _scaling, ...rest } = table;
+  const scaling = scalingOf(table, memberIn(table.global)?.id);
+  return scaling.length > 0 ? { ...rest, scaling } : rest;
 }
 
 function capacityChangeOf(

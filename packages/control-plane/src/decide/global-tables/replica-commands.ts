@@ -12,9 +12,11 @@ import { putTable } from "../../state/control-records.ts";
 import type { ControlState } from "../../state/control-state.ts";
 import { tableNotFound, type ControlDecision, type DecisionContext } from "../decision.ts";
 import { decideJoin } from "./add-replicas.ts";
+import { withAppliedScaling } from "./apply-settings.ts";
 import { decideGlobalTableEvent } from "./membership-events.ts";
 import { inUse, invalid, isReplica, keyMissing, type Replica } from "./replica.ts";
 import { decideDeleteReplicaTable } from "./remove-replicas.ts";
+import { withScaledIndex } from "./replica-scaling.ts";
 import { isCustomerKey, withRecordedChanges } from "./shared-settings.ts";
 import { decideUpdateReplicas } from "./update-replicas.ts";
 
@@ -62,9 +64,16 @@ export function decideOnReplica(
   if (!changesSettings.test(operation)) return decision;
   const change = { isAutomatic: operation === "Scale", now: context.now, accountId: context.options.accountId };
   const effects = decision.effects.map((effect) => effect.kind === "put" && effect.record === "table"
-    ? putTable(withRecordedChanges(table, effect.value, change))
+    ? putTable(withIndexTargets(withRecordedChanges(table, effect.value, change), command, context))
     : effect);
   return { ...decision, effects };
+}
+
+/** Adds the scalable targets of an index that the command creates, or drops those of one that it deletes. */
+function withIndexTargets(table: Replica, command: ControlCommand, context: DecisionContext): Replica {
+  const update = command.operation === "UpdateTable" ? command.indexUpdate : undefined;
+  if (update === undefined || update.kind === "change") return table;
+  return withAppliedScaling(update.kind === "create" ? withScaledIndex(table, update.index.name, context) : table);
 }
 
 function refusalOfUpdate(

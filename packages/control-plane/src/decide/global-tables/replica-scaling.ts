@@ -1,5 +1,5 @@
 // Decides UpdateTableReplicaAutoScaling, which sets the scalable targets of Application Auto Scaling in other regions
-// too: those of writes in all replicas, and those of reads in the named ones.
+// too: those of writes in all replicas, and those of reads in the named ones. It also gives a new index its targets.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import { globalArn, regionalArn } from "@azimuth/model/arn.ts";
 import { settingOf } from "@azimuth/model/replicas/global-settings.ts";
@@ -39,6 +39,29 @@ export function decideReplicaScaling(
   // DynamoDB's response shows the settings from before the change.
   const changed = withAppliedSettings(withValues(table, values, context.now), context.now);
   return { effects: [putTable(changed)], outcome: { table } };
+}
+
+/**
+ * Gives a new index the limits and the target value with which each replica scales its table. Without them the index
+ * could not keep up with the writes of other regions, and the table could get no further replica.
+ */
+export function withScaledIndex(table: Replica, index: string, context: DecisionContext): Replica {
+  if (table.billingMode !== "PROVISIONED") return table;
+  const { settings, replicas } = table.global;
+  const copyOf = (direction: ScalableTarget["direction"], member?: string): SettingValue => {
+    const name = `${direction}Scaling` as const;
+    const target = settingOf(settings, name, { member });
+    const policy = target?.policies[0];
+    if (!target || policy === undefined) return { name, member, index, value: null };
+    const tracking = { ...policy, minUnits: target.minUnits, maxUnits: target.maxUnits };
+    const value = targetOf(table.name, { index, direction, tracking, before: undefined }, context);
+    return { name, member, index, value };
+  };
+  const shared = withValues(table, [copyOf("write"), copyOf("read")], context.now);
+  const overrides = replicas
+    .filter(({ id }) => settingOf(settings, "readScaling", { member: id }) !== settingOf(settings, "readScaling", {}))
+    .map(({ id }) => copyOf("read", id));
+  return withValues(shared, overrides, context.now);
 }
 
 function notProvisioned({ name, global }: Replica, { direction }: ScalingChange): ControlDecision {

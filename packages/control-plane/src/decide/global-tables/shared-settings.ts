@@ -1,7 +1,7 @@
 // Records a replica's settings in the registers that regions exchange (global-settings.ts), and merges the
 // registers of two regions. A change applies to all replicas, except for these, which stay in their region:
 //
-// - a customer managed KMS key and the auto scaling of reads;
+// - a customer managed KMS key;
 // - the units that auto scaling sets, unless it raises write units: every replica must keep up with all writes.
 import { aliasOfDynamoDb, keyIdFrom } from "@azimuth/iam/kms/find-key.ts";
 import {
@@ -42,9 +42,6 @@ function isOfOneReplica(setting: SettingValue, previous: unknown, { isAutomatic,
   switch (setting.name) {
     case "encryptionKey":
       return isCustomerKey(setting.value ?? undefined, accountId);
-    case "readScaling":
-      // A new index starts without auto scaling in all replicas.
-      return previous !== undefined;
     case "readUnits":
       return isAutomatic;
     case "writeUnits":

@@ -17,6 +17,7 @@ before(async () => {
   receiver = await startReceiver();
   for (const name of Object.keys(process.env)) if (name.startsWith("OTEL_")) delete process.env[name];
   process.env["OTEL_EXPORTER_OTLP_ENDPOINT"] = receiver.url;
+  process.env["OTEL_RESOURCE_ATTRIBUTES"] = "deployment.environment.name=staging-7,service.name=shop";
   traced = await startTracedCluster({ singleProcess: true });
 });
 after(async () => {
@@ -52,6 +53,7 @@ test("an application and the cluster deliver one joined trace, with the spans th
   ]);
   assert.ok(spans.every((span) => pathTo(span)[0] === "shop: checkout"));
   assert.ok(!Buffer.concat(receiver.bodies).includes("private-key"), "items are not exported");
+  assert.ok(receiver.bodies.filter((body) => body.includes("azimuth-storage-node")).every((body) => body.includes("staging-7")));
 });
 
 test("an X-Ray header is continued, and a trace that its caller does not sample is not exported", async () => {

@@ -80,3 +80,25 @@ test("spans are exported only to an endpoint that was given as a URL, by a proto
   assert.deepEqual(readOtlpSettings({ ...on, OTEL_EXPORTER_OTLP_PROTOCOL: "grpc", OTEL_EXPORTER_OTLP_TRACES_PROTOCOL: "http/json" }),
     { kind: "on", protocol: "http/json", sampling: { ofAllTraces: 1, ofNewTraces: 1 } });
 });
+
+test("the standard variables choose the exporter and the fraction of traces", () => {
+  for (const [exporter, sampler, argument, expected] of [
+    ["console", "", "", "off"], ["NONE", "", "", "off"], ["console, OTLP", "", "", [1, 1]],
+    ["", "ALWAYS_OFF", "", "off"], ["", "parentbased_always_off", "", [1, 0]], ["", "unknown", "0", [1, 1]],
+    ["", "traceidratio", "0.25", [0.25, 1]], ["", "parentbased_traceidratio", "0.25", [1, 0.25]],
+    ["", "traceidratio", "", [1, 1]], ["", "traceidratio", "7", [1, 1]],
+  ] as const) {
+    const settings = readOtlpSettings({
+      OTEL_EXPORTER_OTLP_ENDPOINT: "http://127.0.0.1:1",
+      OTEL_TRACES_EXPORTER: exporter, OTEL_TRACES_SAMPLER: sampler, OTEL_TRACES_SAMPLER_ARG: argument,
+    });
+    assert.deepEqual(settings.kind === "on" ? [settings.sampling.ofAllTraces, settings.sampling.ofNewTraces] : settings.kind, expected);
+  }
+});
+
+test("a parent-based sampler decides only for a trace without a caller", () => {
+  const recorder = new SpanRecorder({ ...createRecorder().recorder.deps, exportsNewTrace: () => false });
+  const exported = [undefined, { traceId, parentId, isExported: true }].map((context) =>
+    new Segment(recorder, { requestId: "1", name: "GetItem", isSampled: true, caller: () => context }).context.isExported);
+  assert.deepEqual(exported, [false, true]);
+});

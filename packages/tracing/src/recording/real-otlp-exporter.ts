@@ -22,7 +22,7 @@ export interface OtlpExporterOptions {
   readonly zone: string;
   readonly kind: "request-router" | "storage-node";
   readonly protocol: OtlpProtocol;
-  readonly sampling?: Sampling;
+  readonly sampling: Sampling;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -32,7 +32,7 @@ const warningIntervalMs = 60_000;
 
 export function createOtlpExporter(options: OtlpExporterOptions): SpanExporter {
   const { name, zone, kind, protocol } = options;
-  const ratio = options.sampling?.ofAllTraces ?? 1;
+  const ratio = options.sampling.ofAllTraces;
   const exporter = withWarnings(protocol === "http/json" ? new JsonExporter() : new ProtobufExporter(), options);
   // The SDK asks for the IDs synchronously, while it starts a span.
   let next = { traceId: "", spanId: "" };

@@ -4,7 +4,7 @@
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import type { MemberHost } from "@azimuth/operator/hosting/process-host.ts";
-import { readOtlpSettings, type OtlpProtocol } from "./otlp-settings.ts";
+import { readOtlpSettings, type OtlpSettings } from "./otlp-settings.ts";
 import { SpanRecorder, type SpanExporter } from "./span-recorder.ts";
 
 export interface TracedProcess {
@@ -21,18 +21,22 @@ export function createRealSpanRecorder(host: MemberHost, traced: TracedProcess):
   const { clock, environment } = host;
   const settings = readOtlpSettings(environment);
   if (settings.kind === "invalid") traced.log.warn("spans are not exported", { reason: settings.reason });
+  const random = createRealRandom();
   return new SpanRecorder({
-    process: traced.name, clock, random: createRealRandom(),
-    samplesAll: environment["OTEL_TRACES_SAMPLER"] === "always_on",
-    exporter: settings.kind === "on" ? loadExporter(host, traced, settings.protocol) : undefined,
+    process: traced.name, clock, random,
+    samplesAll: environment["OTEL_TRACES_SAMPLER"]?.toLowerCase() === "always_on",
+    exportsNewTrace: () => settings.kind !== "on" || random.chance(settings.sampling.ofNewTraces),
+    exporter: settings.kind === "on" ? loadExporter(host, traced, settings) : undefined,
   });
 }
 
 /** Returns an exporter that holds spans back until the SDK has been loaded. */
-function loadExporter({ clock }: MemberHost, traced: TracedProcess, protocol: OtlpProtocol): SpanExporter {
+function loadExporter(
+  { clock }: MemberHost, traced: TracedProcess, { protocol, sampling }: Extract<OtlpSettings, { kind: "on" }>,
+): SpanExporter {
   const report = (error: unknown): undefined => void traced.log.unexpected("span export", error);
   const loading = import("./real-otlp-exporter.ts")
-    .then(({ createOtlpExporter }) => createOtlpExporter({ ...traced, clock, protocol })).catch(report);
+    .then(({ createOtlpExporter }) => createOtlpExporter({ ...traced, clock, protocol, sampling })).catch(report);
   return {
     export(span, { requestId, context }) {
       loading.then((exporter) => exporter?.export(span, { requestId, context })).catch(report);

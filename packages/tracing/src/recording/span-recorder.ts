@@ -17,6 +17,8 @@ export interface SpanRecorderDeps {
   readonly exporter?: SpanExporter | undefined;
   /** Whether every request is sampled, whatever the load. */
   readonly samplesAll?: boolean;
+  /** Decides whether a trace without a caller is exported. By default all are. */
+  readonly exportsNewTrace?: () => boolean;
 }
 
 export interface SpanExporter {
@@ -99,7 +101,9 @@ export class Segment {
   }
 
   get context(): TraceContext {
-    this.#context ??= this.options.caller() ?? { traceId: this.recorder.newId(16), parentId: null, isExported: true };
+    this.#context ??= this.options.caller() ?? {
+      traceId: this.recorder.newId(16), parentId: null, isExported: this.recorder.deps.exportsNewTrace?.() ?? true,
+    };
     return this.#context;
   }
 

@@ -42,7 +42,9 @@ export async function untilEqual(regions: ThreeRegions, read: () => Promise<unkn
 /** Gives the table's reads or writes the target and the policy that Application Auto Scaling would register. */
 export async function scale(regions: ThreeRegions, region: string, direction: "read" | "write"): Promise<void> {
   const common = { arn: `arn:aws:application-autoscaling:${region}:000000000000:scalable-target/1`, createdAt: 0 };
-  const policy = { ...common, name: `${direction}s`, percent: 70, outCooldownSeconds: 0, inCooldownSeconds: 0, isInDisabled: true, given: {} };
+  const policy = {
+    ...common, name: `${direction}s`, percent: 70, outCooldownSeconds: 0, inCooldownSeconds: 0, isInDisabled: true, given: {},
+  };
   const target = {
     ...common, direction, minUnits: 1, maxUnits: 100, roleArn: "", policies: [policy],
     isOutSuspended: false, isInSuspended: false, isScheduledSuspended: false,

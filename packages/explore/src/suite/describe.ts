@@ -21,7 +21,8 @@ export function describeTestFinding(
   const { test, run, faults, items } = comparison;
   const last = faults.at(-1) as Injected;
   const result = symptom === "hang" ? "violation" : "difference";
-  const summary = `${effectText(last, symptom, leavesPageUnread(last, run))}${run.status === "passed" ? " The test does not notice." : ""}`;
+  const effect = effectText(last, symptom, leavesPageUnread(last, run));
+  const summary = `${effect}${run.status === "passed" ? " The test does not notice." : ""}`;
   const problem: Problem = { result, symptom, summary, items: symptom === "output-differs" ? [] : items };
   const targets = faults.map(({ kind, planned }) => ({ kind, target: planned.call.nameInTest }));
   const plan = { faults: targets, isSerial: false };

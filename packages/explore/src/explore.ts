@@ -236,7 +236,7 @@ class Exploration {
   }
 }
 
-/** Whether a test suite would be searched test by test. A check judges a whole run, so it needs a run for each fault. */
+/** Whether a test suite would be searched test by test. A check judges a whole run, so it prevents that. */
 function mayBeSuiteSearch(options: ExploreOptions, replayed: RunPlan | undefined): boolean {
   if (replayed !== undefined) return replayed.faults.some(({ target }) => target.shape.length === testShapeLength);
   const { oneAtATime = false, suite = true, copies = 1, check } = options;

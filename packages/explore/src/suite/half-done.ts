@@ -4,12 +4,19 @@ import type { CallSites } from "../calls/call-sites.ts";
 import { mayShareItem, type Call } from "../calls/call.ts";
 import { DataModel, type ItemDifference } from "../compare/data-model.ts";
 import { findPartialWork } from "../compare/partial-work.ts";
-import type { SuiteFault } from "./plan.ts";
+import type { ExploreFaultKind } from "../explore-types.ts";
+import type { RecordedTest } from "./record.ts";
 import type { TestRun } from "./test-runs.ts";
+
+interface PlannedFault {
+  readonly kind: ExploreFaultKind;
+  readonly test: RecordedTest;
+  readonly call: Call;
+}
 
 /** Returns the items that lack their second write, or none. `faulty` is the call of `run` that received the fault. */
 export function halfDoneItems(
-  { kind, test, call }: SuiteFault, run: TestRun, faulty: Call, sites: CallSites,
+  { kind, test, call }: PlannedFault, run: TestRun, faulty: Call, sites: CallSites,
 ): readonly ItemDifference[] {
   if (kind !== "kill" && kind !== "errors") return [];
   // A kill follows the first write, and an error prevents the second. A later write may have undone the first.

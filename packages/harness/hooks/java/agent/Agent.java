@@ -30,7 +30,8 @@ public final class Agent {
     // Here the search judges by results, not by the exit code, so Maven can go on to its other tests.
     if (Channel.SELECTION != null || System.getenv("AZIMUTH_KEEP_GOING") != null) {
       System.setProperty("maven.test.failure.ignore", "true");
-      System.setProperty("jacoco.haltOnFailure", "false");
+      // A selection misses coverage thresholds, and offline instrumentation fails on the classes of an earlier run.
+      System.setProperty("jacoco.skip", "true");
     }
     for (Adapter adapter : ADAPTERS) {
       try {

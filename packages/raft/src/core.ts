@@ -22,6 +22,14 @@ export interface InitialState {
   readonly applied: number;
 }
 
+/** A transfer of leadership that begins when its target responds to a heartbeat (transfer.ts). */
+export interface TransferRequest {
+  to: ReplicaId;
+  /** The round of heartbeats that was sent for this request. A response to an earlier round does not count. */
+  readonly round: number;
+  ticksLeft: number;
+}
+
 /** Every message starts from this, so that all have the same fields in the same order. */
 export const blankMessage: Message = {
   type: "append",
@@ -72,6 +80,8 @@ export class RaftCore {
 
   /** At a leader: the replica that leadership is being handed to. */
   transferee: ReplicaId = noReplica;
+  /** At a leader: the transfer whose target has yet to respond. */
+  transferRequest: TransferRequest | undefined;
   /** At a leader: no new configuration change until this index is applied. */
   pendingConfigIndex = 0;
   /** At a leader: index of the first entry of its term. */

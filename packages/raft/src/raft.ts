@@ -28,7 +28,7 @@
 // group's first configuration is not in the log, so such a replica rejects entries until it has one.
 import { RaftCore, type InitialState } from "./core.ts";
 import { maybeCampaign, maybeCampaignAfterApplying } from "./election/election.ts";
-import { transferLeadership } from "./election/transfer.ts";
+import { abortTransferTo, requestTransfer, transferLeadership } from "./election/transfer.ts";
 import { checkInvariants } from "./invariants.ts";
 import { isJoint } from "./membership/configuration.ts";
 import { applyConfigChange, maybeLeaveJoint } from "./membership/membership.ts";
@@ -121,6 +121,21 @@ export class Raft {
     return this.#core.role === "leader" && this.#core.log.applied >= this.#core.termStartIndex;
   }
 
+  /** The target of the transfer for which this leader drops proposals, or `noReplica`. */
+  get transferee(): ReplicaId {
+    return this.#core.transferee;
+  }
+
+  /** Whether a transfer of leadership has begun or waits for its target's response. */
+  get hasTransfer(): boolean {
+    return this.#core.transferee !== noReplica || this.#core.transferRequest !== undefined;
+  }
+
+  /** Whether a voter has rejected this replica's current campaign. */
+  get wasRejected(): boolean {
+    return [...this.#core.votes.values()].includes(false);
+  }
+
   tick(): void {
     tick(this.#core);
   }
@@ -147,7 +162,12 @@ export class Raft {
     return "accepted";
   }
 
-  /** Ignored unless this replica leads and `to` is another voter. */
+  /** Transfers leadership if `to` responds to a heartbeat within an election timeout. Proposals continue until then. */
+  requestTransfer(to: ReplicaId): void {
+    requestTransfer(this.#core, to);
+  }
+
+  /** Begins a transfer to a replica that was just heard. Ignored unless this one leads and `to` is another voter. */
   transferLeadership(to: ReplicaId): void {
     transferLeadership(this.#core, to);
   }
@@ -162,8 +182,9 @@ export class Raft {
     leaderUnreachable(this.#core);
   }
 
-  /** A message to this replica was probably lost: probe instead of pipelining. */
+  /** A message to this replica was probably lost: probe instead of pipelining, and end a transfer to it. */
   reportUnreachable(replica: ReplicaId): void {
+    abortTransferTo(this.#core, replica);
     const progress = this.#core.progress.get(replica);
     if (progress?.state === "replicate") progress.becomeProbe();
   }
@@ -206,7 +227,7 @@ export class Raft {
     const core = this.#core;
     const { log } = core;
     const still = core.role === "leader" && log.applied === log.lastIndex && !this.#ready.hasUnpersisted
-      && core.reads.count === 0 && core.transferee === noReplica && !isJoint(core.config) && !this.hasReady();
+      && core.reads.count === 0 && !this.hasTransfer && !isJoint(core.config) && !this.hasReady();
     if (!still) return false;
     for (const progress of core.progress.values()) {
       if (progress.replica === core.id) continue;

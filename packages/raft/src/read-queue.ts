@@ -80,6 +80,11 @@ export class ReadQueue {
     return this.position;
   }
 
+  /** Starts a new round even if no read waits, and returns its position. The caller must send the heartbeats. */
+  forceRound(): number {
+    return ++this.position;
+  }
+
   /** A quorum has echoed `position`. */
   confirmThrough(position: number): void {
     assert(position <= this.position, "a read position was echoed before it was sent");

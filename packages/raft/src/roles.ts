@@ -73,6 +73,7 @@ function reset(core: RaftCore, term: number): void {
   core.randomizeElectionTimeout();
   core.votes.clear();
   core.transferee = noReplica;
+  core.transferRequest = undefined;
   if (core.role === "leader") {
     core.progress.clear();
     core.reads.dropAll();

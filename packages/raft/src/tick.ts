@@ -5,7 +5,7 @@ import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { RaftCore } from "./core.ts";
 import { maybeCampaign } from "./election/election.ts";
-import { abortTransfer } from "./election/transfer.ts";
+import { abortTransfer, tickTransferRequest } from "./election/transfer.ts";
 import { maybeLeaveJoint } from "./membership/membership.ts";
 import { broadcastHeartbeat } from "./replication/send.ts";
 import { becomeFollower } from "./roles.ts";
@@ -22,6 +22,7 @@ export function tick(core: RaftCore): void {
 }
 
 function tickLeader(core: RaftCore): void {
+  tickTransferRequest(core);
   core.heartbeatElapsed++;
   core.electionElapsed++;
   if (core.electionElapsed >= core.options.electionTimeoutTicks) {

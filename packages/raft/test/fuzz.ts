@@ -293,7 +293,9 @@ class FuzzRun {
 
   #transfer(replica: SimulatedReplica): void {
     this.statistics.transfers++;
-    replica.raft.transferLeadership(this.#random.pick(replica.config.voters));
+    const to = this.#random.pick(replica.config.voters);
+    if (this.statistics.transfers % 2 === 0) replica.raft.requestTransfer(to);
+    else replica.raft.transferLeadership(to);
   }
 
   #crash(): void {

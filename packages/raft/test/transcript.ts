@@ -8,6 +8,7 @@
 //   replica 1 [term=T] [vote=V] [commit=C] [log=1,1,2]   starts one, with entries of these terms stored
 //   empty 5                                    starts one that waits for its first snapshot
 //   campaign N · tick N COUNT · propose N TEXT · read N ID · transfer N TO · leader-gone N
+//   request-transfer N TO · unreachable N REPLICA
 //   config N add-voter=4 remove=1 ...
 //   take N          takes and prints Readys until there is none; `persist N` finishes one sync; `apply N`
 //   applies all process N ...   all three until nothing is left
@@ -76,6 +77,8 @@ class TranscriptGroup {
     propose: ({ words }) => this.#printProposal(this.#of(words).raft.propose(utf8(words.slice(1).join(" ")))),
     read: ({ words }) => this.#print(this.#of(words).raft.readIndex(Number(words[1]))),
     transfer: ({ words }) => this.#of(words).raft.transferLeadership(Number(words[1])),
+    "request-transfer": ({ words }) => this.#of(words).raft.requestTransfer(Number(words[1])),
+    unreachable: ({ words }) => this.#of(words).raft.reportUnreachable(Number(words[1])),
     "leader-gone": ({ words }) => this.#of(words).raft.leaderUnreachable(),
     config: ({ words, options }) => this.#changeConfig(this.#of(words), options),
     take: ({ words }) => this.#take(this.#of(words)),

@@ -44,6 +44,10 @@ export class Group {
   term = 0;
   /** The term for which `leaderReady` was last called on the machine. */
   readyTerm = 0;
+  /** The last term in which this replica lost its leader's node, or else its term at the start (failover.ts). */
+  failoverTerm: number;
+  /** The time at which the latest transfer of leadership was requested. */
+  transferRequestedAt = 0;
 
   applied: AppliedState;
   /** The commit index that the log holds durably, so that it survives a crash. */
@@ -84,6 +88,7 @@ export class Group {
     this.raft = raft;
     this.log = log;
     this.hardState = log.hardState;
+    this.failoverTerm = log.hardState.term;
     this.applied = applied;
     this.durableApplied = applied.index;
     this.storedCommit = log.hardState.commit;

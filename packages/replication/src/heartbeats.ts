@@ -19,6 +19,8 @@ export class Heartbeats {
   readonly #served = new Set<number>();
   readonly #lastHeard = new Map<number, number>();
   readonly #silent = new Set<number>();
+  /** Nodes that have sent nothing since their connection broke. */
+  readonly #disconnected = new Set<number>();
   /** The peers as of a recent beat, cached because computing them is slow with thousands of groups. */
   #peers: ReadonlySet<number> = new Set();
   #beatsUntilRefresh = 0;
@@ -63,6 +65,16 @@ export class Heartbeats {
   heard(node: number): void {
     this.#lastHeard.set(node, this.#context.clock.now());
     this.#silent.delete(node);
+    this.#disconnected.delete(node);
+  }
+
+  disconnected(node: number): void {
+    this.#disconnected.add(node);
+  }
+
+  /** Returns whether the node has sent a message since `time`, and since its connection last broke. */
+  hasRespondedSince(node: number, time: number): boolean {
+    return !this.#disconnected.has(node) && (this.#lastHeard.get(node) ?? -Infinity) >= time;
   }
 
   /** Discounts a stall of this process, during which receiving nothing says nothing about other nodes. */

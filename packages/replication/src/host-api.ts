@@ -80,6 +80,7 @@ export interface ReplicationHost {
   proposeConfigChange(group: number, change: ConfigChange, waiter: (result: ProposalResult) => void): void;
   /** Confirms leadership as of now; runs `done` once everything committed before is applied here. */
   readIndex(group: number, done: (result: ReadResult) => void, span?: Span): void;
+  /** Transfers leadership once `to` has responded to a heartbeat. A target that stays silent blocks no write. */
   transferLeadership(group: number, to: ReplicaId): void;
   status(group: number): GroupStatus | undefined;
   groups(): readonly number[];

@@ -6,6 +6,7 @@
 //   append-pipeline.ts   one synced log write for all groups
 //   apply-pipeline.ts    one engine batch for all groups
 //   heartbeats.ts, quiescence.ts   cost per pair of nodes, none for idle groups
+//   failover.ts          early elections after the loss of a node
 //   snapshot-*.ts, compaction.ts   replicas that are too far behind; logs that would grow
 //   group-lifecycle.ts   creation, restart, destruction
 // This file wires them and holds the timer and the interface for callers.
@@ -23,6 +24,7 @@ import type { LogStore } from "@azimuth/storage/log-store.ts";
 import { AppendPipeline } from "./append-pipeline.ts";
 import { ApplyPipeline } from "./apply-pipeline.ts";
 import { Compaction } from "./compaction.ts";
+import { maybeFailOver } from "./failover.ts";
 import { Flusher } from "./flusher.ts";
 import { type Group, membersOf } from "./group.ts";
 import { bootstrapTerm, GroupLifecycle } from "./group-lifecycle.ts";
@@ -209,9 +211,7 @@ class Host implements NodeReplicationHost {
 
   transferLeadership(id: number, to: ReplicaId): void {
     const group = this.#open(id);
-    if (group === undefined) return;
-    group.raft.transferLeadership(to);
-    this.#wake(group);
+    if (group !== undefined) this.#requestTransfer(group, to);
   }
 
   status(group: number): GroupStatus | undefined {
@@ -251,6 +251,13 @@ class Host implements NodeReplicationHost {
     if (!this.#running) return;
     this.#sender.sweep(node);
     this.#receiver.sweep(node);
+    // The node's last messages may still wait for the next turn. If they came second, it would seem to be alive again.
+    this.#context.clock.defer(() => this.#connectionLost(node));
+  }
+
+  #connectionLost(node: number): void {
+    if (!this.#running) return;
+    this.#heartbeats.disconnected(node);
     for (const group of this.#context.groups.values()) {
       if (group.resetting) continue;
       if (group.leads) {
@@ -329,7 +336,13 @@ class Host implements NodeReplicationHost {
 
   checkInvariants(): void {
     for (const group of this.#context.groups.values()) {
-      if (!group.resetting) group.checkInvariants();
+      if (group.resetting) continue;
+      group.checkInvariants();
+      const { transferee } = group.raft;
+      assert(
+        transferee === 0 || this.#heartbeats.hasRespondedSince(nodeOfReplica(transferee), group.transferRequestedAt),
+        "a leader blocks writes for a transfer to a node that has not responded or is disconnected",
+      );
     }
   }
 
@@ -409,27 +422,8 @@ class Host implements NodeReplicationHost {
     if (late > limits.tickMs) this.#heartbeats.discountStall(late);
   }
 
-  /**
-   * Handles the loss of the leader's node. Voters campaign one after another, in a different order for each group, so
-   * that the first has won before the second begins: two at a time would split the votes and cost an election timeout.
-   */
   #leaderNodeLost(node: number, group: Group): void {
-    const { raft } = group;
-    if (raft.leader === 0 || nodeOfReplica(raft.leader) !== node) return;
-    raft.leaderUnreachable();
-    this.#wake(group);
-    const voters = raft.config.voters.filter((replica) => nodeOfReplica(replica) !== node);
-    // A replica that is not a voter, or not one yet, shares the first voter's slot.
-    const turn = (Math.max(0, voters.indexOf(raft.id)) + group.id) % Math.max(1, voters.length);
-    const { clock, random, limits } = this.#context;
-    const { term } = raft;
-    clock.after((turn * 1.2 + random.next() * 0.4) * limits.tickMs, () => {
-      const unchanged = this.#running && !group.closed && group.raft === raft && raft.term === term;
-      if (!unchanged || raft.leader !== 0 || raft.role !== "follower") return;
-      probe("a replica campaigned because its leader's node was gone");
-      raft.campaign();
-      this.#turn.touch(group);
-    });
+    maybeFailOver(this.#context, group, { lostNode: node, isRunning: () => this.#running });
   }
 
   /**
@@ -457,8 +451,12 @@ class Host implements NodeReplicationHost {
         && raft.config.voters.includes(candidate.replica);
       if (eligible && (best === undefined || candidate.match > best.match)) best = candidate;
     }
-    if (best === undefined) return;
-    raft.transferLeadership(best.replica);
+    if (best !== undefined) this.#requestTransfer(group, best.replica);
+  }
+
+  #requestTransfer(group: Group, to: ReplicaId): void {
+    if (!group.raft.hasTransfer) group.transferRequestedAt = this.#context.clock.now();
+    group.raft.requestTransfer(to);
     this.#wake(group);
   }
 }

@@ -66,6 +66,8 @@ function voteRequest(
 
 /** A voter that is in contact with a leader does not help to depose it (check quorum, thesis 4.2.3). */
 export function ignoresCandidates(core: RaftCore, message: Message): boolean {
+  // A leader that campaigns for a later term has stepped down, for example for a transfer whose target then died.
+  if (message.from === core.leader) return false;
   const hearsLeader = core.leader !== noReplica && core.electionElapsed < core.options.electionTimeoutTicks;
   if (hearsLeader && !message.force) probe("a candidate was ignored for the leader that is heard");
   return hearsLeader && !message.force;
@@ -85,6 +87,9 @@ export function handleVoteRequest(core: RaftCore, message: Message): void {
     if (!preVote) {
       core.electionElapsed = 0;
       core.vote = message.from;
+    } else if (core.role === "pre-candidate" && message.from < core.id) {
+      // Two pre-candidates that grant each other's requests would split the vote, so the higher id withdraws.
+      becomeFollower(core, core.term, noReplica);
     }
     // A granted pre-vote echoes the term asked for: ours has not changed.
     core.sendWhenDurable({ ...blankMessage, type, from: core.id, to: message.from, term: message.term });

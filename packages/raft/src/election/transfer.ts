@@ -2,15 +2,45 @@
 // up to date, then tells it to campaign immediately. It gives up after one election timeout (see tick.ts). A leader
 // that a configuration change has removed tells the most up-to-date voter to campaign, too, so that the group need not
 // wait for an election timeout.
+//
+// A transfer to a dead replica would block writes for that whole timeout. `requestTransfer` therefore sends a heartbeat
+// first, and keeps taking proposals until the target has responded to it.
 import type { RaftCore } from "../core.ts";
 import { blankMessage } from "../core.ts";
 import type { Progress } from "../replication/progress.ts";
+import { broadcastHeartbeat } from "../replication/send.ts";
 import { noReplica, type ReplicaId } from "../types.ts";
+
+export function requestTransfer(core: RaftCore, to: ReplicaId): void {
+  if (!isNewTarget(core, to)) return;
+  if (core.transferRequest !== undefined) {
+    // The round stays the same, or requests that are repeated within a round trip would never be confirmed.
+    core.transferRequest.to = to;
+    return;
+  }
+  core.transferRequest = { to, round: core.reads.forceRound(), ticksLeft: core.options.electionTimeoutTicks };
+  broadcastHeartbeat(core);
+}
+
+function isNewTarget(core: RaftCore, to: ReplicaId): boolean {
+  return core.role === "leader" && to !== core.id && to !== core.transferee && core.config.voters.includes(to);
+}
+
+/** Begins the requested transfer if the heartbeat response that has just arrived is the awaited one. */
+export function maybeBeginTransfer(core: RaftCore, progress: Progress): void {
+  const request = core.transferRequest;
+  if (request?.to !== progress.replica || progress.readPosition < request.round) return;
+  core.transferRequest = undefined;
+  transferLeadership(core, request.to);
+}
+
+export function tickTransferRequest(core: RaftCore): void {
+  if (core.transferRequest !== undefined && --core.transferRequest.ticksLeft === 0) core.transferRequest = undefined;
+}
 
 export function transferLeadership(core: RaftCore, to: ReplicaId): void {
   const progress = core.progress.get(to);
-  const wanted = core.role === "leader" && to !== core.id && to !== core.transferee;
-  if (!wanted || progress === undefined || !core.config.voters.includes(to)) return;
+  if (progress === undefined || !isNewTarget(core, to)) return;
   core.transferee = to;
   // The whole transfer gets one election timeout.
   core.electionElapsed = 0;
@@ -42,6 +72,12 @@ export function sendTimeoutNowToBest(core: RaftCore): void {
 
 function sendTimeoutNow(core: RaftCore, to: ReplicaId): void {
   core.send({ ...blankMessage, type: "timeout-now", from: core.id, to, term: core.term });
+}
+
+/** Ends a transfer to this replica, whether it has begun or was only requested. */
+export function abortTransferTo(core: RaftCore, replica: ReplicaId): void {
+  if (core.transferRequest?.to === replica) core.transferRequest = undefined;
+  if (core.transferee === replica) abortTransfer(core);
 }
 
 export function abortTransfer(core: RaftCore): void {

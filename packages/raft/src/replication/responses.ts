@@ -1,7 +1,7 @@
 // How a leader handles its followers' responses to appends and heartbeats. A response updates what the leader knows of
 // that follower (progress.ts). It may also commit entries, confirm strong reads, or complete a transfer of leadership.
 import type { RaftCore } from "../core.ts";
-import { maybeSendTimeoutNow } from "../election/transfer.ts";
+import { maybeBeginTransfer, maybeSendTimeoutNow } from "../election/transfer.ts";
 import type { Message } from "../types.ts";
 import { maybeCommit } from "./commit.ts";
 import type { Progress } from "./progress.ts";
@@ -64,6 +64,7 @@ export function handleHeartbeatResponse(core: RaftCore, message: Message): void 
     progress.readPosition = message.readPosition;
     if (core.reads.count > 0) confirmReads(core);
   }
+  maybeBeginTransfer(core, progress);
 }
 
 function confirmReads(core: RaftCore): void {

@@ -1,6 +1,7 @@
 // Checks the invariants that hold throughout a run, by inspecting all processes together:
 //
 // - every replica's own invariants, and the control plane's;
+// - a leader blocks writes for a transfer only if the target's node has responded and has not disconnected since;
 // - election safety: at most one replica leads a group in a term;
 // - state-machine agreement: an entry that any replica has applied is the same on every replica that applies it;
 // - the applied index of a replica never goes back while its process runs;

@@ -107,16 +107,23 @@ test("a node sees its disk fill up and get space again, and keeps running", { ti
   const rest = join(disk, "something-else");
   const node = startNode(join(disk, "node-1"));
   context.after(() => node.kill("SIGKILL"));
+  const freeBytes = (): number => {
+    const { bavail, bsize } = statfsSync(disk);
+    return bavail * bsize;
+  };
+  // Piece by piece, for the node writes meanwhile, and needs what is left.
+  const fill = (): void => {
+    while (freeBytes() > 13 * 2 ** 20) appendFileSync(rest, Buffer.alloc(2 ** 20));
+  };
+  let filling: NodeJS.Timeout | undefined;
+  node.once("exit", () => clearInterval(filling));
   const steps: readonly (readonly [words: string, act: () => void])[] = [
-    ["storage node started", () => {
-      // Piece by piece, for the node writes meanwhile, and needs what is left.
-      const freeBytes = (): number => {
-        const { bavail, bsize } = statfsSync(disk);
-        return bavail * bsize;
-      };
-      while (freeBytes() > 13 * 2 ** 20) appendFileSync(rest, Buffer.alloc(2 ** 20));
+    // Filling once is not enough: RocksDB preallocates 35 MB for a file, and releases them shortly after the start.
+    ["storage node started", () => void (filling = setInterval(fill, 100))],
+    ["the disk is nearly full", () => {
+      clearInterval(filling);
+      rmSync(rest);
     }],
-    ["the disk is nearly full", () => rmSync(rest)],
     ["the disk has space again", () => void node.kill("SIGTERM")],
   ];
   let step = 0;

@@ -1,4 +1,4 @@
-// After the loss of a node, no group waits for an election timeout (500 ms): neither for a transfer of leadership to
+// After the loss of a node, no group waits needlessly for an election timeout (500 ms): neither for a transfer of leadership to
 // that node, nor for an election whose first round failed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -93,4 +93,14 @@ test("a heartbeat that arrives together with the end of its connection does not 
     host.peerDown(leader.number);
   }
   cluster.awaitLeader(group, 100);
+});
+
+// Each split vote doubles the range of the next timeout, so a few in a row cost seconds.
+test("a leader that is cut off is replaced after one election timeout, even if messages are slow", () => {
+  for (const seed of seeds) {
+    const { cluster, leader, one, other } = startGroup(seed);
+    cluster.network.delayMsMax = 60;
+    for (const { number } of [one, other]) cluster.network.cut(leader.number, number);
+    cluster.clock.until(() => (cluster.leaderOf(group) ?? leader) !== leader, 1400, `seed ${seed} has a new leader`);
+  }
 });

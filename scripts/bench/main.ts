@@ -3,6 +3,7 @@
 //   npm run bench -- [--quick] [--only azimuth,etcd] [--operations PutItem,GetItem] [--seconds 5]
 //                    [--rounds 6] [--connections 64] [--json FILE] [--profile DIR] [--directory DIR]
 //   npm run bench -- --against COMMIT[,COMMIT]               the same, with the clusters of other commits
+//   npm run bench -- --failover 50 [--against COMMIT]        the slowest write after each of so many kills
 //   npm run bench -- --record [--rounds 40] [--seconds 1]    the cost of the request log and tracing
 //   npm run bench -- --access [--rounds 40] [--seconds 1]    the cost of authorization
 //   npm run bench -- --partitions 4,64 --items 1000000       Azimuth beside itself with more partitions or items
@@ -27,7 +28,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { findCommits, loadCommit, UnusableCommitError, type Commit } from "./against/commits.ts";
+import { findCommits, installedCommit, loadCommit, UnusableCommitError, type Commit } from "./against/commits.ts";
 import { asUser } from "./as-user.ts";
 import { syncedAppends } from "./disk.ts";
 import type { LoadResponse, LoadLength, LoadOrder, LoadResult } from "./load-generator.ts";
@@ -50,7 +51,7 @@ import {
 /** A system with the label under which it appears in the results. */
 type Labelled = System & { readonly label: string };
 type NumberFlag =
-  "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts" | "repair";
+  "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts" | "repair" | "failover";
 
 interface Setting {
   readonly label: string;
@@ -73,7 +74,7 @@ const flagTypes = {
   suite: { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text, repair: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
-  json: text, profile: text, directory: text, against: text,
+  json: text, profile: text, directory: text, against: text, failover: text,
 } as const;
 /** The flags that replace the comparison of systems with another measurement. */
 const otherModes =
@@ -178,6 +179,7 @@ function pick<Name extends string>(names: readonly Name[], list: string | undefi
 async function bench(): Promise<void> {
   say(`on Node ${process.versions.node}`);
   if (flags.start) return measureStart();
+  if (flags.failover !== undefined) return reportFailover();
   if (flags.suite) return reportSuite();
   if (flags.search) return (await import("./suite/search-cost.ts")).measureSearchCost(directory);
   if (flags.regions) {
@@ -293,6 +295,14 @@ async function measureStart(): Promise<void> {
   const times: number[] = [];
   for (let round = 0; round < rounds; round++) if (!interrupted) times.push(await secondsToFirstWrite(directory));
   say(`from npm start to a first write: ${median(times).toFixed(2)} s (${spread(times, 2)})`);
+}
+
+async function reportFailover(): Promise<void> {
+  const { measureFailover } = await import("./failover/failover.ts");
+  const kills = Math.ceil(numberOf("failover", 50));
+  const checkouts = [];
+  for (const commit of commits) checkouts.push({ label: commit.label, root: await installedCommit(commit, say) });
+  await measureFailover({ kills, directory, checkouts, say, isInterrupted: () => interrupted });
 }
 
 async function reportSuite(): Promise<void> {

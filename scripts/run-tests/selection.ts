@@ -33,6 +33,7 @@ export const longFiles: readonly string[] = [
   "test/adapters/conformance.test.ts",
   "test/cluster/encrypted-snapshots.test.ts",
   "test/cluster/encryption.test.ts",
+  "test/cluster/lost-cluster.test.ts",
   "test/cluster/lost-disks.test.ts",
   "test/cluster/network-cuts.test.ts",
   "test/cluster/nodes-come-and-go.test.ts",

@@ -1,10 +1,11 @@
-// The permissions and the KMS key that a new replica needs in its own region, on a real cluster with two regions.
+// The permissions and the KMS key that a new replica or a restore needs in another region, on a real cluster.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { IAM } from "@aws-sdk/client-iam";
 import { KMS } from "@aws-sdk/client-kms";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
+import { tryFor } from "../try-for.ts";
 
 const [east, west] = ["us-east-1", "us-west-2"];
 const cluster = await startCluster({ regions: [east, west], inMemory: true, regionRtt: 2 });
@@ -44,4 +45,19 @@ test("a replica's key is looked up in the replica's region", async () => {
   let replica;
   while (replica === undefined) replica = (await root.describeTable({ TableName: "encrypted" })).Table?.Replicas?.[0];
   assert.equal(replica.KMSMasterKeyId, other.Arn);
+});
+
+test("a restore from another region is subject to the policy of its source", async () => {
+  const { TableArn } = (await createTable("source")).TableDescription!;
+  while ((await root.describeTable({ TableName: "source" })).Table?.TableStatus !== "ACTIVE");
+  await root.updateContinuousBackups({ TableName: "source", PointInTimeRecoverySpecification: { PointInTimeRecoveryEnabled: true } });
+  const western = new DynamoDB({ ...options, region: west });
+  const restore = (TargetTableName: string) => western.restoreTableToPointInTime(
+    { SourceTableArn: TableArn, TargetTableName, UseLatestRestorableTime: true, SSESpecificationOverride: { Enabled: false } });
+  await root.putItem({ TableName: "source", Item: { id: { S: "a" } } });
+  await tryFor(60_000, () => restore("allowed"));
+  await tryFor(60_000, async () => assert.equal((await western.scan({ TableName: "allowed" })).Count, 1));
+  const Statement = [{ Effect: "Deny", Principal: "*", Action: "dynamodb:RestoreTableToPointInTime", Resource: TableArn }];
+  await root.putResourcePolicy({ ResourceArn: TableArn, Policy: JSON.stringify({ Version: "2012-10-17", Statement }) });
+  await assert.rejects(restore("refused"), { name: "AccessDeniedException", message: /us-east-1:\d+:table\/source/ });
 });

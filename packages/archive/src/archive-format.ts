@@ -1,15 +1,17 @@
-// The format of the objects in a table's archive (archive-names.ts). Both kinds have the same header and trailer:
+// The format of the objects in a table's archive (archive-names.ts). All kinds have the same header and trailer:
 //
 //   "AZAR" | version u8 | kind u8 | body | CRC-32 of all before it u32
 //
 //   kind 1, changes: log index varint | time varint | 1 put, 2 delete | key bytes | [item bytes], for each
 //   kind 2, items:   key bytes | item bytes, for each, in the order of the keys
+//   kind 3, description: an ArchiveDescription as JSON, in bytes
 //
 // Keys are item keys without their table's prefix. Items are binary (packages/model, item-codec.ts), as on a node's
 // disk; times are milliseconds since 1970.
 import { crc32 } from "node:zlib";
-import { ByteReader, ByteWriter, equalBytes, utf8 } from "@azimuth/foundation/bytes.ts";
-import { StoreProblem } from "./object-store.ts";
+import { ByteReader, ByteWriter, equalBytes, fromUtf8, utf8 } from "@azimuth/foundation/bytes.ts";
+import type { ArchiveDescription } from "@azimuth/model/backup.ts";
+import { ArchiveDamage } from "./object-store.ts";
 
 export interface ArchivedChange {
   readonly index: number;
@@ -26,7 +28,7 @@ export interface ArchivedItem {
 
 const magic = utf8("AZAR");
 const version = 1;
-const [changesKind, itemsKind] = [1, 2];
+const [changesKind, itemsKind, descriptionKind] = [1, 2, 3];
 const headBytes = 6;
 const crcBytes = 4;
 /** The spare capacity of a writer of changes, beyond the expected size. */
@@ -85,6 +87,20 @@ export function decodeItems(name: string, object: Uint8Array): readonly Archived
   return items;
 }
 
+export function encodeDescription(description: ArchiveDescription): Uint8Array {
+  const json = utf8(JSON.stringify(description));
+  return end(begin(descriptionKind, json.length + 16).bytes(json));
+}
+
+export function decodeDescription(name: string, object: Uint8Array): ArchiveDescription {
+  return JSON.parse(fromUtf8(open(name, descriptionKind, object).bytes())) as ArchiveDescription;
+}
+
+/** Throws ArchiveDamage unless an object of changes or items is intact. A completion marker has no content. */
+export function verifyObject(name: string, object: Uint8Array): void {
+  if (!name.includes("/whole-")) open(name, name.includes("/changes/") ? changesKind : itemsKind, object);
+}
+
 function begin(kind: number, capacity: number): ByteWriter {
   return new ByteWriter(capacity).raw(magic).uint8(version).uint8(kind);
 }
@@ -97,9 +113,9 @@ function open(name: string, kind: number, object: Uint8Array): ByteReader {
   const body = object.subarray(0, -crcBytes);
   const isIntact = object.length >= headBytes + crcBytes && equalBytes(object.subarray(0, magic.length), magic)
     && new ByteReader(object, body.length).uint32() === crc32(body);
-  if (!isIntact) throw new StoreProblem("Unavailable", `${name} in the archive is damaged`);
+  if (!isIntact) throw new ArchiveDamage("Unavailable", `${name} in the archive is damaged`);
   if (object[4] !== version || object[5] !== kind) {
-    throw new StoreProblem("Unavailable", `${name} in the archive was written by a newer version of Azimuth`);
+    throw new ArchiveDamage("Unavailable", `${name} in the archive was written by a newer version of Azimuth`);
   }
   return new ByteReader(body, headBytes);
 }

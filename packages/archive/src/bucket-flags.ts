@@ -69,6 +69,10 @@ export function foldersIn(entries: readonly string[]): ReadonlyMap<string, strin
   return folders;
 }
 
+export function isBucketName(text: string): boolean {
+  return namePattern.test(text);
+}
+
 export function isS3Endpoint(text: string): boolean {
   return /^https?:\/\/[^/\s@?#]+(\/[^\s?#]*)?$/.test(text);
 }

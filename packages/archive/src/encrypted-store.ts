@@ -6,7 +6,7 @@
 import type { Random } from "@azimuth/foundation/random.ts";
 import { isSealed, seal, unseal } from "@azimuth/storage/encryption/envelope.ts";
 import { tableOfKey } from "./archive-names.ts";
-import { chunksOf, joined, readWhole, StoreProblem, type ObjectStore } from "./object-store.ts";
+import { ArchiveDamage, chunksOf, joined, readWhole, StoreProblem, type ObjectStore } from "./object-store.ts";
 import { isOfOtherCluster } from "./owners.ts";
 
 export interface EncryptedStore extends ObjectStore {
@@ -43,13 +43,13 @@ export function encryptStore(store: ObjectStore, { keyOf, isComplete, random }: 
       if (stored === undefined) return undefined;
       if (!isSealed(stored)) {
         if (!mustBeSealed(label)) return chunksOf(stored);
-        throw new StoreProblem("AccessDenied", `${label} is not encrypted, so this cluster has not written it`);
+        throw new ArchiveDamage("AccessDenied", `${label} is not encrypted, so this cluster has not written it`);
       }
       const key = keyOf();
       if (key === undefined) throw new StoreProblem("AccessDenied", `${label} is encrypted, and --key-file is missing`);
       const content = unseal(stored, { key, label });
       if (content !== undefined) return chunksOf(content);
-      throw new StoreProblem("AccessDenied", `${label} is damaged, or encrypted with another key`);
+      throw new ArchiveDamage("AccessDenied", `${label} is damaged, or encrypted with another key`);
     },
     async encryptArchive(clusterId) {
       if (keyOf() === undefined) throw new StoreProblem("AccessDenied", "this node has no --key-file");

@@ -49,6 +49,9 @@ export class StoreProblem extends Error {
   }
 }
 
+/** An object of a table's archive is missing or unreadable, although the store responds. */
+export class ArchiveDamage extends StoreProblem {}
+
 const keyBytesMax = 1024;
 
 /** Throws a StoreProblem for a key that not every store can hold. */

@@ -3,7 +3,7 @@
 //
 // Invariant: `owners/TABLE` is written before the first object of the table. It is never deleted, since nodes cache
 // that they wrote it.
-import { equalBytes, utf8 } from "@azimuth/foundation/bytes.ts";
+import { fromUtf8, utf8 } from "@azimuth/foundation/bytes.ts";
 import { readWhole, StoreProblem, type ObjectStore } from "./object-store.ts";
 
 /**
@@ -27,8 +27,14 @@ export function withOwners(store: ObjectStore, clusterId: () => string): ObjectS
 
 /** Returns false for an archive written by a version that recorded no owner. */
 export async function isOfOtherCluster(store: ObjectStore, table: string, clusterId: string): Promise<boolean> {
+  const owner = await ownerOf(store, table);
+  return owner !== undefined && owner !== clusterId;
+}
+
+/** Returns the id of the table's cluster, if it is recorded. */
+export async function ownerOf(store: ObjectStore, table: string): Promise<string | undefined> {
   const owner = await readWhole(store, ownerKey(table));
-  return owner !== undefined && !equalBytes(owner, utf8(clusterId));
+  return owner && fromUtf8(owner);
 }
 
 function ownerKey(table: string): string {

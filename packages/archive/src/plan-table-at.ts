@@ -9,7 +9,7 @@
 // watermark (`settled`) has reached the point in time, and these last objects must together cover all tokens.
 import { nextToken, previousToken, firstToken as first, lastToken as last } from "@azimuth/placement/token.ts";
 import type { TableArchive, WholeItems } from "./archive-names.ts";
-import { StoreProblem } from "./object-store.ts";
+import { ArchiveDamage } from "./object-store.ts";
 
 type Changes = TableArchive["changes"][number];
 
@@ -23,7 +23,7 @@ export interface RangeAt {
   readonly changes: readonly Changes[];
 }
 
-/** `time` is in milliseconds since 1970. Throws a StoreProblem if the archive is incomplete for that time. */
+/** `time` is in milliseconds since 1970. Throws ArchiveDamage if the archive is incomplete for that time. */
 export function planTableAt(archive: TableArchive, time: number): readonly RangeAt[] {
   // The snapshots from which a range can start.
   const bases = archive.items.filter((items) => items.time <= time);
@@ -34,7 +34,7 @@ export function planTableAt(archive: TableArchive, time: number): readonly Range
     const next = bounds[position + 1];
     const lastToken = next === undefined ? last : previousToken(next) as string;
     const items = newest(bases.filter((base) => base.firstToken <= firstToken && base.lastToken >= lastToken));
-    if (items === undefined) throw missing(`no items from before the restore point at ${firstToken}`);
+    if (items === undefined) throw missing(`a complete snapshot from before the restore point, at ${firstToken}`);
     const before = ranges.at(-1);
     if (before?.items === items) before.lastToken = lastToken;
     else ranges.push({ firstToken, lastToken, items });
@@ -93,6 +93,6 @@ function overlaps(
   return left.firstToken <= right.lastToken && right.firstToken <= left.lastToken;
 }
 
-function missing(what: string): StoreProblem {
-  return new StoreProblem("Unavailable", `the archive lacks ${what}`);
+function missing(what: string): ArchiveDamage {
+  return new ArchiveDamage("Unavailable", `the archive lacks ${what}`);
 }

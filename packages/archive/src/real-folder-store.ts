@@ -12,6 +12,8 @@ import {
 export const unfinishedFolder = ".azimuth-unfinished";
 /** No write takes this long, so an older temporary file was left by a crash. */
 const leftoverMs = 86_400_000;
+/** The files that macOS and Windows add to a folder by themselves. They are not listed as objects. */
+const systemFile = /^(\.DS_Store|\._.+|__MACOSX|Thumbs\.db|desktop\.ini)$/i;
 const isWindows = process.platform === "win32";
 
 export function createRealFolderStore(folder: string): ObjectStore {
@@ -111,7 +113,7 @@ async function* readFile(folder: string, path: string): AsyncGenerator<Uint8Arra
 /** `within` is the key prefix of a folder: "" or with a trailing slash. */
 async function* walk(folder: string, within: string, prefix: string): AsyncGenerator<StoredObject> {
   const entries = await disk.readdir(join(folder, within), { withFileTypes: true }).catch(ignoreMissing) ?? [];
-  const keys = await Promise.all(entries.filter(({ name }) => name !== unfinishedFolder)
+  const keys = await Promise.all(entries.filter(({ name }) => name !== unfinishedFolder && !systemFile.test(name))
     .map(async (entry) => `${within}${entry.name}${await isFolder(folder, within, entry) ? "/" : ""}`));
   // With its trailing slash, a folder sorts where the keys of its objects do.
   for (const key of keys.sort(compareKeys)) {

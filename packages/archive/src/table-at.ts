@@ -6,7 +6,7 @@ import { bytesName, toHex } from "@azimuth/foundation/bytes.ts";
 import { splitTokenRange, type TokenRange } from "@azimuth/placement/token.ts";
 import { decodeChanges, decodeItems, type ArchivedItem } from "./archive-format.ts";
 import { listArchive } from "./archive-names.ts";
-import { readWhole, StoreProblem, type ObjectStore } from "./object-store.ts";
+import { ArchiveDamage, readWhole, type ObjectStore } from "./object-store.ts";
 import { planTableAt, type RangeAt } from "./plan-table-at.ts";
 
 /** The bytes of changes read in one pass, measured as stored in the objects. */
@@ -130,7 +130,7 @@ async function* merge(
 
 async function read(store: ObjectStore, name: string): Promise<Uint8Array> {
   const object = await readWhole(store, name);
-  if (object === undefined) throw new StoreProblem("Unavailable", `the archive lacks ${name}`);
+  if (object === undefined) throw new ArchiveDamage("Unavailable", `the archive lacks ${name}`);
   return object;
 }
 

@@ -36,6 +36,13 @@ for (const failEvery of [0, 3]) {
   });
 }
 
+test("the files that a file manager adds to a folder are not objects", async (context) => {
+  const folder = newFolder();
+  context.after(() => rmSync(folder, { recursive: true }));
+  for (const name of [".DS_Store", "._items.csv", "Thumbs.db", "desktop.ini", ".own", "items.csv"]) writeFileSync(join(folder, name), "x");
+  assert.deepEqual(await keysOf(createRealFolderStore(folder)), [".own", "items.csv"]);
+});
+
 test("an S3 endpoint's error is reported with its own message", async () => {
   const s3 = await startSmallS3("exports");
   const region = "us-east-1";

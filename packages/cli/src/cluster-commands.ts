@@ -185,7 +185,7 @@ async function reset(context: CommandContext, directory: string, yes: boolean): 
   const archived = hasArchives(directory);
   const plan = readLocalCluster(directory);
   const bucket = plan && savedOptions(plan).archive;
-  if (bucket !== undefined) say(`Backups in the bucket ${bucket} remain, but only this cluster can restore them.`, 0);
+  if (bucket !== undefined) say(`Backups in the bucket ${bucket} remain; \`azimuth recover\` reads them.`, 0);
   if (!yes) {
     if (context.ask === undefined) {
       say("Pass --yes to delete without being asked.", 1);

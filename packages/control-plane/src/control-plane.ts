@@ -37,6 +37,7 @@ import { decide } from "./decide/decide.ts";
 import { decideOnce, type CommandIdentity } from "./decide/idempotency.ts";
 import { refused, type ControlDecision, type DecisionContext, type DecisionOptions } from "./decide/decision.ts";
 import type { Instruction } from "@azimuth/cluster/control/instructions.ts";
+import { describeArchives, type ArchiveDescriptions } from "./state/archive-descriptions.ts";
 import { keptArchives, type KeptArchive } from "./state/kept-archives.ts";
 import { clusterMapOf, deltaSince } from "./state/map-view.ts";
 import type { NodeReport } from "@azimuth/cluster/control/node-report.ts";
@@ -52,6 +53,8 @@ export interface ControlPlaneDeps {
   readonly host: ReplicationHost;
   /** Sends an instruction to a node (it may be this one); it may be lost. */
   instruct(node: number, instruction: Instruction): void;
+  /** Returns whether this node has written a description that lists the backup to the archive. */
+  readonly isBackupDescribed?: ((id: string) => boolean) | undefined;
 }
 
 export interface ControlPlaneConfig extends DecisionOptions {
@@ -73,6 +76,7 @@ export interface ControlPlane extends StateMachine, MapSource {
   isLeading(): boolean;
   /** Lists the restore points that archives must keep now; `done` never runs on a replica that does not lead. */
   archives(done: (archives: readonly KeptArchive[]) => void): void;
+  archiveDescriptions(): ArchiveDescriptions;
   changesSince(revision: number): MapDelta | undefined;
   /** Calls `listener` after each change of the map; returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void;
@@ -129,7 +133,7 @@ class GroupZero implements ControlPlane {
     this.#autoadmin = createAutoadmin({
       clock: deps.clock,
       log: deps.log,
-      run: (command, done) => this.handle(command, done),
+      run: (command, done) => this.#runPlanned(command, done),
       instruct: (node, instruction) => deps.instruct(node, instruction),
     }, config.autoadmin);
     this.#timer = deps.clock.every(config.autoadmin.planPeriodMs, () => this.#plan());
@@ -203,6 +207,13 @@ class GroupZero implements ControlPlane {
     this.#enqueue({ command, done, identity, waitUntil: this.#deps.clock.now() + waitTimeoutOf(command) });
   }
 
+  /** A backup becomes AVAILABLE only when the archive describes it, so that it then survives the cluster. */
+  #runPlanned(command: ControlCommand, done: (response: ControlResponse) => void): void {
+    const completesBackup = command.operation === "ArchiveEvent" && command.event === "backup-made";
+    if (!completesBackup || this.#deps.isBackupDescribed?.(command.backup) !== false) return this.handle(command, done);
+    done({ status: "unavailable", reason: "the archive does not describe the backup yet" });
+  }
+
   /** Leases capacity without confirming leadership: a deposed leader grants at most half a second's worth too much. */
   #lease({ router, draws }: DrawCapacityCommand): Grants {
     const { state } = this.#machine;
@@ -239,6 +250,11 @@ class GroupZero implements ControlPlane {
     this.#deps.host.readIndex(controlGroup, (result) => {
       if (result.kind === "confirmed") done(keptArchives(this.#machine.state, this.#deps.clock.wallNow()));
     });
+  }
+
+  archiveDescriptions(): ArchiveDescriptions {
+    const { state, history } = this.#machine;
+    return { revision: history.revision, byTable: describeArchives(state, this.#autoadmin) };
   }
 
   changesSince(revision: number): MapDelta | undefined {

@@ -212,5 +212,5 @@ test("a later start keeps the archive that was named, and a reset warns of its b
   const { cluster } = await startLocalCluster(options);
   const words = cluster.processes.find(({ kind }) => kind === "storage-node")?.arguments.join(" ");
   assert.match(words ?? "", /--bucket backups=\/srv\/backups --archive backups/);
-  assert.match(azimuth(options.directory, "reset").stdout, /bucket backups remain, but only this cluster can restore/);
+  assert.match(azimuth(options.directory, "reset").stdout, /bucket backups remain; `azimuth recover` reads them/);
 });

@@ -42,7 +42,8 @@ export const awsApis = {
   },
   kms: { signingName: "kms", sdkId: "KMS", target: "TrentService", typeName: "KMS" },
   azimuth: {
-    signingName: "azimuth", target: "Azimuth", clientOperations: ["ExplainAccess", "ReplaceRootKey", "DescribeAccess"],
+    signingName: "azimuth", target: "Azimuth",
+    clientOperations: ["ExplainAccess", "ReplaceRootKey", "DescribeAccess", "BeginRecovery", "ContinueRecovery"],
   },
 } as const satisfies Readonly<Record<string, AwsApi>>;
 

@@ -1,7 +1,7 @@
 // Backups, and the backup commands that routers send to the control plane. A backup is a retained point in time of a
 // table's archive (its snapshots and changes in an object store, packages/archive), with the table's definition at that
 // time. All types are plain data. Times are milliseconds since 1970.
-import type { OnDemandMaximum, TableDefinition, TableRecovery, Throughput } from "./table.ts";
+import type { OnDemandMaximum, TableDefinition, TableRecovery, TableRestore, Throughput } from "./table.ts";
 
 /** The longest point-in-time recovery period, which is also the retention of deleted tables' backups. */
 export const recoveryDaysMax = 35;
@@ -29,7 +29,39 @@ export interface BackupRecord {
   readonly partitions: number;
   readonly itemCount: number;
   readonly bytes: number;
+  /** Present if the backup came from another cluster. `table.uuid` then names this cluster's copy of its objects. */
+  readonly recovered?: {
+    /** The UUID of the original table. */
+    readonly tableUuid: string;
+    /** Present for a table's point-in-time history: every time from this one to `time` can be restored. */
+    readonly from?: number;
+  };
 }
+
+/** What another cluster must know to restore from a table's archive. It is stored in that archive. */
+export interface ArchiveDescription {
+  readonly clusterId: string;
+  /** True if every object of the archive is encrypted, so that an unencrypted one must be rejected. */
+  readonly isEncrypted: boolean;
+  /** The backups whose time is known. One that is CREATING may lack objects. */
+  readonly backups: readonly BackupRecord[];
+  /** Present if the table has point-in-time recovery. */
+  readonly history?: TableHistory | undefined;
+}
+
+export interface TableHistory extends Pick<BackupRecord, "table" | "partitions" | "itemCount" | "bytes"> {
+  /** The archive was complete at least up to this time; 0 if that was not known. */
+  readonly through: number;
+}
+
+/** Adds the backups of one table of another cluster, as CREATING. Those that exist already are left as they are. */
+export interface RecoverBackupsCommand {
+  readonly operation: "RecoverBackups";
+  readonly backups: readonly BackupRecord[];
+}
+
+/** A restore fails when it has been unable to proceed for this long. */
+export const restoreStalledMsMax = 5 * 60_000;
 
 /** Enables point-in-time recovery or changes its period. `days` defaults to the current period, or the maximum. */
 export interface SetRecoveryCommand {
@@ -100,10 +132,27 @@ export interface RestoreTableCommand {
   readonly source:
     | { readonly table: string; readonly time?: number | undefined }
     | ({ readonly backup: string } & Pick<OneBackupCommand, "of">);
+  /** The region of the source, if it is another one. */
+  readonly sourceRegion?: string | undefined;
+  /** The source as that region has found it. The router adds it. */
+  readonly found?: RestoreSource;
   readonly target: string;
   readonly overrides: RestoreOverrides;
   /** The error to return if the source uses one of these KMS keys. Only the control plane knows a backup's key. */
   readonly refusalByKey?: Readonly<Record<string, { readonly type: string; readonly message: string }>>;
+}
+
+/** Where the items of a restored table come from. */
+export interface RestoreSource {
+  /** The source's definition, which the new table copies. */
+  readonly table: TableDefinition;
+  readonly partitions: number;
+  readonly restored: TableRestore;
+}
+
+/** Finds the source of a restore in another region, and completes its archive up to the restore time. */
+export interface FindRestoreSourceCommand extends Pick<RestoreTableCommand, "source"> {
+  readonly operation: "FindRestoreSource";
 }
 
 /** Completes a table's archive up to a point in time, for an export. It is resent until the outcome confirms it. */
@@ -116,7 +165,7 @@ export interface ArchiveMomentCommand {
 
 export type BackupCommand =
   | SetRecoveryCommand | DescribeRecoveryCommand | CreateBackupCommand | OneBackupCommand | ListBackupsCommand
-  | RestoreTableCommand | ArchiveMomentCommand;
+  | RestoreTableCommand | ArchiveMomentCommand | RecoverBackupsCommand | FindRestoreSourceCommand;
 
 /** The outcome of a backup command. */
 export interface BackupOutcome {
@@ -124,6 +173,8 @@ export interface BackupOutcome {
   readonly backups?: readonly BackupRecord[];
   /** For ListBackups: the last backup of the page, if more follow. */
   readonly lastBackup?: string;
+  /** For FindRestoreSource. */
+  readonly restoreSource?: RestoreSource;
   /** For DescribeRecovery: the latest restorable time. */
   readonly restorableTo?: number;
   /** For ArchiveMoment: the chosen time, and whether the archive is complete up to it. */

@@ -171,6 +171,8 @@ export interface TableRestore {
   /** The source's TableDefinition.uuid, which identifies its archive. */
   readonly source: string;
   readonly sourceName: string;
+  /** The archive in another region, of which the routers make a copy under `source`. */
+  readonly remote?: { readonly region: string; readonly uuid: string };
   /** The point in time to which the source is restored, in milliseconds since 1970. */
   readonly time: number;
   /** The restore time that clients see. For a backup, it is the backup's creation time. */

@@ -25,6 +25,8 @@ export interface ItemPosition {
 }
 
 export interface ParseContext {
+  /** Throws unless the caller may restore this table of another region, given its policy and tags. */
+  readonly authorizeSource?: ((table: TableDefinition) => void) | undefined;
   /** Returns undefined for a missing table. The operation throws ResourceNotFoundException at the right step. */
   findTable(name: string): TableDefinition | undefined;
   /** The region and account of this cluster, for ARNs. */

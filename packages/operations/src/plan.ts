@@ -99,6 +99,7 @@ export interface BatchPlan {
 /** A table operation, executed by the control plane (the Raft group that stores the cluster's metadata). */
 export interface ControlPlan {
   readonly kind: "control";
+  readonly authorizeSource?: ParseContext["authorizeSource"];
   readonly command: TableCommand;
   /** Returns a read that the router sends before it responds, for an outcome that will shortly be more complete. */
   followUp?(outcome: TableCommandOutcome): FollowUp | undefined;

@@ -63,6 +63,10 @@ export const archivedPieceBytes = 8 << 20;
 export const changesBetweenItemsMin = 64 << 20;
 /** All items are also archived again after this time if any changed, so that old objects can be deleted. */
 export const itemsLastMs = 24 * 60 * 60_000;
+/** Unchanged items are archived again after this long a series of checkpoints, each of which adds an object. */
+export const unchangedItemsLastMs = 7 * itemsLastMs;
+/** How often a restore tries a missing or damaged object. A sweep can delete an object that has just been replaced. */
+export const damagedRestoreAttemptsMax = 3;
 /** The pause before the archive is retried after a failure. */
 export const archiveRetryPauseMs = 5000;
 /** Items of a restored table in one log entry. */

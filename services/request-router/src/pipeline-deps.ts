@@ -1,4 +1,5 @@
 // The dependencies of the router's pipeline. request-router.ts supplies the real ones, and tests supply their own.
+import type { RemoteRestores } from "@azimuth/aws-services/restores/remote-restores.ts";
 import type { Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { SyncMap } from "@azimuth/cluster/map/map-sync.ts";
@@ -44,6 +45,8 @@ export interface PipelineDeps {
   readonly transfers: { execute(request: TransferRequest): Promise<TransferOutcome> };
   /** Absent: the cluster has one region. */
   readonly membership?: GlobalTables["membership"] | undefined;
+  /** Absent: the cluster has one region, or no archive. */
+  readonly remoteRestores?: Pick<RemoteRestores, "find" | "accept"> | undefined;
   /** Whether an SDK's retries of one call are deduplicated. On DynamoDB they are not. */
   readonly recognisesRetries: boolean;
   readonly parseContext: Omit<ParseContext, "findTable">;

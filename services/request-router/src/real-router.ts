@@ -3,7 +3,9 @@
 // front of it, and stops both on request. A second HTTP port serves health, status and metrics to operators.
 import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { faultsRoute } from "@azimuth/faults/faults-route.ts";
-import { openEncryptedArchive, openRealArchive, openRealBuckets } from "@azimuth/archive/real-buckets.ts";
+import {
+  openEncryptedArchive, openRealArchive, openRealBuckets, realSourceOpener,
+} from "@azimuth/archive/real-buckets.ts";
 import { createFaultyClock } from "@azimuth/faults/faulty-clock.ts";
 import type { AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -76,7 +78,7 @@ function start(
       clock, random, log, metrics, transport, faults, functions,
       regionLinks: regions.links, accountLinks: regions.links, createGlobalTables,
       spans: createRealSpanRecorder(host, { name, zone, kind: "request-router", log }),
-      buckets: openRealBuckets(buckets),
+      buckets: openRealBuckets(buckets), openSource: realSourceOpener(buckets, clusterKey),
       archive: openEncryptedArchive(buckets, clusterKey, { random, isComplete }),
       history: openRealArchive(buckets), envelopes: { seal, unseal },
     },

@@ -2,6 +2,7 @@
 // validates requests, sends commands to the partitions' replicas, and responds as DynamoDB does. The HTTP server in
 // front of `handle` is separate (http-server.ts), so that the simulator can run this same code.
 import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
+import type { SourceLocation } from "@azimuth/archive/recovery/source-archive.ts";
 import { startAll, stopAll, type Lifecycle } from "@azimuth/aws-protocol/lifecycle.ts";
 import { handleServiceRequest } from "@azimuth/aws-protocol/service-request.ts";
 import type { FunctionInvoker } from "@azimuth/consumers/functions/function-invoker.ts";
@@ -32,6 +33,7 @@ import type { ServiceRequest } from "@azimuth/aws-protocol/aws-service.ts";
 import { connectToCluster } from "./cluster-client.ts";
 import { createAwsServices } from "./services.ts";
 import { createStreamReaders, type StreamReaders } from "@azimuth/aws-services/stream-readers/stream-readers.ts";
+import { RemoteRestores } from "@azimuth/aws-services/restores/remote-restores.ts";
 import { createResponseFaultInjector } from "./response-faults.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { MinuteSeries } from "@azimuth/aws-services/metrics/minute-series.ts";
@@ -61,6 +63,8 @@ export interface RequestRouterDeps extends Pick<TransfersDeps, "runImport"> {
   readonly buckets?: Buckets;
   /** The object store in which nodes archive tables, if any. */
   readonly archive?: ObjectStore | undefined;
+  /** Opens the archive of a lost cluster. Absent: only the unencrypted archives in `buckets` can be recovered. */
+  readonly openSource?: (location: string) => SourceLocation | undefined;
   /** The object store for CloudTrail's event history. Absent: the history stays in memory. */
   readonly history?: ObjectStore | undefined;
   /** The cipher behind the cryptographic operations of KMS. Absent: KMS only manages keys. */
@@ -152,10 +156,12 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
   const access = createAccess({ ...deps, ...shared, isEnforced: enabled, ownHosts, buckets: deps.buckets });
   const authenticate = createAuthenticator({ ...shared, ...access.authentication, enabled, mapWaitMs: deadlineMs });
   const readers = createStreamReaders(shared);
-  const { archive, metrics, functions, buckets = { open: () => undefined } } = deps;
+  const { archive, openSource, metrics, functions, buckets = { open: () => undefined } } = deps;
   const transfers = new Transfers({ ...shared, buckets, archive, metrics, runImport: deps.runImport });
   const awsServices = [
-    ...createAwsServices({ ...shared, metrics, functions, series, recorder, readers, importErrors: transfers }),
+    ...createAwsServices({
+      ...shared, metrics, functions, series, recorder, readers, importErrors: transfers, archive, buckets, openSource,
+    }),
     ...access.services,
   ];
   const { regionLinks } = deps;
@@ -166,6 +172,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     heartbeats: readers.table, meteredDispatcher: metered,
     arrived: (change) => arrivals.add(change), replicated: (...measured) => meter.replicated(...measured),
   });
+  const remoteRestores = regionLinks && archive && new RemoteRestores({ ...shared, ...access, regionLinks, archive });
   const serviceDeps = { awsServices, authenticate, log, gate: access.serviceGate };
   const restPaths = awsServices.flatMap((service) => service.restPaths ?? []);
   const handle = createPipeline({
@@ -178,13 +185,13 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     partitionsOf: (tableId) => follower.partitionsOf(tableId),
     loadShedder: createLoadShedder({ ...deps, clock }, deadlineMs),
     recognisesRetries: config.recognisesRetries === true, deleteWait: config.deleteWait,
-    membership: globalTables?.membership,
+    membership: globalTables?.membership, remoteRestores,
     parseContext: { region, accountId, regions: regionLinks?.regions, tables: () => follower.map().tables },
   });
 
   const services: readonly Lifecycle[] = [
     clock, ...connectionServices, admission, series, reads, readers, transfers, ...awsServices, access.replication,
-    ...globalTables?.parts ?? [],
+    ...globalTables?.parts ?? [], remoteRestores ?? {},
   ];
 
   return {

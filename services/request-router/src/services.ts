@@ -5,6 +5,7 @@ import { createAutoScaling } from "@azimuth/aws-services/auto-scaling/auto-scali
 import { createCloudWatch } from "@azimuth/aws-services/cloudwatch/cloudwatch.ts";
 import { createKinesis } from "@azimuth/aws-services/kinesis/kinesis.ts";
 import { createLambda } from "@azimuth/aws-services/lambda/lambda.ts";
+import { createRecoveryService } from "@azimuth/aws-services/restores/recovery-service.ts";
 import { createImportLog } from "@azimuth/aws-services/transfers/import-log.ts";
 
 /** In the order in which the services are created, started and offered a request. Append new ones. */
@@ -14,6 +15,7 @@ const factories = [
   createCloudWatch,
   createImportLog,
   createLambda,
+  createRecoveryService,
 ] as const;
 
 /** The dependencies of all services: each factory declares the ones that it uses. */

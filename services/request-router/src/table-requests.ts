@@ -2,6 +2,7 @@
 // waits briefly for a table that is about to be ready (packages/control-plane, wait-queue.ts).
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import type { DispatchContext } from "@azimuth/cluster/delivery/dispatch.ts";
+import type { RestoreTableCommand } from "@azimuth/model/backup.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { TableCommand } from "@azimuth/model/table-commands.ts";
 import { chosenKeyIn } from "@azimuth/operations/tables/encryption-settings.ts";
@@ -29,7 +30,31 @@ export function needsCurrentMap(operation: string, input: unknown): boolean {
   return readsOfMap.test(operation) || chosenKeyIn(input) !== undefined;
 }
 
-export async function executeControl(
+export function executeControl(deps: PipelineDeps, plan: ControlPlan, context: DispatchContext): Promise<string> {
+  const { command } = plan;
+  const isRemote = command.operation === "RestoreTable" && command.sourceRegion !== undefined;
+  return isRemote ? restoreFromRegion(deps, { ...plan, command }, context) : executeCommand(deps, plan, context);
+}
+
+/** Has another region find the source of a restore, and then creates the table in this one. */
+async function restoreFromRegion(
+  deps: PipelineDeps, plan: ControlPlan & { readonly command: RestoreTableCommand }, context: DispatchContext,
+): Promise<string> {
+  const { source, sourceRegion } = plan.command;
+  const found = await deps.remoteRestores?.find(sourceRegion!, source);
+  if (found === undefined) {
+    const type = "backup" in source ? "BackupNotFoundException" : "ResourceNotFoundException";
+    return plan.reply({ refused: { type, message: "Requested resource not found" } });
+  }
+  plan.authorizeSource?.(found.table);
+  const reply: ControlPlan["reply"] = (outcome) => {
+    if (outcome.table !== undefined) deps.remoteRestores?.accept(outcome.table);
+    return plan.reply(outcome);
+  };
+  return executeCommand(deps, { ...plan, command: { ...plan.command, found }, reply }, context);
+}
+
+async function executeCommand(
   deps: PipelineDeps, { command, followUp, reply }: ControlPlan, context: DispatchContext,
 ): Promise<string> {
   deps.membership?.rejectIfPaused(command);

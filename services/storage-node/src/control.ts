@@ -4,7 +4,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { defaultAutoadminOptions } from "@azimuth/control-plane/autoadmin/observations.ts";
-import { createControlPlane, type ControlPlane } from "@azimuth/control-plane/control-plane.ts";
+import { createControlPlane, type ControlPlane, type ControlPlaneDeps } from "@azimuth/control-plane/control-plane.ts";
 import type { RootKey } from "@azimuth/cluster/control/commands.ts";
 import type { Instruction } from "@azimuth/cluster/control/instructions.ts";
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
@@ -51,6 +51,7 @@ export interface ControlDeps {
     readonly foundingNodes: readonly number[];
   };
   instruct(node: number, instruction: Instruction): void;
+  readonly isBackupDescribed?: ControlPlaneDeps["isBackupDescribed"];
   sendMap(watcher: string, delta: MapDelta): void;
   /** Passes a change of the map to the node's own copy. */
   mapChanged(delta: MapDelta): void;
@@ -62,7 +63,7 @@ export function createControl(deps: ControlDeps): Control {
   const { nodeDeadAfterMs = defaultAutoadminOptions.nodeDeadAfterMs } = config;
   const { partitionUnits = defaultAutoadminOptions.partitionUnits } = config;
   const plane = createControlPlane(
-    { clock, random, log, host, engine, instruct: deps.instruct },
+    { clock, random, log, host, engine, instruct: deps.instruct, isBackupDescribed: deps.isBackupDescribed },
     {
       replicas,
       partitionsPerTable: config.partitionsPerTable,

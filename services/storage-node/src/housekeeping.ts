@@ -15,6 +15,8 @@ export interface HousekeepingDeps {
   partitions(): Iterable<Partition>;
   /** Deletes the archive objects that are no longer needed. */
   sweepArchives(): void;
+  /** Brings the descriptions in the archive up to date. */
+  describeArchives?(): void;
 }
 
 export interface HousekeepingPeriods {
@@ -60,7 +62,10 @@ export function createHousekeeping(deps: HousekeepingDeps, periods: Housekeeping
     start() {
       timers = tasks.filter(({ everyMs }) => everyMs > 0).map(({ everyMs, work }) => clock.every(everyMs, work));
     },
-    followTables: forEach((partition) => partition.followTable()),
+    followTables() {
+      for (const partition of partitions()) partition.followTable();
+      deps.describeArchives?.();
+    },
     stop() {
       for (const timer of timers) timer.cancel();
     },

@@ -336,6 +336,7 @@ class NodeProcess implements StorageNode {
     const recovery = this.#createRecovery(dispatcher);
     const housekeeping = createHousekeeping({
       clock, recovery, partitions: this.#partitions, sweepArchives: () => this.#archives?.sweep(),
+      describeArchives: () => this.#archives?.describe(),
     }, this.#config);
     const replicas = this.#createReplicas({ host, reporter, dispatcher, recovery });
     const diskGuard = this.#createDiskGuard(host);
@@ -463,6 +464,7 @@ class NodeProcess implements StorageNode {
       },
       instruct: (node, instruction) =>
         this.#sendToNode(node, notice(instructionTopic, instruction as unknown as Plain)),
+      isBackupDescribed: this.#archives?.isBackupDescribed,
       sendMap: (watcher, delta) => this.#transport.send(watcher, notice(mapTopic, delta as unknown as Plain)),
       mapChanged: (delta) => void this.#follower.applyDelta(delta),
     });

@@ -9,11 +9,13 @@ import { createSilentMetrics } from "@azimuth/foundation/metrics.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createTableArchives } from "../src/table-archives.ts";
 
+const archiveDescriptions = () => ({ revision: 1, byTable: new Map() });
+
 test("a cluster deletes its own archive that nothing needs, and leaves that of another cluster alone", async () => {
   const store = createMemoryObjectStore();
   const archivesOf = (clusterId: string) => createTableArchives({
     clock: createRealClock(), log: silentLogger, metrics: createSilentMetrics(), store, follower: { clusterId },
-    controlPlane: () => ({ isLeading: () => true, archives: (done) => done([]) }),
+    controlPlane: () => ({ isLeading: () => true, archiveDescriptions, archives: (done) => done([]) }),
   });
   const table = "9cb79d04-ee8a-490c-84c2-ba9a5147df70";
   const range = { partition: 1, epoch: 1, firstToken: "0".repeat(16), lastToken: "f".repeat(16) };
@@ -30,7 +32,7 @@ test("a sweep that meets an unexpected exception reports it, and the next sweep 
   const archives = createTableArchives({
     clock: createRealClock(), log: { ...silentLogger, unexpected: (source) => void reported.push(source) },
     metrics: createSilentMetrics(), follower: { clusterId: "one" },
-    controlPlane: () => ({ isLeading: () => true, archives: (done) => done([]) }),
+    controlPlane: () => ({ isLeading: () => true, archiveDescriptions, archives: (done) => done([]) }),
     store: { ...createMemoryObjectStore(), list: () => assert.fail("planted") },
   });
   for (let sweep = 0; sweep < 2; sweep++) {
@@ -45,7 +47,7 @@ test("a follower of the control plane does not list the bucket", async () => {
   let listings = 0;
   createTableArchives({
     clock: createRealClock(), log: silentLogger, metrics: createSilentMetrics(), follower: { clusterId: "one" },
-    controlPlane: () => ({ isLeading: () => false, archives: () => undefined }),
+    controlPlane: () => ({ isLeading: () => false, archiveDescriptions, archives: () => undefined }),
     store: { ...store, list: (prefix) => (listings++, store.list(prefix)) },
   }).sweep();
   await nextTurn();

@@ -27,6 +27,8 @@ export interface TableGateDeps {
 
 /** How long the response to a policy change waits for this router's copy of the cluster map to show it. */
 const followMs = 2000;
+/** The operations that can involve a policy which no table of this region has. */
+const usesOtherPolicy: ReadonlySet<string> = new Set(["PutResourcePolicy", "RestoreTableToPointInTime"]);
 
 export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
   const { clock, follower, accountStore, authorizer, tables, isEnforced } = deps;
@@ -45,6 +47,12 @@ export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
       }
       if (operation.name === "PutResourcePolicy") preventLockOut(sender, need, input);
     }
+    if (operation.name === "RestoreTableToPointInTime") {
+      const source = needsOf(operation.name, input, tables)[0]!;
+      const authorizeSource = (table: TableDefinition): void =>
+        authorizer.require(sender, { ...source, table, policy: table.policy });
+      return { ...context, authorizeSource };
+    }
     return denials === undefined ? context : { ...context, denials };
   };
 
@@ -62,7 +70,7 @@ export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
     authorize(request, admitted, context) {
       const { caller, operation, input } = admitted;
       hasPolicies ??= [...follower.tables()].some((table) => revisionsOf(table) !== "");
-      const needsNoCheck = caller.identity === undefined && !hasPolicies && operation.name !== "PutResourcePolicy";
+      const needsNoCheck = caller.identity === undefined && !hasPolicies && !usesOtherPolicy.has(operation.name);
       if (needsNoCheck || !isEnforced) return context;
       try {
         return check(deps.senderOf(request, caller, context.now), admitted, context);

@@ -9,6 +9,7 @@ import type { Guard } from "@azimuth/iam/policy/evaluate.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableKeys } from "@azimuth/operations/operation.ts";
 import { nameIn, objectIn, tableTarget, type Need } from "@azimuth/operations/permissions/need.ts";
+import { otherRegionIn } from "@azimuth/operations/request/table-name.ts";
 import { chosenKeyIn } from "@azimuth/operations/tables/encryption-settings.ts";
 import type { Gate, AdmittedRequest } from "../authorization/gate.ts";
 import type { Sender } from "@azimuth/aws-protocol/sender.ts";
@@ -54,7 +55,11 @@ type Call = Pick<AdmittedRequest, "operation" | "input">;
 /** Checks the keys of the request's tables now. The result checks, during parsing, a key that the request chooses. */
 export function keysOfRequest(deps: TableGateDeps, sender: Sender, call: Call, check: CheckPermission): TableKeys {
   const keys = new RequestKeys(deps, sender, check);
-  for (const name of tablesToDecrypt(call)) keys.requireOf(name);
+  const isRestore = call.operation.name === "RestoreTableToPointInTime";
+  for (const name of tablesToDecrypt(call)) {
+    // The region of a restore's source checks that table's key.
+    if (!isRestore || otherRegionIn(nameIn(name), deps.tables) === undefined) keys.requireOf(name);
+  }
   return keys;
 }
 

@@ -12,7 +12,7 @@ import { fault, faultCommands, faults, faultShortcuts, heal, resume } from "./fa
 import { init } from "./init.ts";
 import { capacity, cost, logs, status } from "./inspect.ts";
 import { run, serve } from "./launch.ts";
-import { addNode, drain, encrypt, removeNode, scrub, split } from "./operate.ts";
+import { addNode, drain, encrypt, recover, removeNode, scrub, split } from "./operate.ts";
 import { exportTable, importTable, replicate } from "./transfer.ts";
 
 // Before the command's name, whether a flag takes a value depends on the first command in the list that declares it.
@@ -20,7 +20,7 @@ import { exportTable, importTable, replicate } from "./transfer.ts";
 const commands = [
   withSettings(start), stop, reset, env, status, logs, explain, capacity, cost, resume, heal, faults,
   ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,
-  split, addNode, drain, removeNode, encrypt, scrub, exportTable, importTable, replicate,
+  split, addNode, drain, removeNode, encrypt, scrub, recover, exportTable, importTable, replicate,
   explainAccess, trail, certificate, replaceRootKey, drillList, withSettings(drillRun), drillObserve, drillNew,
   init, withSettings(serve), withSettings(run), completionCommand((): CommandSet => commandSet), withSettings(explore),
 ] as const;
@@ -41,7 +41,7 @@ export const commandSet: CommandSet = {
     "Inject faults": ["kill", "restart", "pause", "resume", "cut", "fault", "faults", "heal"],
     "Test an application": ["init", "explore", "drill", "run", "serve"],
     "Move data": ["import", "export", "replicate"],
-    "Operate": ["split", "add-node", "drain", "remove-node", "encrypt", "scrub"],
+    "Operate": ["split", "add-node", "drain", "remove-node", "encrypt", "scrub", "recover"],
     "Control access": ["explain-access", "trail", "certificate", "replace-root-key"],
   },
   commonFlags: whereFlags,

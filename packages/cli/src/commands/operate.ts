@@ -1,4 +1,5 @@
-// Declares the commands that change or repair a cluster: split, add-node, drain, remove-node, encrypt and scrub.
+// Declares the commands that change or repair a cluster: split, add-node, drain, remove-node, encrypt, scrub and
+// recover.
 import { tokenBeginningWith } from "@azimuth/placement/token.ts";
 import { UsageError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -107,4 +108,28 @@ export const scrub = defineCommand({
     json: flags.json === true, where: parseWhere(flags),
   }),
   run: async (context, input) => (await import("../cluster/scrub.ts")).runScrub(context, input),
+});
+
+export const recover = defineCommand({
+  name: "recover",
+  summary: "Make the backups of a lost cluster restorable in this one",
+  details: "It verifies and copies the backups and point-in-time histories, and only reads the source. It exits with " +
+    "1 if any is missing or damaged. Run it again to resume after an interruption. For an encrypted archive, start " +
+    "this cluster with the lost one's --key-file. See docs/guides/lost-disks.md.",
+  flags: {
+    from: { value: "DIR_OR_BUCKET", description: "The lost cluster's archive: a folder, or a bucket (required)" },
+    cluster: { value: "ID", description: "The lost cluster, if several have used the archive" },
+    region: { value: "REGION", description: "The region that receives the backups (default: the first)" },
+    ...jsonFlag, ...whereFlags,
+  },
+  examples: [
+    ["azimuth recover --from lost-data/archive", "Recover from a folder"],
+    ["azimuth recover --from s3://backups", "Recover from a bucket of this cluster's --bucket or --s3-endpoint"],
+  ],
+  parse({ flags }) {
+    const { from, cluster, region } = flags;
+    if (!from) throw new UsageError("recover needs the lost cluster's archive: recover --from DIR_OR_BUCKET");
+    return { kind: "recover", from, cluster, region, json: flags.json === true, where: parseWhere(flags) };
+  },
+  run: async (context, input) => (await import("../cluster/recover.ts")).runRecover(context, input),
 });

@@ -15,6 +15,8 @@ const nothingListens = "nothing listens there, does the cluster run?";
 export interface Routers extends Service {
   /** The cluster's other routers, which are tried when nothing listens at `endpoint`. */
   readonly otherEndpoints?: readonly string[];
+  /** The timeout of one attempt, for operations that take longer than usual. */
+  readonly attemptMs?: number;
 }
 
 /** The reply, or the message of a retryable failure. */
@@ -62,7 +64,7 @@ export class TableClient {
     for (const endpoint of [first, ...otherEndpoints]) {
       const result = await sendSigned(fetchWithKeepAlive, { ...this.#service, endpoint }, {
         operation, input, invocationId: randomUUID(), userAgent: "azimuth-transfer", now: Date.now(),
-        timeoutMs: attemptMs,
+        timeoutMs: this.#service.attemptMs ?? attemptMs,
       });
       if (result.kind === "ok") return { reply: result.body as Reply };
       if (result.kind === "error" && !isRetryable(result)) throw new RequestError(result.type, result.message);

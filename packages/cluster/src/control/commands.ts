@@ -108,6 +108,10 @@ export interface TableEventCommand {
 export type ArchiveEventCommand = { readonly operation: "ArchiveEvent" } & (
   /** All items are archived, so every point in time from `from` on can be restored. */
   | { readonly event: "based"; readonly tableId: number; readonly number: number; readonly from: number }
+  /** The archives of all tables with point-in-time recovery are to be completed up to this time. */
+  | { readonly event: "checkpoint"; readonly time: number }
+  /** The restore cannot proceed, so its table is deleted. */
+  | { readonly event: "restore-failed"; readonly tableId: number; readonly reason: string }
   /** Further changes need not be archived. */
   | { readonly event: "unneeded"; readonly tableId: number }
   /** Like "based", for a backup. `time` is the point in time that the backup captures. */

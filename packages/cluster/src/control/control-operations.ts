@@ -39,6 +39,8 @@ const operations: Readonly<Record<ControlRequest["operation"], true>> = {
   DeleteBackup: true,
   ListBackups: true,
   RestoreTable: true,
+  FindRestoreSource: true,
+  RecoverBackups: true,
   ArchiveMoment: true,
   ArchiveEvent: true,
   UpdateReplicas: true,

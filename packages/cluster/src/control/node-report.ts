@@ -64,6 +64,10 @@ export interface ArchiveReported {
   readonly isFailing?: boolean;
   /** True once this partition of a restored table has its items. */
   readonly isRestored?: boolean;
+  /** Why the leader has given up loading those items. */
+  readonly restoreFailure?: string;
+  /** True if the partition may have a change that is later than TableArchiving.through. */
+  readonly needsCheckpoint?: boolean;
 }
 
 export type StreamReported = number | "retired";

@@ -1,15 +1,22 @@
 // Plans the events that follow from the leaders' reports on archives (tables' snapshots and changes in an object
 // store): point-in-time recovery can begin, a backup is complete, a restored table may load its items, or has loaded
-// them. Expired backups are deleted.
-import type { BackupRecord } from "@azimuth/model/backup.ts";
+// them or cannot. Expired backups are deleted, and checkpoints bound what the loss of the cluster would lose.
+import { restoreStalledMsMax, type BackupRecord } from "@azimuth/model/backup.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ArchiveEventCommand } from "@azimuth/cluster/control/commands.ts";
 import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
-import { archivedTable, isArchiveNeeded } from "../decide/recovery.ts";
+import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
+import { archivedTable, isArchiveNeeded, recoverableTables } from "../decide/recovery.ts";
 import { command, type Action } from "./action.ts";
 import type { ClusterView } from "./observations.ts";
 
 type Event<Command = ArchiveEventCommand> = Command extends unknown ? Omit<Command, "operation"> : never;
+
+/**
+ * The time between checkpoints. Each adds an object for every partition, so the interval grows with the age of the
+ * oldest history, and reaches its maximum after an hour.
+ */
+const checkpointInterval = { msMin: 5000, msMax: 60_000, shareOfAge: 1 / 60 };
 
 export function planArchives(view: ClusterView): readonly Action[] {
   const { state: { backups, tables } } = view;
@@ -24,7 +31,12 @@ export function planArchives(view: ClusterView): readonly Action[] {
       events.push({ event: "unneeded", tableId });
     }
     if (restored === undefined || restored.isDone || status !== "CREATING") continue;
-    if (!restored.isReady) {
+    // The router that copies from another region reports the result.
+    if (restored.remote !== undefined && !restored.isReady) continue;
+    const reason = restoreFailure(view, table);
+    if (reason !== undefined) {
+      events.push({ event: "restore-failed", tableId, reason });
+    } else if (!restored.isReady) {
       const source = archivedTable(view.state, restored.source);
       // If the source table has been deleted since, its archive is as complete as it will ever be.
       const isReady = source === undefined || isArchivedThrough(view, source, restored.time);
@@ -34,7 +46,40 @@ export function planArchives(view: ClusterView): readonly Action[] {
     }
   }
   for (const backup of backups.values()) events.push(...planBackup(view, backup));
+  if (isCheckpointDue(view)) events.push({ event: "checkpoint", time: view.wallNow });
   return events.map((event) => command({ operation: "ArchiveEvent", ...event } as ArchiveEventCommand));
+}
+
+/** Returns why the restore of a table cannot proceed; undefined while it can. */
+function restoreFailure(view: ClusterView, { tableId, restored, createdAt }: TableDefinition): string | undefined {
+  const partitions = view.state.partitionsOf(tableId);
+  const [reported] = partitions
+    .flatMap(({ partition }) => view.group(partition).leader?.archived?.restoreFailure ?? []);
+  if (reported !== undefined) return reported;
+  // The time for which the cluster was stopped does not count.
+  const waitedMs = Math.min(view.wallNow - createdAt, view.now - view.observations.leadingSince);
+  if (waitedMs < restoreStalledMsMax) return undefined;
+  if (restored?.isReady === false) {
+    return `the changes of ${restored.sourceName} up to the restore time could not be archived`;
+  }
+  const lost = partitions.find(({ voters }) =>
+    voters.filter((voter) => view.isDead(nodeOfReplica(voter))).length * 2 > voters.length);
+  return lost && `partition ${lost.partition} has lost a majority of its replicas`;
+}
+
+/**
+ * A checkpoint completes the archives of all tables with point-in-time recovery up to one time. Without it, a partition
+ * that gets no writes would keep that time in the past. A cluster without changes makes none.
+ */
+function isCheckpointDue(view: ClusterView): boolean {
+  const tables = recoverableTables(view.state);
+  if (tables.length === 0) return false;
+  const times = tables.map(({ archiving }) => archiving?.through ?? 0);
+  const ageMs = view.wallNow - Math.min(...tables.map(({ recovery }) => recovery!.enabledAt));
+  const { msMin, msMax, shareOfAge } = checkpointInterval;
+  if (view.wallNow - Math.min(...times) < Math.min(msMax, Math.max(msMin, ageMs * shareOfAge))) return false;
+  return new Set(times).size > 1 || tables.some(({ tableId }) => view.state.partitionsOf(tableId)
+    .some(({ partition }) => view.group(partition).leader?.archived?.needsCheckpoint === true));
 }
 
 function planBackup(

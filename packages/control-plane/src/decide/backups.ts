@@ -1,12 +1,14 @@
 // Decides the commands on backups and point-in-time recovery, by the name of their operation.
-import type { BackupCommand } from "@azimuth/model/backup.ts";
+import type { BackupCommand, BackupRecord, RecoverBackupsCommand } from "@azimuth/model/backup.ts";
+import { putBackup } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
 import type { ControlDecision, DecisionContext } from "./decision.ts";
 import {
   decideArchiveMoment, decideCreateBackup, decideDeleteBackup, decideDescribeBackup, decideDescribeRecovery,
-  decideListBackups, decideSetRecovery,
+  decideListBackups, decideSetRecovery, noArchive,
 } from "./recovery.ts";
-import { decideRestoreTable } from "./restore.ts";
+import { decideFindRestoreSource, decideRestoreTable } from "./restore.ts";
+import { newUuid } from "./table.ts";
 
 export function decideBackupCommand(
   state: ControlState, command: BackupCommand, context: DecisionContext,
@@ -26,7 +28,25 @@ export function decideBackupCommand(
       return decideListBackups(state, command);
     case "ArchiveMoment":
       return decideArchiveMoment(state, command, context);
+    case "RecoverBackups":
+      return decideRecoverBackups(state, command, context);
+    case "FindRestoreSource":
+      return decideFindRestoreSource(state, command, context);
     case "RestoreTable":
       return decideRestoreTable(state, command, context);
   }
+}
+
+/**
+ * The new backups get a new archive, into which a router copies their objects. Its UUID is neither the source's, which
+ * may be in the same bucket, nor that of an earlier copy, which a sweep may be deleting.
+ */
+function decideRecoverBackups(
+  state: ControlState, command: RecoverBackupsCommand, { options, random }: DecisionContext,
+): ControlDecision {
+  if (!options.hasArchive) return noArchive;
+  const uuid = newUuid(random);
+  const backups = command.backups.map((backup): BackupRecord =>
+    state.backups.get(backup.id) ?? { ...backup, status: "CREATING", table: { ...backup.table, uuid } });
+  return { effects: backups.filter(({ id }) => !state.backups.has(id)).map(putBackup), outcome: { backups } };
 }

@@ -21,6 +21,7 @@ import {
 import { decideTagResource, decideUntagResource } from "./tags.ts";
 import { decideSetInsights } from "./insights.ts";
 import { decideArchiveEvent } from "./recovery.ts";
+import { decideRestoreFailed } from "./restore.ts";
 import { decideKinesisDestination } from "./streams/kinesis-destination.ts";
 import { decideScale, decideSetScaling } from "./scaling.ts";
 import { decideRecordSplit, decideStartSplit } from "./split.ts";
@@ -75,9 +76,12 @@ function decideByOperation(state: ControlState, command: ControlCommand, context
     case "DeleteBackup":
     case "ListBackups":
     case "RestoreTable":
+    case "FindRestoreSource":
+    case "RecoverBackups":
     case "ArchiveMoment":
       return decideBackupCommand(state, command, context);
     case "ArchiveEvent":
+      if (command.event === "restore-failed") return decideRestoreFailed(state, command, context);
       return decideArchiveEvent(state, command);
     case "TableEvent":
       return decideTableEvent(state, command);

@@ -47,8 +47,8 @@ export function refused(type: string, message: string): ControlDecision {
   return { effects: [], outcome: { refused: { type, message } } };
 }
 
-export function tableNotFound(name: string): ControlDecision {
-  return refused("ResourceNotFoundException", `Requested resource not found: Table: ${name} not found`);
+export function tableNotFound(name: string, detail = ""): ControlDecision {
+  return refused("ResourceNotFoundException", `Requested resource not found: Table: ${name} not found${detail}`);
 }
 
 export function backupArnOf(table: string, id: string, { region = "", options }: DecisionContext): string {

@@ -135,7 +135,8 @@ export function decideDeleteBackup(
       + `It will automatically expire on ${new Date(backup.expiresAt).toISOString()}`);
   }
   const isRead = [...state.tables.values()].some(({ restored }) => restored?.backup === id && !restored.isDone);
-  if (backup.status === "CREATING" || isRead) {
+  // A recovery that was interrupted may never be resumed.
+  if ((backup.status === "CREATING" && backup.recovered === undefined) || isRead) {
     const doing = isRead ? "restored" : "created";
     return refused("BackupInUseException", `Backup is being ${doing}: ${backup.name}`);
   }
@@ -178,13 +179,22 @@ export function isArchiveNeeded(state: ControlState, table: TableDefinition): bo
     || [...state.tables.values()].some(({ restored }) => restored?.source === table.uuid && !restored.isReady);
 }
 
+/** Returns the tables that can be restored to a point in time. */
+export function recoverableTables({ tables }: ControlState): readonly TableDefinition[] {
+  return [...tables.values()].filter(({ recovery, status }) => recovery?.from !== undefined && status !== "DELETING");
+}
+
 /** Returns the record that owns a table's partitions; after DeleteTable, that is not the record with its name. */
 export function archivedTable(state: ControlState, uuid: string): TableDefinition | undefined {
   return [...state.tables.values()].find((table) => table.uuid === uuid && table.status !== "DELETING");
 }
 
-export function decideArchiveEvent(state: ControlState, command: ArchiveEventCommand): ControlDecision {
+export function decideArchiveEvent(
+  state: ControlState, command: Exclude<ArchiveEventCommand, { readonly event: "restore-failed" }>,
+): ControlDecision {
   switch (command.event) {
+    case "checkpoint":
+      return changed(...recoverableTables(state).map((table) => putTable(withArchivedThrough(table, command.time))));
     case "based": {
       const table = state.tables.get(command.tableId);
       const { recovery, archiving } = table ?? {};

@@ -3,32 +3,27 @@
 // settings; a restore from a backup takes those of that time. As on DynamoDB, the new table has no tags, stream, time
 // to live, auto scaling, table class, deletion protection or point-in-time recovery of its own.
 import { invalidParameterText } from "@azimuth/model/exceptions.ts";
-import { earliestOf, indexShape, type RestoreOverrides, type RestoreTableCommand } from "@azimuth/model/backup.ts";
-import { onDemandOnly, type NewTable } from "@azimuth/model/table-commands.ts";
 import {
-  isBeingRestored, type IndexDefinition, type NewIndex, type TableDefinition, type TableRestore,
-} from "@azimuth/model/table.ts";
-import { putTable } from "../state/control-records.ts";
+  earliestOf, indexShape, type FindRestoreSourceCommand, type RestoreOverrides, type RestoreSource,
+  type RestoreTableCommand,
+} from "@azimuth/model/backup.ts";
+import { onDemandOnly, type NewTable } from "@azimuth/model/table-commands.ts";
+import { isBeingRestored, type IndexDefinition, type NewIndex, type TableDefinition } from "@azimuth/model/table.ts";
+import { putMeta, putTable } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
-import { backupArnOf, refused, timeText, type ControlDecision, type DecisionContext } from "./decision.ts";
+import { backupArnOf, ignored, refused, timeText, type ControlDecision, type DecisionContext } from "./decision.ts";
 import { partitionsPerTableMax } from "./partition-count.ts";
 import { backupNotFound, findBackup, noArchive, recoveryDisabled, withArchivedThrough } from "./recovery.ts";
-import { decideCreateTable } from "./table.ts";
+import { decideCreateTable, decideDeleteTable, newUuid } from "./table.ts";
 
-/** Where the items come from. */
-interface Source {
-  /** The source's definition, which the new table copies. */
-  readonly table: TableDefinition;
-  readonly partitions: number;
-  readonly restored: TableRestore;
-}
+const failedRestoresMax = 20;
 
 export function decideRestoreTable(
   state: ControlState, command: RestoreTableCommand, context: DecisionContext,
 ): ControlDecision {
   const { source, target, overrides } = command;
   if (!context.options.hasArchive) return noArchive;
-  const found = "backup" in source ? backupSource(state, source) : pointInTimeSource(state, source, context);
+  const found = remoteSource(command, context) ?? localSource(state, source, context);
   if ("effects" in found) return found;
   const keyRefusal = command.refusalByKey?.[found.table.encryptionKey ?? ""];
   if (keyRefusal !== undefined) return refused(keyRefusal.type, keyRefusal.message);
@@ -36,11 +31,52 @@ export function decideRestoreTable(
   if (existing !== undefined) return nameTaken(existing, context);
   const definition = definitionOf(found, target, overrides);
   if (typeof definition === "string") return refused("ValidationException", `${invalidParameterText}${definition}`);
+  const capacityProblem = indexCapacityProblem(definition, overrides);
+  if (capacityProblem !== undefined) return refused("ValidationException", capacityProblem);
   const partitions = found.partitions > 1 ? { partitions: Math.min(found.partitions, partitionsPerTableMax) } : {};
   const created = decideCreateTable(state, { operation: "CreateTable", definition, ...partitions }, context);
-  if (created.effects.length === 0 || found.restored.isReady) return created;
+  if (created.effects.length === 0 || found.restored.isReady || found.restored.remote !== undefined) return created;
   const archived = putTable(withArchivedThrough(found.table, found.restored.time));
   return { ...created, effects: [...created.effects, archived] };
+}
+
+export function decideFindRestoreSource(
+  state: ControlState, { source }: FindRestoreSourceCommand, context: DecisionContext,
+): ControlDecision {
+  const found = localSource(state, source, context);
+  if ("effects" in found) return found;
+  const { table, restored } = found;
+  const effects = restored.isReady ? [] : [putTable(withArchivedThrough(table, restored.time))];
+  return { effects, outcome: { restoreSource: found } };
+}
+
+function localSource(
+  state: ControlState, source: RestoreTableCommand["source"], context: DecisionContext,
+): RestoreSource | ControlDecision {
+  return "backup" in source ? backupSource(state, source) : pointInTimeSource(state, source, context);
+}
+
+/** The copy of another region's objects gets a new UUID, because the regions may share a bucket. */
+function remoteSource(
+  { found, sourceRegion: region }: RestoreTableCommand, { random }: DecisionContext,
+): RestoreSource | undefined {
+  if (found === undefined || region === undefined) return undefined;
+  const remote = { region, uuid: found.restored.source };
+  return { ...found, restored: { ...found.restored, source: newUuid(random), remote, isReady: false } };
+}
+
+/** Deletes the table of a restore that cannot proceed, and keeps the reason for DescribeTable. */
+export function decideRestoreFailed(
+  state: ControlState, { tableId, reason }: { readonly tableId: number; readonly reason: string },
+  context: DecisionContext,
+): ControlDecision {
+  const table = state.tables.get(tableId);
+  if (table?.status !== "CREATING" || table.restored?.isDone !== false) return ignored;
+  const { name } = table;
+  const { effects } = decideDeleteTable(state, { operation: "DeleteTable", name }, context);
+  const meta = state.meta!;
+  const failedRestores = [...meta.failedRestores ?? [], { name, reason }].slice(-failedRestoresMax);
+  return { effects: [putMeta({ ...meta, failedRestores }), ...effects], outcome: {} };
 }
 
 function nameTaken(table: TableDefinition, context: DecisionContext): ControlDecision {
@@ -52,7 +88,7 @@ function nameTaken(table: TableDefinition, context: DecisionContext): ControlDec
 
 function backupSource(
   state: ControlState, { backup: id, of }: { readonly backup: string; readonly of?: string | undefined },
-): Source | ControlDecision {
+): RestoreSource | ControlDecision {
   const backup = findBackup(state, { id, of });
   if (backup === undefined) return backupNotFound;
   const { table, partitions, time } = backup;
@@ -69,11 +105,13 @@ function backupSource(
 function pointInTimeSource(
   state: ControlState, { table: name, time }: { readonly table: string; readonly time?: number | undefined },
   { now, restorableTo }: DecisionContext,
-): Source | ControlDecision {
+): RestoreSource | ControlDecision {
   const table = state.tableByName(name);
   if (table === undefined || table.status === "CREATING" || table.status === "DELETING") {
-    return refused("TableNotFoundException", `Table not found: ${name}`);
+    return recoveredSource(state, name, time) ?? refused("TableNotFoundException", `Table not found: ${name}`);
   }
+  const predecessor = time !== undefined && time < table.createdAt ? recoveredSource(state, name, time) : undefined;
+  if (predecessor !== undefined) return predecessor;
   const { recovery } = table;
   if (recovery === undefined) {
     return recoveryDisabled(name);
@@ -82,11 +120,7 @@ function pointInTimeSource(
   const moment = time ?? latest;
   const earliest = earliestOf(recovery, now);
   if (earliest === undefined || moment < earliest || moment > latest) {
-    // The bounds are the whole seconds that DescribeContinuousBackups shows.
-    const first = Math.ceil((earliest ?? now) / 1000) * 1000;
-    return refused("InvalidRestoreTimeException", `RestoreDateTime '${timeText(moment)}' must be within `
-      + `EarliestRestorableDateTime '${timeText(first)}' and LatestRestorableDateTime `
-      + `'${timeText(Math.max(first, latest))}'`);
+    return invalidTime(moment, { earliest: earliest ?? now, latest });
   }
   const restored = {
     source: table.uuid, sourceName: name, time: moment, shownTime: moment, isReady: false, isDone: false,
@@ -94,8 +128,46 @@ function pointInTimeSource(
   return { table, partitions: state.partitionsOf(table.tableId).length, restored };
 }
 
+/** Finds a time in the history of a lost cluster's table. Returns undefined if none with that name was recovered. */
+function recoveredSource(
+  state: ControlState, name: string, time: number | undefined,
+): RestoreSource | ControlDecision | undefined {
+  const histories = [...state.backups.values()]
+    .filter(({ table, status, recovered }) =>
+      table.name === name && status === "AVAILABLE" && recovered?.from !== undefined)
+    .map((backup) => ({ backup, earliest: backup.recovered!.from!, latest: backup.time! }))
+    .sort((left, right) => right.latest - left.latest);
+  const [newest] = histories;
+  if (newest === undefined) return undefined;
+  const moment = time ?? newest.latest;
+  const found = histories.find(({ earliest, latest }) => earliest <= moment && moment <= latest);
+  if (found === undefined) return invalidTime(moment, newest);
+  const { table, partitions } = found.backup;
+  const restored = {
+    source: table.uuid, sourceName: name, time: moment, shownTime: moment, isReady: true, isDone: false,
+  };
+  return { table, partitions, restored };
+}
+
+function invalidTime(moment: number, { earliest, latest }: Record<"earliest" | "latest", number>): ControlDecision {
+  // The bounds are the whole seconds that DescribeContinuousBackups shows.
+  const first = Math.ceil(earliest / 1000) * 1000;
+  return refused("InvalidRestoreTimeException", `RestoreDateTime '${timeText(moment)}' must be within `
+    + `EarliestRestorableDateTime '${timeText(first)}' and LatestRestorableDateTime `
+    + `'${timeText(Math.max(first, latest))}'`);
+}
+
+/** Checks that each overridden global index has capacity units if the new table has them. */
+function indexCapacityProblem({ billingMode }: NewTable, { globalIndexes = [] }: RestoreOverrides): string | undefined {
+  if (billingMode !== "PROVISIONED") return undefined;
+  const wrong = globalIndexes.find(({ throughput }) => throughput === undefined);
+  return wrong && `Invalid Request: Must specify provisioned throughput for index ${wrong.name}`;
+}
+
 /** Returns the new table's definition, or an error message. */
-function definitionOf({ table, restored }: Source, name: string, overrides: RestoreOverrides): NewTable | string {
+function definitionOf(
+  { table, restored }: RestoreSource, name: string, overrides: RestoreOverrides,
+): NewTable | string {
   const { billingMode = table.billingMode, encryption } = overrides;
   const indexes = indexesOf(table, overrides);
   if (typeof indexes === "string") return indexes;

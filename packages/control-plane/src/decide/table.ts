@@ -71,6 +71,7 @@ export function decideCreateTable(
     ...meta,
     nextTable: meta.nextTable + 1 + indexes.length,
     nextPartition: meta.nextPartition + partitions.length,
+    ...(meta.failedRestores && { failedRestores: meta.failedRestores.filter(({ name }) => name !== table.name) }),
   };
   return { effects: [putMeta(counters), putTable(table), ...partitions], outcome: { table } };
 }
@@ -141,8 +142,9 @@ export function decideDescribeTable(
   state: ControlState, command: DescribeTableCommand, { now }: DecisionContext,
 ): ControlDecision {
   const table = state.tableByName(command.name);
-  if (table === undefined) return tableNotFound(command.name);
-  return { effects: [], outcome: { table: describedAt(table, now) } };
+  if (table !== undefined) return { effects: [], outcome: { table: describedAt(table, now) } };
+  const failure = state.meta?.failedRestores?.find(({ name }) => name === command.name);
+  return tableNotFound(command.name, failure && `. Its restore failed: ${failure.reason}`);
 }
 
 export function decideListTables(state: ControlState, command: ListTablesCommand): ControlDecision {
@@ -274,7 +276,7 @@ function inUse(because: string): ControlDecision {
 }
 
 /** A random (version 4) UUID, RFC 9562. */
-function newUuid(random: Random): string {
+export function newUuid(random: Random): string {
   const bytes = random.bytes(16);
   bytes[6] = ((bytes[6] as number) & 0x0f) | 0x40;
   bytes[8] = ((bytes[8] as number) & 0x3f) | 0x80;

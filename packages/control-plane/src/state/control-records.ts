@@ -23,6 +23,8 @@ export interface ClusterMeta {
   readonly isArchiveEncrypted?: boolean;
   /** The SHA-256 of the root key that each node was last started with, by its name. Absent if none ever had one. */
   readonly rootKeys?: readonly { readonly node: string; readonly digest: string }[];
+  /** The latest restores that failed, by the name of their table, until that name is used again. */
+  readonly failedRestores?: readonly { readonly name: string; readonly reason: string }[];
 }
 
 /** The partitions that a deleted table had, until no node holds a replica of them any more. */

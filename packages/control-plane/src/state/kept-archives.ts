@@ -22,13 +22,17 @@ export function keptArchives({ tables, backups }: ControlState, now: number): re
   };
   for (const { uuid, archiving, recovery, restored } of tables.values()) {
     if (restored?.isDone === false) keep(restored.source, restored.time);
+    if (restored?.remote !== undefined && !restored.isReady) sinceByTable.set(restored.source, 0);
     if (archiving?.isOn !== true) continue;
     keep(uuid);
     // Without recovery, the table is archived for a backup: nothing can be deleted until that is complete.
     sinceByTable.set(uuid, recovery?.from === undefined ? 0 : Math.max(recovery.from, now - recovery.days * dayMs));
   }
-  for (const { table, time, status } of backups.values()) {
-    if (status === "AVAILABLE") keep(table.uuid, time);
+  for (const { table, time, status, recovered } of backups.values()) {
+    if (status === "AVAILABLE" || recovered !== undefined) keep(table.uuid, time);
+    // Nothing is deleted from a copy that is still being made.
+    const since = recovered !== undefined && status === "CREATING" ? 0 : recovered?.from;
+    if (since !== undefined) sinceByTable.set(table.uuid, Math.min(since, sinceByTable.get(table.uuid) ?? since));
   }
   return Array.from(momentsByTable, ([table, moments]) => {
     const since = sinceByTable.get(table);

@@ -33,8 +33,9 @@ export function backupDescription(backup: BackupRecord, context: DescriptionCont
 
 type Described = Readonly<Record<string, unknown>>;
 
-function describedTable({ table, itemCount, bytes }: BackupRecord, context: DescriptionContext): Described {
-  return describeTable({ ...table, status: "ACTIVE" }, { itemCount, bytes }, context) as Described;
+function describedTable({ table, itemCount, bytes, recovered }: BackupRecord, context: DescriptionContext): Described {
+  const uuid = recovered?.tableUuid ?? table.uuid;
+  return describeTable({ ...table, uuid, status: "ACTIVE" }, { itemCount, bytes }, context) as Described;
 }
 
 function sourceTable(backup: BackupRecord, context: DescriptionContext): object {

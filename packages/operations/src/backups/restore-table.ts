@@ -5,7 +5,7 @@ import { invalidParameter, validationException } from "@azimuth/model/exceptions
 import type { ParseContext } from "../operation.ts";
 import type { ControlPlan, RouterOperation } from "../plan.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
-import { checkTableName, namedTable } from "../request/table-name.ts";
+import { checkTableName, namedTable, otherRegionIn } from "../request/table-name.ts";
 import {
   capacityMembers, checkUnitsInBounds, onDemandMaximumOf, throughputOf, type CapacityOfOne,
 } from "../tables/capacity-settings.ts";
@@ -54,6 +54,8 @@ const pointInTimeMembers: Members = {
   RestoreDateTime: "Long",
 };
 const backupMembers: Members = { ...overrideMembers, BackupArn: "String" };
+const timeMissing =
+  "Invalid Request: Either one of RestoreDateTime or UseLatestRestorableTime must be specified, but not both";
 
 export const restoreTableToPointInTimeOnRouter: RouterOperation = {
   name: "RestoreTableToPointInTime", tableNames: () => [], parse: parsePointInTime,
@@ -67,11 +69,17 @@ function parsePointInTime(input: unknown, context: ParseContext): ControlPlan {
   checkMembers("RestoreTableToPointInTime", request, context);
   const { SourceTableArn, SourceTableName, UseLatestRestorableTime: isLatest = false, RestoreDateTime } = request;
   const source = SourceTableArn ?? SourceTableName;
-  checkTableName(source, context);
-  const table = namedTable(source, context);
-  if (!isLatest && RestoreDateTime === undefined) return rejectMissingTime(table);
+  const sourceRegion = otherRegionIn(SourceTableArn ?? "", context);
+  const sourceContext = { ...context, region: sourceRegion ?? context.region };
+  checkTableName(source, sourceContext);
+  const table = namedTable(source, sourceContext);
+  if (!isLatest && RestoreDateTime === undefined) {
+    if (sourceRegion !== undefined) throw validationException(timeMissing);
+    return rejectMissingTime(table);
+  }
   const time = RestoreDateTime === undefined ? undefined : RestoreDateTime * 1000;
-  return planOf(request, { table, time }, context, (outcome) => throwAboutSavedTable(outcome, table));
+  const origin = { source: { table, time }, sourceRegion };
+  return planOf(request, origin, context, (outcome) => throwAboutSavedTable(outcome, table));
 }
 
 /** Rejects a request without a restore time. DynamoDB reports a missing table first. */
@@ -81,8 +89,7 @@ function rejectMissingTime(name: string): ControlPlan {
     command: { operation: "DescribeTable", name },
     reply(outcome) {
       throwAboutSavedTable(outcome, name);
-      throw validationException(
-        "Invalid Request: Either one of RestoreDateTime or UseLatestRestorableTime must be specified, but not both");
+      throw validationException(timeMissing);
     },
   };
 }
@@ -92,14 +99,18 @@ function parseBackup(input: unknown, context: ParseContext): ControlPlan {
   checkMembers("RestoreTableFromBackup", request, context);
   const { BackupArn: arn } = request;
   const source = { backup: backupIdIn(arn), of: backupTableIn(arn) };
-  checkOwnBackup(arn, context);
-  return planOf(request, source, context, (outcome) => throwAboutBackup(outcome, arn));
+  const sourceRegion = otherRegionIn(arn, context);
+  checkOwnBackup(arn, { ...context, region: sourceRegion ?? context.region });
+  return planOf(request, { source, sourceRegion }, context, (outcome) => throwAboutBackup(outcome, arn));
 }
 
 function planOf(
-  request: OverrideRequest, source: RestoreTableCommand["source"], context: ParseContext,
-  throwIfMissing: (outcome: Parameters<ControlPlan["reply"]>[0]) => void,
+  request: OverrideRequest, { source, sourceRegion }: Pick<RestoreTableCommand, "source" | "sourceRegion">,
+  context: ParseContext, throwIfMissing: (outcome: Parameters<ControlPlan["reply"]>[0]) => void,
 ): ControlPlan {
+  if (sourceRegion !== undefined && request.SSESpecificationOverride === undefined) {
+    throw validationException("Invalid Request: sseSpecificationOverride must be provided for cross-region restores");
+  }
   const overrides = overridesOf(request, context);
   const { region, accountId } = context;
   return {
@@ -107,7 +118,9 @@ function planOf(
     command: {
       operation: "RestoreTable", source, target: namedTable(request.TargetTableName, context), overrides,
       ...(context.keys && "backup" in source ? { refusalByKey: context.keys.refusalByKey() } : {}),
+      ...(sourceRegion === undefined ? {} : { sourceRegion }),
     },
+    authorizeSource: context.authorizeSource,
     reply(outcome) {
       throwIfMissing(outcome);
       return tableReply("TableDescription", outcome, { region, accountId, isCreation: true });

@@ -4,6 +4,7 @@ import { requestTagKeys } from "@azimuth/iam/policy/access-request.ts";
 import { globalArn, regionalArn, s3ObjectArn } from "@azimuth/model/arn.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { ParseContext } from "../operation.ts";
+import { otherRegionIn } from "../request/table-name.ts";
 import { streamsOf } from "../streams/find-stream.ts";
 import { itemNeeds } from "./item-needs.ts";
 import { listIn, nameIn, need, objectIn, tableTarget, type Need, type ReadNeeds, type Target } from "./need.ts";
@@ -28,8 +29,10 @@ const targets: readonly (readonly [operations: RegExp, find: FindTarget])[] = [
   [/^SearchVectors$|Insights$/, ({ TableName, IndexName }, context) => tableTarget(TableName, context, IndexName)],
   [/^(DescribeStream|GetShardIterator)$/, byArn("StreamArn")],
   [/^GetRecords$/, ({ ShardIterator }, context) => arnTarget(nameIn(ShardIterator).split("|")[0]!, context)],
-  [/^(Describe|Delete|RestoreTableFrom)Backup$/, byArn("BackupArn")],
-  [/^RestoreTableTo/, ({ SourceTableArn: arn, SourceTableName: name }, context) => tableTarget(arn ?? name, context)],
+  [/^(Describe|Delete)Backup$/, byArn("BackupArn")],
+  [/^RestoreTableFrom/, ({ BackupArn: arn }, context) => arnTarget(nameIn(arn), sourceContext(arn, context))],
+  [/^RestoreTableTo/, ({ SourceTableArn: arn, SourceTableName: name }, context) =>
+    tableTarget(arn ?? name, sourceContext(arn, context))],
   [/^ExportTableTo/, ({ TableArn }, context) => tableTarget(TableArn, context)],
   [/^DescribeExport$/, byArn("ExportArn")],
   [/^DescribeImport$/, byArn("ImportArn")],
@@ -64,6 +67,12 @@ export function arnTarget(arn: string, context: ParseContext): Target {
   const { resource } = subresourceTarget(arn, `/${rest}`, context);
   const found = rest.startsWith("stream/") ? streamsOf(context).find((each) => each.arn === resource) : undefined;
   return { resource, policy: found?.stream.policy };
+}
+
+/** The source of a restore may be in another region, and is then not this region's table of the same name. */
+function sourceContext(arn: unknown, context: ParseContext): ParseContext {
+  const region = otherRegionIn(nameIn(arn), context);
+  return region === undefined ? context : { ...context, region, findTable: () => undefined };
 }
 
 function subresourceTarget(table: unknown, rest: string, context: ParseContext): Target {

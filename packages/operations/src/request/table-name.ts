@@ -32,6 +32,12 @@ export function isOfRegion(nameOrArn: string, { region }: ParseContext): boolean
   return (arnPattern.exec(nameOrArn)?.[1] ?? region) === region;
 }
 
+/** Returns the region of a DynamoDB ARN if that is not this one; undefined for any other text. */
+export function otherRegionIn(text: string, { region }: Pick<ParseContext, "region">): string | undefined {
+  const named = /^arn:[^:]+:dynamodb:([^:]+):/.exec(text)?.[1];
+  return named === region ? undefined : named;
+}
+
 /** Adds the violations of a TableName to the list. An empty name violates the API model's minimum length of 1. */
 export function constrainTableName(constraints: ConstraintList, name: unknown, path = "tableName"): void {
   if (typeof name === "string" && plainName.test(name)) return;

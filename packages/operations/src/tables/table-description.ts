@@ -115,7 +115,7 @@ function describeEncryption({ encryptionKey }: TableDefinition, inaccessibleSinc
 /** Only a table that is being restored has a summary; its source may be gone. */
 function describeRestore({ restored, status }: TableDefinition, { region, accountId }: DescriptionContext): object {
   if (restored === undefined || status !== "CREATING") return {};
-  const source = tableArn(restored.sourceName, region, accountId);
+  const source = tableArn(restored.sourceName, restored.remote?.region ?? region, accountId);
   return {
     RestoreSummary: {
       ...(restored.backup === undefined ? {} : { SourceBackupArn: `${source}/backup/${restored.backup}` }),

@@ -40,7 +40,7 @@ export function applyArchiveWork(
       return setState(state, { ...rest, isOpen: false, through: index, former: [] }, batch);
     }
     case "advance":
-      changeClock.applied(work.time);
+      changeClock.advanced(work.time);
       return setState(state, archive, batch);
     case "archived": {
       // A deposed leader may have proposed this.

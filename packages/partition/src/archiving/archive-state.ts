@@ -56,6 +56,12 @@ export class ChangeClock {
   #applied = 0;
   /** On the leader, the latest time including decided entries. */
   #decided = 0;
+  #latestChange = 0;
+
+  /** An upper bound on the time of every applied change. */
+  get latestChange(): number {
+    return this.#latestChange;
+  }
 
   /** A lower bound on the time of every change that is not applied yet. */
   get now(): number {
@@ -69,6 +75,12 @@ export class ChangeClock {
   }
 
   applied(time: number): void {
+    this.#latestChange = Math.max(this.#latestChange, time);
+    this.advanced(time);
+  }
+
+  /** Applies an entry that moves the clock and changes no item. */
+  advanced(time: number): void {
     this.#applied = Math.max(this.#applied, time);
   }
 
@@ -79,6 +91,7 @@ export class ChangeClock {
 
   load(time: number): void {
     this.#applied = time;
+    this.#latestChange = time;
     this.#decided = 0;
   }
 }

@@ -29,7 +29,7 @@ import type { ArchiveDeps, PartitionDeps } from "../deps.ts";
 import { decodeEntry } from "../entry-codec.ts";
 import {
   archivedPieceBytes, changesBetweenItemsMin, itemsLastMs, rangeChunkBytes, recordedBytesMax,
-  recordedForMs,
+  recordedForMs, unchangedItemsLastMs,
 } from "../limits.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import { changedItem } from "../streams/item-change.ts";
@@ -58,6 +58,12 @@ export class Archiver {
   /** Whether the last attempt to reach the object store failed. */
   get isFailing(): boolean {
     return this.#backoffUntil > 0;
+  }
+
+  /** Whether the table has point-in-time recovery, and this partition may have changed since the last checkpoint. */
+  get needsCheckpoint(): boolean {
+    const table = this.#deps.findTable(this.#state.descriptor.tableId);
+    return table?.recovery !== undefined && this.#state.changeClock.latestChange > (table.archiving?.through ?? 0);
   }
 
   /** Starts the work that is due. Call it periodically and when the map changes. */
@@ -169,10 +175,10 @@ export class Archiver {
   }
 
   #areItemsDue(): boolean {
-    const { archive: { items, bytesSince }, streams } = this.#state;
+    const { archive: { items, bytesSince, settled }, streams } = this.#state;
     if (streams.isRetired === true) return false;
     if (items === undefined || bytesSince >= Math.max(items.bytes, changesBetweenItemsMin)) return true;
-    if (bytesSince === 0) return false;
+    if (bytesSince === 0) return settled - items.time >= unchangedItemsLastMs;
     return buggify("items are archived anew") || this.#deps.clock.wallNow() - items.time >= itemsLastMs;
   }
 

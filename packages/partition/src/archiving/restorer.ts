@@ -3,14 +3,16 @@
 // Progress is logged with every page, and the next leader resumes from there: loading an item twice is idempotent.
 import { openTableAt } from "@azimuth/archive/table-at.ts";
 import type { ArchivedItem } from "@azimuth/archive/archive-format.ts";
+import { ArchiveDamage } from "@azimuth/archive/object-store.ts";
 import { bytesName, concatBytes } from "@azimuth/foundation/bytes.ts";
 import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
+import { restoreStalledMsMax } from "@azimuth/model/backup.ts";
 import type { TableDefinition, TableRestore } from "@azimuth/model/table.ts";
 import { tablePrefix } from "@azimuth/storage/keys/item-key.ts";
 import type { ArchiveDeps, PartitionDeps } from "../deps.ts";
 import type { IndexQueue } from "../indexes/index-queue.ts";
 import {
-  queuedChangesForSweepMax, queueRetryPauseMs, restoredBytesPerEntry, restoredItemsPerEntry,
+  damagedRestoreAttemptsMax, queuedChangesForSweepMax, queueRetryPauseMs, restoredBytesPerEntry, restoredItemsPerEntry,
 } from "../limits.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import { collectionKeyOf, followDecision } from "../writes/item-changes.ts";
@@ -27,12 +29,19 @@ export class Restorer {
   #isBusy = false;
   /** The end of the backoff after a failure, in Clock.now time. */
   #backoffUntil = 0;
+  /** The failed attempts of one term since the last progress. `reason` is set once they are too many. */
+  #stall: { readonly term: number; readonly since: number; damaged: number; reason?: string } | undefined;
 
   constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath, indexQueue: IndexQueue) {
     this.#deps = deps;
     this.#state = state;
     this.#writes = writes;
     this.#indexQueue = indexQueue;
+  }
+
+  /** Why the restore cannot proceed. The control plane then deletes the table. */
+  get failure(): string | undefined {
+    return this.#stall?.term === this.#state.readyTerm ? this.#stall.reason : undefined;
   }
 
   /** Starts loading if a restore is pending. Call it periodically. */
@@ -46,9 +55,19 @@ export class Restorer {
     this.#isBusy = true;
     this.#load(deps, restore).catch((problem: unknown) => {
       this.#backoffUntil = clock.now() + pauseAfterFailure(this.#deps, problem, this.#backoff);
+      this.#noteFailure(problem, readyTerm);
     }).finally(() => {
       this.#isBusy = false;
     });
+  }
+
+  #noteFailure(problem: unknown, term: number): void {
+    const now = this.#deps.clock.now();
+    if (this.#stall?.term !== term) this.#stall = { term, since: now, damaged: 0 };
+    if (problem instanceof ArchiveDamage) this.#stall.damaged++;
+    if (this.#stall.damaged < damagedRestoreAttemptsMax && now - this.#stall.since < restoreStalledMsMax) return;
+    this.#stall.reason = problem instanceof Error ? problem.message : String(problem);
+    this.#deps.changed();
   }
 
   async #load({ store }: ArchiveDeps, { source, time }: TableRestore): Promise<void> {
@@ -62,6 +81,7 @@ export class Restorer {
         while (!isOver() && this.#state.statistics.queued >= queuedChangesForSweepMax) await this.#pause();
         while (!isOver() && !(await this.#submit(this.#put(items)))) await this.#pause();
         if (isOver()) return;
+        this.#stall = undefined;
       }
     }
     const applied = this.#deps.host.status(descriptor.partition)?.applied ?? 0;

@@ -90,7 +90,7 @@ export interface RouterMachine {
 
 export class Region {
   /** The store in which all nodes archive the snapshots and changes of tables. No fault affects it. */
-  readonly archive: ObjectStore = createMemoryObjectStore();
+  readonly archive: ObjectStore;
   readonly nodes = new Map<string, NodeMachine>();
   readonly routers = new Map<string, RouterMachine>();
   /** The processes that exited without being killed, for example after a disk failure. */
@@ -106,6 +106,7 @@ export class Region {
     this.#deps = deps;
     this.#name = topology.name;
     this.#settings = settings;
+    this.archive = settings.archive ?? createMemoryObjectStore();
     this.#founders = topology.nodes.map(({ name, zone }) => ({ name, zone, endpoint: `${name}:1` }));
     for (const member of this.#founders) this.addNode(member);
     for (const { name, zone } of topology.routers) this.routers.set(name, { name, zone, life: undefined });
@@ -203,6 +204,7 @@ export class Region {
           replication,
           ttlSweepMs,
           recordSweepMs,
+          archiveSweepMs: this.#settings.archiveSweepMs,
           ...this.#settings.capacity,
           ...this.#settings.scrub,
         },

@@ -1,5 +1,5 @@
 // The settings of a simulated cluster: its size, its disks, and the configuration of its nodes and routers.
-import type { Buckets } from "@azimuth/archive/object-store.ts";
+import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
 import type { ReadMode } from "@azimuth/operator/read-mode.ts";
 import type { ReplicationLimits } from "@azimuth/replication/limits.ts";
 import type { DiskSpace } from "@azimuth/storage/disk.ts";
@@ -16,6 +16,9 @@ export interface ProcessSettings {
   readonly partitionsPerTable?: number;
   /** The buckets that all routers can export to and import from. */
   readonly buckets?: Buckets;
+  /** The archive, if it is not a new and empty one. */
+  readonly archive?: ObjectStore;
+  readonly archiveSweepMs?: number;
   /** Replication limits that differ from the production ones, to reach rare states often. */
   readonly replication?: Partial<ReplicationLimits>;
   readonly routerDeadlineMs?: number;

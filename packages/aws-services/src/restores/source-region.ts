@@ -1,0 +1,81 @@
+// The requests that a restore sends to the region of its source, and that region's handler for them.
+import { listArchive } from "@azimuth/archive/archive-names.ts";
+import { ArchiveDamage, readWhole, StoreProblem, type ObjectStore } from "@azimuth/archive/object-store.ts";
+import { keysBetween } from "@azimuth/archive/recovery/copy-objects.ts";
+import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
+import type { RestoreSource, RestoreTableCommand } from "@azimuth/model/backup.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { RegionLinks } from "@azimuth/regions/region-links.ts";
+import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
+import { sendControl } from "./send-control.ts";
+
+export interface SourceRegionDeps {
+  readonly regionLinks: RegionLinks;
+  readonly controlClient: ControlClient;
+  readonly archive: ObjectStore;
+  /** Throws a DynamoDbException if the KMS key is not enabled. */
+  readonly findTableKey: (named: string) => unknown;
+}
+
+type SourceRequest =
+  | { readonly kind: "find"; readonly source: RestoreTableCommand["source"] }
+  | { readonly kind: "list"; readonly uuid: string; readonly time: number }
+  | { readonly kind: "read"; readonly key: string };
+
+interface ResultByKind {
+  readonly find: RestoreSource;
+  readonly list: readonly string[];
+  readonly read: Uint8Array;
+}
+
+type SourceResponse<Result> =
+  | { readonly result: Result }
+  | { readonly refused: Pick<DynamoDbException, "type" | "message" | "status"> }
+  | { readonly problem: string };
+
+const service = "restores";
+const timeoutMsByKind = { find: 4000, list: 60_000, read: 30_000 };
+
+/** Throws a RegionLinkError, or the DynamoDbException or StoreProblem that the other region has met. */
+export async function askSourceRegion<Request extends SourceRequest>(
+  links: RegionLinks, region: string, request: Request,
+): Promise<ResultByKind[Request["kind"]]> {
+  const body = await links.request(region, service, encodeBody(request), timeoutMsByKind[request.kind]);
+  const response = decodeBody<SourceResponse<ResultByKind[Request["kind"]]>>(body);
+  if ("result" in response) return response.result;
+  if ("problem" in response) throw new StoreProblem("Unavailable", response.problem);
+  const { type, message, status } = response.refused;
+  throw new DynamoDbException(type, message, status);
+}
+
+export function serveSourceRegion(deps: SourceRegionDeps): void {
+  deps.regionLinks.serve(service, async (_from, body) => {
+    try {
+      return encodeBody({ result: await execute(deps, decodeBody<SourceRequest>(body)) });
+    } catch (error) {
+      if (error instanceof StoreProblem) return encodeBody({ problem: error.message });
+      if (!(error instanceof DynamoDbException)) throw error;
+      return encodeBody({ refused: { type: error.type, message: error.message, status: error.status } });
+    }
+  });
+}
+
+async function execute(
+  { controlClient, archive, findTableKey }: SourceRegionDeps, request: SourceRequest,
+): Promise<ResultByKind[keyof ResultByKind]> {
+  switch (request.kind) {
+    case "find": {
+      const outcome = await sendControl(controlClient, { operation: "FindRestoreSource", source: request.source });
+      const found = outcome.restoreSource!;
+      if (found.table.encryptionKey !== undefined) findTableKey(found.table.encryptionKey);
+      return found;
+    }
+    case "list":
+      return keysBetween(await listArchive(archive, request.uuid), { from: request.time, to: request.time });
+    case "read": {
+      const content = await readWhole(archive, request.key);
+      if (content === undefined) throw new ArchiveDamage("Unavailable", `the archive lacks ${request.key}`);
+      return content;
+    }
+  }
+}

@@ -4,6 +4,7 @@
 //                    [--rounds 6] [--connections 64] [--json FILE] [--profile DIR] [--directory DIR]
 //   npm run bench -- --against COMMIT[,COMMIT]               the same, with the clusters of other commits
 //   npm run bench -- --failover 50 [--against COMMIT]        the slowest write after each of so many kills
+//   npm run bench -- --idle 1024 [--against COMMIT]          the CPU time of idle systems that hold so many MB
 //   npm run bench -- --record [--rounds 40] [--seconds 1]    the cost of the request log and tracing
 //   npm run bench -- --access [--rounds 40] [--seconds 1]    the cost of authorization
 //   npm run bench -- --partitions 4,64 --items 1000000       Azimuth beside itself with more partitions or items
@@ -28,7 +29,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { findCommits, installedCommit, loadCommit, UnusableCommitError, type Commit } from "./against/commits.ts";
+import {
+  findCommits, installedCommit, loadCommit, UnusableCommitError, workingTree, type Commit,
+} from "./against/commits.ts";
+import { measureIdle } from "./against/idle.ts";
 import { asUser } from "./as-user.ts";
 import { syncedAppends } from "./disk.ts";
 import type { LoadResponse, LoadLength, LoadOrder, LoadResult } from "./load-generator.ts";
@@ -45,13 +49,14 @@ import { median, resultTable, spread, type Cell, type Latency } from "./report.t
 import { secondsToFirstWrite } from "./start-time.ts";
 import { subjectNames } from "./suite/subjects.ts";
 import {
-  MissingSystemError, startSystem, systemNames, type ClusterShape, type System, type SystemName,
+  MissingSystemError, systemNames, type ClusterShape, type System, type SystemName,
 } from "./systems.ts";
 
-/** A system with the label under which it appears in the results. */
-type Labelled = System & { readonly label: string };
+/** A system with the label under which it appears in the results, and the checkout that started it. */
+type Labelled = System & { readonly label: string; readonly root: string };
 type NumberFlag =
-  "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts" | "repair" | "failover";
+  | "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts" | "repair"
+  | "failover" | "idle";
 
 interface Setting {
   readonly label: string;
@@ -74,7 +79,7 @@ const flagTypes = {
   suite: { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text, repair: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
-  json: text, profile: text, directory: text, against: text, failover: text,
+  json: text, profile: text, directory: text, against: text, failover: text, idle: text,
 } as const;
 /** The flags that replace the comparison of systems with another measurement. */
 const otherModes =
@@ -103,6 +108,7 @@ const settingTarget = 0.1;
 const latencySeconds = 1;
 const syncedAppendsCount = 500;
 const functionsShown = 45;
+const [idleMegabytes] = numbersOf("idle");
 const commits = await readCommits();
 
 const directory = mkdtempSync(join(flags.directory ?? tmpdir(), "azimuth-bench-"));
@@ -191,10 +197,16 @@ async function bench(): Promise<void> {
     return measureRepair({ megabytes: numberOf("repair", 1024), say, isInterrupted: () => interrupted });
   }
   if (flags.tls || flags.encryption || flags.equal) return compareWithFirst(comparedSettings());
+  const checkouts = await Promise.all(commits.map((commit) => loadCommit(commit, say)));
   for (const name of chosenSystems) await start(name);
   for (const { label, shape } of otherShapes) await start("azimuth", label, shape);
-  for (const commit of commits) await start("azimuth", commit.label, {}, await loadCommit(commit, say));
+  for (const checkout of checkouts) await start("azimuth", checkout.label, {}, checkout);
   if (systems.length === 0) return;
+  if (idleMegabytes !== undefined) {
+    const periods = { rounds: numberOf("rounds", flags.quick ? 1 : 3), seconds: numberOf("seconds", 30) };
+    const isInterrupted = (): boolean => interrupted;
+    return measureIdle({ ...periods, systems, directory, megabytes: idleMegabytes, say, isInterrupted });
+  }
   if (flags.soak !== undefined) return soak(systems[0] as System);
   say(`warming up, ${warmUpSeconds} s each`);
   for (const [operation, system] of turns()) await load(system, operation, { seconds: warmUpSeconds });
@@ -333,7 +345,7 @@ function memoryOf({ processes }: System): string {
 }
 
 async function start(
-  name: SystemName, label: string = name, shape: ClusterShape = {}, starter = startSystem,
+  name: SystemName, label: string = name, shape: ClusterShape = {}, { root, startSystem } = workingTree,
 ): Promise<void> {
   say(`starting ${label}`);
   const path = join(directory, label);
@@ -341,7 +353,7 @@ async function start(
   const options = process.env.NODE_OPTIONS;
   if (flags.profile !== undefined && name === "azimuth") process.env.NODE_OPTIONS = inspectorOptions;
   try {
-    systems.push({ ...await starter(name, path, shape), label });
+    systems.push({ ...await startSystem(name, path, shape), label, root });
   } catch (error) {
     if (!(error instanceof MissingSystemError)) throw error;
     say(`${error.message}; going on without it.`);

@@ -53,7 +53,7 @@ export async function measureRepair({ megabytes, say, isInterrupted }: RepairOpt
     await until(async () => (await scrub(cluster, group))?.outcome === "equal");
     print(`without a scrub: ${await sample(cluster)}`);
     await restart(cluster, 1);
-    print(`with continuous background scrubs: ${await sample(cluster)}`);
+    print(`with the background scrub after a restart: ${await sample(cluster)}`);
   } finally {
     await cluster.stop();
   }

@@ -201,13 +201,17 @@ async function prepareTables(target: DynamoTarget, points = itemCount): Promise<
     });
     await inParallel((table === pointTable ? points : itemCount) / batchItems, async (batch) => {
       const items = Array.from({ length: batchItems }, (_, each) => itemOf(batch * batchItems + each));
-      // A large table takes minutes to fill, during which a request may be rejected.
-      await untilReady(`items of ${table}`, startTimeoutMs, async () => {
-        const response = (await sendOnce(target, batchOf(table, items))) as { readonly UnprocessedItems?: object };
-        return Object.keys(response.UnprocessedItems ?? {}).length === 0;
-      });
+      await writeBatch(target, table, items);
     });
   }
+}
+
+/** Writes a batch with retries: a large table takes minutes to fill, during which a request may be rejected. */
+export function writeBatch(target: DynamoTarget, table: string, items: readonly unknown[]): Promise<void> {
+  return untilReady(`items of ${table}`, startTimeoutMs, async () => {
+    const response = (await sendOnce(target, batchOf(table, items))) as { readonly UnprocessedItems?: object };
+    return Object.keys(response.UnprocessedItems ?? {}).length === 0;
+  });
 }
 
 function untilSuccess(what: string, ask: () => Promise<unknown>): Promise<void> {
@@ -217,7 +221,7 @@ function untilSuccess(what: string, ask: () => Promise<unknown>): Promise<void> 
   });
 }
 
-async function inParallel(count: number, each: (position: number) => Promise<void>): Promise<void> {
+export async function inParallel(count: number, each: (position: number) => Promise<void>): Promise<void> {
   let next = 0;
   await Promise.all(Array.from({ length: fillersAtOnce }, async () => {
     for (let position = next++; position < count; position = next++) await each(position);

@@ -8,7 +8,7 @@ import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
-import type { startSystem } from "../systems.ts";
+import { startSystem } from "../systems.ts";
 
 export interface Commit {
   readonly hash: string;
@@ -16,6 +16,12 @@ export interface Commit {
   readonly label: string;
   /** The path of the module that exports `startSystem`. */
   readonly systemsPath: string;
+}
+
+export interface Checkout {
+  readonly label: string;
+  readonly root: string;
+  readonly startSystem: typeof startSystem;
 }
 
 export class UnusableCommitError extends Error {
@@ -26,6 +32,8 @@ const run = promisify(execFile);
 const repository = join(import.meta.dirname, "..", "..", "..");
 const systemsPaths = ["scripts/bench/systems.ts", "test/bench/systems.ts"];
 const labelLength = 8;
+
+export const workingTree: Checkout = { label: "azimuth", root: repository, startSystem };
 
 /** Resolves hashes, tags or branches to distinct commits. Throws `UnusableCommitError`. */
 export async function findCommits(revisions: readonly string[]): Promise<readonly Commit[]> {
@@ -41,10 +49,11 @@ export async function findCommits(revisions: readonly string[]): Promise<readonl
   return [...commitByHash.values()];
 }
 
-/** Installs the commit if needed, and returns its function that starts a system. */
-export async function loadCommit(commit: Commit, say: (sentence: string) => void): Promise<typeof startSystem> {
-  const url = pathToFileURL(join(await installedCommit(commit, say), commit.systemsPath)).href;
-  return (await import(url) as { readonly startSystem: typeof startSystem }).startSystem;
+/** Installs the commit if needed, and loads its benchmark code. */
+export async function loadCommit(commit: Commit, say: (sentence: string) => void): Promise<Checkout> {
+  const root = await installedCommit(commit, say);
+  const systems = await import(pathToFileURL(join(root, commit.systemsPath)).href) as Pick<Checkout, "startSystem">;
+  return { label: commit.label, root, startSystem: systems.startSystem };
 }
 
 /** Installs the commit if needed, and returns its root folder. */

@@ -46,6 +46,10 @@ export interface RecordedRequest {
   readonly bytes: number;
 }
 
+export interface RequestOutline extends Pick<RecordedRequest, "userAgent" | "attempts" | "began" | "ended" | "status"> {
+  readonly hasInvocation: boolean;
+}
+
 interface Documents {
   /** The request body as Latin-1. The Buffer itself would keep the memory of other requests alive. */
   readonly input: string | undefined;
@@ -169,8 +173,8 @@ function readInput(input: string, encoding: OptionalText): string {
 }
 
 /** Whether the request succeeded and is known not to be a retry. */
-export function isFirstSuccess({ status, invocation, attempts }: RecordedRequest): boolean {
-  return status === 200 && (attempts === undefined ? invocation === undefined : attemptIn(attempts) === 1);
+export function isFirstSuccess({ status, hasInvocation, attempts }: RequestOutline): boolean {
+  return status === 200 && (attempts === undefined ? !hasInvocation : attemptIn(attempts) === 1);
 }
 
 /** The SDKs count from 1 in one header ("attempt=2; max=3") and from 0 in the others ("1/28/495"). */

@@ -148,12 +148,13 @@ export class Recorder {
     const requests: RequestRecord[] = [];
     const successesByAgent = new Map<string, { userAgent: string; agesMs: number[]; durationsUs: number[] }>();
     for (let number = first; number <= last; number++) {
-      const recorded = this.#ring.get(number);
-      if (!isFirstSuccess(recorded)) {
+      const outline = this.#ring.outline(number);
+      if (!isFirstSuccess(outline)) {
+        const recorded = this.#ring.get(number);
         requests.push(this.#describe({ ...recorded, keys: [], writes: undefined, documents: undefined }, number));
         continue;
       }
-      const { userAgent = "", began, ended } = recorded;
+      const { userAgent = "", began, ended } = outline;
       let successes = successesByAgent.get(userAgent);
       if (successes === undefined) {
         successesByAgent.set(userAgent, (successes = { userAgent, agesMs: [], durationsUs: [] }));

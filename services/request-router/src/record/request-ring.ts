@@ -3,7 +3,7 @@
 // leaves no object here: its times, IDs and key go into preallocated memory, and it shares all other fields with a
 // similar earlier request, its template. Requests with several keys, bodies or versions are stored as objects.
 import type { RecordedKey } from "./item-keys.ts";
-import type { RecordedRequest } from "./recorded-request.ts";
+import type { RecordedRequest, RequestOutline } from "./recorded-request.ts";
 
 /** The bytes per slot for a request's strings, in Latin-1: its ID, the SDK's invocation ID, and its key. */
 const textBytesMax = 192;
@@ -57,6 +57,19 @@ export class RequestRing {
       invocation: request.invocation === undefined ? undefined : texts.slice(read(at.idEnd), read(at.invocationEnd)),
       keys: [{ ...request.keys[0] as RecordedKey, bytes: texts.slice(read(at.invocationEnd)) }],
       began: read(at.began), ended: read(at.ended), status: read(at.status), bytes: read(at.bytes),
+    };
+  }
+
+  /** Returns what the traffic statistics need, without the cost of decoding the request's strings. */
+  outline(number: number): RequestOutline {
+    const slot = number % this.#requests.length;
+    const first = slot * numbersPerSlot;
+    const { userAgent, attempts, invocation } = this.#requests[slot] as RecordedRequest;
+    return {
+      userAgent, attempts, hasInvocation: invocation !== undefined,
+      began: this.#numbers[first + at.began] as number,
+      ended: this.#numbers[first + at.ended] as number,
+      status: this.#numbers[first + at.status] as number,
     };
   }
 

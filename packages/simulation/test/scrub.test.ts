@@ -1,8 +1,10 @@
 // Tests of scrubbing on a small simulated cluster: what it finds, what it repairs, and whom it must not accuse.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { partitionPrefix } from "@azimuth/operations/request/position.ts";
 import type { ScrubResult } from "@azimuth/operator/scrub/scrub-report.ts";
 import { controlKey } from "@azimuth/storage/keys/control-key.ts";
+import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
 import { checkCopies, waitForCopies } from "../src/checks/final-checks.ts";
 import { within } from "../src/checks/within.ts";
 import { damageDatabase, damageValue } from "../src/faults/disk-damage.ts";
@@ -179,6 +181,52 @@ test("a background scrub reads no faster than its rate", async () => {
   const share = (bytesRead() - before) / (20 * scrubMbPerSecond * 2 ** 20);
   assert.ok(share > 0.5 && share < 1.1, `it read at ${share} of the rate`);
 });
+
+/** Starts a cluster whose partition has 12 MB and has been scrubbed since. While idle, it is scrubbed every minute. */
+async function startIdle(): Promise<Cluster> {
+  const cluster = await start({ scrubSeconds: 5, scrubMbPerSecond: 64 });
+  for (let number = 0; number < 48; number++) {
+    await call(cluster, "PutItem", { Item: { id: { S: `large-${number}` }, text: { S: "x".repeat(2 ** 18) } } });
+  }
+  await pass(cluster, 15_000);
+  return cluster;
+}
+
+/** Deletes an item beneath a replica. Unlike the `corrupt` fault, this does not count as a use of the partition. */
+function loseItem(cluster: Cluster, node: string): Promise<void> {
+  const { tableId } = cluster.operator.map().partitions[0]!;
+  const key = wholeKey(tableId, partitionPrefix({ type: "S", value: "large-0" }).prefix);
+  return plant(cluster, [node], { kind: "delete", key });
+}
+
+test("an idle partition is not reread at every interval, but its damage is found after one for each megabyte", async () => {
+  const cluster = await startIdle();
+  const [, follower] = byRole(cluster);
+  const bytesRead = (): number => lifeOf(cluster, follower).node.status().scrub?.bytesRead ?? 0;
+  const before = bytesRead();
+  await loseItem(cluster, follower);
+  await pass(cluster, 40_000);
+  assert.ok(bytesRead() - before < 2 ** 20, `it read ${bytesRead() - before} bytes`);
+  await pass(cluster, 22_000);
+  assert.deepEqual(findingsOf(cluster), [follower]);
+});
+
+for (const [use, act] of Object.entries<(cluster: Cluster, follower: string) => Promise<unknown>>({
+  "a write": (cluster) => call(cluster, "PutItem", { Item: { id: { S: "new" } } }),
+  "a read": (cluster) => call(cluster, "GetItem", { Key }),
+  "an injected corruption, which only a follower sees": corrupt,
+})) {
+  test(`the postponed scrub of an idle partition begins after ${use}`, async () => {
+    const cluster = await startIdle();
+    const [, follower] = byRole(cluster);
+    await loseItem(cluster, follower);
+    await pass(cluster, 6000);
+    assert.deepEqual(findingsOf(cluster), []);
+    await act(cluster, follower);
+    await pass(cluster, 3000);
+    assert.deepEqual(findingsOf(cluster), [follower]);
+  });
+}
 
 test("a damaged replica of the control plane is replaced, also its leader", async () => {
   const cluster = await start();

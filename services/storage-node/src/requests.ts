@@ -45,6 +45,8 @@ export interface RequestHandlerDeps {
   isIndexLate(): boolean;
   /** Returns whether a scrub has found that a partition's replicas differ, but not which of them is damaged. */
   isDisputed?(group: number): boolean;
+  /** Is called for every request, because scrubs treat idle partitions differently. */
+  noteUse?(group: number): void;
   readonly past: Pick<PastStates, "keep">;
   readonly log: Logger;
   /** Absent if nothing is traced. */
@@ -73,6 +75,7 @@ export function createRequestHandler(deps: RequestHandlerDeps): (from: string, r
 }
 
 function answer(deps: RequestHandlerDeps, from: string, request: RequestMessage, reply: Reply, span?: Span): void {
+  deps.noteUse?.(request.group);
   if (deps.isDisputed?.(request.group) === true) {
     return reply("unavailable", encodeBody({ reason: "its replicas differ, and any of them may be damaged" }));
   }

@@ -266,6 +266,7 @@ class NodeProcess implements StorageNode {
       past: this.#past,
       isIndexLate: () => (deps.faults?.of("index-lag").length ?? 0) > 0,
       isDisputed: (group) => this.#opened?.scrubber.isDisputed(group) === true,
+      noteUse: (group) => this.#opened?.scrubber.noteUse(group),
       log,
       tracer: deps.tracer,
       respond: (to, response) => this.#transport.send(to, response),
@@ -316,6 +317,7 @@ class NodeProcess implements StorageNode {
     });
     const scrubber: Scrubber = new Scrubber({
       ...this.#deps, host, follower: this.#follower,
+      bytesOf: (group) => this.#opened?.replicas.get(group)?.statistics.bytes ?? 0,
       send: (node, message) => this.#sendToNode(node, notice(scrubTopic, message as unknown as Plain)),
     }, this.#config);
     const reporter = createReporter({
@@ -604,7 +606,11 @@ class NodeProcess implements StorageNode {
     const partitions = [...this.#partitions()]
       .filter(({ descriptor }) => this.#opened?.host.status(descriptor.partition)?.initialised === true);
     const tables = [...this.#follower.tables()];
-    corruptValue({ engine, random: random.split(`corrupt/${clock.now()}`), partitions, tables }, fault, done);
+    corruptValue({ engine, random: random.split(`corrupt/${clock.now()}`), partitions, tables }, fault, (result) => {
+      // An experiment with this fault should not have to wait hours for the scrub of an idle partition.
+      if ("partition" in result) this.#opened?.scrubber.noteUse(result.partition);
+      done(result);
+    });
   }
 
   drain(done: () => void): void {

@@ -1,16 +1,20 @@
 // Decides when this node scrubs the groups that it leads: in the background, one at a time and the most overdue first,
-// and immediately when an operator asks.
+// and immediately when an operator asks. The scrubs of idle partitions are postponed (idle-replicas.ts).
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { ScrubOutcome, ScrubRequest, ScrubResult } from "@azimuth/operator/scrub/scrub-report.ts";
-import type { GroupStatus, ReplicationHost } from "@azimuth/replication/host-api.ts";
+import { nodeOfReplica, type GroupStatus, type ReplicationHost } from "@azimuth/replication/host-api.ts";
+import type { IdleReplicas } from "./idle-replicas.ts";
 import type { ScrubCoordinator, ScrubOptions } from "./scrub-coordinator.ts";
+import type { SendScrubMessage } from "./scrub-messages.ts";
 
 export interface ScheduleDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly host: ReplicationHost;
   readonly coordinator: ScrubCoordinator;
+  readonly idle: IdleReplicas;
+  readonly send: SendScrubMessage;
   /** The time from the end of a group's scrub to its next; Infinity for no periodic scrubs. */
   readonly intervalMs: number;
 }
@@ -35,23 +39,29 @@ export class ScrubSchedule {
   }
 
   tick(): void {
-    const { clock, host, intervalMs } = this.#deps;
+    const { clock, host, idle, intervalMs } = this.#deps;
     const present = new Set(host.groups());
-    for (const group of this.#dueAtByGroup.keys()) if (!present.has(group)) this.#dueAtByGroup.delete(group);
+    for (const group of this.#dueAtByGroup.keys()) if (!present.has(group)) this.#forget(group);
     for (const group of present) if (!this.#dueAtByGroup.has(group)) this.#setDue(group, intervalMs);
-    this.#due = [...this.#dueAtByGroup].filter(([, dueAt]) => dueAt <= clock.now())
-      .toSorted(([, left], [, right]) => right - left).map(([group]) => group);
+    const idleDelayMs = idle.delayMs([...present], intervalMs);
+    this.#due = [...this.#dueAtByGroup]
+      .map(([group, dueAt]) => ({ group, dueAt: idle.isPostponed(group) ? dueAt + idleDelayMs : dueAt }))
+      .filter(({ dueAt }) => dueAt <= clock.now())
+      .toSorted((left, right) => right.dueAt - left.dueAt).map(({ group }) => group);
+    for (const group of this.#due) if (idle.mustTellLeader(group)) this.#askLeader(group);
     this.#next();
   }
 
   /** Called on every voter with a verdict, so that the next leader keeps the schedule. */
   noteVerdict(group: number, isEqual: boolean): void {
-    const { intervalMs } = this.#deps;
+    const { idle, intervalMs } = this.#deps;
+    idle.noteVerdict(group, isEqual);
     this.#setDue(group, isEqual ? intervalMs : Math.min(intervalMs, retryMs));
   }
 
   /** Makes a group due now, unless it is already. */
   advance(group: number): void {
+    this.#deps.idle.remove(group);
     this.#dueAtByGroup.set(group, Math.min(this.#dueAtByGroup.get(group) ?? Infinity, this.#deps.clock.now()));
   }
 
@@ -74,6 +84,19 @@ export class ScrubSchedule {
 
   stop(): void {
     this.#due = [];
+  }
+
+  #forget(group: number): void {
+    this.#dueAtByGroup.delete(group);
+    this.#deps.idle.remove(group);
+  }
+
+  /** Asks for a scrub that is due, because a leader does not see the reads that its followers serve. */
+  #askLeader(group: number): void {
+    const { host, send } = this.#deps;
+    const status = host.status(group);
+    if (status?.role !== "follower" || status.leader === 0) return;
+    send(nodeOfReplica(status.leader), { kind: "request", group });
   }
 
   #outcomesOf(caller: string): Map<number, ScrubOutcome> {

@@ -3,6 +3,7 @@
 //
 //   scrub-schedule.ts      when a leader scrubs          scrub-participant.ts   a replica's digest, and its closing
 //   scrub-coordinator.ts   index, digests, verdict       damaged-replicas.ts    the findings, for the status
+//   idle-replicas.ts       which scrubs can wait
 //
 // A closed replica is reported to the control plane like one with a damaged log, and is replaced in the same way.
 // Without `scrubSeconds`, as in most simulations, nothing here runs until a scrub is requested.
@@ -17,6 +18,7 @@ import type { Files } from "@azimuth/storage/files.ts";
 import { tableOfGroup } from "../status.ts";
 import { CopySources } from "./copy-sources.ts";
 import { DamagedReplicas } from "./damaged-replicas.ts";
+import { IdleReplicas } from "./idle-replicas.ts";
 import { ScrubCoordinator } from "./scrub-coordinator.ts";
 import type { ScrubMessage, SendScrubMessage } from "./scrub-messages.ts";
 import { ScrubParticipant } from "./scrub-participant.ts";
@@ -39,6 +41,8 @@ export interface ScrubberDeps {
   readonly host: NodeReplicationHost;
   readonly follower: MapFollower;
   readonly send: SendScrubMessage;
+  /** Returns the size of a partition's items on this node; 0 for the control plane. */
+  readonly bytesOf: (group: number) => number;
 }
 
 const tickMs = 1000;
@@ -53,6 +57,7 @@ export class Scrubber {
   readonly #readers: { readonly background: DigestReader; readonly urgent: DigestReader };
   readonly #coordinator: ScrubCoordinator;
   readonly #schedule: ScrubSchedule;
+  readonly #idle: IdleReplicas;
   readonly #damaged: DamagedReplicas;
   readonly participant: ScrubParticipant;
   #timer: Timer | undefined;
@@ -70,7 +75,8 @@ export class Scrubber {
     const sources = scrubSeconds === undefined ? undefined : new CopySources(files);
     this.participant = new ScrubParticipant({ ...deps, readers, sources });
     const coordinator = this.#coordinator = new ScrubCoordinator({ ...deps, nameOf: this.#nameOf });
-    this.#schedule = new ScrubSchedule({ ...deps, coordinator, intervalMs: (scrubSeconds || Infinity) * 1000 });
+    const idle = this.#idle = new IdleReplicas(deps.bytesOf);
+    this.#schedule = new ScrubSchedule({ ...deps, coordinator, idle, intervalMs: (scrubSeconds || Infinity) * 1000 });
     this.#damaged = new DamagedReplicas(() => new Set(host.stats().closed.map(({ group }) => group)));
   }
 
@@ -95,6 +101,11 @@ export class Scrubber {
     if (wasRunning) this.#announceClosed(group);
   }
 
+  /** Records that a replica is in use, so that its next scrub is not postponed. */
+  noteUse(group: number): void {
+    this.#idle.remove(group);
+  }
+
   /** Returns whether a partition must refuse requests, because its replicas differ and any of them may be damaged. */
   isDisputed(group: number): boolean {
     return group !== controlGroup && this.participant.sidesByGroup.has(group);
@@ -110,7 +121,9 @@ export class Scrubber {
     if (this.#isStopped) return;
     this.#startTicking();
     switch (message.kind) {
-      case "begin": return this.participant.begin(from, message);
+      case "begin":
+        this.#idle.noteBegin(message.group);
+        return this.participant.begin(from, message);
       case "poll": return this.participant.poll(from, message);
       case "report": return this.#coordinator.receive(message);
       case "request": return this.#schedule.advance(message.group);

@@ -1,0 +1,48 @@
+// Tracks which replicas on this node are idle: their last scrub found them equal, and they have received no request
+// since it began. Nobody reads a wrong value from an idle partition, so its next scrub can wait. The wait grows with
+// the node's data, which keeps the cost of an idle node the same at any size.
+
+const megabyte = 2 ** 20;
+/** A partition up to this size costs so little that its scrubs are never postponed. */
+const smallBytesMax = megabyte;
+const idleIntervalMsMax = 24 * 60 * 60_000;
+
+export class IdleReplicas {
+  readonly #bytesOf: (group: number) => number;
+  /** The groups without a request since their last scrub began, and how far that scrub has come. */
+  readonly #scrubByUnusedGroup = new Map<number, "begun" | "equal">();
+
+  constructor(bytesOf: (group: number) => number) {
+    this.#bytesOf = bytesOf;
+  }
+
+  noteBegin(group: number): void {
+    this.#scrubByUnusedGroup.set(group, "begun");
+  }
+
+  noteVerdict(group: number, isEqual: boolean): void {
+    if (isEqual && this.#scrubByUnusedGroup.has(group)) this.#scrubByUnusedGroup.set(group, "equal");
+    else this.remove(group);
+  }
+
+  /** Returns a group to the usual schedule. */
+  remove(group: number): void {
+    this.#scrubByUnusedGroup.delete(group);
+  }
+
+  isPostponed(group: number): boolean {
+    return this.#scrubByUnusedGroup.get(group) === "equal" && this.#bytesOf(group) > smallBytesMax;
+  }
+
+  /** Returns whether this replica is in use, although the group's leader may be postponing its scrub. */
+  mustTellLeader(group: number): boolean {
+    return !this.#scrubByUnusedGroup.has(group) && this.#bytesOf(group) > smallBytesMax;
+  }
+
+  /** Returns the time by which a scrub is postponed, so that it waits one interval for each megabyte in `groups`. */
+  delayMs(groups: readonly number[], intervalMs: number): number {
+    if (intervalMs >= idleIntervalMsMax) return 0;
+    const megabytes = groups.reduce((sum, group) => sum + this.#bytesOf(group), 0) / megabyte;
+    return Math.min(intervalMs * Math.max(megabytes, 1), idleIntervalMsMax) - intervalMs;
+  }
+}

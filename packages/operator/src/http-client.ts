@@ -1,7 +1,9 @@
 // Sends JSON requests to the admin APIs of other processes, each with a timeout. A paused process accepts a connection
 // and then never responds, so the timeout covers the whole exchange. A body that is not JSON is returned as text.
 // By default connections are not reused, because the other side may be killed at any time. A TLS handshake would then
-// cost more than the request, so the client certificate is used only for the routes that require it.
+// cost more than the request, so the client certificate is used only for the routes that require it. A caller
+// that polls such a route sets `keepAlive`.
+import type { Agent as HttpAgent } from "node:http";
 import { isIP, type LookupFunction, type Socket } from "node:net";
 import { connect } from "node:tls";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -18,6 +20,8 @@ const publicPaths = /^\/($|api\/)/;
 const replyBytesMax = 16 * 1024 * 1024;
 /** Closes an idle connection before any server of the cluster does. */
 const keepAliveAgent = new Agent({ keepAlive: true, timeout: 2_000 });
+/** It is longer than the console's polling interval, and shorter than the 5 s after which an admin port closes. */
+const idleTlsMsMax = 3_500;
 
 /**
  * Creates a client. `tls` holds the settings of the cluster whose agents, nodes and routers it calls. A client that
@@ -26,11 +30,12 @@ const keepAliveAgent = new Agent({ keepAlive: true, timeout: 2_000 });
 export function createFetchJson(tls?: PortTls, log?: Logger, addresses?: AddressBook): FetchJson {
   const lookup = addresses && lookupIn(addresses);
   let mutual: MutualTls | undefined;
+  let mutualAgent: HttpAgent | undefined;
   const send: FetchJson = async (text, options) => {
     const url = new URL(text);
     const host = url.hostname.replace(/^\[|\]$/g, "");
-    const over = (open?: () => Socket) =>
-      new Promise<FetchResult>((done) => exchange(url, { ...options, open, lookup }, done));
+    const over = (open?: () => Socket, agent?: HttpAgent) =>
+      new Promise<FetchResult>((done) => exchange(url, { ...options, open, agent, lookup }, done));
     if (url.protocol === "https:") {
       return over(() => connect({ host, port: Number(url.port || 443), ...(isIP(host) ? {} : { servername: host }) }));
     }
@@ -40,9 +45,16 @@ export function createFetchJson(tls?: PortTls, log?: Logger, addresses?: Address
       if (result.kind !== "reply" || result.status !== 403) return result;
     }
     const { call } = (mutual ??= openMutualTls(tls.folder, log)!);
+    if (options.keepAlive === true) return over(undefined, (mutualAgent ??= createMutualAgent(mutual, lookup)));
     return over(() => call(host, Number(url.port || 80), lookup));
   };
   return (url, options) => send(url, options).catch(({ message }: Error) => ({ kind: "unreachable", reason: message }));
+}
+
+function createMutualAgent({ call }: MutualTls, lookup: LookupFunction | undefined): HttpAgent {
+  const agent = new Agent({ keepAlive: true, timeout: idleTlsMsMax });
+  agent.createConnection = ({ host, port }) => call(String(host), Number(port), lookup);
+  return agent;
 }
 
 function lookupIn(addresses: AddressBook): LookupFunction {
@@ -55,15 +67,17 @@ function lookupIn(addresses: AddressBook): LookupFunction {
 
 interface Connecting {
   readonly open: (() => Socket) | undefined;
+  readonly agent: HttpAgent | undefined;
   readonly lookup: LookupFunction | undefined;
 }
 
-/** Sends one request. `open` creates the TLS connection; without it the connection is plain. */
+/** Sends one request. `open` or `agent` provides the TLS connection; without them the connection is plain. */
 function exchange(url: URL, options: FetchOptions & Connecting, resolve: (result: FetchResult) => void): void {
   const payload = options.body === undefined ? undefined : JSON.stringify(options.body);
+  const agent = options.agent ?? (options.keepAlive === true && keepAliveAgent);
   const outgoing = request(url, {
     method: options.method ?? "GET",
-    ...(options.open === undefined ? { agent: options.keepAlive === true && keepAliveAgent, lookup: options.lookup }
+    ...(options.open === undefined ? { agent, lookup: options.lookup }
       : { protocol: "http:", createConnection: options.open }),
     headers: {
       host: url.host,
@@ -77,6 +91,9 @@ function exchange(url: URL, options: FetchOptions & Connecting, resolve: (result
   const fail = (error: Error): void => {
     const isTimeout = error.name === "AbortError" || error.name === "TimeoutError";
     const code = (error as NodeJS.ErrnoException).code;
+    // The server has closed a kept connection, perhaps to restart. Each retry uses up one such connection.
+    const isStale = outgoing.reusedSocket && (code === "ECONNRESET" || code === "EPIPE");
+    if (isStale && outgoing.method === "GET") return exchange(url, options, resolve);
     const reason = isTimeout ? `no response within ${options.timeoutMs} ms` : (code ?? error.message);
     resolve({ kind: "unreachable", reason });
   };

@@ -28,7 +28,7 @@ export type FetchResult =
 export interface FetchOptions {
   /** Marks the URL as that of a console or an endpoint, which require no client certificate, whatever its path. */
   readonly isPublic?: boolean;
-  /** Reuses plain connections. The caller must retry, because the other side may have closed one. */
+  /** Reuses connections. The caller must retry a POST, because the other side may have closed one. */
   readonly keepAlive?: boolean | undefined;
   readonly method?: "GET" | "POST";
   readonly body?: unknown;

@@ -94,9 +94,11 @@ export class ClusterWatch {
   #isStopped = false;
 
   constructor(deps: WatchDeps, sources: FaultSources) {
-    this.#deps = deps;
+    // The polled routes need mutual TLS, whose handshake costs several times as much as a poll.
+    const fetchJson: FetchJson = (url, options) => deps.fetchJson(url, { ...options, keepAlive: true });
+    this.#deps = { ...deps, fetchJson };
     this.#sources = sources;
-    this.#faults = new FaultHistoryReader(deps.fetchJson, sources);
+    this.#faults = new FaultHistoryReader(fetchJson, sources);
   }
 
   /** Returns a snapshot. Concurrent callers share one poll. */

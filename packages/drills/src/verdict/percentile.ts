@@ -2,6 +2,6 @@
 
 /** Uses the nearest-rank method. Returns undefined for an empty list. */
 export function percentileOf(values: readonly number[], percentile: number): number | undefined {
-  const sorted = values.toSorted((one, other) => one - other);
+  const sorted = Float64Array.from(values).sort();
   return sorted[Math.max(0, Math.ceil((sorted.length * percentile) / 100) - 1)];
 }

@@ -182,6 +182,19 @@ test("a background scrub reads no faster than its rate", async () => {
   assert.ok(share > 0.5 && share < 1.1, `it read at ${share} of the rate`);
 });
 
+test("a scrub that takes long lengthens the next interval in proportion", async () => {
+  const cluster = await start({ scrubSeconds: 10, scrubMbPerSecond: 0.05 });
+  for (let number = 0; number < 30; number++) {
+    await call(cluster, "PutItem", { Item: { id: { S: `large-${number}` }, text: { S: "x".repeat(20_000) } } });
+  }
+  const passes = (): number => Math.round((lifeOf(cluster, "node-1").node.status().scrub?.bytesRead ?? 0) / 600_000);
+  // The first scrub begins after 10 s and takes 12 s, so the second begins 40 s after that.
+  await pass(cluster, 55_000);
+  assert.equal(passes(), 1);
+  await pass(cluster, 25_000);
+  assert.equal(passes(), 2);
+});
+
 /** Starts a cluster whose partition has 12 MB and has been scrubbed since. While idle, it is scrubbed every minute. */
 async function startIdle(): Promise<Cluster> {
   const cluster = await start({ scrubSeconds: 5, scrubMbPerSecond: 64 });

@@ -15,7 +15,7 @@ export interface ScheduleDeps {
   readonly coordinator: ScrubCoordinator;
   readonly idle: IdleReplicas;
   readonly send: SendScrubMessage;
-  /** The time from the end of a group's scrub to its next; Infinity for no periodic scrubs. */
+  /** The least time from the end of a group's scrub to its next; Infinity for no periodic scrubs. */
   readonly intervalMs: number;
 }
 
@@ -23,12 +23,19 @@ export interface ScheduleDeps {
 const retryMs = 5000;
 /** The pause between two background scrubs, which bounds the cost of many small partitions. */
 const pauseMs = 20;
+/**
+ * A group waits one interval for each such period that its last scrub took, up to `intervalsMax`. A partition with many
+ * writes has so many idempotency records that it would otherwise be scrubbed most of the time.
+ */
+const scrubMsPerInterval = 3000;
+const intervalsMax = 10;
 const urgentScrubsMax = 16;
 const callersMax = 16;
 
 export class ScrubSchedule {
   readonly #deps: ScheduleDeps;
   readonly #dueAtByGroup = new Map<number, number>();
+  readonly #beganAtByGroup = new Map<number, number>();
   /** For each caller of `request`, the outcomes that it has not been given yet. */
   readonly #outcomesByCaller = new Map<string, Map<number, ScrubOutcome>>();
   /** The groups that were due at the last tick, the most overdue last. */
@@ -52,11 +59,19 @@ export class ScrubSchedule {
     this.#next();
   }
 
+  /** Called on every voter when a scrub begins. */
+  noteBegin(group: number): void {
+    this.#beganAtByGroup.set(group, this.#deps.clock.now());
+    this.#deps.idle.noteBegin(group);
+  }
+
   /** Called on every voter with a verdict, so that the next leader keeps the schedule. */
   noteVerdict(group: number, isEqual: boolean): void {
-    const { idle, intervalMs } = this.#deps;
+    const { clock, idle, intervalMs } = this.#deps;
+    const tookMs = clock.now() - (this.#beganAtByGroup.get(group) ?? clock.now());
+    const intervals = Math.min(Math.max(tookMs / scrubMsPerInterval, 1), intervalsMax);
     idle.noteVerdict(group, isEqual);
-    this.#setDue(group, isEqual ? intervalMs : Math.min(intervalMs, retryMs));
+    this.#setDue(group, isEqual ? intervals * intervalMs : Math.min(intervalMs, retryMs));
   }
 
   /** Makes a group due now, unless it is already. */
@@ -88,6 +103,7 @@ export class ScrubSchedule {
 
   #forget(group: number): void {
     this.#dueAtByGroup.delete(group);
+    this.#beganAtByGroup.delete(group);
     this.#deps.idle.remove(group);
   }
 

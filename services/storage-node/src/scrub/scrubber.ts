@@ -122,7 +122,7 @@ export class Scrubber {
     this.#startTicking();
     switch (message.kind) {
       case "begin":
-        this.#idle.noteBegin(message.group);
+        this.#schedule.noteBegin(message.group);
         return this.participant.begin(from, message);
       case "poll": return this.participant.poll(from, message);
       case "report": return this.#coordinator.receive(message);

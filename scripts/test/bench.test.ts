@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { fork } from "node:child_process";
+import { fork, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -101,6 +101,15 @@ test("the load generator sends exactly as many operations as it is told, over al
   generator.send({ target, operation: "PutItem", connections: 8, operations: 101 });
   const [{ result }] = await once(generator, "message");
   assert.deepEqual([result.operations, arrived], [101, 101]);
+});
+
+test("--against rejects an unknown commit and a mode that would ignore it, before it starts anything", () => {
+  const run = (...words: string[]) => {
+    const { status, stdout, stderr } = spawnSync(process.execPath, [join(import.meta.dirname, "../bench/main.ts"), ...words]);
+    return [status, String(stdout), /^bench: (.*)$/m.exec(String(stderr))?.[1]];
+  };
+  assert.deepEqual(run("--against", "no-such-commit"), [2, "", 'git finds no commit "no-such-commit" in this repository.']);
+  assert.deepEqual(run("--against", "HEAD", "--tls"), [2, "", "--against cannot be combined with --tls."]);
 });
 
 test("a difference between two systems is noise unless all rounds agree on it", () => {

@@ -62,6 +62,8 @@ export const longFiles: readonly string[] = [
   "test/sdks/sdks.test.ts",
   "test/transfer/commands.test.ts",
   "test/upgrade/a6441abb/upgrade.test.ts",
+  "test/upgrade/fc38cde0/search.test.ts",
+  "test/upgrade/fc38cde0/upgrade.test.ts",
 ];
 
 /** The folders of test/ whose results do not depend on how fast a cluster responds. */

@@ -78,12 +78,12 @@ export function missingFacts(recorded: readonly string[], observed: readonly str
   return recorded.filter((fact) => !observed.includes(fact) && !isBelowEmpty(fact));
 }
 
-async function observeRoutes(checkout: Checkout): Promise<Observations> {
+export async function observeRoutes(checkout: Checkout, paths = routes): Promise<Observations> {
   const { console, routerHttp, nodes, agents } = checkout.plan();
   const addresses = { console, router: `http://${routerHttp}`, node: `http://${nodes[0]?.http}`, agent: `http://${agents[0]}` };
   const observations: Observations = {};
   for (const [name, address] of Object.entries(addresses)) {
-    for (const path of routes[name as keyof typeof routes]) {
+    for (const path of paths[name as keyof typeof routes]) {
       const response = await fetch(`${address}${path}`);
       observations[`${name} ${path}`] = [`status ${response.status}`, ...factsOf(await response.json())];
     }
@@ -94,7 +94,7 @@ async function observeRoutes(checkout: Checkout): Promise<Observations> {
 }
 
 /** Returns the path of every member of a JSON value; `[]` stands for any element. */
-function factsOf(json: unknown): readonly string[] {
+export function factsOf(json: unknown): readonly string[] {
   const facts = new Set<string>();
   const visit = (value: unknown, path: string): void => {
     facts.add(path);

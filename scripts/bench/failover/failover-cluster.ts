@@ -12,7 +12,7 @@ export interface Victim {
   kill(): Promise<void>;
   /** Connects one of the writers through a process that survives the kill. */
   openWriter(writer: number): Writer;
-  /** Restarts the node and waits until it has caught up, so that its start disturbs no measurement. */
+  /** Restarts the node and waits until it has caught up, so that its start slows no measurement. */
   restart(): Promise<void>;
 }
 

@@ -28,6 +28,11 @@ export class SourceArchive {
     this.#key = key;
   }
 
+  /** Whether the reader has a key, and so expects authenticated objects. */
+  get hasKey(): boolean {
+    return this.#key !== undefined;
+  }
+
   async tables(): Promise<readonly SourceTable[]> {
     const uuids = new Set<string | undefined>();
     for await (const { key } of this.#store.list("")) uuids.add(tableOfKey(key));
@@ -51,7 +56,9 @@ export class SourceArchive {
       throw new ArchiveDamage("Unavailable", `the archive lacks ${table}/descriptions/, which was deleted, or never ` +
         "written because its cluster ran an earlier version of Azimuth");
     }
-    return decodeDescription(name, await this.read(name, { isEncrypted: false }));
+    const description = decodeDescription(name, await this.read(name, { isEncrypted: false }));
+    // The description of an encrypted archive must itself be encrypted.
+    return description.isEncrypted ? decodeDescription(name, await this.read(name, description)) : description;
   }
 
   objects(table: string): Promise<TableArchive> {

@@ -24,6 +24,8 @@ export interface RecoveryDeps {
 export interface BegunRecovery {
   readonly Backups: readonly RecoveredBackup[];
   readonly Problems: readonly string[];
+  /** True if this cluster is encrypted and the source is not, so that anybody could have written it. */
+  readonly IsUnauthenticated: boolean;
 }
 
 /** Times are milliseconds since 1970. */
@@ -73,7 +75,8 @@ export async function beginRecovery(
       }
     }
   }
-  return { Backups, Problems: [...problems, ...plan.problems] };
+  const IsUnauthenticated = source.hasKey && described.some(({ description }) => !description.isEncrypted);
+  return { Backups, Problems: [...problems, ...plan.problems], IsUnauthenticated };
 }
 
 /** Clusters that share a bucket can have tables of the same name, so only one is recovered at a time. */

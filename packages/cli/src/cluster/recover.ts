@@ -38,6 +38,7 @@ async function recoverAll(context: CommandContext, command: RecoverCommand): Pro
   // The first request is not retried, so that a cluster that does not run is reported at once.
   const begun = await new TableClient(routers, () => true)
     .call<BegunRecovery>("BeginRecovery", { From, Cluster: command.cluster });
+  if (begun.IsUnauthenticated) context.warn("The archive is not fully encrypted, so the key cannot prove its origin.");
   const client = new TableClient(routers);
   const Backups: RecoveredBackup[] = [];
   const Problems = [...begun.Problems];
@@ -51,7 +52,7 @@ async function recoverAll(context: CommandContext, command: RecoverCommand): Pro
     if (progress.Problem === undefined) Backups.push(backup);
     else Problems.push(progress.Problem);
   }
-  return { Backups, Problems };
+  return { ...begun, Backups, Problems };
 }
 
 /** Returns the name of a bucket, or a path on the routers' machine. A data directory stands for its archive. */

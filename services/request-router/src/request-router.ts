@@ -158,12 +158,9 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
   const readers = createStreamReaders(shared);
   const { archive, openSource, metrics, functions, buckets = { open: () => undefined } } = deps;
   const transfers = new Transfers({ ...shared, buckets, archive, metrics, runImport: deps.runImport });
-  const awsServices = [
-    ...createAwsServices({
-      ...shared, metrics, functions, series, recorder, readers, importErrors: transfers, archive, buckets, openSource,
-    }),
-    ...access.services,
-  ];
+  const awsServices = createAwsServices({
+    ...shared, metrics, functions, series, recorder, readers, importErrors: transfers, archive, buckets, openSource,
+  }).concat(access.services);
   const { regionLinks } = deps;
   const metered = admission.before(reads.dispatcher);
   const arrivals = new ArrivalLog(deps.clock, config, () => recorder.detail === "full");

@@ -13,7 +13,7 @@ const seedCount = Number(process.env["AZIMUTH_SEEDS"] ?? 4);
 /** A checkpoint can wait for a failover, and for the transactions that it has interrupted. */
 const lostMsMax = 30_000;
 
-async function disturb({ world }: Site, bank: Bank, random: Random): Promise<void> {
+async function splitAndCrash({ world }: Site, bank: Bank, random: Random): Promise<void> {
   const operator = world.startOperator();
   const pick = <Value>(values: readonly Value[]): Value | undefined => values[Math.floor(random.next() * values.length)];
   while (bank.isOpen) {
@@ -43,7 +43,7 @@ for (let seed = firstSeed; seed < firstSeed + seedCount; seed++) {
     const busyAt = Math.ceil(lost.world.latestWallSince(0) / 1000) * 1000;
     setBuggifyDecider(createBuggify(random.split("buggify"), 0.3));
     context.after(() => setBuggifyDecider(undefined));
-    void disturb(lost, bank, random.split("disturb"));
+    void splitAndCrash(lost, bank, random.split("crashes"));
     await lost.within(lost.sleep(1500 + random.next() * 2000));
     const [BackupArn] = await lost.within(Promise.all([backUp(lost, "accounts"), backUp(lost, "journal")]));
     if (seed % 4 !== 0) await lost.within(lost.sleep(random.next() * 8000));

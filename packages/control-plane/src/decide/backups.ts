@@ -1,5 +1,6 @@
 // Decides the commands on backups and point-in-time recovery, by the name of their operation.
 import type { BackupCommand, BackupRecord, RecoverBackupsCommand } from "@azimuth/model/backup.ts";
+import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
 import { putBackup } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
 import type { ControlDecision, DecisionContext } from "./decision.ts";
@@ -9,6 +10,15 @@ import {
 } from "./recovery.ts";
 import { decideFindRestoreSource, decideRestoreTable } from "./restore.ts";
 import { newUuid } from "./table.ts";
+
+const operations: Readonly<Record<BackupCommand["operation"], true>> = {
+  SetRecovery: true, DescribeRecovery: true, CreateBackup: true, DescribeBackup: true, DeleteBackup: true,
+  ListBackups: true, ArchiveMoment: true, RecoverBackups: true, FindRestoreSource: true, RestoreTable: true,
+};
+
+export function isBackupCommand(command: ControlCommand): command is BackupCommand {
+  return Object.hasOwn(operations, command.operation);
+}
 
 export function decideBackupCommand(
   state: ControlState, command: BackupCommand, context: DecisionContext,

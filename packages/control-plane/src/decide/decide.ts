@@ -7,7 +7,7 @@ import { decideAccess, isAccessCommand } from "./access/access.ts";
 import { adoptRootKey } from "./access/adopt-root-key.ts";
 import { exceededAccountLimit } from "./account-limit.ts";
 import { decideCancelReplacement, decideRecordMembership, decideStartReplacement } from "./membership.ts";
-import { decideBackupCommand } from "./backups.ts";
+import { decideBackupCommand, isBackupCommand } from "./backups.ts";
 import { decideGlobalTableCommand, decideOnReplica, isGlobalTableCommand } from "./global-tables/replica-commands.ts";
 import { decideIndexEvent } from "./index.ts";
 import {
@@ -38,6 +38,7 @@ function decideByOperation(state: ControlState, command: ControlCommand, context
   assert(state.meta !== undefined || command.operation === "Bootstrap", "the control plane has not been set up");
   if (isAccessCommand(command)) return decideAccess(state, command, context);
   if (isGlobalTableCommand(command)) return decideGlobalTableCommand(state, command, context);
+  if (isBackupCommand(command)) return decideBackupCommand(state, command, context);
   switch (command.operation) {
     case "Bootstrap":
       return decideBootstrap(state, command, context);
@@ -69,17 +70,6 @@ function decideByOperation(state: ControlState, command: ControlCommand, context
       return decideKinesisDestination(state, command, context.now);
     case "Scale":
       return decideScale(state, command, context.now);
-    case "SetRecovery":
-    case "DescribeRecovery":
-    case "CreateBackup":
-    case "DescribeBackup":
-    case "DeleteBackup":
-    case "ListBackups":
-    case "RestoreTable":
-    case "FindRestoreSource":
-    case "RecoverBackups":
-    case "ArchiveMoment":
-      return decideBackupCommand(state, command, context);
     case "ArchiveEvent":
       if (command.event === "restore-failed") return decideRestoreFailed(state, command, context);
       return decideArchiveEvent(state, command);

@@ -234,6 +234,17 @@ test("a failed test whose concurrent writes end in another order has no wrong da
   assert.deepEqual(findingsOf(report), ["1 lost-response command-failed"]);
 });
 
+test("a loop that tests the cursor but never sends it is a finding", async () => {
+  const report = await search({
+    async "a.js loads"(at) {
+      const shop = at(1);
+      while ((await shop.call("Scan", old))["LastEvaluatedKey"]) await shop.sleep(1);
+    },
+  }, { faults: ["short-page"] }, { files: new Map([["/app.js", "while (scan().LastEvaluatedKey);"]]) });
+  assert.deepEqual(findingsOf(report), ["1 short-page output-differs"]);
+  assert.match(report.findings[0]?.summary ?? "", /same page is read again/);
+});
+
 test("a function that returns its cursor is no finding, but its neighbour is, and so is a loop that stops at an empty page", async () => {
   const source = [
     "def first():", "  return scan()  # LastEvaluatedKey is ignored", "", "def page():", "  r = scan()", "  return r['LastEvaluatedKey']",

@@ -1,7 +1,7 @@
 // Stage 4, compare: holds the run of one test against its runs without faults, and passes the facts to decide.ts.
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { lineOf, type CallSites } from "../calls/call-sites.ts";
-import { isItemCall, nameText, type Call } from "../calls/call.ts";
+import { isItemCall, nameText, requestIdentity, type Call } from "../calls/call.ts";
 import { DataModel, type ItemDifference } from "../compare/data-model.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import { findVersions, versionTest, type AttributeRoles } from "../compare/versions.ts";
@@ -68,7 +68,7 @@ export function compareTest(
     writesDiffer: writesDiffer(context.sites, last, run, items.length > 0),
     isCallerOption: context.optionalWrites.has(last.planned.call),
     ignoresCursor: faults.some((fault) => fault.planned.test === test && ignoresCursor(context, fault, run)),
-    returnsPage: returnsPage(context, last, run),
+    returnsPage: returnsPage(context, last, run) && !rereadsPage(last, run),
     isCleanup: test.calls.every((call) => call.index < last.planned.call.index || !isItemCall(call) || deletes(call)),
   });
   return { test, run, faults, decision, items: halfDone.length > 0 ? halfDone : items, tolerances };
@@ -150,10 +150,20 @@ export function leavesPageUnread({ kind, call }: Injected, { calls }: TestRun): 
 /** A Scan of everything that stops at its first page is wrong once the table has 1 MB, whatever the test asserts. */
 function ignoresCursor(context: CompareContext, fault: Injected, run: TestRun): boolean {
   const { call, planned: { site } } = fault;
+  if (rereadsPage(fault, run)) return true;
   if (site.frame === undefined || context.sites.isInTestFile(call) || !isWholeScan(call)) return false;
   // A loop that deletes what it reads needs no cursor.
   const startsAgain = run.calls.some((other) => other.index > call.index && stack(other) === stack(call));
   return !startsAgain && leavesPageUnread(fault, run) && !returnsPage(context, fault, run);
+}
+
+/** A loop that sees the cursor but does not send it reads the first page again, which no clean run does. */
+export function rereadsPage({ kind, call, planned }: Injected, run: TestRun): boolean {
+  const next = run.calls.find(({ index }) => index > call.index);
+  if (kind !== "short-page" || next === undefined || requestIdentity(next) !== requestIdentity(call)) return false;
+  const count = ({ calls }: TestRun): number =>
+    calls.filter((other) => other.nameInTest.shape === call.nameInTest.shape && !startsAtCursor(other)).length;
+  return planned.test.references.every((clean) => count(run) > count(clean));
 }
 
 function stack({ origin }: Call): string {

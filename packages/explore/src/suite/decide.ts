@@ -15,7 +15,7 @@ export interface TestFacts {
   readonly writesDiffer: boolean;
   /** Whether the application leaves it to its caller to ask for the next page. */
   readonly returnsPage: boolean;
-  /** Whether the application asked for a whole table, received a cursor and did nothing with it. */
+  /** Whether the application needs every page, and received a cursor that it never sent. */
   readonly ignoresCursor: boolean;
   /** Whether the test, and not the application, made the write conditional or asked for its old item. */
   readonly isCallerOption: boolean;

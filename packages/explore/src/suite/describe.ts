@@ -6,7 +6,7 @@ import { causeOf, faultCatalog } from "../faults/fault-catalog.ts";
 import type { Frame } from "../runners/protocol.ts";
 import type { Problem } from "../search/evaluation.ts";
 import { describeFinding, effectKey } from "../search/finding.ts";
-import { leavesPageUnread, type Injected, type TestComparison } from "./compare.ts";
+import { leavesPageUnread, rereadsPage, type Injected, type TestComparison } from "./compare.ts";
 
 export interface DescribeContext {
   readonly sites: CallSites;
@@ -21,7 +21,8 @@ export function describeTestFinding(
   const { test, run, faults, items } = comparison;
   const last = faults.at(-1) as Injected;
   const result = symptom === "hang" ? "violation" : "difference";
-  const effect = effectText(last, symptom, leavesPageUnread(last, run));
+  const effect = rereadsPage(last, run) ? "The same page is read again, because its cursor is not sent."
+    : effectText(last, symptom, leavesPageUnread(last, run));
   const summary = `${effect}${run.status === "passed" ? " The test does not notice." : ""}`;
   const problem: Problem = { result, symptom, summary, items: symptom === "output-differs" ? [] : items };
   const targets = faults.map(({ kind, planned }) => ({ kind, target: planned.call.nameInTest }));

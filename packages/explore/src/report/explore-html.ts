@@ -7,7 +7,8 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { sitesHtml, sitesStyle, sourceHtml } from "./sites-html.ts";
 import {
-  attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, toleranceLines, type ReportOptions,
+  absentText, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, toleranceLines,
+  type ReportOptions,
 } from "./wording.ts";
 
 type Group = readonly [ExploreFinding, ...ExploreFinding[]];
@@ -91,6 +92,7 @@ function groupHtml([finding, ...others]: Group, position: number, { replayComman
     ...expected.map((text) => `<code class="good">expected ${escaped(text)}</code>`),
     ...found.map((text) => `<code class="bad">found    ${escaped(text)}</code>`),
   ].join("");
+  const absent = absentText(finding);
   const printed = pair(lines.expected, lines.found);
   const rows: readonly (readonly [string, string])[] = [
     ...faults.map(({ kind, description, call }) =>
@@ -98,7 +100,7 @@ function groupHtml([finding, ...others]: Group, position: number, { replayComman
     ["Tests", outputHtml(tests.join("\n"))],
     ["Stack", outputHtml(stack.map((frame) => `${frame.file}:${frame.line}  ${frame.function ?? ""}`).join("\n"))],
     ["Items", items.map(({ table, expected, found }) =>
-      `<div class="item">${escaped(table)}${pair([expected ?? "no item"], [found ?? "no item"])}</div>`).join("") +
+      `<div class="item">${escaped(table)}${pair([expected ?? absent], [found ?? absent])}</div>`).join("") +
       more(itemCount - items.length, "item")],
     ["Printed", printed === "" ? "" : `<div class="item">${printed}</div>`],
     ["Output", outputHtml(finding.output)], ["Check", outputHtml(finding.checkOutput)],

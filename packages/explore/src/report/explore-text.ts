@@ -4,7 +4,7 @@ import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { outputExcerpt } from "./output-excerpt.ts";
 import {
-  attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, sitesText, toleranceLines,
+  absentText, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, sitesText, toleranceLines,
   type ReportOptions,
 } from "./wording.ts";
 
@@ -45,8 +45,8 @@ export function findingText(finding: ExploreFinding, { colour, replayCommand }: 
       [...shown.flatMap(callLines), ...more(followingCount, shown.length)]],
     ["Items", [
       ...items.flatMap(({ table, expected, found }) => [
-        `${table}  ${paint(`expected ${expected ?? "no item"}`, "green")}`,
-        `${" ".repeat(table.length)}  ${paint(`found    ${found ?? "no item"}`, "red")}`,
+        `${table}  ${paint(`expected ${expected ?? absentText(finding)}`, "green")}`,
+        `${" ".repeat(table.length)}  ${paint(`found    ${found ?? absentText(finding)}`, "red")}`,
       ]),
       ...more(itemCount, items.length),
     ]],

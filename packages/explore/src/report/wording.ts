@@ -65,6 +65,11 @@ function isFullyTried({ faults }: ExploreReport["sites"][number]): boolean {
   return faults.every(({ result }) => result !== "untested");
 }
 
+/** The search of a suite knows only the items that a test writes, so an item that it lacks may exist unchanged. */
+export function absentText({ tests }: ExploreFinding): string {
+  return tests === undefined ? "no item" : "no such item among the test's writes";
+}
+
 export function faultsText({ faults }: Pick<ExploreFinding, "faults">): string {
   return faults.length === 0 ? "no fault" : faults.map(({ kind, call }) => `${kind} at ${call.title}`).join(", then ");
 }

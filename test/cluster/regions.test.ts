@@ -149,6 +149,22 @@ test("faults on connections act on the client's connection to the gateway", asyn
   await cluster.heal();
 });
 
+test("the gateway passes on the headers of a stalled response, and the pieces of a trickling one", async () => {
+  const begin = async (fault: { effect: "stall" | "trickle"; ms?: number }): Promise<Response> => {
+    await cluster.fault({ kind: "endpoint", ...fault });
+    const headers = { "content-type": "application/x-amz-json-1.0", "x-amz-target": "DynamoDB_20120810.ListTables" };
+    return fetch(cluster.endpoint, { method: "POST", headers, body: "{}" });
+  };
+  const isBroken = assert.rejects((await begin({ effect: "stall" })).text());
+  await cluster.heal();
+  await isBroken;
+  const pieces: Uint8Array[] = [];
+  for await (const piece of (await begin({ effect: "trickle", ms: 1_000 })).body ?? []) pieces.push(piece);
+  assert.ok(pieces.length > 1);
+  assert.match(JSON.parse(String(Buffer.concat(pieces)))["__type"], /MissingAuthenticationToken/);
+  await cluster.heal();
+});
+
 test("heal starts the process of a further region again, and its data is there", async () => {
   await fetch(`${cluster.console}/api/kill`, {
     method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ target: `agent-${ohio}` }),

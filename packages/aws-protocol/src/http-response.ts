@@ -17,6 +17,20 @@ export interface HttpResponse {
   readonly headers?: readonly string[];
   /** With the status 0: the response of which a part is sent before the connection is reset. */
   readonly truncated?: HttpResponse;
+  /** Whether x-amz-crc32 is not to match the body. */
+  readonly hasWrongChecksum?: true;
+  /** If present, the server calls this instead of sending the response, and does not compress the body. */
+  readonly sendSlowly?: (sender: BodySender) => void;
+}
+
+/** Sends a response in pieces. */
+export interface BodySender {
+  /** Sends what is still unsent of the head and of the first `bodyBytes` of the body. */
+  sendUpTo(bodyBytes: number): void;
+  /** Sends the rest. */
+  finish(): void;
+  /** Closes the connection, or resets the HTTP/2 stream. */
+  reset(): void;
 }
 
 /** Exceptions that spell the member `Message`; all others have `message`. */

@@ -6,6 +6,7 @@ import type { DrillDeps } from "./drill-deps.ts";
 import { ArrivalReader } from "./regions/arrival-reader.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import { inferRetries } from "./traffic/inferred-retries.ts";
+import { failRejectedChecksums } from "./traffic/wrong-checksums.ts";
 import { estimateClockOffset, type Reading } from "./traffic/router-clock.ts";
 import type { Silence } from "./traffic/segments.ts";
 
@@ -165,7 +166,8 @@ export class TrafficReader {
       await sleep(this.#clock, pollMs);
       await this.read();
     }
-    for (const [at, request] of inferRetries(this.requests).entries()) this.requests[at] = request;
+    const inferred = inferRetries(failRejectedChecksums(this.requests));
+    for (const [at, request] of inferred.entries()) this.requests[at] = request;
   }
 
   #take({ router, run, now, clockZero = 0, missed, requests }: RecordedRequests, read: Reading): void {

@@ -11,6 +11,8 @@ import { verdictText } from "../src/report/report-text.ts";
 import { checkResilience } from "../src/resilience/check-resilience.ts";
 import { measureResilience } from "../src/resilience/resilience.ts";
 import { scaleTime } from "../src/time-scale.ts";
+import { inferRetries } from "../src/traffic/inferred-retries.ts";
+import { describeWrongChecksums, failRejectedChecksums } from "../src/traffic/wrong-checksums.ts";
 import { computeCallStats } from "../src/verdict/call-stats.ts";
 import { callsOf } from "../src/verdict/calls.ts";
 import { key, request, start } from "./fixtures.ts";
@@ -93,6 +95,24 @@ test("a backlog needs a baseline, and must follow the faults", () => {
   assert.match(checkAfter(at(20, 15_000, 25_000)), /^untested: too few calls/);
   assert.match(checkAfter(steady(), at(20, 15_000, 25_000)), /^untested: the drill ended after 10 s/);
   assert.match(checkAfter(steady(), at(100, 15_000, 22_000), at(20, 22_000, 25_000)), /^passed: the call rate did not rise/);
+});
+
+test("the wait for a stalled body counts for the timeout", () => {
+  const stalled = (bodyError: string) => [get(5_000, "a", { status: 0, disturbance: "stall", bodyError, ended: start + 8_000 })];
+  assert.equal(check({ kind: "timeout", msMax: 3_000 }, stalled("ClientDisconnected")), "passed: after at most 3 s");
+  assert.match(check({ kind: "timeout", msMax: 1_000 }, stalled("NoResponse")), /^failed: the client was still waiting/);
+});
+
+test("a wrong CRC32 fails the calls of a client that has retried after one, and is only noted for another", () => {
+  const damaged = (at: number, client: string, more = {}) => get(at, client, { disturbance: "wrong-crc32", client, ...more });
+  const calls = callsOf(inferRetries(failRejectedChecksums([
+    damaged(0, "boto"), damaged(50, "boto", { invocation: "call-0", attempt: 2 }),
+    damaged(100, "unmarked", { invocation: null }), get(150, "unmarked", { client: "unmarked", invocation: null }),
+    damaged(200, "careless", failure), damaged(250, "careless", { invocation: "call-200", attempt: 2 }),
+  ])));
+  assert.deepEqual(calls.map(({ client, outcome, attempts }) => [client, outcome, attempts.map(({ status }) => status)]),
+    [["boto", "failed", [0, 0]], ["unmarked", "completed", [0, 200]], ["careless", "completed", [500, 200]]]);
+  assert.match(describeWrongChecksums(calls).join(), /^1 call got a wrong CRC32 without a retry/);
 });
 
 test("every report shows refused connections", () => {

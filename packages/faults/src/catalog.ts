@@ -331,8 +331,9 @@ export const faultCatalog = {
     ...inRouters,
     title: "Endpoint failure",
     category: "Requests",
-    description: "Makes the endpoint silent, unreachable or unavailable for applications. The console keeps working.",
-    impact: "The selected requests hang, lose their connection, or fail with HTTP 503.",
+    description: "Makes the endpoint silent, unreachable or unavailable for applications, or damages its responses. " +
+      "The console keeps working.",
+    impact: "The selected requests hang, lose their connection, fail with HTTP 503, or get a slow or damaged response.",
     parameters: {
       target: optionalTarget,
       effect: {
@@ -345,18 +346,29 @@ export const faultCatalog = {
           },
           { name: "unavailable", help: "The request fails with HTTP 503 and changes nothing." },
           { name: "reset", help: "The request is executed, and the connection is reset halfway through the response." },
+          { name: "stall", help: "The request is executed, and the response stops after its headers." },
+          { name: "trickle", help: "The request is executed, and the response's body arrives in pieces over `ms`." },
+          { name: "wrong-crc32", help: "The request is executed, and the response has a wrong `x-amz-crc32` header." },
         ],
       },
       percent: requestShare,
+      ms: {
+        ...duration, min: 1, max: tenMinutesMs, label: "Time if trickling (ms)",
+        help: "The time that the body of a trickling response takes.",
+      },
       ...requestSelection, ...ramp,
     },
     example: { effect: "silent" },
     describe: (fault) => describeEndpointFault(fault.effect, fault),
     identify: (fault) => [fault.effect, ...identifySelection(fault)],
     atLevel: ({ percent = 100 }, level) => ({ percent: percent * level }),
-    check: ({ effect, operation, table, key, sortKey, keyPrefix, shareOf }) =>
-      (effect === "no-new-connections" && ((operation ?? table ?? key ?? sortKey ?? keyPrefix) || shareOf === "keys")
-        ? "New connections cannot be selected by operation, table or key." : undefined),
+    check({ effect, ms, operation, table, key, sortKey, keyPrefix, shareOf }) {
+      if (effect === "trickle" && ms === undefined) return 'Trickling responses need "ms", the time that a body takes.';
+      if (effect !== "trickle" && ms !== undefined) return `The effect ${effect} has no "ms".`;
+      const selectsItems = (operation ?? table ?? key ?? sortKey ?? keyPrefix) || shareOf === "keys";
+      return effect === "no-new-connections" && selectsItems
+        ? "New connections cannot be selected by operation, table or key." : undefined;
+    },
   }),
   "stale-reads": defineFault({
     ...inRouters,

@@ -37,6 +37,9 @@ export function describeEndpointFault(effect: string, fault: Selection): string 
     case "silent": return `${requests} ${isOne ? "gets" : "get"} no response`;
     case "unavailable": return `${requests} ${isOne ? "fails" : "fail"} with HTTP 503`;
     case "reset": return `the connection is reset during the response to ${requests}`;
+    case "stall": return `the response to ${requests} stalls after its headers`;
+    case "trickle": return `the response to ${requests} trickles in over ${fault.ms} ms`;
+    case "wrong-crc32": return `the response to ${requests} has a wrong CRC32`;
     default: return `${requests} ${isOne ? "fails if it needs" : "fail if they need"} a new connection`;
   }
 }

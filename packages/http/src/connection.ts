@@ -10,7 +10,7 @@ import { STATUS_CODES } from "@azimuth/foundation/real-http.ts";
 import { DirectWriter, readDirectly } from "@azimuth/foundation/real-sockets.ts";
 import type { HttpLimits } from "./http-limits.ts";
 import {
-  Exchange, firstHalfOf, type ExchangeConnection, type OnClosed, type RawResponse, type ReceivedRequest,
+  bytesOfBody, Exchange, firstHalfOf, type ExchangeConnection, type OnClosed, type RawResponse, type ReceivedRequest,
 } from "./exchange.ts";
 import { beginsHttp2, Http2Connection } from "./http2-connection.ts";
 import type { Malformed, RequestHead } from "./request-head.ts";
@@ -106,6 +106,20 @@ export class Connection implements ExchangeConnection, RequestEvents {
   hold(onClosed: OnClosed): void {
     if (this.isGone) onClosed(true);
     else (this.#held ??= []).push(onClosed);
+  }
+
+  release(onClosed: OnClosed): void {
+    const others = this.#held?.filter((each) => each !== onClosed);
+    this.#held = others?.length ? others : undefined;
+  }
+
+  sendUpTo(exchange: Exchange, response: RawResponse, bodyBytes: number): void {
+    if (this.#exchanges[0] !== exchange || this.isGone) return;
+    if (exchange.sentBytes === undefined) this.#socket.write(this.#headOf(response, false), "latin1");
+    const sentBytes = exchange.sentBytes ?? 0;
+    if (bodyBytes > sentBytes) this.#socket.write(bytesOfBody(response, sentBytes, bodyBytes));
+    exchange.sentBytes = Math.max(sentBytes, bodyBytes);
+    this.#activeAt = this.#owner.now;
   }
 
   #releaseHeld(isByClient: boolean): void {
@@ -284,7 +298,9 @@ export class Connection implements ExchangeConnection, RequestEvents {
     for (let first = this.#exchanges[0]; first?.ready !== undefined; first = this.#exchanges[0]) {
       this.#exchanges.shift();
       const isLast = !first.head.keepsAlive || first.ready.isLast === true || this.#owner.isDraining;
-      this.#send(first.head.method === "HEAD" ? { ...first.ready, body: "", bodyBytes: 0 } : first.ready, isLast);
+      const response = first.head.method === "HEAD" ? { ...first.ready, body: "", bodyBytes: 0 } : first.ready;
+      if (first.sentBytes === undefined) this.#send(this.#headOf(response, isLast), response);
+      else this.#sendRest(bytesOfBody(response, first.sentBytes));
       if (isLast) return this.#close();
     }
     this.#sendContinue();
@@ -295,11 +311,13 @@ export class Connection implements ExchangeConnection, RequestEvents {
     return `HTTP/1.1 ${status} ${reason}\r\n${fields}Date: ${date}\r\n${isLast ? closing : keeping}`;
   }
 
-  #send(response: RawResponse, isLast: boolean): void {
-    const { body, bodyBytes } = response;
+  #sendRest(body: Buffer): void {
+    this.#send("", { body, bodyBytes: body.length });
+  }
+
+  #send(head: string, { body, bodyBytes }: Pick<RawResponse, "body" | "bodyBytes">): void {
     const socket = this.#socket;
     const { limits, now } = this.#owner;
-    const head = this.#headOf(response, isLast);
     const isShort = bodyBytes < longBytesMin && socket.writableLength === 0;
     const bytes = bodyBytes === body.length ? body : Buffer.from(body);
     const isFlushed = this.#writer.write(head, bytes, isShort ? ignore : this.#sent);

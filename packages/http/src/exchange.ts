@@ -26,6 +26,9 @@ export interface ExchangeConnection {
   responded(): void;
   destroy(): void;
   hold(onClosed: OnClosed): void;
+  /** Ends a `hold` without calling its listener. */
+  release(onClosed: OnClosed): void;
+  sendUpTo(exchange: Exchange, response: RawResponse, bodyBytes: number): void;
   sendPart(response: RawResponse): void;
   reset(): void;
 }
@@ -53,7 +56,12 @@ export interface ReceivedRequest extends RequestConnection {
   respond(response: RawResponse): void;
   /** Closes the connection without a response. */
   abort(): void;
-  /** Sends the head of a response and half of its body. `reset` must follow. */
+  /**
+   * Sends what is still unsent of a response's head and of the first `bodyBytes` of its body; `respond` sends the rest.
+   * It sends nothing while the response to an earlier request of an HTTP/1.1 connection is outstanding.
+   */
+  sendUpTo(response: RawResponse, bodyBytes: number): void;
+  /** Sends the head of a response and half of its body, unless the response has begun. `reset` must follow. */
   sendPart(response: RawResponse): void;
   /** Closes the connection with a TCP reset, or resets the HTTP/2 stream. */
   reset(): void;
@@ -71,6 +79,9 @@ export class Exchange implements ReceivedRequest {
   ready: RawResponse | undefined;
   /** Whether the client is waiting for 100 Continue. */
   awaitsContinue = false;
+  /** How much of the response's body `sendUpTo` has sent; undefined until it has sent the head. */
+  sentBytes: number | undefined;
+  #onClosed: OnClosed[] | undefined;
 
   constructor(connection: ExchangeConnection, head: RequestHead, isFirstRequest: boolean) {
     this.#connection = connection;
@@ -106,6 +117,7 @@ export class Exchange implements ReceivedRequest {
   respond(response: RawResponse): void {
     assert(this.ready === undefined, "a request gets one response");
     this.ready = response;
+    if (this.#onClosed !== undefined) for (const onClosed of this.#onClosed) this.#connection.release(onClosed);
     this.#connection.responded();
   }
 
@@ -114,16 +126,26 @@ export class Exchange implements ReceivedRequest {
   }
 
   hold(onClosed: OnClosed): void {
+    (this.#onClosed ??= []).push(onClosed);
     this.#connection.hold(onClosed);
   }
 
+  sendUpTo(response: RawResponse, bodyBytes: number): void {
+    this.#connection.sendUpTo(this, response, bodyBytes);
+  }
+
   sendPart(response: RawResponse): void {
-    this.#connection.sendPart(response);
+    if (this.sentBytes === undefined) this.#connection.sendPart(response);
   }
 
   reset(): void {
     this.#connection.reset();
   }
+}
+
+/** Returns a range of the bytes of a response's body. */
+export function bytesOfBody({ body }: Pick<RawResponse, "body">, from: number, to?: number): Buffer {
+  return (typeof body === "string" ? Buffer.from(body) : body).subarray(from, to);
 }
 
 export function firstHalfOf({ body, bodyBytes }: RawResponse): Buffer {

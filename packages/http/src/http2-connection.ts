@@ -3,7 +3,7 @@
 import { createServer, type IncomingHttpHeaders, type ServerHttp2Session, type ServerHttp2Stream } from "node:http2";
 import type { Socket } from "node:net";
 import type { HttpLimits } from "./http-limits.ts";
-import { firstHalfOf, type OnClosed, type RawResponse, type ReceivedRequest } from "./exchange.ts";
+import { bytesOfBody, firstHalfOf, type OnClosed, type RawResponse, type ReceivedRequest } from "./exchange.ts";
 
 /** The part of the server that an HTTP/2 connection uses; see ConnectionOwner. */
 export interface Http2Owner {
@@ -129,6 +129,8 @@ class Http2Exchange implements ReceivedRequest {
   #chunks: Buffer[] = [];
   #bytes = 0;
   hasResponded = false;
+  /** How much of the response's body `sendUpTo` has sent. */
+  #sentBytes = 0;
   readonly isFirstRequest: boolean;
   /** The listener, while the request is held without a response. */
   onClosed: OnClosed | undefined;
@@ -169,11 +171,21 @@ class Http2Exchange implements ReceivedRequest {
   }
 
   respond(response: Http2Response): void {
+    this.onClosed = undefined;
+    if (this.hasResponded) return void this.#stream.end(bytesOfBody(response, this.#sentBytes));
     this.#sendHead(response);
     this.#stream.end(this.head.method === "HEAD" ? "" : response.body);
   }
 
+  sendUpTo(response: RawResponse, bodyBytes: number): void {
+    if (this.isGone) return;
+    if (!this.hasResponded) this.#sendHead(response);
+    if (bodyBytes > this.#sentBytes) this.#stream.write(bytesOfBody(response, this.#sentBytes, bodyBytes));
+    this.#sentBytes = Math.max(this.#sentBytes, bodyBytes);
+  }
+
   sendPart(response: RawResponse): void {
+    if (this.hasResponded) return;
     this.#sendHead(response);
     this.#stream.write(firstHalfOf(response));
   }

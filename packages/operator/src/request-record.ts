@@ -67,6 +67,11 @@ export interface RequestRecord {
   readonly hindrances: number;
   /** The effect of an injected response fault, such as "lost". The field's name is part of the admin API. */
   readonly disturbance: string | null;
+  /**
+   * Set if a stalled or trickling response ended before its body was complete: `gaveUp` or `stillWaiting` of
+   * `connectionErrors`. The status is then 0, and `error` is the result of the execution.
+   */
+  readonly bodyError?: string;
   /** The bodies, with the detail "full". Bodies above 2 MB and pages above 400 KB are omitted. */
   readonly input?: string;
   readonly output?: string;

@@ -55,6 +55,10 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
     const operationName = request.target.operation;
     const answeredBy: RespondingReplica[] = [];
     const recorded = (response: HttpResponse, ended: number): HttpResponse => {
+      if (requestState.slowedBy !== undefined && deps.responseFaults !== undefined) {
+        const record = (result: HttpResponse): HttpResponse => recorded(result, deps.stopwatch.now());
+        return deps.responseFaults.slowDown(request, requestState, response, record);
+      }
       const sent = dropIfLost(response, requestState);
       if (requestState.unmarked !== undefined) deps.responseFaults?.noteResponse(requestState, sent.status);
       deps.recorder?.record(request, requestState, sent, ended);

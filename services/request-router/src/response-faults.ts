@@ -34,6 +34,8 @@ export interface ResponseFaultInjector {
   injectUnplanned(request: RouterRequest, requestState: RequestState): DynamoDbException | undefined;
   /** Delays the response if the request was selected for that. */
   delay(request: RouterRequest, requestState: RequestState): Promise<void>;
+  /** Returns the response as a fault stalls or trickles it. Calls `record` with the response when it has ended. */
+  slowDown: EndpointFaults["slowDown"];
   /** Notes the end of a request without an invocation id, so that its retry is recognised. */
   noteResponse(requestState: RequestState, status: number): void;
 }
@@ -56,7 +58,7 @@ export function createResponseFaultInjector(
   { faults, clock, random, holdLimits }: ResponseFaultInjectorDeps,
 ): ResponseFaultInjector {
   const selection = new FaultSelection(faults, "answers", random);
-  const endpoint = new EndpointFaults(faults, random, holdLimits);
+  const endpoint = new EndpointFaults(faults, { clock, random }, holdLimits);
   const retries = new UnmarkedRetries();
   const identify = ({ headers, target, body }: RouterRequest, requestState: RequestState): void => {
     if (invocationOf(headers) !== undefined) return;
@@ -92,9 +94,10 @@ export function createResponseFaultInjector(
       identify(request, requestState);
       return endpoint.inject(request, requestState);
     },
-    noteResponse({ unmarked, error }, status) {
+    slowDown: (request, requestState, response, record) => endpoint.slowDown(request, requestState, response, record),
+    noteResponse({ unmarked, error, faultEffect }, status) {
       if (unmarked === undefined) return;
-      const isRetryable = status === 0 || status >= 500 || isThrottling(error);
+      const isRetryable = status === 0 || status >= 500 || isThrottling(error) || faultEffect === "wrong-crc32";
       if (isRetryable) retries.failed(unmarked.attempt, unmarked.fingerprint, clock.now());
       else retries.succeeded(unmarked.attempt);
     },
@@ -111,9 +114,11 @@ export function createResponseFaultInjector(
   };
 }
 
-/** Replaces the response with a closed connection if the request was selected to lose all or a part of it. */
-export function dropIfLost(response: HttpResponse, { faultEffect }: RequestState): HttpResponse {
+/** Replaces the response if the request was selected to lose all or a part of it, or to get a wrong checksum. */
+export function dropIfLost(response: HttpResponse, { faultEffect, bodyError }: RequestState): HttpResponse {
   if (faultEffect === "reset") return { ...response, status: 0, body: "", truncated: response };
+  if (faultEffect === "wrong-crc32") return { ...response, hasWrongChecksum: true };
+  if (faultEffect === "stall" || bodyError !== undefined) return { ...response, status: 0, body: "" };
   return faultEffect === "lost" ? { ...response, status: 0, body: "" } : response;
 }
 

@@ -2,7 +2,9 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect } from "node:http2";
+import { text } from "node:stream/consumers";
 import { test } from "node:test";
+import { crc32 } from "node:zlib";
 import { routerRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { ActiveFaults, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
@@ -30,9 +32,10 @@ function createRouter(others: Partial<PipelineDeps> = {}) {
   const inject = (fault: Endpoint, restMs = 10_000): void => faults.set([{
     id: "1", fault: { kind: "endpoint", ...fault }, restMs, since: clock.wallNow(), until: clock.wallNow() + restMs,
   }]);
-  const log = () => recorder.read(0, 100).requests.map(({ status, error }) => [status, error]);
+  const records = () => recorder.read(0, 100).requests;
+  const log = () => records().map(({ status, error }) => [status, error]);
   const held = (): number => recorder.read(0, 0).pending?.filter(({ isDelayed }) => isDelayed).length ?? 0;
-  return { clock, faults, nodes, inject, log, held };
+  return { clock, faults, nodes, inject, records, log, held };
 }
 
 function withRouter(body: (world: ReturnType<typeof createRouter> & TestServer) => Promise<void>): Promise<void> {
@@ -105,6 +108,67 @@ test("over HTTP/2 a reset breaks the stream, and a held stream ends when it is c
   stream.close();
   await until(() => world.held() === 0);
   assert.deepEqual(world.log(), [[0, null], [0, "ClientDisconnected"]]);
+  session.destroy();
+}));
+
+test("a stalled response has headers and no body, and the log tells who ended the wait", () => withRouter(async (world) => {
+  world.inject({ effect: "stall" });
+  const [impatient, patient] = [world.connect().send(put("a")), world.connect().send(put("b"))];
+  await until(() => world.held() === 2 && [impatient, patient].every(({ received }) => received.length > 0));
+  impatient.socket.destroy();
+  await until(() => world.held() === 1);
+  world.clock.advance(10_000);
+  await patient.closed;
+  assert.match(patient.received.toString(), /^HTTP\/1\.1 200 OK\r\n.*Content-Length: 2\r\n.*\r\n\r\n$/s);
+  assert.deepEqual([world.log(), world.nodes.items.size], [[[0, null], [0, null]], 2]);
+  assert.deepEqual(world.records().map(({ bodyError }) => bodyError), ["ClientDisconnected", "NoResponse"]);
+}));
+
+test("a trickling body arrives byte by byte, before the response to a pipelined request", () => withRouter(async (world) => {
+  world.inject({ effect: "trickle", ms: 500 });
+  const client = world.connect().send(put("a") + put("b"));
+  await until(() => world.held() === 2);
+  for (const part of ["", " ", "  ", "   ", "   {"]) {
+    await until(() => client.received.toString().endsWith(`\r\n\r\n${part}`));
+    world.clock.advance(100);
+  }
+  for (const { body, headers } of [await client.response(), await client.response()]) {
+    assert.deepEqual([String(body), headers["x-amz-crc32"]], ["   {}", String(crc32("   {}"))]);
+  }
+  assert.deepEqual(world.records().map(({ status, bodyError }) => [status, bodyError]), [[200, undefined], [200, undefined]]);
+}));
+
+test("a trickling response ends when its client gives up, and is completed when the fault ends", () => withRouter(async (world) => {
+  world.inject({ effect: "trickle", ms: 20_000 }, 1_000);
+  const [impatient, patient] = [world.connect().send(put("a")), world.connect().send(put("b"))];
+  await until(() => world.held() === 2);
+  impatient.socket.destroy();
+  await until(() => world.held() === 1);
+  world.clock.advance(1_000);
+  assert.deepEqual(JSON.parse(String((await patient.response()).body)), {});
+  assert.deepEqual(world.records().map(({ status, bodyError }) => [status, bodyError]), [[0, "ClientDisconnected"], [200, undefined]]);
+}));
+
+test("over HTTP/2 a response stalls, trickles, or has a wrong CRC32", () => withRouter(async (world) => {
+  const session = connect(`http://127.0.0.1:${world.port}`).on("error", () => {});
+  const headers = { ":method": "POST", "content-type": "application/x-amz-json-1.0", "x-amz-target": "DynamoDB_20120810.PutItem" };
+  const begin = async (fault: Endpoint) => {
+    world.inject(fault);
+    const stream = session.request(headers).end(JSON.stringify(item("a")));
+    return { stream, checksum: Number((await once(stream, "response"))[0]["x-amz-crc32"]) };
+  };
+  const stalled = await begin({ effect: "stall" });
+  world.clock.advance(10_000);
+  await assert.rejects(text(stalled.stream));
+  const trickling = await begin({ effect: "trickle", ms: 300 });
+  world.clock.advance(100);
+  await once(trickling.stream, "readable");
+  assert.equal(String(trickling.stream.read()), " ");
+  world.clock.advance(200);
+  assert.deepEqual([await text(trickling.stream), trickling.checksum], ["{}", crc32(" {}")]);
+  const damaged = await begin({ effect: "wrong-crc32" });
+  assert.deepEqual([await text(damaged.stream), damaged.checksum === crc32("{}")], ["{}", false]);
+  assert.deepEqual(world.log(), [[0, null], [200, null], [200, null]]);
   session.destroy();
 }));
 

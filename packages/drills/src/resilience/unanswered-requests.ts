@@ -1,5 +1,5 @@
-// Measures how long an application waited for the requests that a silent endpoint held, and counts the connections
-// that it could not open.
+// Measures how long an application waited for the requests that a silent endpoint held or whose response stalled, and
+// counts the connections that it could not open.
 //
 // A router sees a timeout only as a closed connection. A client that was still waiting when the fault ended has a
 // timeout longer than its wait, or none; the traffic cannot tell which.
@@ -28,7 +28,7 @@ export interface UnansweredRequests {
 export const timeoutSlackMs = 500;
 
 export function measureUnanswered(calls: readonly Call[]): UnansweredRequests {
-  const byError = Map.groupBy(calls.flatMap(({ attempts }) => attempts), ({ error }) => error);
+  const byError = Map.groupBy(calls.flatMap(({ attempts }) => attempts), ({ error, bodyError }) => bodyError ?? error);
   return {
     timedOut: waitsOf(byError.get(connectionErrors.gaveUp) ?? []),
     stillWaiting: waitsOf(byError.get(connectionErrors.stillWaiting) ?? []),

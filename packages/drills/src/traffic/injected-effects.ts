@@ -2,9 +2,10 @@
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { injectedEffect } from "../legacy-names.ts";
 
-/** Whether a fault broke the connection after the request had been executed. */
+/** Whether a fault kept the response from the client after the request had been executed. */
 export function wasResponseLost(request: RequestRecord): boolean {
-  return ["lost", "reset"].includes(injectedEffect(request) ?? "");
+  return request.status === 0 &&
+    ["lost", "reset", "stall", "trickle", "wrong-crc32"].includes(injectedEffect(request) ?? "");
 }
 
 /** Whether an endpoint fault kept the request from being executed. */

@@ -13,6 +13,7 @@ import { checkRegionAssertion } from "../regions/region-assertions.ts";
 import type { RegionsSummary } from "../regions/regions-summary.ts";
 import { backlogFix, checkResilience } from "../resilience/check-resilience.ts";
 import { backlogText, type Resilience } from "../resilience/resilience.ts";
+import { endsWithWrongChecksum, wrongChecksumText } from "../traffic/wrong-checksums.ts";
 import { resultOf, untested, type AssertionResult } from "./assertion-result.ts";
 import type { Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
@@ -121,6 +122,10 @@ function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
     if (isTotal) return untested(name, 'no call was recorded while all routers were down; assert "outage"');
     if (100 * (stats.failed + undecided) > percentMax * (stats.calls + undecided)) {
       return untested(name, `${undecided} calls failed, unless ${routers.join(" or ")} served their retries`);
+    }
+    const unconfirmed = calls.filter(endsWithWrongChecksum).length;
+    if (100 * (stats.failed + unconfirmed) > percentMax * stats.calls) {
+      return untested(name, wrongChecksumText(unconfirmed));
     }
     const doubtful = calls.flatMap(({ attempts }) => attempts.slice(1))
       .filter(({ inferred }) => inferred === "ambiguous").length;

@@ -22,6 +22,7 @@ import { findRegionOutages, type RegionOutage } from "../regions/region-outages.
 import { RegionalTables } from "../regions/regional-tables.ts";
 import { segmentsOf, tableReplacements, type Silence } from "../traffic/segments.ts";
 import { readTraffic, writing, type Traffic } from "../traffic/traffic.ts";
+import { describeWrongChecksums } from "../traffic/wrong-checksums.ts";
 import type { TrafficReader } from "../traffic-reader.ts";
 import { callsOf, type Call } from "./calls.ts";
 import { checkAssertion, checkExit, type Evidence } from "./assertions.ts";
@@ -125,7 +126,8 @@ export async function buildVerdict(deps: DrillDeps, logged: DrillRecord): Promis
     ...(regions && { regions }), timeline: computeTimeline(calls, times), tolerances: tolerances.applied,
     notes: [
       ...run.notes, ...describeOutsideLimits(run.faults, lost, times, unrecorded.silenceMs), ...limitsOf(run, lost),
-      ...describeInvalidCalls(calls), ...notes, ...tolerances.applied.map(describeTolerance),
+      ...describeInvalidCalls(calls), ...describeWrongChecksums(calls), ...notes,
+      ...tolerances.applied.map(describeTolerance),
       ...(overload === undefined ? [] : [overload]),
     ],
   };

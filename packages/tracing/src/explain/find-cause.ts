@@ -49,13 +49,20 @@ function servedBy({ replicas }: LoggedRequest): string {
   return node === undefined ? "" : ` at ${node}, ${role === "leader" ? "the" : "a"} ${role} of partition ${partition}`;
 }
 
+/** What each fault that lets the request be executed does to its response. */
+const damageByEffect: Readonly<Record<string, string>> = {
+  lost: "dropped its response", reset: "dropped its response", stall: "sent only the headers of its response",
+  trickle: "sent its response slowly", "wrong-crc32": "sent its response with a wrong CRC32",
+};
+
 function describeOutcome({ request, spans, faults, staleRead }: Findings): DescribedWait | undefined {
   const { router, error, status, fault: faultEffect, outcome } = request;
   const injected = faults.at(["answers", "endpoint"], [router]);
   const plain = (kind: CauseKind, text: string): DescribedWait => ({ kind, text, faults: [] });
   if (faultEffect !== null && faultEffect !== "late") {
-    const text = faultEffect === "lost" || faultEffect === "reset"
-      ? `${error === null ? "was executed" : `failed with ${error}`}, but ${router} dropped its response`
+    const damage = damageByEffect[faultEffect];
+    const text = damage !== undefined
+      ? `${error === null ? "was executed" : `failed with ${error}`}, but ${router} ${damage}`
       : faultEffect === "partial" ? `had some of its items returned unprocessed by ${router}`
       : faultEffect === "silent" ? `got no response from ${router} and changed nothing`
       : faultEffect === "no-new-connections" ? `had its new connection closed by ${router} and changed nothing`

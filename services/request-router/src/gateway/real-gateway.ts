@@ -71,13 +71,20 @@ function start(host: ProcessHost): void {
   });
 }
 
+interface Pending {
+  readonly exchange: ReceivedRequest;
+  holdAt: number;
+  /** Returns the response so far, once its head has arrived and has announced the length of the body. */
+  begun?: () => RawResponse;
+}
+
 class Relay {
   readonly #host: ProcessHost;
   readonly #urlByRegion: ReadonlyMap<string, URL>;
   readonly #regions: readonly string[];
   readonly #secret: Uint8Array;
   readonly #agent = new Agent({ keepAlive: true, timeout: idleMs });
-  readonly #pending = new Map<ClientRequest, { readonly exchange: ReceivedRequest; holdAt: number }>();
+  readonly #pending = new Map<ClientRequest, Pending>();
 
   constructor(host: ProcessHost, urlByRegion: ReadonlyMap<string, URL>, secret: Uint8Array) {
     this.#host = host;
@@ -95,7 +102,8 @@ class Relay {
     const { clock, scope } = this.#host;
     const headers = this.#headersOf(exchange, body);
     const outgoing = request({ host, port, method, path, headers, agent: this.#agent });
-    this.#pending.set(outgoing, { exchange, holdAt: clock.now() + holdAfterMs });
+    const pending: Pending = { exchange, holdAt: clock.now() + holdAfterMs };
+    this.#pending.set(outgoing, pending);
     const finish = (act: () => void): void => {
       if (this.#pending.delete(outgoing)) scope.run(() => (exchange.isGone ? undefined : act()));
     };
@@ -109,16 +117,22 @@ class Relay {
     outgoing.on("error", fail).once("response", (response) => {
       const chunks: Buffer[] = [];
       const raw = (received = () => rawResponseOf(response, Buffer.concat(chunks)));
+      if (method === "POST" && response.headers["content-length"] !== undefined) pending.begun = raw;
       response.on("data", (chunk: Buffer) => chunks.push(chunk)).on("error", fail)
         .once("end", () => finish(() => exchange.respond(raw())));
     });
     outgoing.end(body);
   }
 
-  /** Closes the router's connection when the client has gone, so that its request log shows the missed response. */
+  /**
+   * Closes the router's connection when the client has gone, so that its request log shows the missed response. Passes
+   * on the part of a stalled or trickling response that has arrived.
+   */
   sweep(): void {
     for (const [outgoing, pending] of this.#pending) {
       if (pending.exchange.isGone) outgoing.destroy();
+      const part = pending.begun?.();
+      if (part !== undefined) pending.exchange.sendUpTo(part, part.bodyBytes);
       if (this.#host.clock.now() < pending.holdAt) continue;
       pending.holdAt = Infinity;
       pending.exchange.hold(() => outgoing.destroy());

@@ -40,6 +40,7 @@ export interface RecordedRequest {
   /** Whether the SDK's retries of this request are deduplicated. */
   readonly isRecognised: boolean;
   readonly faultEffect: string | null;
+  readonly bodyError: OptionalText;
   /** The bodies of the request and the response, if the log is at full detail. */
   readonly documents: Documents | undefined;
   /** The approximate size in memory, which counts towards the log's limit. */
@@ -101,6 +102,7 @@ export function toRecordedRequest(
     retries: requestState.retries,
     isRecognised: requestState.isRecognised,
     faultEffect: requestState.faultEffect,
+    bodyError: requestState.bodyError,
     documents,
     bytes,
   };
@@ -148,6 +150,7 @@ export function describeRequest(recorded: RecordedRequest, number: number, start
     // These two member names are part of the admin API.
     hindrances: retries,
     disturbance: faultEffect,
+    ...(recorded.bodyError === undefined ? {} : { bodyError: recorded.bodyError }),
     ...(recorded.writes === undefined ? {} : { versions: describeWrites(recorded.writes, planned) }),
     ...(documents === undefined ? {} : describeDocuments(documents)),
   };

@@ -96,7 +96,7 @@ export class RequestRing {
 function isAlike(one: RecordedRequest, other: RecordedRequest): boolean {
   return one.operation === other.operation && one.replicas === other.replicas && one.error === other.error
     && one.keys[0]!.tableId === other.keys[0]!.tableId && one.keys[0]!.isRange === other.keys[0]!.isRange
-    && one.retries === other.retries && one.faultEffect === other.faultEffect
+    && one.retries === other.retries && one.faultEffect === other.faultEffect && one.bodyError === other.bodyError
     && one.isRecognised === other.isRecognised && (one.invocation === undefined) === (other.invocation === undefined)
     && one.attempts === other.attempts && one.accessKeyId === other.accessKeyId && one.remote === other.remote
     && one.userAgent === other.userAgent

@@ -37,6 +37,10 @@ export interface RequestState {
   fault: DeliveredFault<"answers">["fault"] | undefined;
   /** The id of the `endpoint` fault that holds the request without a response. */
   heldBy: string | undefined;
+  /** The `endpoint` fault that stalls or trickles the response, until the response has ended. */
+  slowedBy: DeliveredFault<"endpoint"> | undefined;
+  /** Who ended a stalled or trickling response before it was complete, as one of `connectionErrors`. */
+  bodyError: string | undefined;
   /** The identity of a request without an invocation id; set only while a fault counts calls. */
   unmarked: { readonly attempt: Attempt; readonly fingerprint: string } | undefined;
   /** Whether the active faults have counted this request. */
@@ -50,7 +54,7 @@ export function createRequestState(began: number): RequestState {
     began, accessKeyId: "", mentioned: [], planned: [], plan: undefined, returned: undefined, retries: 0,
     isRecognised: false, error: null, faultEffect: null, fault: undefined, isCounted: false, admitted: undefined,
     isDelayed: false, errorMessage: undefined, segment: undefined, writes: undefined, heldBy: undefined,
-    unmarked: undefined,
+    unmarked: undefined, slowedBy: undefined, bodyError: undefined,
   };
 }
 

@@ -1,6 +1,9 @@
-// Opens the HTML reports of a drill and of a fault search in Chromium, with long texts that contain markup.
+// Opens the HTML reports of a drill, of a comparison and of a fault search in Chromium, with long texts that contain markup.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { compareVariants } from "@azimuth/drills/compare/comparison.ts";
+import { comparisonHtml } from "@azimuth/drills/compare/comparison-html.ts";
+import { summarizeRun } from "@azimuth/drills/compare/run-summary.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import type { ExploreFinding } from "@azimuth/explore/explore-types.ts";
 import { exploreHtml } from "@azimuth/explore/report/explore-html.ts";
@@ -28,6 +31,15 @@ function drillReport(): string {
     guarantees: [{ name: "reads and writes are linearizable", result: "held", message: long, pictures: [] }],
     application: { command: long, output: long, code: 0, signal: null, exitedAt: null },
   });
+}
+
+function comparisonReport(): string {
+  const run = { ...summarizeRun(verdictOf(lostUpdate)), notes: [long], failures: [long], report: long };
+  const faults = [{ fault: long, began: start + 500, ended: start + 2_500 }];
+  const variants = [100, 2_000].map((p99Ms) => ({
+    name: `${long}${p99Ms}`, runs: [0, 10, 20].map((more) => ({ ...run, faults, values: { ...run.values, p99Ms: p99Ms + more } })),
+  }));
+  return comparisonHtml(compareVariants({ name: long, description: long, variants }));
 }
 
 function searchReport(): string {
@@ -65,7 +77,8 @@ const findOverlaps = `(() => {
 test("the reports are accessible, escape users' text, load nothing, and no label overprints another", needsBrowser, async (context) => {
   const browser = await openBrowser();
   context.after(() => browser.close());
-  for (const [name, html, cards] of [["drill", drillReport(), 3], ["search", searchReport(), 2]] as const) {
+  const reports = [["drill", drillReport(), 3], ["search", searchReport(), 2], ["comparison", comparisonReport(), 0]] as const;
+  for (const [name, html, cards] of reports) {
     const page = await browser.newPage();
     const requested: string[] = [];
     page.on("request", (each) => requested.push(each.url()));

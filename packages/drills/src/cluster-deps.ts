@@ -3,6 +3,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
+import type { CapacityReport } from "@azimuth/operator/capacity-report.ts";
 import { collectRequests, keepRequests } from "@azimuth/operator/collect-requests.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
@@ -16,6 +17,7 @@ import type { AdminDeps, DrillDeps, Injected } from "./drill-deps.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import { collectArrivals, collectBacklogs } from "./regions/collect-replication.ts";
 import type { RegionAccess, RegionLayout } from "./regions/region-access.ts";
+import { collectUsage } from "./verdict/consumed-capacity.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
 
 export interface OutsideDeps {
@@ -42,6 +44,7 @@ interface ClusterApi {
   heal(): Promise<HttpReply>;
   readonly keepRequests: DrillDeps["keepRequests"];
   readonly readRequests: DrillDeps["readRequests"];
+  readonly readUsage: DrillDeps["readUsage"];
   readonly regions: RegionAccess;
 }
 
@@ -63,6 +66,7 @@ export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableClust
     heal: () => endFaults(faultDeps, faultSources),
     keepRequests: (forMs) => keepRequests(fetchJson, recordSources, "full", forMs),
     readRequests: (after, limit) => collectRequests(fetchJson, recordSources, after, limit),
+    readUsage: () => collectUsage(fetchJson, { routers: cluster.routers, timeoutMs: statusTimeoutMs }),
     regions: {
       layout: async () => layoutOf(cluster),
       readArrivals: (after, limit) => collectArrivals(fetchJson, recordSources, after, limit),
@@ -91,6 +95,13 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
     heal: () => callApi("heal", {}),
     keepRequests: async (forMs) => injectedIn(await callApi("record", { forMs })).problems,
     readRequests: async (after) => listAt((await callApi("record", { after })).body, "records") as RecordedRequests[],
+    async readUsage() {
+      const [capacity, { body: status }] = await Promise.all([callApi("capacity"), callApi("status")]);
+      // The console reports only the first region.
+      const isComplete = capacity.status === 200 && listAt(capacity.body, "problems").length === 0 &&
+        listAt(status, "regions").length <= 1;
+      return isComplete ? (capacity.body as CapacityReport).tables : undefined;
+    },
     regions: {
       layout: async () => layoutOf((await callApi("status")).body as ClusterStatus),
       readArrivals: async (arrivalsAfter) =>
@@ -103,9 +114,9 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
 }
 
 function depsBy(outside: OutsideDeps, api: ClusterApi): AdminDeps {
-  const { keepRequests, readRequests, regions } = api;
+  const { keepRequests, readRequests, readUsage, regions } = api;
   return {
-    ...outside, keepRequests, readRequests, regions,
+    ...outside, keepRequests, readRequests, readUsage, regions,
     async inject(spec) {
       const { faults, problems } = injectedIn(await api.fault(spec));
       const hasBegun = faults.length > 0 || problems.length === 0;

@@ -2,6 +2,7 @@
 // request logs. cluster-deps.ts implements them for a real cluster; tests use mocks.
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
+import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import type { StartApplication } from "./application.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
@@ -37,6 +38,8 @@ export interface DrillDeps extends ServiceDeps {
   keepRequests(forMs: number): Promise<readonly string[]>;
   /** Returns the requests that each router recorded after the given request number; `limit` is a hint. */
   readRequests(after: Readonly<Record<string, number>>, limit?: number): Promise<readonly RecordedRequests[]>;
+  /** Returns the routers' counts of consumed capacity, or undefined if one is missing. */
+  readonly readUsage?: (() => Promise<readonly TableOrIndexUsage[] | undefined>) | undefined;
   /** Absent where the cluster cannot have several regions. */
   readonly regions?: RegionAccess | undefined;
   /** Starts a command with the AWS variables of the cluster; absent where no commands are run. */

@@ -11,6 +11,7 @@ import type { Guarantee } from "./guarantees/guarantee.ts";
 import type { RegionsSummary } from "./regions/regions-summary.ts";
 import type { DrillTimes } from "./verdict/drill-times.ts";
 import type { CallStats } from "./verdict/call-stats.ts";
+import type { ConsumedCapacity } from "./verdict/consumed-capacity.ts";
 import type { TimeBucket } from "./verdict/time-buckets.ts";
 import type { AppliedTolerance } from "./verdict/tolerances.ts";
 
@@ -55,6 +56,8 @@ export interface DrillVerdict {
   readonly stats: CallStats;
   /** The application's retries, timeouts and backlog. */
   readonly resilience: Resilience;
+  /** The capacity that was consumed during the drill. Absent if it is unknown, as after the restart of a router. */
+  readonly capacity?: ConsumedCapacity;
   /** Bugs of the application that certainly happened and changed data. */
   readonly findings: readonly Finding[];
   /** Findings that only look suspicious. */

@@ -34,6 +34,12 @@ export interface Drill {
   /** How long the traffic is watched after the last fault has ended. */
   readonly recoveryMs: number;
   readonly assertions: readonly Assertion[];
+  /** In a run of a variant, its variables for the application and the commands of assertions, each as NAME=VALUE. */
+  readonly env?: readonly string[] | undefined;
+  /** The alternatives that are compared. */
+  readonly variants?: readonly Variant[] | undefined;
+  /** How often each variant, or the drill itself, is run. */
+  readonly repeat?: number | undefined;
   /** Present if the drill was read from an experiment template of the AWS Fault Injection Service. */
   readonly template?: {
     /** The actions that are known not to affect DynamoDB, or that the user has left out. */
@@ -45,6 +51,11 @@ export interface Drill {
     /** Whether a step whose target matches nothing is left out. Otherwise the drill has no verdict. */
     readonly skipsEmptyTargets: boolean;
   };
+}
+
+/** One alternative of a comparison. It takes from the drill what it does not have itself. */
+export interface Variant extends Partial<Pick<Drill, "env" | "load" | "run" | "steps">> {
+  readonly name: string;
 }
 
 /** An action of a template that has no equivalent here. */
@@ -106,6 +117,11 @@ export type ResilienceAssertion =
   | { readonly kind: "amplification"; readonly factorMax: number }
   /** The limit on the wait for a silent endpoint, or on the time after the last fault with a raised call rate. */
   | { readonly kind: "timeout" | "backlog"; readonly msMax: number };
+
+/** Whether the drill consists of several runs, whose results are compared. */
+export function isComparison({ variants, repeat }: Drill): boolean {
+  return (variants ?? repeat) !== undefined;
+}
 
 /** Returns when the last fault ends, counted from the end of the steady state. Restarts count as instant. */
 export function lastEndMs(steps: readonly DrillStep[]): number {

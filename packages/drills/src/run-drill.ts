@@ -25,6 +25,7 @@ import { TrafficReader } from "./traffic-reader.ts";
 import { untested, type AssertionResult } from "./verdict/assertion-result.ts";
 import { callsOf } from "./verdict/calls.ts";
 import { buildVerdict } from "./verdict/build-verdict.ts";
+import { consumedBetween } from "./verdict/consumed-capacity.ts";
 import { percentileOf } from "./verdict/percentile.ts";
 
 export interface RunningDrill {
@@ -121,10 +122,12 @@ class DrillRun {
     let load: RunningLoad | undefined;
     let followed: Promise<void> | undefined;
     let why: string | undefined;
+    let usageBefore: ReturnType<NonNullable<DrillDeps["readUsage"]>> | undefined;
     try {
       load = await this.#prepare();
       followed = this.#follow(following);
       times.began = Math.min(clock.wallNow(), (this.#application && this.#firstItemRequest())?.began ?? Infinity);
+      usageBefore = this.#deps.readUsage?.();
       this.#enter("steady", `Measuring the steady state for ${durationText(this.#drill.steadyMs)}.`);
       await sleep(clock, this.#drill.steadyMs, this.ending);
       const refusal = this.ending.isOver ? undefined : await this.#alarms.start();
@@ -147,17 +150,19 @@ class DrillRun {
     times.ended = clock.wallNow();
     if (this.ending.isOver) why ??= this.#injectionError ?? "The drill was stopped early.";
     this.#enter("judging", "Waiting for the last responses, and checking the results.");
+    const usageAfter = usageBefore && this.#deps.readUsage?.();
     const alarms = await this.#alarms.finish();
     await load?.stop();
     const application = await this.#application?.stop() ?? null;
     following.end();
     await Promise.all([followed, this.#faults.poll()]);
+    const capacity = consumedBetween(await usageBefore, await usageAfter);
     const now = clock.wallNow();
     const verdict = await buildVerdict(this.#deps, {
       drill: this.#drill, traffic: this.#traffic, faults: this.#faults.faults, why, application, seed: this.seed,
       isOpenEnded: this.#options.meanwhile !== undefined, needsFault: this.#options.needsFault,
       hasLostConsole: this.#faults.hasLostConsole, events: this.events, notes: this.#notes, alarms,
-      untestedActions: this.#untestedActions,
+      untestedActions: this.#untestedActions, capacity,
       audit: why === undefined ? await load?.audit() : undefined,
       times: {
         began: times.began, faultsBegan: Math.min(times.faultsBegan, now),

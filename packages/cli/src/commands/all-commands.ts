@@ -5,7 +5,7 @@ import { certificate, explainAccess, replaceRootKey, trail } from "./access.ts";
 import { env, reset, start, stop } from "./cluster.ts";
 import { whereFlags } from "./common.ts";
 import { completionCommand } from "./completion.ts";
-import { drill, drillList, drillNew, drillObserve, drillRun } from "./drill.ts";
+import { drill, drillCompare, drillList, drillNew, drillObserve, drillRun } from "./drill.ts";
 import { explain } from "./explain.ts";
 import { explore } from "./explore.ts";
 import { fault, faultCommands, faults, faultShortcuts, heal, resume } from "./fault.ts";
@@ -21,8 +21,9 @@ const commands = [
   withSettings(start), stop, reset, env, status, logs, explain, capacity, cost, resume, heal, faults,
   ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,
   split, addNode, drain, removeNode, encrypt, scrub, recover, exportTable, importTable, replicate,
-  explainAccess, trail, certificate, replaceRootKey, drillList, withSettings(drillRun), drillObserve, drillNew,
-  init, withSettings(serve), withSettings(run), completionCommand((): CommandSet => commandSet), withSettings(explore),
+  explainAccess, trail, certificate, replaceRootKey, drillList, withSettings(drillRun), drillCompare, drillObserve,
+  drillNew, init, withSettings(serve), withSettings(run), completionCommand((): CommandSet => commandSet),
+  withSettings(explore),
 ] as const;
 
 export type CommandInput = ReturnType<(typeof commands)[number]["parse"]>;

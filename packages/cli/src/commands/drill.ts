@@ -1,4 +1,4 @@
-// Declares `azimuth drill list`, `drill run`, `drill observe` and `drill new`.
+// Declares `azimuth drill list`, `drill run`, `drill compare`, `drill observe` and `drill new`.
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { parametersIn } from "@azimuth/operator/options/template-parameters.ts";
 import { UsageError } from "../command-error.ts";
@@ -36,7 +36,8 @@ export const drillList = defineCommand({
 export const drillRun = defineCommand({
   name: "drill run",
   summary: "Run a drill against a running cluster",
-  details: "PROGRAM, your application, replaces the drill's workload. Ctrl-C ends the drill and heals its faults.\n\n" +
+  details: "PROGRAM, your application, replaces the drill's workload. Ctrl-C ends the drill and heals its faults. " +
+    "A drill with `variants` or `repeat` starts a temporary cluster for each run, and compares the runs.\n\n" +
     "Exit codes: 0 passed, 1 failed, 2 no verdict.",
   arguments: [{
     name: "DRILL", description: "A drill file, an AWS FIS template, or the name of a built-in drill",
@@ -62,7 +63,29 @@ export const drillRun = defineCommand({
     ...(flags.parameter && { parameters: Object.fromEntries(parametersIn(flags.parameter)) }),
     ...(flags.port !== undefined && flags.port !== "0" && { port: parseWholeNumber("port", flags.port, 0, 65_535) }),
   }),
-  run: async (context, input) => (await import("../drills/run-drill.ts")).runDrill(context, input),
+  run: async (context, input) => (await import("../drills/run-comparison.ts")).runDrillFile(context, input),
+});
+
+export const drillCompare = defineCommand({
+  name: "drill compare",
+  summary: "Compare the saved reports of drills",
+  details: "A winner needs at least three runs on each side: a folder of reports, or the report of a drill with " +
+    "`repeat`. It writes comparison.html and comparison.json.\n\nExit codes: 0 compared, 2 a report cannot be used.",
+  arguments: [{
+    name: "REPORT", repeatable: true, description: "A JSON report, or a folder with the reports of repeated runs",
+  }],
+  flags: {
+    reports: { value: "DIR", description: "The folder for the HTML and JSON reports (default: drill-reports)" },
+    ...jsonFlag,
+  },
+  examples: [
+    ["azimuth drill compare before.json after.json", "Set two reports side by side"],
+    ["azimuth drill compare before/ after/", "Compare two series of runs"],
+  ],
+  errorExitCode: 2,
+  parse: ({ flags, args }) =>
+    ({ kind: "compare-reports", paths: args, reports: flags.reports, json: flags.json === true }),
+  run: async (context, input) => (await import("../drills/compare-reports.ts")).compareReports(context, input),
 });
 
 export const drillObserve = defineCommand({

@@ -1,7 +1,6 @@
 // Runs `azimuth drill run` and `drill observe`: prints the progress and the verdict of a drill (a chaos experiment that
 // passes or fails), and writes its reports. Ctrl-C ends the drill and heals (ends) its faults.
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
@@ -13,10 +12,7 @@ import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { drillMsMax } from "@azimuth/drills/file/drill-file.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { defaultTimeScale, type TemplateOptions } from "@azimuth/drills/fis/template-drill.ts";
-import { verdictJson } from "@azimuth/drills/legacy-names.ts";
 import { usesGlobalTable } from "@azimuth/drills/load/load-names.ts";
-import { reportHtml } from "@azimuth/drills/report/report-html.ts";
-import { reportJunit } from "@azimuth/drills/report/report-junit.ts";
 import { verdictText } from "@azimuth/drills/report/report-text.ts";
 import { startDrill, type DrillOptions, type RunningDrill } from "@azimuth/drills/run-drill.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
@@ -26,6 +22,7 @@ import type { GuardSpec, ProgramOptions } from "@azimuth/harness/guard/guard.ts"
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { findDrill, observingDrill } from "./drill-files.ts";
 import { publishDrill, type ConsoleAddress } from "./publish-drill.ts";
+import { exitCodes, fileNameOf, reportsFolder, writeReports } from "./report-files.ts";
 import { connect } from "../cluster/cluster-client.ts";
 import { findService, remoteService } from "../find-service.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
@@ -70,17 +67,28 @@ interface Plan extends Pick<RunDrill, "reports"> {
   readonly drill: Drill;
   readonly options: DrillOptions;
   readonly interrupt: (running: RunningDrill) => void;
+  readonly report?: ((verdict: DrillVerdict) => void) | undefined;
 }
 
-const reportsDefault = "drill-reports";
-const exitCodes: Readonly<Record<DrillVerdict["outcome"], number>> = { passed: 0, failed: 1, none: 2 };
 const outputCharactersMax = 500;
 const agentTimeoutMs = 6_000;
 
 /** Returns the exit code. */
 export async function runDrill(context: CommandContext, command: RunDrill): Promise<number> {
-  const { invocation, print } = context;
-  const drill = withFlags(withTimeScale(findDrill(invocation.folder, command.file, command), command), command);
+  const drill = findDrill(context.invocation.folder, command.file, command);
+  return runOnce(context, withCommandLine(drill, command), command);
+}
+
+/** Applies the command line's application, time scale and other flags to a drill. */
+export function withCommandLine(drill: Drill, command: RunDrill): Drill {
+  return withFlags(withTimeScale(drill, command), command);
+}
+
+/** Runs a drill, and returns the exit code. `report` replaces the printing and writing of its verdict. */
+export async function runOnce(
+  context: CommandContext, drill: Drill, command: RunDrill, report?: Plan["report"],
+): Promise<number> {
+  const { print } = context;
   const keepsOtherEndpoints = command.temporary === undefined && !command.isolate;
   const allowAws = command.temporary === undefined ? keepsOtherEndpoints : command.allowAws;
   const programs = [drill.setup, drill.run].filter((program) => program !== undefined);
@@ -90,7 +98,7 @@ export async function runDrill(context: CommandContext, command: RunDrill): Prom
     print("\nEnding the drill and healing its faults.\n");
     void running.stop();
   };
-  const plan = { drill, options: {}, interrupt, reports: command.reports };
+  const plan = { drill, options: {}, interrupt, reports: command.reports, report };
   const runWith = (environment: Environment): Promise<number> =>
     runAndReport(context, { ...opened, deps: withCommands(opened.deps, { ...context, environment }) }, plan);
   const { env, port, isolate, temporary } = command;
@@ -139,9 +147,13 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
   const verdict = await watchDrill(context, deps, plan, (running) => {
     publishing = publishDrill(deps, console, plan.drill, running);
   });
-  print(verdictText(verdict, context));
-  const folder = resolve(invocation.folder, plan.reports ?? reportsDefault);
-  print(`Report: ${invocation.shown(writeReports(folder, verdict))}\n`);
+  if (plan.report === undefined) {
+    print(verdictText(verdict, context));
+    const path = join(reportsFolder(context, plan.reports), fileNameOf(verdict.drill.name));
+    print(`Report: ${invocation.shown(writeReports(path, verdict))}\n`);
+  } else {
+    plan.report(verdict);
+  }
   await publishing;
   return exitCodes[verdict.outcome];
 }
@@ -202,17 +214,6 @@ async function watchDrill(
   } finally {
     removeHandlers();
   }
-}
-
-/** Writes the HTML, JSON and JUnit reports, and returns the path of the first. */
-function writeReports(folder: string, verdict: DrillVerdict): string {
-  mkdirSync(folder, { recursive: true });
-  const name = verdict.drill.name.replaceAll(/[^\w-]+/g, "-").toLowerCase();
-  const page = join(folder, `${name}.html`);
-  writeFileSync(page, reportHtml(verdict));
-  writeFileSync(join(folder, `${name}.json`), `${JSON.stringify(verdictJson(verdict), undefined, 2)}\n`);
-  writeFileSync(join(folder, `${name}.xml`), reportJunit(verdict));
-  return page;
 }
 
 function withTimeScale(drill: Drill, command: RunDrill): Drill {

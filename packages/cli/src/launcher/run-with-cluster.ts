@@ -3,6 +3,7 @@
 // shell would.
 import { constants } from "node:os";
 import { isatty } from "node:tty";
+import { isComparison, type Drill } from "@azimuth/drills/drill.ts";
 import type { ProgramOptions } from "@azimuth/harness/guard/guard.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import { spawnProgram, startErrorText } from "@azimuth/harness/programs/real-program.ts";
@@ -25,7 +26,13 @@ export async function runWithCluster(context: CommandContext, run: RunCommand): 
   if (drill === undefined) checkProgram(context, command, allowAws);
   await checkPort(launch.options.port);
   // An invalid drill is reported before a cluster is started for it.
-  const request = drill === undefined ? launch : await withRegionsFor(context, drill, launch);
+  const read = drill && await readDrill(context, drill, launch);
+  if (drill !== undefined && read !== undefined && isComparison(read)) {
+    const { runComparison } = await import("../drills/run-comparison.ts");
+    const where = { console: undefined, data: launch.data };
+    return runComparison(context, read, { ...drill, run: command, where, allowAws, env }, launch.options);
+  }
+  const request = read === undefined ? launch : (await import("./drill-regions.ts")).withRegionsFor(read, launch);
   let interruptedBy: NodeJS.Signals | undefined;
   // This handler stays until the cluster has stopped, so that a signal never prevents the clean-up.
   const removeHandlers = onSignals((signal) => (interruptedBy ??= signal));
@@ -44,19 +51,13 @@ export async function runWithCluster(context: CommandContext, run: RunCommand): 
   }
 }
 
-/** A temporary cluster gets the regions that its drill needs, unless --regions names others. */
-async function withRegionsFor(
+async function readDrill(
   { invocation }: CommandContext, { file, skip, consistency, globalTables }: NonNullable<RunCommand["drill"]>,
   launch: LaunchRequest,
-): Promise<LaunchRequest> {
+): Promise<Drill> {
   const { findDrill } = await import("../drills/drill-files.ts");
   const drill = findDrill(invocation.folder, file, { skip, parameters: launch.options.parameters });
-  const { suggestRegions } = await import("@azimuth/drills/regions/region-plan.ts");
-  const { data, options } = launch;
-  const flags = { ...(consistency && { consistency }), ...(globalTables && { globalTables }) };
-  const regions = suggestRegions({ ...drill, ...flags }, options.region);
-  const isChosen = regions.length === 1 || data !== undefined || options.regions !== undefined;
-  return isChosen ? launch : { data, options: { ...options, regions: regions.join(",") } };
+  return { ...drill, ...(consistency && { consistency }), ...(globalTables && { globalTables }) };
 }
 
 function runGuarded(

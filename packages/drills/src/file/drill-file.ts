@@ -10,6 +10,7 @@ import type { IgnoreRule } from "../findings/finding.ts";
 import { parseIgnoreRule } from "../findings/group-findings.ts";
 import { readRegionFields } from "../regions/region-fields.ts";
 import { parseDuration } from "@azimuth/harness/duration.ts";
+import { readVariantFields } from "./variant-fields.ts";
 import { Fields, DrillFileError, readAmount, readText } from "./yaml-fields.ts";
 import { excessOfYaml } from "./yaml-limits.ts";
 
@@ -55,6 +56,7 @@ function readDrill(fields: Fields, lines: LineCounter): Drill {
     ...withoutUndefined(readRegionFields(fields)),
     steadyMs: fields.read("steady", durationExample, parseDuration) ?? steadyMsDefault,
     steps: fields.list("steps").map((node) => readStep(new Fields(node, "a step", lines, fields.line))),
+    ...withoutUndefined(readVariantFields(fields, lines, { readLoad, readRun, readStep })),
     recoveryMs: fields.read("recovery", durationExample, parseDuration) ?? recoveryMsDefault,
     assertions: fields.list("assertions").map((node) =>
       readAssertion(new Fields(node, "an assertion", lines, fields.line).withAliases(assertionAliases))),
@@ -63,22 +65,26 @@ function readDrill(fields: Fields, lines: LineCounter): Drill {
   if (drill.load !== undefined && drill.run !== undefined) {
     throw fields.error("run", 'a drill has "load" or "run", not both: the application replaces the built-in load');
   }
-  if (drill.steadyMs + lastEndMs(drill.steps) + drill.recoveryMs > drillMsMax) {
+  const schedules = [drill, ...drill.variants ?? []].map(({ steps = [] }) => lastEndMs(steps));
+  if (drill.steadyMs + Math.max(...schedules) + drill.recoveryMs > drillMsMax) {
     throw new DrillFileError(fields.line, "a drill lasts an hour at most");
   }
   return drill;
 }
 
 function readApplication(fields: Fields): Pick<Drill, "setup" | "run" | "mayExit"> {
+  return withoutUndefined({
+    setup: fields.read("setup", "a shell command", readText),
+    run: readRun(fields),
+    mayExit: fields.read("mayExit", "true or false", readBoolean),
+  });
+}
+
+function readRun(fields: Fields): Drill["run"] {
   const readWords = (value: unknown): readonly string[] | undefined =>
     (Array.isArray(value) && value.length > 0 && value.every((word) => typeof word !== "object")
       ? value.map(String) : undefined);
-  return withoutUndefined({
-    setup: fields.read("setup", "a shell command", readText),
-    run: fields.read("run", "a shell command, or a list of words", (value) =>
-      readText(value) ?? readWords(value)),
-    mayExit: fields.read("mayExit", "true or false", readBoolean),
-  });
+  return fields.read("run", "a shell command, or a list of words", (value) => readText(value) ?? readWords(value));
 }
 
 function readChoices(fields: Fields, lines: LineCounter): Pick<Drill, "seed" | "ignore" | "minTimeScale"> {

@@ -22,9 +22,18 @@ interface Chart {
   readonly shapes: string;
 }
 
-export function timelineHtml(verdict: DrillVerdict): string {
+/** The parts of a verdict that a timeline shows. */
+export interface Timeline extends Pick<DrillVerdict, "times" | "timeline"> {
+  readonly faults: readonly FaultSpan[];
+  readonly stats: Pick<DrillVerdict["stats"], "calls" | "failed" | "retried">;
+}
+
+type FaultSpan = Pick<InjectedFault, "fault" | "began" | "ended">;
+
+/** The axes are wide enough for each of `shown`, so that those timelines can be compared. */
+export function timelineHtml(verdict: Timeline, shown: readonly Timeline[] = [verdict]): string {
   const { times, faults } = verdict;
-  const durationMs = Math.max(1, times.ended - times.began);
+  const durationMs = Math.max(1, ...shown.map((each) => each.times.ended - each.times.began));
   const x: Scale = (time) => round(100 * Math.min(1, Math.max(0, (time - times.began) / durationMs)));
   const shades = faults.map((fault) => span("shade", fault, x, chartHeight)).join("");
   const key = (kind: string, name: string): string => `<span class="key ${kind}">${name}</span>`;
@@ -32,15 +41,15 @@ export function timelineHtml(verdict: DrillVerdict): string {
 ${faults.length === 0 ? "" : `<p class="name"><b>Faults</b></p>\n${faultRows(faults, x)}`}
 <p class="name"><b>Calls per second</b> ${key("answered", "completed")} ${key("retries", "retried")}
 ${key("failed", "failed after retries")}</p>
-${chartSvg(callsChart(verdict, x), shades)}
+${chartSvg(callsChart(verdict, x, shown), shades)}
 <p class="name"><b>Latency, logarithmic</b> ${key("median", "p50")} ${key("p99", "p99")}</p>
-${chartSvg(latencyChart(verdict, x), shades)}
+${chartSvg(latencyChart(verdict, x, shown), shades)}
 ${timeAxis(durationMs)}
 <figcaption>Time since the start of the drill</figcaption>
 </figure>`;
 }
 
-function faultRows(faults: readonly InjectedFault[], x: Scale): string {
+function faultRows(faults: readonly FaultSpan[], x: Scale): string {
   const groups = [...Map.groupBy(faults, ({ fault }) => fault)]
     .map(([name, own]) => ({ name: own.length === 1 ? name : `${name} (${own.length} times)`, own }));
   const rest = groups.length > faultRowsMax ? groups.splice(faultRowsMax - 1).flatMap(({ own }) => own) : [];
@@ -50,7 +59,7 @@ function faultRows(faults: readonly InjectedFault[], x: Scale): string {
     .join("\n");
 }
 
-function span(kind: string, { began, ended }: InjectedFault, x: Scale, height: number): string {
+function span(kind: string, { began, ended }: FaultSpan, x: Scale, height: number): string {
   const width = round(Math.max(0.3, x(ended) - x(began)));
   return `<rect class="${kind}" x="${x(began)}%" width="${width}%" height="${height}"/>`;
 }
@@ -62,10 +71,16 @@ function chartSvg({ description, marks, shapes }: Chart, shades: string): string
 <svg viewBox="0 0 100 ${chartHeight}" preserveAspectRatio="none">${shapes}</svg></svg>`;
 }
 
-function callsChart({ timeline, times, stats }: DrillVerdict, x: Scale): Chart {
-  const bucketMs = Math.max(1, (timeline[1]?.from ?? times.ended) - times.began);
+function bucketMsOf({ timeline, times }: Timeline): number {
+  return Math.max(1, (timeline[1]?.from ?? times.ended) - times.began);
+}
+
+function callsChart(verdict: Timeline, x: Scale, shown: readonly Timeline[]): Chart {
+  const { timeline, stats } = verdict;
+  const bucketMs = bucketMsOf(verdict);
   const rate = (count: number): number => (count * 1_000) / bucketMs;
-  const most = Math.max(1, ...timeline.map(({ answered, failed, retries }) => rate(answered + failed + retries)));
+  const most = Math.max(1, ...shown.flatMap((each) =>
+    each.timeline.map(({ answered, failed, retries }) => ((answered + failed + retries) * 1_000) / bucketMsOf(each))));
   const step = niceStep(most / 4);
   const steps = Math.ceil(most / step);
   const height = (perSecond: number): number => round((chartHeight * perSecond) / (steps * step));
@@ -93,8 +108,10 @@ function niceStep(least: number): number {
   return power * ([1, 2, 5].find((factor) => factor * power >= least) ?? 10);
 }
 
-function latencyChart({ timeline, times }: DrillVerdict, x: Scale): Chart {
-  const all = timeline.flatMap(({ medianMs, p99Ms }) => [medianMs ?? [], p99Ms ?? []].flat());
+function latencyChart({ timeline, times }: Timeline, x: Scale, shown: readonly Timeline[]): Chart {
+  const latenciesOf = (buckets: Timeline["timeline"]): readonly number[] =>
+    buckets.flatMap(({ medianMs, p99Ms }) => [medianMs ?? [], p99Ms ?? []].flat());
+  const [own, all] = [latenciesOf(timeline), shown.flatMap((each) => latenciesOf(each.timeline))];
   const [lowest, highest] = [all.some((ms) => ms < 1) ? -1 : 0, Math.ceil(Math.log10(Math.max(10, ...all)))];
   const y = (ms: number): number =>
     round((chartHeight * (highest - Math.max(lowest, Math.log10(ms)))) / (highest - lowest));
@@ -107,7 +124,7 @@ function latencyChart({ timeline, times }: DrillVerdict, x: Scale): Chart {
   }).join("");
   const powers = Array.from({ length: highest - lowest + 1 }, (_, number) => 10 ** (lowest + number));
   return {
-    description: `Latency over time${all.length === 0 ? "" : `; the highest p99 is ${durationText(Math.max(...all))}`}`,
+    description: `Latency over time${own.length === 0 ? "" : `; the highest p99 is ${durationText(Math.max(...own))}`}`,
     marks: powers.map((ms) => [ms < 1_000 ? `${ms} ms` : `${ms / 1_000} s`, y(ms)]),
     shapes: `<path class="p99" d="${path("p99Ms")}"/><path class="median" d="${path("medianMs")}"/>`,
   };

@@ -63,6 +63,7 @@ export interface DrillRecord {
   readonly alarms?: readonly AssertionResult[];
   /** One untested result for each action of a template that could not be run. */
   readonly untestedActions?: readonly AssertionResult[];
+  readonly capacity?: DrillVerdict["capacity"];
 }
 
 /** The timeout for reading table definitions and written items from the cluster. */
@@ -123,6 +124,8 @@ export async function buildVerdict(deps: DrillDeps, logged: DrillRecord): Promis
   return {
     version: 1, drill, seed, outcome: why !== undefined ? "none" : hasFailed ? "failed" : "passed", why: why ?? null,
     times, faults, stats, resilience, findings, warnings, guarantees, assertions, application, events,
+    // A router that restarts counts from zero again.
+    ...(run.capacity && traffic.gaps.length === 0 && { capacity: run.capacity }),
     ...(regions && { regions }), timeline: computeTimeline(calls, times), tolerances: tolerances.applied,
     notes: [
       ...run.notes, ...describeOutsideLimits(run.faults, lost, times, unrecorded.silenceMs), ...limitsOf(run, lost),

@@ -1,6 +1,6 @@
 // Reads drills (chaos experiments) and assertions that arrive over HTTP, in the format of a drill file. The console
 // never runs a command for a caller, so it rejects the fields that would need one.
-import type { Drill } from "@azimuth/drills/drill.ts";
+import { isComparison, type Drill } from "@azimuth/drills/drill.ts";
 import type { Expectations } from "@azimuth/drills/observation.ts";
 import { isJson } from "@azimuth/harness/data/item.ts";
 import { ControlError } from "./control-error.ts";
@@ -16,6 +16,7 @@ export async function readDrillDocument(document: unknown): Promise<Drill | stri
     const { line, message } = read;
     return typeof document === "string" ? `Line ${line}: ${message}.` : `${message.replace(/^./, capitalize)}.`;
   }
+  if (isComparison(read.drill)) return '"variants" and "repeat" work only in `azimuth drill run`.';
   const { setup, run, assertions } = read.drill;
   if ((setup ?? run) === undefined && assertions.every(({ kind }) => kind !== "command")) return read.drill;
   return 'The control API runs no commands: "setup", "run" and "command" work only in `azimuth drill run`.';

@@ -1,0 +1,87 @@
+// Runs `azimuth drill compare`: sets saved reports side by side. A drill's report is a variant with one run, a folder
+// is a variant with a run for each report in it, and the report of a comparison brings its own variants.
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { compareVariants, type VariantRuns } from "@azimuth/drills/compare/comparison.ts";
+import type { RunSummary } from "@azimuth/drills/compare/run-summary.ts";
+import { readSavedReport, type SavedReport } from "@azimuth/drills/compare/saved-report.ts";
+import { variantsMax } from "@azimuth/drills/file/variant-fields.ts";
+import { encodingOf } from "@azimuth/transfer/decode-text.ts";
+import { CommandError } from "../command-error.ts";
+import { jsonText, type CommandContext } from "../context.ts";
+import { comparisonText } from "./comparison-text.ts";
+import { reportsFolder, writeComparison } from "./report-files.ts";
+
+export interface CompareReports {
+  /** The files and folders, as the user has typed them. */
+  readonly paths: readonly string[];
+  readonly reports: string | undefined;
+  readonly json: boolean;
+}
+
+const reportMegabytesMax = 256;
+
+export function compareReports(context: CommandContext, { paths, reports, json }: CompareReports): void {
+  const { invocation, print } = context;
+  const target = join(reportsFolder(context, reports), "comparison");
+  const overwritten = paths.find((path) => resolve(invocation.folder, path) === `${target}.json`);
+  if (overwritten !== undefined) {
+    throw new CommandError(`The comparison would overwrite ${overwritten}; name another folder with --reports.`);
+  }
+  const variants = paths.flatMap((path) => variantsAt(invocation.folder, path, paths.length > 1));
+  if (variants.length < 2 || variants.length > variantsMax) {
+    throw new CommandError(`A comparison takes 2 to ${variantsMax} reports or variants, not ${variants.length}.`);
+  }
+  const names = variants.map(({ name }) => name);
+  const named = variants.map(({ name, runs }, position) =>
+    ({ name: names.indexOf(name) === position ? name : `${name} (${position + 1})`, runs }));
+  const comparison = compareVariants({ name: "Comparison", description: paths.join(", "), variants: named });
+  const page = writeComparison(target, comparison);
+  print(json ? jsonText(comparison) : `${comparisonText(comparison, context)}Report: ${invocation.shown(page)}\n`);
+}
+
+function variantsAt(folder: string, path: string, isOneOfSeveral: boolean): readonly VariantRuns[] {
+  if (orExplain(path, () => statSync(resolve(folder, path))).isDirectory()) {
+    return [{ name: path.replace(/(?<=.)[\\/]+$/, ""), runs: runsIn(folder, path) }];
+  }
+  const report = readReport(folder, path);
+  const name = path.replace(/\.json$/i, "");
+  if (report.kind === "run") return [{ name, runs: [report.run] }];
+  const { variants } = report;
+  return variants.map(({ name: own, runs }) =>
+    ({ name: variants.length === 1 ? name : isOneOfSeveral ? `${name}: ${own}` : own, runs }));
+}
+
+function runsIn(folder: string, path: string): readonly RunSummary[] {
+  const files = orExplain(path, () => readdirSync(resolve(folder, path)))
+    .filter((file) => /^[^.].*\.json$/i.test(file));
+  const runs = files.map((file) => readReport(folder, join(path, file)))
+    .flatMap((report) => (report.kind === "run" ? [report.run] : []));
+  if (runs.length === 0) throw new CommandError(`The folder ${path} has no JSON report of a single run.`);
+  // A copy of a report is no further run.
+  const distinct = [...new Map(runs.map((run) => [`${run.times.began} ${run.seed}`, run])).values()];
+  if (new Set(distinct.map(({ conditions }) => JSON.stringify(conditions))).size > 1) {
+    throw new CommandError(`The reports in ${path} are of different drills, so they are not repeats of one variant.`);
+  }
+  return distinct.sort((one, other) => one.times.began - other.times.began);
+}
+
+function readReport(folder: string, path: string): Exclude<SavedReport, { readonly kind: "invalid" }> {
+  const file = resolve(folder, path);
+  if (orExplain(path, () => statSync(file)).size > reportMegabytesMax * 2 ** 20) {
+    throw new CommandError(`${path} exceeds the limit of ${reportMegabytesMax} MB for a report.`);
+  }
+  const bytes = orExplain(path, () => readFileSync(file));
+  const report = readSavedReport(new TextDecoder(encodingOf(bytes)).decode(bytes));
+  if (report.kind === "invalid") throw new CommandError(`${path} ${report.reason}.`);
+  return report;
+}
+
+function orExplain<Result>(path: string, read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new CommandError(code === "ENOENT" ? `There is no file ${path}.` : `${path} cannot be read: ${message}.`);
+  }
+}

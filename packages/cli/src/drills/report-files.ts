@@ -1,0 +1,48 @@
+// Names and writes the report files of drills and of their comparisons.
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import type { Comparison } from "@azimuth/drills/compare/comparison.ts";
+import { comparisonHtml } from "@azimuth/drills/compare/comparison-html.ts";
+import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
+import { verdictJson } from "@azimuth/drills/legacy-names.ts";
+import { reportHtml } from "@azimuth/drills/report/report-html.ts";
+import { reportJunit } from "@azimuth/drills/report/report-junit.ts";
+import { CommandError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+
+export const exitCodes: Readonly<Record<DrillVerdict["outcome"], number>> = { passed: 0, failed: 1, none: 2 };
+
+/** Returns the absolute path of the folder that --reports names, or of the default one. */
+export function reportsFolder({ invocation }: CommandContext, reports: string | undefined): string {
+  return resolve(invocation.folder, reports ?? "drill-reports");
+}
+
+export function fileNameOf(name: string): string {
+  return name.replaceAll(/[^\w-]+/g, "-").toLowerCase();
+}
+
+/** Writes the HTML, JSON and JUnit reports, and returns the path of the first. `path` has no extension. */
+export function writeReports(path: string, verdict: DrillVerdict): string {
+  writeFiles(path, { html: reportHtml(verdict), json: indented(verdictJson(verdict)), xml: reportJunit(verdict) });
+  return `${path}.html`;
+}
+
+/** Writes the HTML and JSON reports, and returns the path of the first. `path` has no extension. */
+export function writeComparison(path: string, comparison: Comparison): string {
+  writeFiles(path, { html: comparisonHtml(comparison), json: indented(comparison) });
+  return `${path}.html`;
+}
+
+/** Creates the folder of `path`, and writes a file for each extension. */
+export function writeFiles(path: string, textByExtension: Readonly<Record<string, string>>): void {
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    for (const [extension, text] of Object.entries(textByExtension)) writeFileSync(`${path}.${extension}`, text);
+  } catch (error) {
+    throw new CommandError(`The reports cannot be written: ${(error as Error).message}.`);
+  }
+}
+
+function indented(report: object): string {
+  return `${JSON.stringify(report, undefined, 2)}\n`;
+}

@@ -1,0 +1,81 @@
+// Reduces the verdict of one run to what a comparison needs: its measurements, its conditions and its timeline.
+import type { DrillVerdict } from "../drill-verdict.ts";
+import { groupFindings } from "../findings/group-findings.ts";
+import type { Timeline } from "../report/timeline-html.ts";
+import type { MeasureName } from "./measures.ts";
+
+export interface RunSummary extends Timeline, Pick<DrillVerdict, "seed" | "outcome" | "why" | "notes"> {
+  /** The measurements that the run has. */
+  readonly values: Readonly<Partial<Record<MeasureName, number>>>;
+  /** The measurements that had not ended with the run, so that their true value is higher. */
+  readonly lowerBounds: readonly MeasureName[];
+  /** The parts of the drill that decide what was measured. */
+  readonly conditions: Readonly<Record<Condition, string>>;
+  /** The title and the size of each group of findings. */
+  readonly findings: readonly { readonly title: string; readonly count: number }[];
+  /** The names of the failed assertions and violated guarantees. */
+  readonly failures: readonly string[];
+  /** The path of the run's own HTML report, from the folder of the comparison's. */
+  readonly report?: string | undefined;
+}
+
+export const conditions = ["application", "environment", "setup", "faults", "phases", "regions", "assertions"] as const;
+export type Condition = (typeof conditions)[number];
+
+export function summarizeRun(verdict: DrillVerdict): RunSummary {
+  const { seed, outcome, why, notes, times, timeline, stats: { calls, failed, retried } } = verdict;
+  const failures = [...verdict.assertions, ...verdict.guarantees]
+    .filter(({ result }) => result === "failed" || result === "violated").map(({ name }) => name);
+  return {
+    seed, outcome, why, ...measure(verdict, failures.length), conditions: conditionsOf(verdict), failures,
+    findings: groupFindings(verdict.findings).map(({ title, members }) => ({ title, count: members.length })),
+    notes, times, stats: { calls, failed, retried },
+    faults: verdict.faults.map(({ fault, began, ended }) => ({ fault, began, ended })), timeline,
+  };
+}
+
+function measure(verdict: DrillVerdict, failedChecks: number): Pick<RunSummary, "values" | "lowerBounds"> {
+  const { stats, times, resilience, capacity } = verdict;
+  const hasFaults = verdict.faults.length > 0;
+  const latency = hasFaults ? stats.during : stats.before;
+  // An application that has stopped makes no failing calls, and must not look better for it.
+  const silentMs = Math.max(0, ...stats.trafficLosses.map(({ since }) => times.ended - since));
+  const values = {
+    completedCalls: stats.calls - stats.failed,
+    failedPercent: stats.calls === 0 ? null : (100 * stats.failed) / stats.calls,
+    p50Ms: latency.medianMs, p99Ms: latency.p99Ms,
+    outageMs: Math.max(stats.outages[0]?.ms ?? 0, silentMs),
+    recoveryMs: hasFaults ? stats.recoveryMs ?? times.ended - times.faultsEnded : null,
+    // Without a failed request there is nothing to retry.
+    amplification: hasFaults ? resilience.retries?.factor ?? 1 : null,
+    readUnits: capacity?.readUnits, writeUnits: capacity?.writeUnits,
+    findings: verdict.findings.length, failedChecks,
+  } satisfies Record<MeasureName, unknown>;
+  return {
+    values: Object.fromEntries(Object.entries(values).filter(([, value]) => typeof value === "number")),
+    lowerBounds: [
+      ...(silentMs > 0 ? ["outageMs"] as const : []),
+      ...(hasFaults && stats.recoveryMs === null ? ["recoveryMs"] as const : []),
+    ],
+  };
+}
+
+function conditionsOf({ drill, faults }: DrillVerdict): RunSummary["conditions"] {
+  const { load, run, setup, steps, steadyMs, recoveryMs, regions, consistency, globalTables, assertions } = drill;
+  const outside = faults.filter((fault) => fault.outside !== undefined).map(({ fault }) => fault);
+  const ignored = (drill.ignore ?? []).map(({ type, table, attribute }) => [type, table, attribute]);
+  return {
+    application: canonical({ load, run }), environment: canonical([drill.env ?? []].flat().toSorted()),
+    setup: canonical({ setup }),
+    faults: canonical([steps.map(({ atMs, fault }) => ({ atMs, fault })), outside]),
+    phases: canonical({ steadyMs, recoveryMs }), regions: canonical({ regions, consistency, globalTables }),
+    assertions: canonical([assertions, ignored]),
+  };
+}
+
+/** Returns JSON that does not depend on the order in which a file had its fields. */
+function canonical(value: object): string {
+  return JSON.stringify(value, (_name, member: unknown) =>
+    (typeof member !== "object" || member === null || Array.isArray(member) ? member
+      : Object.fromEntries(Object.entries(member).sort(([one], [other]) => (one < other ? -1 : 1)))));
+}

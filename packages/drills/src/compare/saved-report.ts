@@ -1,0 +1,80 @@
+// Reads a saved JSON report: that of one drill, or of a comparison. A file may have been edited, so every member that
+// a comparison computes with or draws is checked.
+import { isJson } from "@azimuth/harness/data/item.ts";
+import type { DrillVerdict } from "../drill-verdict.ts";
+import type { VariantRuns } from "./comparison.ts";
+import { conditions, summarizeRun, type RunSummary } from "./run-summary.ts";
+
+export type SavedReport =
+  | { readonly kind: "run"; readonly run: RunSummary }
+  | { readonly kind: "comparison"; readonly variants: readonly VariantRuns[] }
+  /** `reason` completes a sentence that begins with the file's name. */
+  | { readonly kind: "invalid"; readonly reason: string };
+
+/** A test of a value, a list of one shape, or an object with a shape for each member. */
+type Shape = ((value: unknown) => boolean) | readonly [Shape] | { readonly [member: string]: Shape };
+
+const isNumber = (value: unknown): boolean => Number.isFinite(value) && (value as number) >= 0;
+const isText = (value: unknown): boolean => typeof value === "string";
+const orNull = (test: (value: unknown) => boolean) => (value: unknown): boolean => value === null || test(value);
+const latency = { medianMs: orNull(isNumber), p99Ms: orNull(isNumber) };
+
+const common = {
+  seed: isNumber, outcome: (value: unknown) => value === "passed" || value === "failed" || value === "none",
+  why: orNull(isText), notes: [isText],
+  times: { began: isNumber, faultsBegan: isNumber, faultsEnded: isNumber, ended: isNumber },
+  faults: [{ fault: isText, began: isNumber, ended: isNumber }],
+  timeline: [{ from: isNumber, answered: isNumber, failed: isNumber, retries: isNumber, ...latency }],
+  stats: { calls: isNumber, failed: isNumber, retried: isNumber },
+} as const;
+
+const verdictShape: Shape = {
+  ...common,
+  drill: { steps: [{}], assertions: [{}], ignore: (value) => value === undefined || !findMismatch(value, [{}], "") },
+  stats: {
+    ...common.stats, before: latency, during: latency, outages: [{ ms: isNumber }],
+    trafficLosses: [{ since: isNumber }], recoveryMs: orNull(isNumber),
+  },
+  resilience: { retries: orNull((value) => isJson(value) && isNumber(value["factor"])) },
+  findings: [{ type: isText, table: isText, attributes: [isText] }],
+  assertions: [{ name: isText }], guarantees: [{ name: isText }],
+};
+
+const runShape: Shape = {
+  ...common, values: (value) => isJson(value) && Object.values(value).every(isNumber), lowerBounds: [isText],
+  conditions: Object.fromEntries(conditions.map((name) => [name, isText])),
+  findings: [{ title: isText }], failures: [isText],
+};
+
+export function readSavedReport(text: string): SavedReport {
+  const invalid = (reason: string): SavedReport => ({ kind: "invalid", reason });
+  let report: unknown;
+  try {
+    report = JSON.parse(text);
+  } catch {
+    return invalid("is not JSON; give the .json file among a drill's reports");
+  }
+  const isComparison = isJson(report) && report["kind"] === "comparison";
+  if (!isJson(report) || !(isComparison || "drill" in report)) return invalid("is not the report of a drill");
+  if (report["version"] !== 1) return invalid("has a format that this version of Azimuth cannot read");
+  const shape: Shape = isComparison ? { variants: [{ name: isText, runs: [runShape] }] } : verdictShape;
+  const member = findMismatch(report, shape, "");
+  if (member !== undefined) return invalid(`is damaged or older than commit fc38cde0: it has no valid ${member}`);
+  if (!isComparison) return { kind: "run", run: summarizeRun(report as unknown as DrillVerdict) };
+  // The links to the runs' own reports are valid only beside the saved file.
+  const variants = (report["variants"] as readonly VariantRuns[])
+    .map(({ name, runs }) => ({ name, runs: runs.map((run) => ({ ...run, report: undefined })) }));
+  return { kind: "comparison", variants };
+}
+
+/** Returns the path of the first member that does not have its shape. */
+function findMismatch(value: unknown, shape: Shape, path: string): string | undefined {
+  if (typeof shape === "function") return shape(value) ? undefined : path;
+  if (Array.isArray(shape)) {
+    if (!Array.isArray(value)) return path || "list";
+    return value.map((each, position) => findMismatch(each, shape[0] as Shape, `${path}[${position}]`)).find(Boolean);
+  }
+  if (!isJson(value)) return path;
+  return Object.entries(shape)
+    .map(([name, own]) => findMismatch(value[name], own, path === "" ? name : `${path}.${name}`)).find(Boolean);
+}

@@ -1,0 +1,93 @@
+// Reads `variants` and `repeat` of a drill file. A variant's steps list only what differs from the drill's step at the
+// same position, and are validated as whole steps.
+import { templateProblem } from "@azimuth/harness/environment/variable-templates.ts";
+import { isScalar, YAMLMap, type LineCounter } from "yaml";
+import type { Drill, DrillStep, Variant } from "../drill.ts";
+import { DrillFileError, Fields, readText } from "./yaml-fields.ts";
+
+/** The readers of the fields that a variant shares with a drill. */
+export interface SharedReaders {
+  readLoad(fields: Fields): Drill["load"];
+  readRun(fields: Fields): Drill["run"];
+  readStep(fields: Fields): DrillStep;
+}
+
+export const variantsMax = 8;
+export const repeatMax = 50;
+
+export function readVariantFields(
+  drill: Fields, lines: LineCounter, readers: SharedReaders,
+): Pick<Drill, "variants" | "repeat"> {
+  const repeat = drill.read("repeat", `a whole number from 1 to ${repeatMax}`, (value) =>
+    (typeof value === "number" && Number.isInteger(value) && value >= 1 && value <= repeatMax ? value : undefined));
+  if (drill.node("variants") === undefined) return { repeat };
+  const nodes = drill.list("variants");
+  if (nodes.length < 2 || nodes.length > variantsMax) {
+    throw drill.error("variants", `a drill has 2 to ${variantsMax} variants, not ${nodes.length}`);
+  }
+  const variants: Variant[] = [];
+  for (const node of nodes) {
+    const fields = new Fields(node, "a variant", lines, drill.line);
+    const variant = readVariant(fields, drill.list("steps"), lines, readers);
+    if (variants.some(({ name }) => name === variant.name)) {
+      throw fields.error("name", `two variants have the name ${JSON.stringify(variant.name)}`);
+    }
+    variants.push(variant);
+  }
+  return { variants, repeat };
+}
+
+function readVariant(fields: Fields, steps: readonly unknown[], lines: LineCounter, readers: SharedReaders): Variant {
+  const nested = (name: string): Fields | undefined =>
+    (fields.node(name) === undefined ? undefined : new Fields(fields.node(name), name, lines, fields.line));
+  const name = fields.require("name", "a string", () => readText(writtenText(fields.node("name"))));
+  const [env, load, run, changes] = [nested("env"), nested("load"), readers.readRun(fields), fields.list("steps")];
+  fields.end();
+  if (load !== undefined && run !== undefined) throw fields.error("run", 'a variant has "load" or "run", not both');
+  if (changes.length > steps.length) {
+    throw fields.error("steps", `a variant changes steps by position, but there is no step ${changes.length}`);
+  }
+  const readChanged = (step: unknown, position: number): DrillStep =>
+    readers.readStep(changedStep(step as YAMLMap, changes[position], lines));
+  try {
+    return {
+      name, ...(env && { env: readVariables(env) }), ...(load && { load: readers.readLoad(load) }), ...(run && { run }),
+      ...(changes.length > 0 && { steps: steps.map(readChanged) }),
+    };
+  } catch (error) {
+    if (!(error instanceof DrillFileError)) throw error;
+    // The drill's own steps are valid, so an error that names the line of one is the variant's.
+    const isOwn = error.line >= fields.line && error.line <= lastLineOf(fields, lines);
+    throw new DrillFileError(isOwn ? error.line : fields.line, `in the variant ${name}, ${error.message}`);
+  }
+}
+
+function lastLineOf(fields: Fields, lines: LineCounter): number {
+  return Math.max(...fields.names().map((name) => lines.linePos((fields.node(name)?.range?.[1] ?? 1) - 1).line));
+}
+
+function changedStep(step: YAMLMap, change: unknown, lines: LineCounter): Fields {
+  if (change === undefined) return new Fields(step, "a step", lines);
+  const changed = new Fields(change, "a step", lines);
+  const merged = new YAMLMap();
+  merged.items = [...(change as YAMLMap).items, ...step.items.filter(({ key }) => !changed.names().includes(`${key}`))];
+  return new Fields(merged, "a step", lines, changed.line);
+}
+
+function readVariables(fields: Fields): readonly string[] {
+  return fields.names().map((name) => {
+    const value = writtenText(fields.node(name));
+    if (!/^[^\s={}\0]+$/.test(name)) throw fields.error(name, `${JSON.stringify(name)} cannot name a variable`);
+    if (value === undefined || value.includes("\0")) {
+      throw fields.error(name, `${name} must be a string or a number; quote a value that begins with { or [`);
+    }
+    const problem = templateProblem(`${name}=${value}`);
+    if (problem !== undefined) throw fields.error(name, problem.replace("--env", "env"));
+    return `${name}=${value}`;
+  });
+}
+
+/** Returns a scalar as it is written, so that 1.0 and 007 keep their digits. */
+function writtenText(node: unknown): string | undefined {
+  return isScalar(node) ? node.source ?? String(node.value) : undefined;
+}

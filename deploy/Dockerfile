@@ -29,6 +29,7 @@ COPY proto proto
 COPY packages packages
 COPY services services
 COPY drills drills
+COPY exercises exercises
 COPY deploy/balancer.ts deploy/credentials.ts deploy/entrypoint deploy/
 COPY deploy/kubernetes deploy/kubernetes
 COPY deploy/dynamodb-local deploy/dynamodb-local

@@ -75,6 +75,7 @@ try {
     await check(`${name}: startCluster gives a test a cluster that ends with it`, () => useLibrary(place));
     await check(`${name}: explore finds a double count`, () => useExplore(place));
   }
+  await check("an exercise's starter fails its check, and its solution passes", () => useExercise(old));
   await Promise.all([
     check(`node:test on Node ${oldestNode} runs tests with the helpers`, () => useRunner(old, runners["node:test"])),
     check("Vitest runs tests with the helpers", () => useRunner(current, runners.Vitest)),
@@ -137,7 +138,9 @@ async function pack(): Promise<string> {
   }];
   const paths = packed.files.map(({ path }) => path);
   const hooks = await run(join(root, "packages", "harness"), process.execPath, "git", "ls-files", "hooks");
+  const exercises = await run(root, process.execPath, "git", "ls-files", "exercises");
   const own = [
+    ...exercises.trim().split("\n"),
     "LICENSE", "README.md", "package.json", "azimuth.schema.json", "packages/cli/bin/azimuth.js", "proto/azimuth.proto",
     ...hooks.trim().split("\n").map((path) => `dist/${path}`),
   ];
@@ -257,6 +260,19 @@ process.exit(0);
     .explore({ command: "node visit.mjs", setup: "node visit.mjs setup", faults: ["lost-response"] })
     .then((report) => console.log(report.error ?? report.findings[0].items[0].found));`;
   assert.match(await run(folder, node, "node", "--eval", search), /\{id: "home", n: 2\}/);
+}
+
+/** The programs use the SDK that `useLibrary` has linked. */
+async function useExercise({ folder, node }: Place): Promise<void> {
+  const exercise = (...words: string[]): Promise<string> =>
+    run(folder, node, join("node_modules", ".bin", "azimuth"), "exercise", ...words);
+  assert.match(await exercise("list"), /^bulk-import +Store every row/m);
+  await exercise("new", "bulk-import", "--language", "javascript");
+  await assert.rejects(exercise("check", "bulk-import"), /ended with 1:[^]*Faults: partial-batch/);
+  const solution = await exercise("solution", "bulk-import", "--language", "javascript");
+  writeFileSync(join(folder, "bulk-import", "main.mjs"), solution);
+  await exercise("check", "bulk-import");
+  assert.match(readFileSync(join(folder, "exercise-reports", "bulk-import.xml"), "utf8"), /tests="2" failures="0"/);
 }
 
 async function useRunner({ folder, node }: Place, runner: (typeof runners)[keyof typeof runners]): Promise<void> {

@@ -51,6 +51,8 @@ export const longFiles: readonly string[] = [
   "test/drills/ready-drills.test.ts",
   "test/drills/regions.test.ts",
   "test/drills/templates.test.ts",
+  "test/exercises/command.test.ts",
+  "test/exercises/programs.test.ts",
   "test/explore/search.test.ts",
   "test/explore/tutorial.test.ts",
   "test/lab/page.test.ts",
@@ -67,7 +69,7 @@ export const longFiles: readonly string[] = [
 ];
 
 /** The folders of test/ whose results do not depend on how fast a cluster responds. */
-const toleratesLoad = /^test\/(adapters|compatibility|documents|lab|sdks|simulation|upgrade)\//;
+const toleratesLoad = /^test\/(adapters|compatibility|documents|exercises|lab|sdks|simulation|upgrade)\//;
 
 /** The tests in these folders use no real timer or timeout, so they pass however little CPU time they get. */
 const cpuBoundFolders: readonly string[] = [

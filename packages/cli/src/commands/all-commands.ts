@@ -6,6 +6,7 @@ import { env, reset, start, stop } from "./cluster.ts";
 import { whereFlags } from "./common.ts";
 import { completionCommand } from "./completion.ts";
 import { drill, drillCompare, drillList, drillNew, drillObserve, drillRun } from "./drill.ts";
+import { exercise, exerciseCommands } from "./exercise.ts";
 import { explain } from "./explain.ts";
 import { explore } from "./explore.ts";
 import { fault, faultCommands, faults, faultShortcuts, heal, resume } from "./fault.ts";
@@ -23,6 +24,7 @@ const commands = [
   split, addNode, drain, removeNode, encrypt, scrub, recover, exportTable, importTable, replicate,
   explainAccess, trail, certificate, replaceRootKey, drillList, withSettings(drillRun), drillCompare, drillObserve,
   drillNew, init, withSettings(serve), withSettings(run), completionCommand((): CommandSet => commandSet),
+  ...exerciseCommands,
   withSettings(explore),
 ] as const;
 
@@ -35,12 +37,12 @@ const withoutReport = [
 
 export const commandSet: CommandSet = {
   commands,
-  parents: [fault, drill],
+  parents: [fault, drill, exercise],
   groups: {
     "Run a cluster": ["start", "stop", "reset", "env", "completion"],
     "Inspect": ["status", "logs", "explain", "capacity", "cost"],
     "Inject faults": ["kill", "restart", "pause", "resume", "cut", "fault", "faults", "heal"],
-    "Test an application": ["init", "explore", "drill", "run", "serve"],
+    "Test an application": ["init", "explore", "drill", "run", "serve", "exercise"],
     "Move data": ["import", "export", "replicate"],
     "Operate": ["split", "add-node", "drain", "remove-node", "encrypt", "scrub", "recover"],
     "Control access": ["explain-access", "trail", "certificate", "replace-root-key"],

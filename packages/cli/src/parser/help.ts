@@ -65,11 +65,11 @@ function programHelp(set: CommandSet, { heading, list, paragraph }: Layout): rea
   ];
   return [
     "azimuth: a local DynamoDB-compatible cluster for fault injection and chaos testing\n" +
-      `${heading("Usage")} azimuth COMMAND [options]`,
+      `${heading("Usage")} azimuth COMMAND [options]\n` +
+      paragraph("Run `azimuth COMMAND --help` for the options and examples of a command."),
     ...Object.entries(set.groups).map(([title, names]) =>
       list(title, names.map((name) => [name, summaryOf(name)]), width)),
     list("Options", options, width),
-    paragraph("Run `azimuth COMMAND --help` for the options and examples of a command."),
   ];
 }
 

@@ -12,6 +12,8 @@ export interface ProgramSpec {
   readonly environment: Environment;
   /** Whether the program reads this process's standard input, and its output is shown as well as captured. */
   readonly isInteractive?: boolean;
+  /** Receives the output as it arrives. With it, the program's standard input is a pipe for `write`. */
+  readonly onOutput?: (text: string, stream: "stdout" | "stderr") => void;
 }
 
 export interface ProgramExit {
@@ -28,6 +30,8 @@ export interface RunningProgram {
   readonly exit: Promise<ProgramExit>;
   /** Signals the program and every process that it started, also after its own exit. */
   signal(signal: "SIGTERM" | "SIGKILL"): void;
+  /** Writes to the standard input of a program with `onOutput`. The text is dropped if the program has closed it. */
+  write?(text: string): void;
 }
 
 export type StartProgram = (spec: ProgramSpec) => RunningProgram;

@@ -14,17 +14,21 @@ const drainMs = 200;
 const groups = new Set<number>();
 
 export function startRealProgram(spec: ProgramSpec): RunningProgram {
-  const { isInteractive = false } = spec;
-  const child = spawnProgram(spec, { detached: true, stdio: [isInteractive ? "inherit" : "ignore", "pipe", "pipe"] });
+  const { isInteractive = false, onOutput } = spec;
+  const input = isInteractive ? "inherit" : onOutput === undefined ? "ignore" : "pipe";
+  const child = spawnProgram(spec, { detached: true, stdio: [input, "pipe", "pipe"] });
+  child.stdin?.on("error", () => undefined);
   const captured = { stdout: "", output: "" };
   child.stdout?.setEncoding("utf8").on("data", (text: string) => {
     captured.stdout = appended(captured.stdout, text);
     captured.output = appended(captured.output, text);
     if (isInteractive) process.stdout.write(text);
+    onOutput?.(text, "stdout");
   });
   child.stderr?.setEncoding("utf8").on("data", (text: string) => {
     captured.output = appended(captured.output, text);
     if (isInteractive) process.stderr.write(text);
+    onOutput?.(text, "stderr");
   });
   const { pid } = child;
   if (pid !== undefined) track(pid);
@@ -44,6 +48,7 @@ export function startRealProgram(spec: ProgramSpec): RunningProgram {
   });
   return {
     exit,
+    write: (text) => void child.stdin?.write(text),
     signal(signal) {
       if (pid === undefined || !groups.has(pid)) return;
       if (!signalGroup(pid, signal) || signal === "SIGKILL") groups.delete(pid);

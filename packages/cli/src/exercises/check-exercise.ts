@@ -1,0 +1,82 @@
+// Runs `azimuth exercise check`: finds the student's program, prints the result of each scenario as the grader reaches
+// it, and writes the JUnit report.
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { gradeJunit, gradeText, resultText } from "@azimuth/explore/exercises/grade-report.ts";
+import { grade, type GradeDeps } from "@azimuth/explore/exercises/grade.ts";
+import { ExploreError } from "@azimuth/explore/explore-error.ts";
+import { createRealRandom } from "@azimuth/foundation/real-random.ts";
+import { exerciseNames, type ExerciseName } from "@azimuth/harness/exercise-catalog.ts";
+import { commandText, type CommandLine, type ProgramSpec } from "@azimuth/harness/programs/program.ts";
+import { Ending } from "@azimuth/harness/sleep.ts";
+import { CommandError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+import { realExploreDeps } from "../explore/real-explore-deps.ts";
+import { checkProgram } from "../launcher/guarded-program.ts";
+import { startCluster } from "../start-cluster.ts";
+import { onInterrupt } from "../terminal/on-interrupt.ts";
+import { extensions } from "./exercise-files.ts";
+
+export interface CheckExercise {
+  /** Undefined for the exercise that the current folder is named after. */
+  readonly name: ExerciseName | undefined;
+  /** Undefined for the file that `exercise new` has written. */
+  readonly command: CommandLine | undefined;
+  readonly keepsGoing: boolean;
+  readonly junit: string | undefined;
+}
+
+const exitCodes = { passed: 0, failed: 1, none: 2 } as const;
+/** The names under which Python 3 is installed on Linux, macOS and Windows. */
+const pythonNames = ["python3", "python", "py"];
+
+/** Returns the exit code. */
+export async function checkExercise(context: CommandContext, check: CheckExercise): Promise<number> {
+  const { invocation, environment, print, warn, colour } = context;
+  const { folder } = invocation;
+  const name = check.name ?? exerciseNames.find((each) => each === basename(folder));
+  if (name === undefined) throw new CommandError(`Name the exercise to check: ${exerciseNames.join(", ")}.`);
+  const program = check.command === undefined ? findProgram(context, name)
+    : { command: check.command, folder, environment };
+  checkProgram(context, program.command, false);
+  print(`Checking ${name}: ${commandText(program.command)}\n`);
+  const [real, stopping] = [realExploreDeps(environment), new Ending()];
+  const removeHandlers = onInterrupt(() => stopping.end());
+  const result = await grade({ ...real, random: createRealRandom(), stopping, startCluster: startGraderCluster }, {
+    name, program, keepsGoing: check.keepsGoing, onResult: (each) => print(resultText(each, colour)),
+  }).finally(removeHandlers);
+  for (const each of result.results) if (each.kind === "skipped") print(resultText(each, colour));
+  if (result.error !== undefined) warn(result.error);
+  print(gradeText(result));
+  const report = resolve(folder, check.junit ?? join("exercise-reports", `${name}.xml`));
+  try {
+    real.writeFile(report, gradeJunit(result));
+  } catch (error) {
+    throw error instanceof ExploreError ? new CommandError(error.message) : error;
+  }
+  print(`Report: ${invocation.shown(report)}\n`);
+  return exitCodes[result.outcome];
+}
+
+const startGraderCluster: GradeDeps["startCluster"] = (regions) => startCluster({
+  inMemory: true, auth: false, record: false, reads: "latest",
+  ...(regions.length > 1 ? { regions, regionRtt: 2 } : { region: regions[0] as string }),
+}).catch((error: Error) => {
+  throw new ExploreError(`The temporary cluster did not start: ${error.message}`);
+});
+
+function findProgram({ invocation, environment }: CommandContext, name: ExerciseName): ProgramSpec {
+  const folder = existsSync(join(invocation.folder, name)) ? join(invocation.folder, name) : invocation.folder;
+  const [file, other] = Object.values(extensions).map((extension) => `main.${extension}`)
+    .filter((each) => existsSync(join(folder, each)));
+  if (file === undefined || other !== undefined) {
+    const found = file === undefined ? "neither main.py nor main.mjs" : "both main.py and main.mjs";
+    throw new CommandError(`${invocation.shown(folder)} has ${found}, so give your program's command after --.`);
+  }
+  if (file.endsWith(extensions.javascript)) return { command: [process.execPath, file], folder, environment };
+  const probe = ["-c", "import importlib.util, sys; sys.exit(importlib.util.find_spec('boto3') is None)"];
+  const python = pythonNames.find((each) => spawnSync(each, probe, { env: environment, stdio: "ignore" }).status === 0);
+  if (python !== undefined) return { command: [python, file], folder, environment };
+  throw new CommandError("No Python with boto3 is on the PATH: run `pip install boto3`, or give the command after --.");
+}

@@ -1,0 +1,63 @@
+// Reads the tasks, starters and solutions in the installation's folder exercises, and writes a student's copy.
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { exerciseCatalog, exerciseNames, type ExerciseName } from "@azimuth/harness/exercise-catalog.ts";
+import { root } from "@azimuth/local-cluster/installation.ts";
+import { CommandError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+
+export type Language = "python" | "javascript";
+
+export const extensions: Readonly<Record<Language, string>> = { python: "py", javascript: "mjs" };
+
+export function listExercises({ print, invocation }: CommandContext, isJson: boolean): void {
+  const entries = exerciseNames.map((name) => ({ name, ...exerciseCatalog[name] }));
+  if (isJson) return print(`${JSON.stringify(entries, undefined, 2)}\n`);
+  const [nameWidth, summaryWidth] = (["name", "summary"] as const).map((column) =>
+    Math.max(...entries.map((entry) => entry[column].length)) + 2) as [number, number];
+  for (const { name, summary, lesson } of [{ name: "NAME", summary: "TASK", lesson: "LESSON" }, ...entries]) {
+    print(`${name.padEnd(nameWidth)}${summary.padEnd(summaryWidth)}${lesson}\n`);
+  }
+  print(`\nBegin one with \`${invocation.line("exercise new NAME", invocation.defaultData)}\`. ` +
+    "A running cluster's console has the lessons at /lab/#lesson=LESSON.\n");
+}
+
+/** Writes the folder of an exercise. It changes nothing if one of the files exists. */
+export function writeExercise(context: CommandContext, name: ExerciseName, language: Language | "other"): void {
+  const { invocation, print } = context;
+  const files = new Map([["TASK.md", taskText(name)]]);
+  if (language !== "other") {
+    files.set(`main.${extensions[language]}`, programText(name, language, "starter"));
+    files.set(`worker.${extensions[language]}`, read(language, `worker.${extensions[language]}`));
+  }
+  const folder = join(invocation.folder, name);
+  const existing = [...files.keys()].find((file) => existsSync(join(folder, file)));
+  if (existing !== undefined) throw new CommandError(`${join(name, existing)} already exists, so nothing was written.`);
+  try {
+    mkdirSync(folder, { recursive: true });
+    for (const [file, text] of files) writeFileSync(join(folder, file), text, { flag: "wx" });
+  } catch (error) {
+    throw new CommandError(`The folder ${name} cannot be written: ${(error as Error).message}.`);
+  }
+  const streams = name === "stream-consumer" ? " @aws-sdk/client-dynamodb-streams" : "";
+  const sdk = { python: "pip install boto3", javascript: `npm install @aws-sdk/client-dynamodb${streams}` };
+  const words = `exercise check ${name}${language === "other" ? " -- COMMAND" : ""}`;
+  print(`Wrote ${[...files.keys()].map((file) => join(name, file)).join(", ")}.\n` +
+    (language === "other" ? "" : `The starter needs the AWS SDK: ${sdk[language]}\n`) +
+    `Read the task, and grade your program from this folder: ${invocation.line(words, invocation.defaultData)}\n`);
+}
+
+export function programText(name: ExerciseName, language: Language, version: "starter" | "solution"): string {
+  const file = `${name}-${version}.${extensions[language]}`;
+  return read(language, language === "python" ? file.replaceAll("-", "_") : file);
+}
+
+/** Returns the task with the protocol as its last section. */
+function taskText(name: ExerciseName): string {
+  const task = read("tasks", `${name}.md`).replace("(protocol.md)", "(#the-protocol)");
+  return `${task}\n${read("tasks", "protocol.md").replaceAll(/^#/gm, "##")}`;
+}
+
+function read(folder: string, file: string): string {
+  return readFileSync(join(root, "exercises", folder, file), "utf8");
+}

@@ -1,0 +1,61 @@
+// The scenarios of exercises/tasks/paged-report.md.
+import { tableOf, type Exercise } from "../exercise.ts";
+import type { Trial } from "../trial.ts";
+import { demand } from "../violation.ts";
+
+/** Three orders of this size fill a page of 1 MB, so that one page has only cancelled orders. */
+const noteLength = 300_000;
+
+export const pagedReport: Exercise = {
+  tables: [tableOf("Orders", ["customer", "id"])],
+  scenarios: [{
+    name: "A report counts all paid orders of the customer",
+    faults: ["short-page", "empty-page", "errors"],
+    async play(trial) {
+      const { customer, paid } = await storeOrders(trial, 24);
+      await expectReport(trial, customer, paid);
+    },
+  }, {
+    name: "A report includes an order that has just been added",
+    faults: ["stale-read", "lost-response", "errors"],
+    async play(trial) {
+      const { customer, paid } = await storeOrders(trial, 4);
+      await expectReport(trial, customer, paid);
+      const [id, cents] = [trial.id("order"), trial.random.between(100, 9_999)];
+      await trial.expect(2, `add ${customer} ${id} ${cents}`, "added", "the order is valid");
+      const Key = { customer: { S: customer }, id: { S: id } };
+      const stored = await trial.testbed.database.call("GetItem", { TableName: "Orders", Key, ConsistentRead: true });
+      const item = stored?.["Item"] as Record<string, { N?: string; S?: string }> | undefined;
+      demand(item?.["cents"]?.N === String(cents) && item["stage"]?.S === "paid",
+        `The reply was "added", but Orders has no item ${id} with the number ${cents} in cents and the stage "paid".`);
+      await expectReport(trial, customer, [...paid, cents]);
+    },
+  }, {
+    name: "A report is right for a customer without orders, and for one with several megabytes",
+    faults: [],
+    async play(trial) {
+      await expectReport(trial, trial.id("customer"), []);
+      const { customer, paid } = await storeOrders(trial, 18, "x".repeat(noteLength));
+      await expectReport(trial, customer, paid);
+    },
+  }],
+};
+
+/** Stores orders, of which a series in the first half is cancelled. Returns the amounts of the others. */
+async function storeOrders(trial: Trial, count: number, note = "") {
+  const customer = trial.id("customer");
+  const orders = Array.from({ length: count }, () => trial.id("order")).toSorted().map((id, at) => ({
+    customer, id, note, cents: trial.random.between(100, 9_999),
+    stage: at >= count / 8 && at < count / 2 ? "cancelled" : "paid",
+  }));
+  await trial.put("Orders", orders);
+  const paid = orders.filter(({ stage }) => stage === "paid").map(({ cents }) => cents);
+  trial.note(`stores ${count} orders of ${customer}, of which ${paid.length} are paid`);
+  return { customer, paid };
+}
+
+function expectReport(trial: Trial, customer: string, paid: readonly number[]): Promise<void> {
+  const sum = paid.reduce((total, cents) => total + cents, 0);
+  return trial.expect(1, `report ${customer}`, `total ${paid.length} ${sum}`,
+    `the customer has ${paid.length} paid orders, which add up to ${sum}`);
+}

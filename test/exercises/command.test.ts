@@ -1,0 +1,61 @@
+// The command's handling of bad input, and the grades of programs that are neither a starter nor a solution.
+import assert from "node:assert/strict";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { programText } from "@azimuth/cli/exercises/exercise-files.ts";
+import { exerciseCatalog, exerciseNames } from "@azimuth/harness/exercise-catalog.ts";
+import { root, sourceFiles } from "../../scripts/source-files.ts";
+import { studentFolder } from "./exercise-command.ts";
+
+/** Returns a program that gives one reply to every request, with Windows line ends, and makes no call. */
+const replying = (reply: string): readonly string[] => [process.execPath, "--eval",
+  `process.stdout.write("ready\\r\\n"); process.stdin.on("data", () => process.stdout.write("reply ${reply}\\r\\n"));`];
+
+test("each task links to its lesson, which the lab has", () => {
+  const lessons = sourceFiles().map(({ path }) => /^packages\/lab\/lessons\/\d+-(.*)\.yaml$/.exec(path)?.[1]);
+  for (const name of exerciseNames) {
+    const { lesson } = exerciseCatalog[name];
+    assert.ok(lessons.includes(lesson), lesson);
+    assert.ok(readFileSync(join(root, "exercises", "tasks", `${name}.md`), "utf8").includes(`#lesson=${lesson})`), name);
+  }
+});
+
+test("new overwrites nothing, and bad input gets a sentence that names the cause", async (context) => {
+  const { folder, exercise } = studentFolder(context);
+  assert.equal((await exercise("new", "lease", "--language", "other")).code, 0);
+  assert.match(readFileSync(join(folder, "lease", "TASK.md"), "utf8"), /^# Lease with fencing[^]*\n## The protocol\n/);
+  assert.match((await exercise("new", "lease")).output, /TASK\.md already exists, so nothing was written/);
+  assert.ok(!existsSync(join(folder, "lease", "main.py")));
+  assert.match((await exercise("new", "leas")).output, /There is no exercise leas; the exercises are bulk-import, /);
+  const { code, output } = await exercise("check", "lease");
+  assert.equal(code, 2);
+  assert.match(output, /has neither main\.py nor main\.mjs/);
+});
+
+test("a program that does nothing, always fails or only claims success does not pass", async (context) => {
+  const { folder, exercise } = studentFolder(context);
+  for (const [command, reason] of [
+    [[process.execPath, "--eval", ""], /exited with code 0 before it printed "ready"/],
+    [replying("error"), /replied with an error, although no fault made a call fail/],
+    [replying("paid"), /The balances are \d+ and \d+\. After one payment/],
+  ] as const) {
+    const { code, output } = await exercise("check", "payment", "--junit", "grade.xml", "--", ...command);
+    assert.equal(code, 1, output);
+    assert.match(output, reason);
+    assert.match(readFileSync(join(folder, "grade.xml"), "utf8"), /tests="5" failures="5" skipped="0"/);
+  }
+});
+
+test("a payment that relies on its ClientRequestToken fails, and --all grades the other scenarios", async (context) => {
+  const { folder, exercise } = studentFolder(context);
+  await exercise("new", "payment", "--language", "javascript");
+  const program = programText("payment", "javascript", "solution")
+    .replace('ConditionExpression: "attribute_not_exists(id)",', "")
+    .replace("{ TransactItems:", "{ ClientRequestToken: payment, TransactItems:");
+  writeFileSync(join(folder, "payment", "main.mjs"), program);
+  const { code, output } = await exercise("check", "payment", "--all");
+  assert.equal(code, 1, output);
+  assert.match(output, /^FAILED +A payment moves the money once\n\n.*\n +Faults: lost-responses\n/m);
+  assert.match(output, /^passed +Concurrent payments/m);
+});

@@ -17,6 +17,7 @@ test("equal findings are one group with one fix, and every report has the seed",
   assert.equal(verdict.findings.length, 3);
   for (const report of [verdictText(verdict, { colour: false }), reportHtml(verdict)]) {
     assert.equal(report.match(/Fix:/g)?.length, 1);
+    assert.match(report, /Example: (<code>)?azimuth exercise solution payment/);
     assert.match(report, /applied twice on Things \(n\).*3 times/);
     assert.match(report, /[sS]eed:? 4711/);
   }

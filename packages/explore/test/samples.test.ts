@@ -4,6 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import type { ExploreReport } from "../src/explore-types.ts";
 import { faultKinds } from "../src/faults/fault-catalog.ts";
+import { findingText } from "../src/report/explore-text.ts";
 import { resultText } from "../src/report/wording.ts";
 import { samples, searchSample, type Sample, type Vocabulary } from "./samples.ts";
 
@@ -21,7 +22,11 @@ function resultOf({ error, findings, coverage, tolerances }: ExploreReport): rea
 
 for (const sample of samples) {
   test(`${sample.name}: ${sample.expected.join(", ") || "no finding"}`, async () => {
-    assert.deepEqual(resultOf(await searchSample(sample, suggestive)), sample.expected);
+    const report = await searchSample(sample, suggestive);
+    assert.deepEqual(resultOf(report), sample.expected);
+    for (const finding of report.findings.filter(({ faults }) => faults.every(({ call }) => !call.title.startsWith("CreateTable")))) {
+      assert.match(findingText(finding, { colour: false, replayCommand: String }), /^ +Example +azimuth exercise solution \w/m);
+    }
   });
 }
 

@@ -1,5 +1,6 @@
 // A finding: a probable bug in the application under test, with its fix and the requests that show it. The files of
 // this folder are the detectors.
+import type { ExerciseName } from "@azimuth/harness/exercise-catalog.ts";
 
 export const singleRegionTypes = [
   "applied twice", "retry failed its own condition", "stale read", "lost update", "left unprocessed", "no back-off",
@@ -75,6 +76,8 @@ export interface Finding {
   /** A description of what happened and why that is wrong. */
   readonly message: string;
   readonly fix: string;
+  /** The exercise whose solution shows the fix, if it is not the usual one for the type (report/solutions.ts). */
+  readonly exercise?: ExerciseName;
   /** The evidence, ordered by start time. */
   readonly requests: readonly ShownRequest[];
   /** The item around each write among the requests. Only the findings chosen as examples have it (add-examples.ts). */

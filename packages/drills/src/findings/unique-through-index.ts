@@ -48,6 +48,7 @@ export function findDuplicate(read: ParsedRequest, missed: ItemWrite, traffic: T
     message: `Query on the index ${index.name} of ${table.name} found no item with ${attribute} ` +
       `${valueText(value)} at ${timeText(read.request.began)}, although one had been written (${keyText(key)}). ` +
       `The application then wrote a second one (${keyText(second.part.key)}).`,
+    exercise: "unique-name",
     fix: "A global index cannot keep a value unique, and has no consistent reads. Write a marker item whose key is " +
       "the value, with attribute_not_exists, in one TransactWriteItems with the item itself.",
     requests: [missed.request, read.request, second.request].map((request) => showRequest(request)),

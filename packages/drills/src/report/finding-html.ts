@@ -8,6 +8,7 @@ import { keyText, timeText } from "../findings/show-request.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { timesText } from "./report-wording.ts";
 import { sequenceHtml, type SequenceMessage } from "@azimuth/harness/report/sequence-html.ts";
+import { solutionOf } from "./solutions.ts";
 
 const othersListed = 20;
 /** Matches a string, the note on omitted members, or a word in the text of a value. */
@@ -24,6 +25,7 @@ export function findingGroupHtml({ title, members }: FindingGroup, id: string): 
 <h3>${escaped(title)} <span class="quiet count">${timesText(members.length)}</span></h3>
 <p>${escaped(example.message)}</p>
 <p class="fix"><strong>Fix:</strong> ${escaped(example.fix)}</p>
+<p>Example: <code>${solutionOf(example)}</code></p>
 ${sequenceHtml(messagesOf(requests))}
 ${itemHtml({ ...example, requests })}
 <details><summary>Request ids and bodies</summary>${requests.map(bodiesHtml).join("\n")}</details>

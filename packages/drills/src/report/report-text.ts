@@ -10,6 +10,7 @@ import { regionsSections } from "../regions/report/regions-text.ts";
 import type { Latency } from "../verdict/call-stats.ts";
 import { recoveryText, timesText, touchedText } from "./report-wording.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
+import { solutionOf } from "./solutions.ts";
 
 export interface TextOptions {
   readonly colour: boolean;
@@ -32,7 +33,7 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
     return [
       ...groups.slice(0, groupsShown).flatMap(({ title, members: [first, ...more] }) => [
         `${paint(visible(title), tone)}, ${timesText(more.length + 1)}`,
-        `  ${visible(first.message)}`, `  Fix: ${visible(first.fix)}`,
+        `  ${visible(first.message)}`, `  Fix: ${visible(first.fix)}`, `  Example: ${solutionOf(first)}`,
       ]),
       ...(groups.length > groupsShown ? [`and ${groups.length - groupsShown} more, in the report`] : []),
     ];

@@ -4,12 +4,14 @@ import { escaped } from "@azimuth/harness/report/escape.ts";
 import { htmlPage, resultsHtml, type ResultLine } from "@azimuth/harness/report/html-page.ts";
 import { sequenceHtml, type SequenceMessage } from "@azimuth/harness/report/sequence-html.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
+import { solutionCommand } from "@azimuth/harness/exercise-catalog.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { sitesHtml, sitesStyle, sourceHtml } from "./sites-html.ts";
 import {
   absentText, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, toleranceLines,
   type ReportOptions,
 } from "./wording.ts";
+import { exerciseFor } from "./solutions.ts";
 
 type Group = readonly [ExploreFinding, ...ExploreFinding[]];
 type CardOptions = ReportOptions & Pick<ExploreReport, "sites">;
@@ -94,6 +96,7 @@ function groupHtml([finding, ...others]: Group, position: number, { replayComman
   ].join("");
   const absent = absentText(finding);
   const printed = pair(lines.expected, lines.found);
+  const exercise = exerciseFor(finding);
   const rows: readonly (readonly [string, string])[] = [
     ...faults.map(({ kind, description, call }) =>
       ["Fault", `<strong>${kind}</strong> at call ${call.number}: ${escaped(description)}`] as const),
@@ -104,6 +107,7 @@ function groupHtml([finding, ...others]: Group, position: number, { replayComman
       more(itemCount - items.length, "item")],
     ["Printed", printed === "" ? "" : `<div class="item">${printed}</div>`],
     ["Output", outputHtml(finding.output)], ["Check", outputHtml(finding.checkOutput)],
+    ["Example", exercise === undefined ? "" : pre(solutionCommand(exercise))],
     ["Replay", pre(replayCommand(finding.id))], ["Similar", pre(finding.sameEffect.join("\n"))],
     ["Same outcome", others.map((other) =>
       `<div class="item">${escaped(faultsText(other))}${pre(replayCommand(other.id))}</div>`).join("")],

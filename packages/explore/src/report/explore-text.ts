@@ -1,12 +1,14 @@
 // Writes findings and the summary of a fault search for a terminal.
 import { visible } from "@azimuth/harness/data/item.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
+import { solutionCommand } from "@azimuth/harness/exercise-catalog.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { outputExcerpt } from "./output-excerpt.ts";
 import {
   absentText, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, sitesText, toleranceLines,
   type ReportOptions,
 } from "./wording.ts";
+import { exerciseFor } from "./solutions.ts";
 
 export interface TextOptions extends ReportOptions {
   readonly colour: boolean;
@@ -35,6 +37,7 @@ export function findingText(finding: ExploreFinding, { colour, replayCommand }: 
   const firstFrame = Math.max(0, siteFrame - 2);
   const subject = tests === undefined ? "" : `${placeText(call?.site)}  ${call?.title}`.trim();
   const others = tests !== undefined && tests.length > 1 ? ` (and ${tests.length - 1} more)` : "";
+  const exercise = exerciseFor(finding);
   const shown = tests === undefined ? following : following.slice(0, testCallsShown);
   const sections: readonly (readonly [string, readonly string[]])[] = [
     ["Effect", tests === undefined ? [] : [summary]],
@@ -59,6 +62,7 @@ export function findingText(finding: ExploreFinding, { colour, replayCommand }: 
     ["Stack", stack.slice(firstFrame, firstFrame + framesShown)
       .map((frame) => `${frame.file}:${frame.line}  ${frame.function ?? ""}`)],
     ["Fix", wrapped(finding.fix)],
+    ["Example", exercise === undefined ? [] : [solutionCommand(exercise)]],
     ["Replay", [replayCommand(finding.id)]],
   ];
   const body = sections.flatMap(([label, own]) => own.map((line, at) =>

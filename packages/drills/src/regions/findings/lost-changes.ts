@@ -68,6 +68,7 @@ function describeIncrements(lost: Lost, winner: Version): Finding {
 function describeUpdates(lost: Lost, winner: Version): Finding {
   return {
     type: "lost update", ...describe(lost, winner, "that changed"),
+    exercise: "seat",
     fix: "Keep attributes that different regions write in separate items, send all writes of an item to one region, " +
       "or use a table with multi-Region strong consistency (MRSC).",
   };

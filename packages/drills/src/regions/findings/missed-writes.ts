@@ -70,6 +70,7 @@ function describeStaleRead({ request, item: { table, key } }: ItemRead, missed: 
     message: `A strongly consistent ${request.operation} on ${table.name} (${keyText(key)}) in ${request.region} did ` +
       `not show ${writeText(missed)}, although it began ${laterText(missed.write.request.ended, request.began)}: ` +
       "with eventual consistency between regions, ConsistentRead covers only the writes of its own region.",
+    exercise: "seat",
     fix: "Read in the region that writes the item, or use a table with multi-Region strong consistency (MRSC).",
     requests: [showOtherCall(missed.write.request), showRequest(request)],
   };

@@ -1,33 +1,20 @@
-// Adds up the sales of a stream that the setup has filled.
+// Runs the starter of the exercise stream-consumer on a stream that the setup has filled.
+import { execFileSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
 import { DynamoDBStreams } from "@aws-sdk/client-dynamodb-streams";
-import { add, createTable, db, isConditionFailure, main, putNew } from "./shop.mjs";
+import { createTable, db, main } from "./shop.mjs";
 
-async function consume(count) {
-  const streams = new DynamoDBStreams({});
-  const { Streams: [{ StreamArn }] } = await streams.listStreams({ TableName: "Sales" });
-  const { StreamDescription: { Shards: [{ ShardId }] } } = await streams.describeStream({ StreamArn });
-  let { ShardIterator } = await streams.getShardIterator({ StreamArn, ShardId, ShardIteratorType: "TRIM_HORIZON" });
-  for (;;) {
-    const { Records, NextShardIterator } = await streams.getRecords({ ShardIterator });
-    if (Records.length === 0) return;
-    for (const { dynamodb: { NewImage } } of Records) await count(NewImage.id.S, Number(NewImage.cents.N));
-    ShardIterator = NextShardIterator;
-  }
-}
-
-async function sellAndConsume(count) {
-  await db.put({ TableName: "Sales", Item: { id: "c", cents: 7 } });
-  await consume(count);
-}
+const starter = fileURLToPath(new URL("../../../exercises/javascript/stream-consumer-starter.mjs", import.meta.url));
 
 await main({
   async setup() {
     const StreamSpecification = { StreamEnabled: true, StreamViewType: "NEW_IMAGE" };
-    await createTable("Sales", { StreamSpecification, items: [{ id: "a", cents: 100 }, { id: "b", cents: 20 }] });
-    await createTable("Totals");
+    await createTable("Sales", { StreamSpecification, items: [{ id: "a", shop: "north", cents: 100 }] });
+    await Promise.all(["Totals", "Progress"].map((name) => createTable(name)));
   },
-  wrong: () => sellAndConsume((_id, cents) => db.transactWrite({ TransactItems: [{ Update: add("Totals", "all", cents) }] })),
-  right: () => sellAndConsume((id, cents) =>
-    db.transactWrite({ TransactItems: [{ Put: putNew("Totals", { id }) }, { Update: add("Totals", "all", cents) }] })
-      .catch((error) => (isConditionFailure(error) ? undefined : Promise.reject(error)))),
+  async wrong() {
+    await db.put({ TableName: "Sales", Item: { id: "b", shop: "north", cents: 7 } });
+    const { Streams: [{ StreamArn }] } = await new DynamoDBStreams({}).listStreams({ TableName: "Sales" });
+    execFileSync(process.execPath, [starter], { input: `consume ${StreamArn}\n` });
+  },
 });

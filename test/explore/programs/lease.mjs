@@ -1,10 +1,10 @@
-// Two workers publish a report under a lease that expires. The right version fences the report.
+// Two workers publish a report under a lease that expires. The solution of the exercise lease has the fix.
 import { setTimeout as wait } from "node:timers/promises";
 import { createTable, db, isConditionFailure, main } from "./shop.mjs";
 
 const unlessRejected = (call) => call.catch((error) => (isConditionFailure(error) ? undefined : Promise.reject(error)));
 
-async function publish(holder, isFenced) {
+async function publish(holder) {
   let lease;
   while (!(lease = await unlessRejected(db.update({
     TableName: "Leases", Key: { id: "report" }, ReturnValues: "ALL_NEW",
@@ -13,12 +13,10 @@ async function publish(holder, isFenced) {
     ExpressionAttributeValues: { ":holder": holder, ":until": Date.now() + 300, ":now": Date.now(), ":one": 1 },
   })))) await wait(50);
   const { fence } = lease.Attributes;
-  const guard = { ConditionExpression: "attribute_not_exists(id) OR fence <= :fence", ExpressionAttributeValues: { ":fence": fence } };
-  await unlessRejected(db.put({ TableName: "Reports", Item: { id: "daily", holder, fence }, ...(isFenced ? guard : {}) }));
+  await db.put({ TableName: "Reports", Item: { id: "daily", holder, fence } });
 }
 
 await main({
   setup: () => Promise.all(["Leases", "Reports"].map((name) => createTable(name))),
-  wrong: () => Promise.all(["ann", "bob"].map((holder) => publish(holder, false))),
-  right: () => Promise.all(["ann", "bob"].map((holder) => publish(holder, true))),
+  wrong: () => Promise.all(["ann", "bob"].map((holder) => publish(holder))),
 });

@@ -12,5 +12,4 @@ await main({
   async wrong() {
     for (const write of writes) await db.put(write);
   },
-  right: () => db.transactWrite({ TransactItems: writes.map((Put) => ({ Put })) }),
 });

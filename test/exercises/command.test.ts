@@ -31,6 +31,9 @@ test("new overwrites nothing, and bad input gets a sentence that names the cause
   const { code, output } = await exercise("check", "lease");
   assert.equal(code, 2);
   assert.match(output, /has neither main\.py nor main\.mjs/);
+  const missing = await exercise("check", "lease", "--", "no-such-program");
+  assert.equal(missing.code, 2);
+  assert.match(missing.output, /`no-such-program` could not be started: .*not found/);
 });
 
 test("a program that does nothing, always fails or only claims success does not pass", async (context) => {

@@ -23,6 +23,7 @@ export type Response =
 
 /** The first start may include a compilation. */
 const startMsMax = 60_000;
+const commandNotFound = 127;
 const tickMs = 100;
 const outputCharactersMax = 20_000;
 const outputLines = 15;
@@ -66,6 +67,9 @@ export class Worker {
     this.isReady = response.kind === "reply" && this.#program === program;
     if (response.kind === "reply") return;
     const command = `\`${commandText(this.#spec.command)}\``;
+    if (response.kind === "exit" && (await program.exit).code === commandNotFound) {
+      throw new ExploreError(`${command} could not be started: ${this.takeOutput()}`);
+    }
     if (response.kind === "exit") throw new Violation(`${command} ${response.text} before it printed "ready".`);
     throw new ExploreError(`${command} did not print the line "ready" within a minute. It must flush its standard ` +
       `output, and a long build must run before the check.\n${this.takeOutput()}`.trimEnd());

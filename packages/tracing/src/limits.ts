@@ -3,6 +3,12 @@
 /** A router samples (traces on the nodes too) this many requests per second, after a burst of `sampledBurstMax`. */
 export const sampledPerSecond = 200;
 export const sampledBurstMax = 1000;
+/**
+ * A sampled put costs half as much again, which matters once a router is saturated. While this many requests are in
+ * progress, a sample therefore counts as `sampledWeightWhenBusy` of them.
+ */
+export const busyRequestsMin = 32;
+export const sampledWeightWhenBusy = 10;
 /** A request that takes this long keeps its spans even if it was not sampled. */
 export const slowRequestMs = 100;
 

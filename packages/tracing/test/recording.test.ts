@@ -26,6 +26,14 @@ test("every request is sampled at a low rate and during a drill, and 200 per sec
   assert.deepEqual([sampled(200), sampled(10_000), sampled(10_000, 10_000)], [2000, 1000 + 1999, 100_000]);
 });
 
+test("a saturated router samples a tenth as many requests, except during a drill", () => {
+  const sampled = (inProgress: number, allUntil = -Infinity): number => {
+    const sampler = Object.assign(new Sampler(), { allUntil });
+    return Array.from({ length: 10_000 }, (_, now) => now).filter((now) => sampler.samples(now, inProgress)).length;
+  };
+  assert.deepEqual([sampled(31), sampled(32), sampled(32, 10_000)], [1000 + 1999, 100 + 199, 10_000]);
+});
+
 test("a bounded queue keeps its newest entries", () => {
   const queue = new BoundedQueue<number>(10);
   for (let entry = 0; entry < 100; entry++) queue.add(entry, 3);

@@ -1,6 +1,6 @@
 // Decides which requests a router traces on the nodes: all of them at low rates and during drills (chaos experiments),
 // and a fixed number per second under load. It is a token bucket, so it needs no random numbers.
-import { sampledBurstMax, sampledPerSecond } from "../limits.ts";
+import { busyRequestsMin, sampledBurstMax, sampledPerSecond, sampledWeightWhenBusy } from "../limits.ts";
 
 export class Sampler {
   #tokens = sampledBurstMax;
@@ -8,13 +8,14 @@ export class Sampler {
   /** The monotonic time until which every request is sampled. */
   allUntil = -Infinity;
 
-  /** Returns whether a request that starts at the monotonic time `now` is sampled. */
-  samples(now: number): boolean {
+  /** Returns whether a request that starts at the monotonic time `now`, beside `inProgress`, is sampled. */
+  samples(now: number, inProgress = 0): boolean {
     if (now < this.allUntil) return true;
     this.#tokens = Math.min(sampledBurstMax, this.#tokens + (now - this.#filledAt) * sampledPerSecond / 1000);
     this.#filledAt = now;
-    if (this.#tokens < 1) return false;
-    this.#tokens--;
+    const weight = inProgress < busyRequestsMin ? 1 : sampledWeightWhenBusy;
+    if (this.#tokens < weight) return false;
+    this.#tokens -= weight;
     return true;
   }
 }

@@ -88,8 +88,9 @@ export class Recorder {
 
   /** Notes a request in progress, until `record` is called for it, and starts its trace. */
   begin(request: RouterRequest, requestState: RequestState): void {
+    const inProgress = this.#pending.size;
     this.#pending.set(requestState, request.id);
-    if (this.detail !== "off") requestState.segment = this.traces?.begin(request, requestState.began);
+    if (this.detail !== "off") requestState.segment = this.traces?.begin(request, requestState.began, inProgress);
   }
 
   /** Records a completed request. `ended` is by the monotonic clock. */

@@ -49,9 +49,9 @@ export class RequestTraces {
     this.#sampler.allUntil = this.spans.deps.clock.now() + forMs;
   }
 
-  /** Starts the trace of a request that arrived at the monotonic time `began`. */
-  begin({ id: requestId, target, headers }: RouterRequest, began: number): Segment {
-    const isSampled = this.spans.deps.samplesAll === true || this.#sampler.samples(began);
+  /** Starts the trace of a request that arrived at the monotonic time `began`, beside `inProgress` others. */
+  begin({ id: requestId, target, headers }: RouterRequest, began: number, inProgress = 0): Segment {
+    const isSampled = this.spans.deps.samplesAll === true || this.#sampler.samples(began, inProgress);
     const caller = callerIn(headers["traceparent"], headers["x-amzn-trace-id"]);
     return new Segment(this.spans, { requestId, name: target.operation, isSampled, caller });
   }

@@ -4,8 +4,8 @@
 // skips the build.
 //   node scripts/package/build.mjs
 //
-// Pure JavaScript libraries are bundled, with their licences in dist/licences.txt. The package therefore has one
-// dependency, the storage engine with its binaries, and its processes start in half the time.
+// Pure JavaScript libraries are bundled, with their licences in dist/licences.txt. The package therefore depends only
+// on binaries, the storage engine's and on Windows koffi's, and its processes start in half the time.
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -46,7 +46,7 @@ const declared = [
 const unexported = ["packages/faults/src/catalog.ts", "packages/faults/src/fault-definition.ts"];
 
 /** The modules that are not bundled: native ones, and one that msgpackr loads only if it is installed. */
-const external = ["rocksdb-native", "msgpackr-extract"];
+const external = ["rocksdb-native", "@koromix/*", "msgpackr-extract"];
 
 /** Definitions that an ESM bundle lacks on Node 18: `require`, and the module's directory. */
 const banner = `import { createRequire as requireFrom } from "node:module";
@@ -66,7 +66,7 @@ const olderBuiltins = {
 };
 
 /** Large libraries that are loaded on first use. Each is a file of its own, which the programs and the script share. */
-const separate = ["@aws-sdk/client-s3", "iconv-lite", "ion-js", "yaml"];
+const separate = ["@aws-sdk/client-s3", "iconv-lite", "ion-js", "koffi", "yaml"];
 /** The OpenTelemetry SDK is several packages, so its file is built from the one module that uses them. */
 const otlpExporter = "@azimuth/tracing/recording/real-otlp-exporter.ts";
 const fileOf = (name) => `library-${basename(name, ".ts")}`;
@@ -122,7 +122,8 @@ async function buildPackage(esbuild) {
     script,
     esbuild.build({
       ...common, entryPoints: Object.fromEntries([...separate, otlpExporter].map((name) => [fileOf(name), name])),
-      format: "cjs", outExtension: { ".js": ".cjs" }, minifyWhitespace: true, lineLimit: 120,
+      format: "cjs", outExtension: { ".js": ".cjs" }, minifyWhitespace: true, lineLimit: 120, external,
+      define: { "import.meta.dirname": "__dirname", "import.meta.url": "__filename" },
     }),
     esbuild.build({
       ...common, entryPoints: programs, format: "esm", splitting: true, chunkNames: "shared-[hash]", external,

@@ -1,7 +1,7 @@
 // Finds the command that runs a project's tests from its build files. In a project of several languages, it chooses the
 // language with the most tests that mention DynamoDB.
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { commandText } from "@azimuth/harness/programs/program.ts";
 import { dynamoDbName, findLines, type LineMatch, type Project, type ProjectFile } from "./project-files.ts";
 import type { Proposal } from "./proposal.ts";
@@ -15,6 +15,9 @@ interface Language {
   readonly sourceName: RegExp;
   readonly find: (project: Project) => TestCommand | undefined;
 }
+
+/** On Windows the command is for cmd.exe, which runs a command that is one string. */
+const isWindows = process.platform === "win32";
 
 const languages: readonly Language[] = [
   { sourceName: /\.[cm]?[jt]sx?$/, find: nodeCommand },
@@ -50,9 +53,10 @@ function pythonCommand(project: Project): TestCommand | undefined {
   // pytest collects a file with another name only if the command lists it.
   const listed = test === undefined ? [...new Set(cases.map(({ file }) => file.path))] : [];
   if (test === undefined && listed.length === 0) return undefined;
-  const local = [".venv/bin/python", "venv/bin/python"].find((path) => has(project, path));
+  const local = [".venv", "venv"].map((folder) => join(folder, isWindows ? "Scripts/python.exe" : "bin/python"))
+    .find((path) => has(project, path));
   const manager = ["uv", "poetry", "pdm"].find((name) => has(project, `${name}.lock`));
-  const python = local ?? (manager === undefined ? "python3" : `${manager} run python`);
+  const python = local ?? (manager === undefined ? (isWindows ? "python" : "python3") : `${manager} run python`);
   const command = `${python} -m ${commandText(["pytest", ...listed])}`;
   return { command, reason: `${test?.path ?? listed[0]} is a Python test.` };
 }
@@ -60,8 +64,9 @@ function pythonCommand(project: Project): TestCommand | undefined {
 function mavenCommand(project: Project): TestCommand | undefined {
   const properties = findLines(project.files, /System\.getProperty\("([\w.-]+)"/).map(({ value }) => value)
     .filter((name) => dynamoDbName.test(name) && /(endpoint|url|uri)$/i.test(name));
-  const options = [...new Set(properties)].map((name) => ` -D${name}=$AWS_ENDPOINT_URL_DYNAMODB`).join("");
-  const command = `${has(project, "mvnw") ? "./mvnw" : "mvn"}${options} test`;
+  const endpoint = isWindows ? "%AWS_ENDPOINT_URL_DYNAMODB%" : "$AWS_ENDPOINT_URL_DYNAMODB";
+  const options = [...new Set(properties)].map((name) => ` -D${name}=${endpoint}`).join("");
+  const command = `${has(project, "mvnw") ? `.${sep}mvnw` : "mvn"}${options} test`;
   const failsafe = findLines(filesAt(project, "pom.xml"), />maven-failsafe-plugin</).at(-1);
   if (failsafe === undefined) return commandOfFile(project, "pom.xml", command);
   return {
@@ -81,8 +86,8 @@ function failsafeGoals({ file: { lines }, index }: LineMatch): string {
 }
 
 function gradleCommand(project: Project): TestCommand | undefined {
-  return commandOfFile(project, "gradlew", "./gradlew test") ?? commandOfFile(project, "build.gradle", "gradle test") ??
-    commandOfFile(project, "build.gradle.kts", "gradle test");
+  return commandOfFile(project, "gradlew", `.${sep}gradlew test`) ??
+    commandOfFile(project, "build.gradle", "gradle test") ?? commandOfFile(project, "build.gradle.kts", "gradle test");
 }
 
 function makeCommand(project: Project): TestCommand | undefined {

@@ -7,6 +7,7 @@ import { reachedCommands } from "@azimuth/harness/guard/reached-commands.ts";
 import { readScript } from "@azimuth/harness/guard/real-check-command.ts";
 import { programName } from "@azimuth/harness/guard/shell-commands.ts";
 import type { Environment } from "@azimuth/harness/programs/program.ts";
+import { spawnArguments } from "@azimuth/harness/programs/real-executables.ts";
 import type { AdapterContext, RunnerAdapter, TestEvent } from "./protocol.ts";
 
 export interface BuildTool {
@@ -46,12 +47,13 @@ export async function openBuildTool(tool: BuildTool, context: AdapterContext): P
 }
 
 /** Resolves to the standard output. */
-export function runTool([file = "", ...words]: readonly string[], cwd: string, env: Environment): Promise<string> {
+export function runTool(command: readonly string[], cwd: string, env: Environment): Promise<string> {
+  const { file, words, windowsVerbatimArguments } = spawnArguments(command, cwd, env);
   return new Promise((resolve, reject) => {
-    execFile(file, words, { cwd, env, timeout: toolTimeoutMs }, (error, output, errors) => {
+    execFile(file, words, { cwd, env, timeout: toolTimeoutMs, windowsVerbatimArguments }, (error, output, errors) => {
       if (error === null) return resolve(output);
       const cause = errors.trim().split(/\r?\n/).slice(0, 2).join(" ") || error.message;
-      reject(new Error(`${file} ${error.code === "ENOENT" ? "was not found" : `failed: ${cause}`}`));
+      reject(new Error(`${command[0]} ${error.code === "ENOENT" ? "was not found" : `failed: ${cause}`}`));
     });
   });
 }

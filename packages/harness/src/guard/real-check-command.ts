@@ -3,10 +3,10 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Environment, ProgramSpec } from "../programs/program.ts";
+import { findOnPath } from "../programs/real-executables.ts";
 import { readText } from "../programs/real-text-file.ts";
 import { allowsAws, GuardError, type ProgramOptions } from "./guard.ts";
 import { reachedCommands, type ReachedCommand } from "./reached-commands.ts";
-import { findOnPath } from "./real-hooks.ts";
 import { programName } from "./shell-commands.ts";
 import { wrapperProblem, type WrapperProblem } from "./wrappers.ts";
 

@@ -8,6 +8,7 @@ import { readSettings, recordEvent } from "../../hooks/node/settings.cjs";
 import { applicationVariables, withVariables } from "../environment/application-environment.ts";
 import { expandVariables } from "../environment/variable-templates.ts";
 import type { Environment } from "../programs/program.ts";
+import { withUniformNames } from "../programs/real-executables.ts";
 import { storedGoFlags } from "../programs/real-go-flags.ts";
 import { runnerVariables } from "../programs/runner-settings.ts";
 import { allowsAws, type Guard, type GuardSpec, type HookSettings } from "./guard.ts";
@@ -20,8 +21,9 @@ import { startGuardProxy } from "./real-proxy.ts";
 
 /** Throws a GuardError if the port is taken or a variable is invalid. */
 export async function openGuard(given: GuardSpec): Promise<Guard> {
-  const restored = beforeOuterGuard(given.environment);
-  const spec = { ...given, environment: withVariables(given.environment, restored) };
+  const inherited = withUniformNames(given.environment);
+  const restored = beforeOuterGuard(inherited);
+  const spec = { ...given, environment: withVariables(inherited, restored) };
   const folder = mkdtempSync(resolve(spec.parentFolder ?? tmpdir(), "azimuth-guard-"));
   const listeners: Listener[] = [];
   const close = async (): Promise<void> => {
@@ -35,7 +37,7 @@ export async function openGuard(given: GuardSpec): Promise<Guard> {
     const settings = hookSettings(spec, folder, isolation);
     writeFileSync(join(folder, "settings.json"), JSON.stringify(settings));
     const changes = { ...restored, ...settings.variables };
-    const environment = withVariables(given.environment, changes);
+    const environment = withVariables(inherited, changes);
     return { environment, changes, warnings: isolation.warnings, takeEvents: eventReader(folder), close };
   } catch (error) {
     await close();

@@ -1,8 +1,8 @@
 // Locates the hooks (packages/harness/hooks, or dist/hooks in the npm package), and builds the variables that load them
 // into a program's Node and Python processes in addition to the user's own.
-import { statSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import type { Environment } from "../programs/program.ts";
+import { findOnPath } from "../programs/real-executables.ts";
 import type { Prefix } from "./guard.ts";
 
 export const hooksFolder = join(import.meta.dirname, import.meta.url.endsWith(".ts") ? "../.." : "..", "hooks");
@@ -22,14 +22,4 @@ export function prefixVariables(environment: Environment, prefixes: readonly Pre
     const own = environment[name];
     return [name, own?.includes(value) ? own : [value, own].filter(Boolean).join(separator)];
   }));
-}
-
-export function findOnPath(name: string, environment: Environment): string | undefined {
-  return environment["PATH"]?.split(delimiter).map((folder) => join(folder, name)).find((path) => {
-    try {
-      return statSync(path).isFile();
-    } catch {
-      return false;
-    }
-  });
 }

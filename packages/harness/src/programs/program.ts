@@ -34,6 +34,13 @@ export interface RunningProgram {
   write?(text: string): void;
 }
 
+/** A program and every process that it has started. */
+export interface ProcessTree {
+  /** On Windows both signals kill, because a console program cannot be asked to exit. */
+  signal(signal: "SIGTERM" | "SIGKILL"): void;
+  hasMembers(): boolean;
+}
+
 export type StartProgram = (spec: ProgramSpec) => RunningProgram;
 
 /** Returns the command as it would be typed in a shell. */

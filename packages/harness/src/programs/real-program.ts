@@ -1,23 +1,30 @@
-// Runs a user's program as a child process in its own process group, so that one signal reaches everything that the
-// program started. Output is captured up to a limit; beyond it the start is dropped.
+// Runs a user's program as a child process in a process tree of its own, so that one signal reaches everything that
+// the program started. Output is captured up to a limit; beyond it the start is dropped.
 import { spawn, type ChildProcess, type SpawnOptions } from "node:child_process";
 import { join } from "node:path";
 import { hooksFolder } from "../guard/real-hooks.ts";
 import { commandText, type ProgramExit, type ProgramSpec, type RunningProgram } from "./program.ts";
+import { spawnArguments } from "./real-executables.ts";
+import { isWindows, trackTree, treeProblem } from "./real-process-tree.ts";
 import { withGradleScript } from "./runner-settings.ts";
 
 const outputCharactersMax = 1 << 20;
 /** A background process may keep the pipes open after the program's exit. Its output is awaited this long. */
 const drainMs = 200;
 
-/** Process groups that may still have members. They are killed if this process exits first. */
-const groups = new Set<number>();
-
 export function startRealProgram(spec: ProgramSpec): RunningProgram {
+  if (treeProblem !== undefined) return notStarted(treeProblem);
   const { isInteractive = false, onOutput } = spec;
   const input = isInteractive ? "inherit" : onOutput === undefined ? "ignore" : "pipe";
-  const child = spawnProgram(spec, { detached: true, stdio: [input, "pipe", "pipe"] });
+  // On Windows a detached process would get a console window of its own.
+  const child = spawnProgram(spec, { detached: !isWindows, stdio: [input, "pipe", "pipe"] });
   child.stdin?.on("error", () => undefined);
+  const tree = child.pid === undefined ? undefined : trackTree(child.pid);
+  if (child.pid !== undefined && tree === undefined && child.kill()) {
+    return notStarted("Windows refused a job object, without which the program could not be stopped");
+  }
+  /** Windows reports a killed process as one that exited with a code. */
+  let killedBy: string | undefined;
   const captured = { stdout: "", output: "" };
   child.stdout?.setEncoding("utf8").on("data", (text: string) => {
     captured.stdout = appended(captured.stdout, text);
@@ -30,8 +37,6 @@ export function startRealProgram(spec: ProgramSpec): RunningProgram {
     if (isInteractive) process.stderr.write(text);
     onOutput?.(text, "stderr");
   });
-  const { pid } = child;
-  if (pid !== undefined) track(pid);
   const exit = new Promise<ProgramExit>((resolve) => {
     child.once("error", (error) => {
       resolve({ code: 127, signal: null, stdout: "", output: `${startErrorText(child, error)}\n` });
@@ -39,9 +44,10 @@ export function startRealProgram(spec: ProgramSpec): RunningProgram {
     child.once("exit", (code, signal) => {
       const finish = (): void => {
         clearTimeout(timer);
-        if (pid !== undefined && !signalGroup(pid, 0)) groups.delete(pid);
-        resolve({ code, signal, ...captured });
+        tree?.hasMembers();
+        resolve({ ...end, ...captured });
       };
+      const end = killedBy === undefined || code === 0 ? { code, signal } : { code: null, signal: killedBy };
       const timer = setTimeout(finish, drainMs);
       child.once("close", finish);
     });
@@ -50,18 +56,23 @@ export function startRealProgram(spec: ProgramSpec): RunningProgram {
     exit,
     write: (text) => void child.stdin?.write(text),
     signal(signal) {
-      if (pid === undefined || !groups.has(pid)) return;
-      if (!signalGroup(pid, signal) || signal === "SIGKILL") groups.delete(pid);
+      if (isWindows) killedBy ??= signal;
+      tree?.signal(signal);
     },
   };
 }
 
+function notStarted(reason: string): RunningProgram {
+  return { exit: Promise.resolve({ code: 127, signal: null, stdout: "", output: `${reason}\n` }), signal() {} };
+}
+
 /** Starts a user's program, for a caller that handles its streams and signals itself. */
 export function spawnProgram(spec: ProgramSpec, options: Pick<SpawnOptions, "detached" | "stdio">): ChildProcess {
-  const command = withGradleScript(spec.command, join(hooksFolder, "gradle", "rerun-tests.gradle"));
-  const shell = typeof command === "string";
-  const [file = "", ...words] = shell ? [command] : command;
-  return spawn(file, words, { ...options, shell, cwd: spec.folder, env: { ...spec.environment } });
+  const command = withGradleScript(spec.command, join(hooksFolder, "gradle", "rerun-tests.gradle"), isWindows);
+  const place = { ...options, cwd: spec.folder, env: { ...spec.environment } };
+  if (typeof command === "string") return spawn(command, { ...place, shell: true });
+  const { file, words, windowsVerbatimArguments } = spawnArguments(command, spec.folder, spec.environment);
+  return spawn(file, words, { ...place, windowsVerbatimArguments });
 }
 
 export function startErrorText({ spawnfile }: ChildProcess, { code, message }: NodeJS.ErrnoException): string {
@@ -72,22 +83,4 @@ export function startErrorText({ spawnfile }: ChildProcess, { code, message }: N
 function appended(captured: string, text: string): string {
   const all = captured + text;
   return all.length > 2 * outputCharactersMax ? all.slice(-outputCharactersMax) : all;
-}
-
-function track(pid: number): void {
-  if (!process.listeners("exit").includes(killAll)) process.on("exit", killAll);
-  groups.add(pid);
-}
-
-function killAll(): void {
-  for (const pid of groups) signalGroup(pid, "SIGKILL");
-}
-
-/** Returns false if the group has no member left. */
-function signalGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
-  try {
-    return process.kill(-pid, signal);
-  } catch {
-    return false;
-  }
 }

@@ -13,13 +13,15 @@ export function runnerVariables(environment: Environment, storedGoFlags: string)
   };
 }
 
-const gradleInShell = /((?:^|[;&|(\n])\s*(?:\w+=\S*\s+)*(?:[\w./-]*\/)?gradlew?)(?=\s|$)|'[^']*'|"(?:\\.|[^"\\])*"/g;
+const gradleInShell =
+  /((?:^|[;&|(\n])\s*(?:\w+=\S*\s+)*(?:[\w./\\-]*[/\\])?gradlew?(?:\.bat)?)(?=\s|$)|'[^']*'|"(?:\\.|[^"\\])*"/g;
 
 /** Adds an init script to a Gradle command, because Gradle has no variable for this. */
-export function withGradleScript(command: CommandLine, script: string): CommandLine {
+export function withGradleScript(command: CommandLine, script: string, isWindows = false): CommandLine {
   if (typeof command === "string") {
+    const word = isWindows ? `"${script}"` : shellWord(script);
     return command.replaceAll(gradleInShell, (whole, gradle?: string) =>
-      (gradle === undefined ? whole : `${gradle} --init-script ${shellWord(script)}`));
+      (gradle === undefined ? whole : `${gradle} --init-script ${word}`));
   }
   const [file = "", ...words] = command;
   return /(^|[/\\])gradlew?(\.bat)?$/.test(file) ? [file, "--init-script", script, ...words] : command;

@@ -5,6 +5,7 @@ import { endpointVariables, regionVariables } from "@azimuth/harness/environment
 import { conflictingVariables, endpointSettings } from "@azimuth/harness/environment/application-environment.ts";
 import type { RegionEndpoint } from "@azimuth/operator/regions/region-sources.ts";
 import type { Credentials } from "@azimuth/local-cluster/local-files.ts";
+import { quoteText } from "./shell.ts";
 
 export interface ClientCluster {
   readonly endpoint: string;
@@ -39,12 +40,26 @@ export function clientEnvironment(cluster: ClientCluster, options: EnvironmentOp
   return [
     `unset ${conflictingVariables.join(" ")}`,
     ...Object.entries({ ...clientVariables(cluster, options), ...endpointSettings })
-      .map(([name, value]) => `export ${name}='${value.replaceAll("'", "'\\''")}'`),
+      .map(([name, value]) => `export ${name}=${quoteText("sh", value)}`),
     // Programs differ in which spelling they prefer, and some understand `*` only if it stands alone.
     '[ "${NO_PROXY-}" != "${no_proxy-}" ] || no_proxy=',
     `export NO_PROXY="${host}\${NO_PROXY:+,$NO_PROXY}\${no_proxy:+,$no_proxy}"`,
     `case "$NO_PROXY," in *",*,"*) NO_PROXY="*" ;; esac`,
     'export no_proxy="$NO_PROXY"',
+    "",
+  ].join("\n");
+}
+
+/** Returns the script for `azimuth env | Invoke-Expression`, which evaluates each line by itself. */
+export function powerShellEnvironment(cluster: ClientCluster, options: EnvironmentOptions = {}): string {
+  const host = quoteText("powershell", new URL(cluster.endpoint).hostname);
+  return [
+    ...conflictingVariables.map((name) => `$env:${name} = $null`),
+    ...Object.entries({ ...clientVariables(cluster, options), ...endpointSettings })
+      .map(([name, value]) => `$env:${name} = ${quoteText("powershell", value)}`),
+    `$env:NO_PROXY = ((${host}, $env:NO_PROXY, $env:no_proxy) -split ',' -ne '' | Select-Object -Unique) -join ','`,
+    "if ($env:NO_PROXY -split ',' -contains '*') { $env:NO_PROXY = '*' }",
+    "$env:no_proxy = $env:NO_PROXY",
     "",
   ].join("\n");
 }

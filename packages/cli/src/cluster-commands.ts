@@ -5,9 +5,10 @@ import { authorityFile } from "@azimuth/foundation/tls/real-tls-folder.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import { allNodesOf } from "@azimuth/operator/regions/region-sources.ts";
-import { clientEnvironment, clientVariables } from "./client-environment.ts";
+import { clientEnvironment, clientVariables, powerShellEnvironment } from "./client-environment.ts";
 import { CommandError } from "./command-error.ts";
 import { jsonText, type CommandContext } from "./context.ts";
+import { evaluationLine, type Shell } from "./shell.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
 import { keyFileOf } from "@azimuth/local-cluster/local-key.ts";
 import { startLocalCluster, stopLocalCluster, type StartedCluster } from "@azimuth/local-cluster/local-cluster.ts";
@@ -29,6 +30,7 @@ interface StartCommand {
 interface EnvCommand {
   readonly kind: "environment";
   readonly allServices: boolean;
+  readonly shell?: Shell;
   readonly json: boolean;
 }
 
@@ -67,7 +69,8 @@ function environment({ invocation, print }: CommandContext, directory: string, c
     throw new CommandError(`No cluster was started here; \`${invocation.line("start", directory)}\` starts one.`);
   }
   const client = { ...cluster, credentials: cluster.auth ? credentials : undefined };
-  print(command.json ? jsonText(clientVariables(client, command)) : clientEnvironment(client, command));
+  const script = (command.shell ?? invocation.shell) === "sh" ? clientEnvironment : powerShellEnvironment;
+  print(command.json ? jsonText(clientVariables(client, command)) : script(client, command));
   return 0;
 }
 
@@ -162,7 +165,7 @@ ${keys}${encrypted}  for HTTPS   ${trusted}
 ${openPorts}
 Try it:
 
-  eval "$(${line("env")})"
+  ${evaluationLine(invocation.shell, line("env"))}
   aws dynamodb list-tables --endpoint-url ${cluster.endpoint}
 
 Break it:     ${line("kill az-2")}

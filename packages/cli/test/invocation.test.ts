@@ -6,6 +6,8 @@ import { delimiter, join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { dataDirectory, findInvocation } from "../src/invocation.ts";
 
+const posixOnly = { skip: process.platform === "win32" && "it has POSIX paths and links; see shell.test.ts" };
+
 const checkout = (workingDirectory: string, environment: Readonly<Record<string, string>> = {}) =>
   findInvocation({ root: "/code/azimuth", isCheckout: true, workingDirectory, environment });
 
@@ -29,7 +31,7 @@ function installed(context: TestContext) {
   return { home, install, lineAt };
 }
 
-test("in a checkout the data is in its own folder, and npm's scripts are what is printed", () => {
+test("in a checkout the data is in its own folder, and npm's scripts are what is printed", posixOnly, () => {
   const place = checkout("/code/azimuth/docs");
   assert.equal(dataDirectory(place, undefined), "/code/azimuth/data");
   assert.equal(place.line("stop", place.defaultData), "npm run stop");
@@ -37,7 +39,7 @@ test("in a checkout the data is in its own folder, and npm's scripts are what is
   assert.equal(place.line("kill az-2", "/tmp/it's"), "npx azimuth kill az-2 --data '/tmp/it'\\''s'");
 });
 
-test("a relative --data begins where npm was called, and so do the lines that are printed", () => {
+test("a relative --data begins where npm was called, and so do the lines that are printed", posixOnly, () => {
   const place = npmStart("/home/me");
   assert.equal(dataDirectory(place, "./here"), "/home/me/here");
   assert.equal(place.line("stop", "/home/me/here"), "node /code/azimuth/packages/cli/bin/azimuth.js stop --data here");
@@ -46,7 +48,7 @@ test("a relative --data begins where npm was called, and so do the lines that ar
   assert.equal(dataDirectory(other, "here"), "/home/me/app/here");
 });
 
-test("in a project that has the package, the data is in the current folder and npx finds the command", (context) => {
+test("in a project that has the package, the data is in the current folder and npx finds the command", posixOnly, (context) => {
   const { home, install, lineAt } = installed(context);
   const root = install("app");
   const place = findInvocation({ root, isCheckout: false, workingDirectory: join(home, "app"), environment: {} });
@@ -54,7 +56,7 @@ test("in a project that has the package, the data is in the current folder and n
   assert.equal(lineAt(root, join(home, "app", "src")), "npx azimuth status");
 });
 
-test("elsewhere the command is printed as it was reached: fetched by npx, on the path, or by its file", (context) => {
+test("elsewhere the command is printed as it was reached: fetched by npx, on the path, or by its file", posixOnly, (context) => {
   const { home, install, lineAt } = installed(context);
   const fetched = install("_npx", "1f");
   const asked = (spec: string) =>

@@ -11,6 +11,7 @@ import { tlsFolder, writeCredentials } from "@azimuth/local-cluster/local-files.
 import { CommandError } from "../command-error.ts";
 import { explainFileError } from "@azimuth/local-cluster/start-failure.ts";
 import { dataDirectory, type Invocation } from "../invocation.ts";
+import { evaluationLine } from "../shell.ts";
 import { textTable } from "../text-table.ts";
 import { RequestError, TableClient } from "../transfer/table-client.ts";
 import type { CommandContext } from "../context.ts";
@@ -67,7 +68,8 @@ async function replaceRootKey(client: TableClient, invocation: Invocation, direc
     `  access key  ${found.accessKeyId}\n  secret key  ${found.secretAccessKey}`;
   if (directory === undefined) return { found, text };
   writeCredentials(directory, found);
-  return { found, text: `${text}\n\nFor this shell: eval "$(${invocation.line("env", directory)})"` };
+  const line = evaluationLine(invocation.shell, invocation.line("env", directory));
+  return { found, text: `${text}\n\nFor this shell: ${line}` };
 }
 
 async function query(client: TableClient, request: AccessRequest): Promise<{ found: unknown; text: string }> {

@@ -10,6 +10,7 @@ import { UsageError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import type { FaultCommand } from "../cluster/fault-commands.ts";
 import { defineCommand, type Flag, type FlagValues } from "../parser/definition.ts";
+import { shells, type Shell } from "../shell.ts";
 import { dataFlag, jsonFlag, targetArgument, whereFlags } from "./common.ts";
 import { faultShortcuts, processCommand, runOnCluster } from "./fault.ts";
 
@@ -80,16 +81,26 @@ export const env = defineCommand({
   summary: "Print the variables that point AWS tools at the cluster",
   flags: {
     "all-services": { description: "Redirect every AWS service, so that no call reaches AWS" },
+    shell: { value: "SHELL", choices: shells, description: "The syntax; on Windows the default is powershell" },
     ...jsonFlag, ...dataFlag,
   },
   examples: [
     ['eval "$(azimuth env)"', "Configure this shell"],
+    ["azimuth env --shell powershell | Invoke-Expression", "The same in PowerShell"],
     ["azimuth env --json", "Print an object of names and values"],
   ],
-  parse: ({ flags }): Input =>
-    ({ kind: "environment", data: flags.data, allServices: flags["all-services"] === true, json: flags.json === true }),
+  parse: ({ flags }): Input => ({
+    kind: "environment", data: flags.data, allServices: flags["all-services"] === true, json: flags.json === true,
+    ...(flags.shell !== undefined && { shell: parseShell(flags.shell) }),
+  }),
   run,
 });
+
+function parseShell(name: string): Shell {
+  const shell = shells.find((each) => each === name);
+  if (shell === undefined) throw new UsageError(`--shell must be ${shells.join(" or ")}, not "${name}"`);
+  return shell;
+}
 
 /** Throws a UsageError for an invalid option. */
 export function parseStartOptions(flags: FlagValues): ClusterOptions {

@@ -13,9 +13,9 @@ import { exploreSarif, type SarifOptions } from "@azimuth/explore/report/explore
 import { findingText, summaryText, type TextOptions } from "@azimuth/explore/report/explore-text.ts";
 import { acceptedFileDefault } from "@azimuth/explore/search/accepted-file.ts";
 import { refusalText } from "@azimuth/harness/guard/diagnosis.ts";
-import { commandText } from "@azimuth/harness/programs/program.ts";
 import type { CommandContext } from "../context.ts";
 import type { Invocation } from "../invocation.ts";
+import { quoteWord } from "../shell.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { realExploreDeps } from "./real-explore-deps.ts";
 
@@ -97,7 +97,7 @@ function pathInRepository(folder: string): string {
   return "";
 }
 
-export function replayCommand({ line, defaultData }: Invocation, options: ExploreOptions, id: string): string {
+export function replayCommand({ line, defaultData, shell }: Invocation, options: ExploreOptions, id: string): string {
   const { setup, check, setupEachRun, timeoutMs, suite, command, parameters = {} } = options;
   const each = (flag: string, values: string | number | readonly string[] = []): readonly string[] =>
     [values].flat().flatMap((value) => [flag, String(value)]);
@@ -114,7 +114,7 @@ export function replayCommand({ line, defaultData }: Invocation, options: Explor
     ...each("--ignore-output", options.ignoreOutput), ...each("--results", options.results),
     "--", ...(typeof command === "string" ? [command] : command),
   ];
-  return line(`explore ${commandText(words)}`, defaultData);
+  return line(`explore ${words.map((word) => quoteWord(shell, word)).join(" ")}`, defaultData);
 }
 
 function progressLine({ print, columns }: CommandContext) {

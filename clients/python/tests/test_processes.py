@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 from pytest_azimuth import AzimuthError, Cluster
-from pytest_azimuth.launcher import find_command, serve
+from pytest_azimuth.launcher import find_command, serve, split_words
 
 
 @pytest.fixture
@@ -38,6 +38,12 @@ def test_the_nearest_command_is_found(tmp_path: Path, monkeypatch: pytest.Monkey
         command.touch(0o755)
         assert find_command(None, [tmp_path / "a" / "b"]) == [str(command)]
     assert find_command("node 'my cli.js'", [tmp_path]) == ["node", "my cli.js"]
+
+
+def test_backslashes_stay_on_windows() -> None:
+    line = r'node C:\tools\azimuth.js --data "C:\my data\" #1'
+    assert split_words(line, is_windows=True) == ["node", r"C:\tools\azimuth.js", "--data", "C:\\my data\\", "#1"]
+    assert split_words(r"my\ node #1", is_windows=False) == ["my node", "#1"]
 
 
 def test_a_failed_start_gives_the_reason(tmp_path: Path) -> None:

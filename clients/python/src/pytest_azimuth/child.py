@@ -37,7 +37,8 @@ def start_child(
             stdout=stdout,
             stderr=stderr,
             cwd=cwd,
-            env=env,
+            # A command such as `npx azimuth` must fail rather than download a package.
+            env={**(os.environ if env is None else env), "npm_config_yes": "false"},
             start_new_session=True,
         )
     except OSError as error:

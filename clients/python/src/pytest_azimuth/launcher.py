@@ -23,7 +23,9 @@ START_SECONDS = 120
 def find_command(configured: str | None, folders: Sequence[Path]) -> list[str]:
     """Returns the configured command, or the nearest one in node_modules/.bin above `folders`, or the one on PATH."""
     if configured and configured.strip():
-        return [configured] if os.path.isfile(configured) else shlex.split(configured)
+        first, *rest = [configured] if os.path.isfile(configured) else split_words(configured)
+        # Windows starts a batch file, such as npx.cmd, only by its full name.
+        return [(shutil.which(first) if os.name == "nt" else None) or first, *rest]
     places = [str(each / "node_modules" / ".bin") for folder in folders for each in (folder, *folder.parents)]
     found = shutil.which("azimuth", path=os.pathsep.join([*places, *os.get_exec_path()]))
     if found is None:
@@ -32,6 +34,16 @@ def find_command(configured: str | None, folders: Sequence[Path]) -> list[str]:
             "AZIMUTH_COMMAND."
         )
     return [found]
+
+
+def split_words(line: str, is_windows: bool = os.name == "nt") -> list[str]:
+    """Splits a line as a shell does. On Windows a backslash is an ordinary character."""
+    words = shlex.shlex(line, posix=True)
+    words.whitespace_split = True
+    words.commenters = ""
+    if is_windows:
+        words.escape = ""
+    return list(words)
 
 
 @contextmanager

@@ -27,7 +27,7 @@ from .control import Control
 from .errors import AzimuthError
 from .hooks import load_hooks
 from .isolation import Isolation
-from .launcher import find_command, serve
+from .launcher import find_command, serve, split_words
 from .request_log import RequestLog
 from .snapshots import Snapshots
 from .tables import list_tables
@@ -124,5 +124,5 @@ def _open_cluster(config: pytest.Config, stack: ExitStack) -> Address:
                 f"add {shlex.join(table_flags(config))} to the command that starts it."
             )
         return address
-    options = [*shlex.split(setting(config, "azimuth_args")), *table_flags(config)]
+    options = [*split_words(setting(config, "azimuth_args")), *table_flags(config)]
     return stack.enter_context(serve(azimuth_command(config), options, config.rootpath))

@@ -18,6 +18,9 @@ def main() -> int:
 
     def terminate_after_input() -> None:
         os.read(0, 1)
+        if os.name == "nt":
+            # The command is a batch file, and terminating it would leave the search running.
+            subprocess.run(["taskkill", "/T", "/F", "/PID", str(child.pid)], capture_output=True, check=False)
         child.terminate()
 
     threading.Thread(target=terminate_after_input, daemon=True).start()

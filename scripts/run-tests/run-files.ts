@@ -1,6 +1,6 @@
 // Runs test files on Node's test runner, counts their results and prints each failure as it occurs. The output of a
 // file is printed only if the file has a failure, unless the run is verbose.
-import { relative, resolve } from "node:path";
+import { relative, resolve, sep } from "node:path";
 import { run, type EventData } from "node:test";
 import { root } from "../source-files.ts";
 import type { Progress } from "./progress.ts";
@@ -74,7 +74,7 @@ export class TestRun {
 }
 
 function pathOf(file: string): string {
-  return relative(root, resolve(root, file));
+  return relative(root, resolve(root, file)).replaceAll(sep, "/");
 }
 
 function explain(error: Error): string {

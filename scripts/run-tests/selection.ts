@@ -2,6 +2,7 @@
 // start clusters and depend on real time.
 import { execFileSync } from "node:child_process";
 import { globSync } from "node:fs";
+import { sep } from "node:path";
 import { root } from "../source-files.ts";
 
 export interface Filter {
@@ -81,7 +82,8 @@ const cpuBoundFolders: readonly string[] = [
 
 export function listTestFiles(): readonly string[] {
   const patterns = ["{packages,services}/*/test/**/*.test.ts", "{scripts,deploy}/test/*.test.ts", "test/**/*.test.ts"];
-  return globSync(patterns, { cwd: root, exclude: ["**/node_modules"] }).toSorted();
+  return globSync(patterns, { cwd: root, exclude: ["**/node_modules"] })
+    .map((path) => path.replaceAll(sep, "/")).toSorted();
 }
 
 export function selectFiles(files: readonly string[], { words, all, changedPaths, part }: Filter): Selection {

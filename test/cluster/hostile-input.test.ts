@@ -37,6 +37,7 @@ let endpoint: string;
 let httpPorts: readonly string[];
 let grpcPorts: readonly string[];
 let pids: ReadonlyMap<string, number>;
+const hasProc = process.platform === "linux";
 let footprints: ReadonlyMap<string, Footprint>;
 
 interface Footprint {
@@ -58,7 +59,7 @@ before(async () => {
   httpPorts = [endpoint, ...others.map((port) => `127.0.0.1:${port}`)];
   grpcPorts = ports.nodes.map(({ grpc }) => `127.0.0.1:${grpc}`);
   pids = await runningPids();
-  footprints = new Map([...pids].map(([name, pid]) => [name, footprintOf(pid)]));
+  if (hasProc) footprints = new Map([...pids].map(([name, pid]) => [name, footprintOf(pid)]));
 });
 
 after(async () => {
@@ -321,6 +322,7 @@ function anyRequest(): fc.Arbitrary<{ operation: string; input: object }> {
 }
 
 hostile("afterwards every process has the memory and the handles it had", async (context) => {
+  if (!hasProc) return context.skip("reads /proc");
   const deadline = performance.now() + 45_000;
   for (;;) {
     const grown = [...pids].map(([name, pid]) => {

@@ -26,6 +26,8 @@ describeFiles("files in a directory", () => {
 });
 
 for (const platform of ["linux", "darwin", "win32"] as const) {
+  // Windows lacks O_DSYNC, so it cannot imitate Linux.
+  if (platform === "linux" && process.platform === "win32") continue;
   describeFiles(`files as on ${platform}`, () => {
     const directory = mkdtempSync(join(tmpdir(), "azimuth-files-"));
     const system = createOtherSystem(platform);

@@ -1,0 +1,83 @@
+// Installs the npm package in an empty project, and runs project/journey.mjs there on each of the named systems: this
+// one, or one that systems.ts imitates. The last line is `N passed, N failed`.
+//   node scripts/run.cjs test/platforms/try.ts [--tarball FILE] [--keep] [native] [wine] [arm64] [musl]
+import { spawnSync } from "node:child_process";
+import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { spawnArguments } from "@azimuth/harness/programs/real-executables.ts";
+import { root } from "../../scripts/source-files.ts";
+import { systems } from "./systems.ts";
+
+const { values, positionals } =
+  parseArgs({ options: { tarball: { type: "string" }, keep: { type: "boolean" } }, allowPositionals: true });
+const names = positionals.length > 0 ? positionals : ["native"];
+const unknown = names.find((name) => !Object.hasOwn(systems, name));
+if (unknown !== undefined) {
+  process.stderr.write(`The systems are ${Object.keys(systems).join(", ")}; "${unknown}" is not one of them.\n`);
+  process.exit(2);
+}
+
+const sdk = `@aws-sdk/client-dynamodb@${
+  JSON.parse(readFileSync(join(root, "package.json"), "utf8")).devDependencies["@aws-sdk/client-dynamodb"]}`;
+/** The variables of npm's scripts, and those that would affect the cluster or its clients. */
+const ownVariables = /^(npm_(command|lifecycle|package|execpath|node_|config_local_prefix)|INIT_CWD|NODE_COMPILE|AWS_|AZIMUTH_)/;
+const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => !ownVariables.test(name)));
+const home = mkdtempSync(join(tmpdir(), "azimuth-platforms-"));
+const tally = { passed: 0, failed: 0 };
+try {
+  const tarball = values.tarball === undefined
+    ? join(home, npm(root, "pack", "--silent", "--pack-destination", home).trim()) : resolve(values.tarball);
+  for (const name of names) {
+    process.stdout.write(`== ${name}\n`);
+    const output = attempt(() => runJourney(name, tarball));
+    const [, passed = 0, failed = 1] = /^(\d+) passed, (\d+) failed\r?$/m.exec(output) ?? [];
+    process.stdout.write(output.replace(/^\d+ passed, \d+ failed\s*/m, ""));
+    tally.passed += Number(passed);
+    tally.failed += Number(failed);
+  }
+} finally {
+  if (values.keep) process.stdout.write(`The files are in ${home}.\n`);
+  else rmSync(home, { recursive: true, force: true });
+}
+process.stdout.write(`${tally.passed} passed, ${tally.failed} failed\n`);
+process.exitCode = tally.failed === 0 ? 0 : 1;
+
+/** Returns the journey's output. */
+function runJourney(name: string, tarball: string): string {
+  const [folder, project] = [join(home, name), join(home, name, "my project")];
+  mkdirSync(folder);
+  const system = systems[name]!(folder);
+  try {
+    cpSync(join(import.meta.dirname, "project"), project, { recursive: true });
+    const scripts = { main: "node main.mjs", test: "node --test visits.mjs" };
+    writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, scripts }));
+    npm(project, "install", "--no-audit", "--no-fund", ...system.npmFlags, tarball, sdk);
+    // An imitated system gets only a loopback network. Wine cannot write to a Unix pipe, so the output is a file.
+    const isolation = name === "native" ? [] : ["unshare", "--net", "--map-root-user", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
+    const [file = "", ...words] = [...isolation, ...system.node, "journey.mjs", ...system.startFlags];
+    const output = openSync(join(folder, "output"), "w");
+    const env = { ...inherited, ...system.environment };
+    const { status, signal } = spawnSync(file, words, { cwd: project, env, stdio: ["ignore", output, output] });
+    closeSync(output);
+    return readFileSync(join(folder, "output"), "utf8") || `FAILED  Node printed nothing, and ended with ${signal ?? status}\n`;
+  } finally {
+    system.stop?.();
+  }
+}
+
+function npm(cwd: string, ...command: string[]): string {
+  const { file, words, windowsVerbatimArguments } = spawnArguments(["npm", ...command], cwd, inherited);
+  const { status, stdout, stderr } = spawnSync(file, words, { cwd, env: inherited, encoding: "utf8", windowsVerbatimArguments });
+  if (status !== 0) throw new Error(`npm ${command[0]} failed: ${stderr}`);
+  return stdout;
+}
+
+function attempt(work: () => string): string {
+  try {
+    return work();
+  } catch (error) {
+    return `FAILED  ${(error as Error).message}\n`;
+  }
+}

@@ -12,6 +12,12 @@ const main = join(import.meta.dirname, "..", "..", "packages", "cli", "src", "ma
 
 type Sent = { readonly $metadata: { readonly requestId?: string } };
 
+/** Asserts the kind of cause and the facts that its sentence names. packages/tracing tests the wording. */
+export function assertCause({ cause, causeKind, spans }: Trace, kind: Trace["causeKind"], ...facts: string[]): void {
+  const shown = spans.map(({ name, process, start, end, detail }) => `${name} ${process} ${end - start} ${detail}`);
+  assert.deepEqual([causeKind, facts.filter((fact) => cause.includes(fact))], [kind, facts], [cause, ...shown].join("\n"));
+}
+
 export type TracedCluster = Awaited<ReturnType<typeof startTracedCluster>>;
 
 export async function startTracedCluster(options: StartClusterOptions = {}) {

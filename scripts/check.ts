@@ -1,9 +1,11 @@
 // npm run check: runs the type checks, the linter, the layer check and tidy.ts concurrently, and reports the duration
 // of each. Types are also checked against Node 18's library for the npm package, and against a browser's for the two
-// pages. Python is checked by ruff and mypy if they are installed. Findings are printed first, and the last line is the
-// result.
+// pages. Python, the workflows and the scripts of .ci are checked if their linters are installed; with --no-skip a
+// missing linter is a failure. Findings are printed first, and the last line is the result.
 import { spawn, spawnSync } from "node:child_process";
+import { globSync } from "node:fs";
 import { join } from "node:path";
+import { spawnArguments } from "@azimuth/harness/programs/real-executables.ts";
 import { root, sourceFiles } from "./source-files.ts";
 
 interface Step {
@@ -23,15 +25,20 @@ const types = (name: string, folder: string): Step => {
 };
 
 const pythonFiles = sourceFiles().map(({ path }) => path).filter((path) => path.endsWith(".py"));
+const workflows = globSync("{.github/workflows,examples/github}/*.yml", { cwd: root });
+const ciScripts = globSync(".ci/*", { cwd: root }).filter((path) => !path.endsWith(".txt"));
 /** mypy needs pytest's types, so it runs in the interpreter that has them. */
-const pythonSteps = [
+const optionalSteps = [
   { name: "ruff", command: "ruff", words: ["check", "--quiet", ...pythonFiles], probe: ["--version"], needs: "ruff" },
   {
     name: "mypy", command: "python3", words: ["-m", "mypy", ...pythonFiles], probe: ["-c", "import mypy, pytest"],
     needs: "python3 with mypy and pytest",
   },
+  { name: "actions", command: "actionlint", words: workflows, probe: ["--version"], needs: "actionlint" },
+  { name: "shell", command: "shellcheck", words: ciScripts, probe: ["--version"], needs: "shellcheck" },
 ];
-const skipped = pythonSteps.filter(({ command, probe }) => spawnSync(command, probe, { stdio: "ignore" }).status !== 0);
+const skipped = process.argv.includes("--no-skip") ? []
+  : optionalSteps.filter(({ command, probe }) => spawnSync(command, probe, { stdio: "ignore" }).status !== 0);
 
 const steps: readonly Step[] = [
   types("types", root),
@@ -41,7 +48,7 @@ const steps: readonly Step[] = [
   { name: "lint", command: bin("oxlint"), words: ["--deny-warnings", "--quiet"] },
   { ...script("check-layers.ts"), name: "layers" },
   { ...script("tidy.ts"), name: "tidy" },
-  ...pythonSteps.filter((step) => !skipped.includes(step)),
+  ...optionalSteps.filter((step) => !skipped.includes(step)),
 ];
 
 const outcomes = await Promise.all(steps.map(run));
@@ -57,7 +64,8 @@ process.exitCode = failed.length === 0 ? 0 : 1;
 function run(step: Step): Promise<{ name: string; ok: boolean; output: string; seconds: number }> {
   const began = performance.now();
   return new Promise((resolve) => {
-    const child = spawn(step.command, [...step.words], { cwd: root, stdio: ["ignore", "pipe", "pipe"] });
+    const { file, words, windowsVerbatimArguments } = spawnArguments([step.command, ...step.words], root, process.env);
+    const child = spawn(file, words, { cwd: root, stdio: ["ignore", "pipe", "pipe"], windowsVerbatimArguments });
     let output = "";
     child.stdout.on("data", (chunk) => (output += chunk));
     child.stderr.on("data", (chunk) => (output += chunk));

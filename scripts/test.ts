@@ -1,10 +1,11 @@
 // npm test: runs the repository's tests and ends with `N passed, N failed`. A failure is printed in full, with the seed
 // or the transcript that reproduces it.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { unexpectedErrorsVariable } from "@azimuth/foundation/errors/real-error-counter.ts";
+import { expectedSkips } from "./run-tests/expected-skips.ts";
 import { Progress } from "./run-tests/progress.ts";
 import { TestRun } from "./run-tests/run-files.ts";
 import { findChangedPaths, listTestFiles, parts, selectFiles, type Selection } from "./run-tests/selection.ts";
@@ -20,7 +21,7 @@ Options:
   --all      also run the long files, as .ci/run does
   --part P   run only the files that need no real clock (cpu-bound), those
              that need other languages' SDKs (sdks), or the rest (real-time)
-  --no-skip  count a skipped test as failed
+  --no-skip  count a test that is skipped for lack of a program as failed
   --list     print the selected files and run nothing
   --times    print the 30 slowest files
   --verbose  print the output of passing tests, as for a single file
@@ -54,7 +55,10 @@ if (values.help) {
 }
 
 async function runSelection({ parallel, serial, omitted }: Selection, fileCount: number): Promise<void> {
+  if (values["no-skip"]) process.env["AZIMUTH_NO_SKIP"] = "1";
   if (values.all) process.env["AZIMUTH_EXPLORE"] ??= "all";
+  // The temporary folder is behind a link on macOS, and may have a short name on Windows. Tests compare paths in it.
+  process.env[process.platform === "win32" ? "TEMP" : "TMPDIR"] = realpathSync.native(tmpdir());
   const progress = new Progress(fileCount);
   const isVerbose = values.verbose || fileCount === 1 || process.env["AZIMUTH_FUZZ_MINUTES"] !== undefined;
   const run = new TestRun(progress, isVerbose);
@@ -63,12 +67,14 @@ async function runSelection({ parallel, serial, omitted }: Selection, fileCount:
     await run.runFiles(serial, 1);
   });
   progress.stop();
-  if (values["no-skip"]) progress.tally.failed += progress.tally.skipped;
+  const isFailure = (reason: string): boolean => values["no-skip"] && !expectedSkips.has(reason);
+  for (const [reason, count] of run.skipsByReason) if (isFailure(reason)) progress.tally.failed += count;
   const { passed, failed, skipped } = progress.tally;
   const slowest = values.times ? [...run.secondsByFile].toSorted((left, right) => right[1] - left[1]).slice(0, 30) : [];
   const lines = [
     ...slowest.map(([path, seconds]) => `${seconds.toFixed(1).padStart(7)} s  ${path}`),
-    ...Array.from(run.skipsByReason, ([reason, count]) => `Skipped ${count}: ${reason}`),
+    ...Array.from(run.skipsByReason, ([reason, count]) =>
+      `${isFailure(reason) ? "FAILED to run" : "Skipped"} ${count}: ${reason}`),
     ...(omitted.length === 0 ? [] : [`These long files run only with --all: ${omitted.join(", ")}`]),
     `${fileCount} files, ${skipped} skipped, ${progress.seconds.toFixed(1)} s`, `${passed} passed, ${failed} failed`,
   ];

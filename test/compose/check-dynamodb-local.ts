@@ -13,8 +13,8 @@ const TableName = "Music";
 const Key = { Artist: { S: "Nina Simone" } };
 
 if (spawnSync("docker", ["version"]).status !== 0) {
-  process.stdout.write("skipped: no Docker engine responds\n");
-  process.exit(0);
+  process.stdout.write("FAILED no Docker engine responds\n");
+  process.exit(1);
 }
 const composeCommand = spawnSync("docker", ["compose", "version"]).status === 0 ? ["docker", "compose"] : ["docker-compose"];
 if (!process.argv.includes("--no-build")) {

@@ -12,8 +12,8 @@ const item = { TableName: "Music", Key: { Artist: { S: "Nina Simone" } } };
 const containers: string[] = [];
 
 if (spawnSync("docker", ["version"], { stdio: "ignore" }).status !== 0) {
-  process.stdout.write("skipped: no Docker engine responds\n");
-  process.exit(0);
+  process.stdout.write("FAILED no Docker engine responds\n");
+  process.exit(1);
 }
 try {
   await checkOpen(start("--env", "AZIMUTH_NO_AUTH=1", "azimuth"));

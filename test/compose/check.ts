@@ -3,8 +3,7 @@
 //   node scripts/run.cjs test/compose/check.ts [--no-build]      needs Docker with Compose, and the AWS CLI
 // With AZIMUTH_DRILLS=all it runs all drills of drills/.
 //
-// It has a project name and ports of its own, so a cluster that runs already is left alone. Where there is no engine
-// it says so and ends well.
+// It has a project name and ports of its own, so a cluster that runs already is left alone.
 import { execFileSync, spawnSync } from "node:child_process";
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -29,8 +28,8 @@ const key = '{"Artist": {"S": "Nina Simone"}}';
 const { values: { "no-build": noBuild } } = parseArgs({ options: { "no-build": { type: "boolean" } } });
 const missing = whatIsMissing();
 if (missing !== undefined) {
-  say(`skipped: ${missing}`);
-  process.exit(0);
+  say(`FAILED ${missing}`);
+  process.exit(1);
 }
 const [port, consolePort] = [await freePort(), await freePort()];
 const endpoint = `http://127.0.0.1:${port}`;

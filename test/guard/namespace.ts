@@ -27,6 +27,7 @@ export function testInNamespace(name: string, file: string, declareTests: () => 
     const words = [...unshare, join(folder, "hosts"), process.execPath, "--test-reporter=spec", file, "inside"];
     const { status, stdout, stderr } = spawnSync("unshare", words, { env, encoding: "utf8" });
     assert.equal(status, 0, stdout + stderr);
+    if (process.env["AZIMUTH_NO_SKIP"] === "1") assert.doesNotMatch(stdout, / # it needs /);
     for (const line of stdout.match(/^.*( # it needs .*| pass \d+)$/gm) ?? []) context.diagnostic(line);
   });
 }

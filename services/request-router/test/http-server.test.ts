@@ -205,8 +205,9 @@ test("a request in plain JSON gets a response in plain JSON", timeouts, async ()
 });
 
 const hasIpv6 = Object.values(networkInterfaces()).some((each) => each?.some(({ address }) => address === "::1"));
+const withoutIpv6 = !hasIpv6 && "this machine has no IPv6";
 
-test("localhost is both loopback addresses, and an IPv6 address is one like others", { ...timeouts, skip: !hasIpv6 }, async () => {
+test("localhost is both loopback addresses, and an IPv6 address is one like others", { ...timeouts, skip: withoutIpv6 }, async () => {
   const reached = async (host: string): Promise<readonly string[]> => {
     const found: string[] = [];
     await withServer({ host }, async ({ connect }) => {
@@ -222,7 +223,7 @@ test("localhost is both loopback addresses, and an IPv6 address is one like othe
   assert.deepEqual(await reached("::1"), ["::1"]);
 });
 
-test("localhost is served at one address where another program has the port at the other", { ...timeouts, skip: !hasIpv6 }, async () => {
+test("localhost is served at one address where another program has the port at the other", { ...timeouts, skip: withoutIpv6 }, async () => {
   const other = createServer().listen(0, "::1");
   await once(other, "listening");
   const { port } = other.address() as AddressInfo;

@@ -1,0 +1,20 @@
+name: Install the tools
+description: Installs what the checks and tests need on an Ubuntu runner, which already has Chrome, Docker, Helm and Maven.
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-node@v6
+      with: { node-version: 24, cache: npm }
+    - uses: actions/setup-python@v6
+      with: { python-version: "3.13" }
+    - uses: actions/setup-go@v6
+      with: { go-version: stable, cache: false }
+    - shell: bash
+      run: |
+        sudo apt-get update -qq
+        sudo apt-get install -y -qq python3-boto3
+        # Ubuntu forbids the user namespaces in which the tests keep programs off the network.
+        sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+        pip install --quiet --requirement .ci/python-tools.txt
+        npm ci
+        npm install --silent --prefix test/adapters

@@ -1,0 +1,55 @@
+# The steps of .ci/run as separate jobs, and the tests on the users' systems.
+name: CI
+
+on:
+  push: { branches: [main] }
+  pull_request:
+
+permissions: { contents: read }
+
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  linux:
+    name: ${{ matrix.name }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: check, run: npm run check -- --no-skip }
+          - { name: CPU-bound tests, run: npm test -- --all --no-skip --part cpu-bound }
+          - { name: real-time tests, run: npm test -- --all --no-skip --part real-time }
+          - name: SDKs
+            run: node scripts/run.cjs test/sdks/build-and-lint.ts && npm test -- --all --no-skip --part sdks
+          - { name: package, run: node scripts/run.cjs scripts/package/try.ts }
+          - { name: containers, run: .ci/containers }
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
+      - run: ${{ matrix.run }}
+
+  systems:
+    name: ${{ matrix.system }}
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { system: macos-15, tests: npm test }
+          - { system: ubuntu-24.04-arm, tests: npm test }
+          # The tests of real clusters use POSIX signals and shell scripts.
+          - { system: windows-2025, tests: npm test -- --part cpu-bound }
+    defaults:
+      run: { shell: bash }
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v6
+        with: { node-version: 24, cache: npm }
+      - run: npm ci
+      - run: node scripts/run.cjs test/platforms/try.ts
+      - run: ${{ matrix.tests }}

@@ -9,6 +9,7 @@ ENV NODE_ENV=production
 # Only the package manifests, so that a source change does not reinstall the dependencies.
 FROM base AS manifests
 COPY package.json package-lock.json ./
+COPY scripts/pinned-node scripts/pinned-node
 COPY packages packages
 COPY services services
 RUN find packages services -type f ! -name package.json -delete \

@@ -21,9 +21,12 @@ const npmSettings = [
 // With a Node that is new enough the cluster needs no development dependency; the pinned Node is one.
 const isNewEnough = Number(process.versions.node.split(".")[0]) >= 24;
 const command = process.env.npm_lifecycle_event;
-const development = !isNewEnough || ["test", "check", "sim", "mutate", "bench"].includes(command);
+const development = !isNewEnough || ["test", "check", "sim", "mutate", "bench", "release"].includes(command);
 
-if (isIncomplete()) install();
+// npm skips the pinned Node, which is optional, if it fails to install. That is retried only if it is needed.
+const lacksNode = () => !isNewEnough && !existsSync(join(root, "node_modules", "node"));
+
+if (isIncomplete() || lacksNode()) install();
 fixExecuteBits(root);
 const { node, problem } = findNode(root, say);
 if (problem !== undefined) fail(problem);
@@ -41,7 +44,7 @@ function install() {
   }
   withInstallLock(root, say, () => {
     // The command that held the lock may have installed them.
-    if (isIncomplete()) installMissing();
+    if (isIncomplete() || lacksNode()) installMissing();
   });
 }
 

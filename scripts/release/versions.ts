@@ -1,0 +1,26 @@
+// Reads the version from each file that states it. A release requires that they all agree with package.json.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { root } from "../source-files.ts";
+
+const mavenVersion = /<artifactId>azimuth-junit<\/artifactId>\s*<version>(.*)</;
+const places: readonly (readonly [path: string, pattern: RegExp])[] = [
+  ["package.json", /"version": "(.*)"/],
+  ["package-lock.json", /"version": "(.*)"/],
+  ["clients/python/pyproject.toml", /^version = "(.*)"/m],
+  ["clients/java/pom.xml", mavenVersion],
+  ["docs/guides/java.md", mavenVersion],
+  ["deploy/helm/azimuth/Chart.yaml", /^version: (.*)/m],
+  ["deploy/helm/azimuth/Chart.yaml", /^appVersion: (.*)/m],
+  ["CHANGELOG.md", /^## (\S+)/m],
+];
+
+/** Returns the version. Throws an Error that names each file with another one. */
+export function releaseVersion(read = (path: string): string => readFileSync(join(root, path), "utf8")): string {
+  const found = places.map(([path, pattern]) => ({ path, version: pattern.exec(read(path))?.[1] ?? "no version" }));
+  const version = found[0]?.version ?? "";
+  const others = found.filter((place) => place.version !== version)
+    .map((place) => `${place.path} has ${place.version}`);
+  if (others.length > 0) throw new Error(`package.json has the version ${version}, but ${others.join(", and ")}.`);
+  return version;
+}

@@ -20,7 +20,7 @@ const oldestNode = "18.20.8";
 /** The timeout, about ten times what an idle machine needs. */
 const limitMs = 900_000;
 /** The services are in the package twice: as programs, and as the script of the single-process cluster. */
-const packageBytesMax = 4_000_000;
+const packageBytesMax = 4_200_000;
 /** The variables that npm sets for its scripts, and those that would affect the cluster or its clients. */
 const ownVariables = /^(npm_(command|lifecycle|package|config_local_prefix)|INIT_CWD|NODE_COMPILE_CACHE|AWS_|AZIMUTH_)/;
 

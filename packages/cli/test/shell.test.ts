@@ -22,7 +22,8 @@ test("a word is quoted if its shell would change it", () => {
 
 test("the lines for PowerShell keep the separator of npm's arguments", () => {
   const root = process.cwd();
-  const { line, shell, defaultData } = findInvocation({ root, isCheckout: true, workingDirectory: root, environment: {}, platform: "win32" });
+  const { line, shell, defaultData } =
+    findInvocation({ root, isCheckout: true, workingDirectory: root, environment: {}, platform: "win32" });
   assert.equal(line("stop", `${defaultData} 2`), "npm run stop '--' --data 'data 2'");
   assert.equal(evaluationLine(shell, line("env", defaultData)), "npx azimuth env | Invoke-Expression");
 });

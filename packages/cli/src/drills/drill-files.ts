@@ -129,4 +129,10 @@ assertions:
   # - query: SELECT total FROM "Orders" WHERE id = 'today'
   #   rows: [{ total: 12 }]
   # - command: ./check-the-books.sh
+
+# With variants, each runs five times on temporary clusters, and one report compares them.
+# variants:
+#   - name: patient
+#   - name: impatient
+#     load: { shop: 20, timeout: 500ms }
 `;

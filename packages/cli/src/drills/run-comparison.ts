@@ -123,6 +123,7 @@ async function runAll(context: CommandContext, command: RunDrill, series: Series
     for (const { folder } of isInterrupted ? [] : variants) removeEarlierRuns(join(reports, folder));
     for (const [position, { variant, repeat, seed }] of planned.entries()) {
       const { name, drill, folder, runs } = variants[variant] as VariantPlan;
+      print(`${position + 1}/${planned.length}  ${visible(name)}, run ${repeat}: `);
       let verdict: DrillVerdict | undefined;
       if (!isInterrupted) await clusters.use(async (temporary) => {
         if (isInterrupted) return;
@@ -131,11 +132,14 @@ async function runAll(context: CommandContext, command: RunDrill, series: Series
         const quiet = { ...context, print: () => {} };
         await runOnce(quiet, { ...drill, seed, setup: undefined }, own, (result) => (verdict = result));
       });
-      if (verdict === undefined || isInterrupted) return "The comparison was stopped early.";
+      if (verdict === undefined || isInterrupted) {
+        print("stopped\n");
+        return "The comparison was stopped early.";
+      }
       const result = { ...verdict, drill: { ...verdict.drill, setup } };
       writeReports(join(reports, folder, `run-${repeat}`), result);
       runs.push({ ...summarizeRun(result), report: `${folder}/run-${repeat}.html` });
-      print(`${position + 1}/${planned.length}  ${visible(name)}, run ${repeat}: ${resultText(result)}\n`);
+      print(`${resultText(result)}\n`);
       // An application that cannot start, or a target that does not exist, would fail in the same way again.
       const wasChecked = result.assertions.length > 0;
       if (repeat === 1 && !wasChecked) return `The comparison ended, because the first run of ${name} has no verdict.`;

@@ -47,6 +47,7 @@ export const longFiles: readonly string[] = [
   "test/cluster/table-operations.test.ts",
   "test/compatibility/in-memory.test.ts",
   "test/documents/documents.test.ts",
+  "test/drills/comparison.test.ts",
   "test/drills/incidents.test.ts",
   "test/drills/planted-fault.test.ts",
   "test/drills/ready-drills.test.ts",

@@ -13,11 +13,13 @@ const tally = { passed: 0, failed: 0 };
 for (const sdk of sdks) await step(`the program for ${sdk.name}`, () => sdk.build());
 await step("the tests of clients/go", buildGoTests);
 await step("the tests of clients/java", buildJavaTests);
+await step("the Java program of the SDK experiment", () =>
+  succeed([...maven, "compile"], { cwd: join(root, "examples/sdk-settings/java") }));
 // The compiler has already run with -Xlint and -Werror.
-for (const folder of ["clients/java", "test/sdks/programs/java", "test/sdks/adapters/maven"]) {
+for (const folder of ["clients/java", "test/sdks/programs/java", "test/sdks/adapters/maven", "examples/sdk-settings/java"]) {
   await step(`Checkstyle in ${folder}`, () => succeed([...maven, "checkstyle:check"], { cwd: join(root, folder) }));
 }
-for (const folder of ["clients/go", "clients/go/tests", "test/sdks/programs/go", "test/sdks/adapters/go"]) {
+for (const folder of ["clients/go", "clients/go/tests", "test/sdks/programs/go", "test/sdks/adapters/go", "examples/sdk-settings/go"]) {
   const cwd = join(root, folder);
   await step(`gofmt in ${folder}`, async () => assert.equal(await succeed(["gofmt", "-l", "."], { cwd }), ""));
   await step(`go vet in ${folder}`, () => succeed(["go", "vet", "./..."], { cwd }));

@@ -125,11 +125,13 @@ async function runAll(context: CommandContext, command: RunDrill, series: Series
       const { name, drill, folder, runs } = variants[variant] as VariantPlan;
       print(`${position + 1}/${planned.length}  ${visible(name)}, run ${repeat}: `);
       let verdict: DrillVerdict | undefined;
+      // Warnings wait for the end of the line of progress.
+      const warnings: string[] = [];
       if (!isInterrupted) await clusters.use(async (temporary) => {
         if (isInterrupted) return;
         const where = { console: undefined, data: temporary.directory };
         const own = { ...command, where, temporary, env: [...command.env ?? [], ...drill.env ?? []] };
-        const quiet = { ...context, print: () => {} };
+        const quiet = { ...context, print: () => {}, warn: (message: string) => void warnings.push(message) };
         await runOnce(quiet, { ...drill, seed, setup: undefined }, own, (result) => (verdict = result));
       });
       if (verdict === undefined || isInterrupted) {
@@ -140,6 +142,7 @@ async function runAll(context: CommandContext, command: RunDrill, series: Series
       writeReports(join(reports, folder, `run-${repeat}`), result);
       runs.push({ ...summarizeRun(result), report: `${folder}/run-${repeat}.html` });
       print(`${resultText(result)}\n`);
+      for (const warning of warnings) context.warn(warning);
       // An application that cannot start, or a target that does not exist, would fail in the same way again.
       const wasChecked = result.assertions.length > 0;
       if (repeat === 1 && !wasChecked) return `The comparison ended, because the first run of ${name} has no verdict.`;

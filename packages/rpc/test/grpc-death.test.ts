@@ -8,16 +8,19 @@ import { fileURLToPath } from "node:url";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createGrpcTransport } from "@azimuth/rpc/grpc-transport.ts";
+import { defaultTransportLimits } from "@azimuth/rpc/limits.ts";
 import { notice, request } from "./sample-messages.ts";
 import { TestProcess } from "./transport-conformance.ts";
 
 const clock = createRealClock();
 const echoProgram = fileURLToPath(new URL("echo-process.ts", import.meta.url));
 
-async function withEcho(body: (local: TestProcess, echo: ChildProcess) => Promise<void>): Promise<void> {
+async function withEcho(
+  body: (local: TestProcess, echo: ChildProcess) => Promise<void>, limits = defaultTransportLimits,
+): Promise<void> {
   const echo = spawn(process.execPath, [echoProgram], { stdio: ["ignore", "pipe", "inherit"] });
   const local = new TestProcess(
-    createGrpcTransport({ self: "local", clusterId: "test", listen: undefined, clock, log: silentLogger }),
+    createGrpcTransport({ self: "local", clusterId: "test", listen: undefined, clock, log: silentLogger, limits }),
   );
   try {
     const [port] = (await once(echo.stdout, "data")) as [Buffer];
@@ -31,14 +34,12 @@ async function withEcho(body: (local: TestProcess, echo: ChildProcess) => Promis
   }
 }
 
-test("a killed process is noticed immediately", { timeout: 20_000 }, async () => {
+test("a killed process is noticed without any timeout", { timeout: 20_000 }, async () => {
   await withEcho(async (local, echo) => {
-    const killed = clock.now();
     echo.kill("SIGKILL");
     await local.untilEvent("down echo");
-    const noticed = clock.now() - killed;
-    assert.ok(noticed < 900, `noticed after ${noticed} ms`);
-  });
+    assert.deepEqual(local.events, ["up echo", "down echo"]);
+  }, { ...defaultTransportLimits, silenceMsMax: 3_600_000, pingPeriodMs: 3_600_000 });
 });
 
 test("a frozen process is noticed by its silence", { timeout: 20_000 }, async () => {

@@ -63,11 +63,12 @@ test("GetAccessKeyLastUsed reports the first use in 15 minutes", async () => {
   const user = await newUser("last-used", policy({ Action: "dynamodb:ListTables" }));
   const lastUse = async () => (await root.iam.getAccessKeyLastUsed({ AccessKeyId: user.key.accessKeyId })).AccessKeyLastUsed!;
   assert.deepEqual(await lastUse(), { ServiceName: "N/A", Region: "N/A" });
+  const before = wallNow();
   await user.db.listTables({});
   await user.sts.getCallerIdentity({});
   const { LastUsedDate, ...place } = await lastUse();
   assert.deepEqual(place, { ServiceName: "dynamodb", Region: "us-east-1" });
-  assert.ok(Math.abs(wallNow() - LastUsedDate!.getTime()) < 2000);
+  assert.ok(LastUsedDate!.getTime() > before - 2000 && LastUsedDate!.getTime() < wallNow() + 2000);
   jump(16 * 60_000);
   await user.sts.getCallerIdentity({});
   assert.equal((await lastUse()).ServiceName, "sts");

@@ -10,8 +10,9 @@ import { serve } from "./worker.mjs";
 
 const db = new DynamoDB({
   maxAttempts: 1,
-  // Without throwOnRequestTimeout, the SDK only logs a warning and keeps waiting.
-  requestHandler: { connectionTimeout: 1000, requestTimeout: 1000, throwOnRequestTimeout: true },
+  // Without throwOnRequestTimeout, the SDK only logs a warning and keeps waiting. That timeout ends with the
+  // response's headers, so a body that stalls needs socketTimeout.
+  requestHandler: { connectionTimeout: 1000, requestTimeout: 1000, throwOnRequestTimeout: true, socketTimeout: 1000 },
 });
 const deadlineMs = 3500;
 const attemptsMin = 3;

@@ -49,6 +49,8 @@ async function consume(StreamArn) {
     while (ShardIterator) {
       const { Records = [], NextShardIterator } = await streams.getRecords({ ShardIterator });
       const reached = Records.at(-1)?.dynamodb?.SequenceNumber;
+      // Only this exercise ends at an empty page. On DynamoDB more records may follow it, so a real consumer keeps
+      // polling until NextShardIterator is missing, and reads a parent shard before its children.
       if (reached === undefined) break;
       for (const record of Records) if (record.eventName === "INSERT") await count(record);
       await db.putItem({ TableName: "Progress", Item: { ...Key, reached: { S: reached } } });

@@ -46,6 +46,8 @@ def consume(stream: str) -> str:
         iterator = streams.get_shard_iterator(StreamArn=stream, ShardId=shard["ShardId"], **start)["ShardIterator"]
         while iterator:
             page = streams.get_records(ShardIterator=iterator)
+            # Only this exercise ends at an empty page. On DynamoDB more records may follow it, so a real consumer
+            # keeps polling until NextShardIterator is missing, and reads a parent shard before its children.
             if not page["Records"]:
                 break
             for record in page["Records"]:

@@ -31,6 +31,7 @@ test("new overwrites nothing, and bad input gets a sentence that names the cause
   const { code, output } = await exercise("check", "lease");
   assert.equal(code, 2);
   assert.match(output, /has neither main\.py nor main\.mjs/);
+  assert.match((await exercise("check", "seat")).output, /There is no folder seat here\. .*exercise new seat/);
   const missing = await exercise("check", "lease", "--", "no-such-program");
   assert.equal(missing.code, 2);
   assert.match(missing.output, /`no-such-program` could not be started: .*not found/);
@@ -62,3 +63,41 @@ test("a payment that relies on its ClientRequestToken fails, and --all grades th
   assert.match(output, /^FAILED +A payment moves the money once\n\n.*\n +Faults: lost-responses\n/m);
   assert.match(output, /^passed +Concurrent payments/m);
 });
+
+/** Each of these mistakes survives the faults that break the starter. */
+const mistakes = [
+  ["lease", "a renewal that keeps its token", /^FAILED +Of a holder that asks again and another that takes over/m, `
+    import { DynamoDB } from "@aws-sdk/client-dynamodb";
+    import { serve } from "./worker.mjs";
+    const db = new DynamoDB();
+    async function acquire(job, holder, now) {
+      const { Item: old } = await db.getItem({ TableName: "Leases", Key: { id: { S: job } }, ConsistentRead: true });
+      const isOwn = old?.holder.S === holder;
+      if (old && !isOwn && Number(old.expires.N) > Number(now)) return "busy";
+      const fence = { N: String(Number(old?.fence.N ?? 0) + (isOwn ? 0 : 1)) };
+      return db.putItem({
+        TableName: "Leases", Item: { id: { S: job }, holder: { S: holder }, fence, expires: { N: String(Number(now) + 30) } },
+        ConditionExpression: "attribute_not_exists(id) OR fence = :seen", ExpressionAttributeValues: { ":seen": old?.fence ?? { N: "0" } },
+      }).then(() => "token " + fence.N, (error) => {
+        if (error.name === "ConditionalCheckFailedException") return acquire(job, holder, now);
+        throw error;
+      });
+    }
+    await serve({ acquire });`],
+  ["paged-report", "a consistent read of the first page only", /^FAILED +A report of several pages/m,
+    programText("paged-report", "javascript", "solution")
+      .replace("ConsistentRead: true", "get ConsistentRead() { return this.ExclusiveStartKey === undefined; }")],
+  ["stream-consumer", "a consumer of the first shard only", /^FAILED +Each sale is counted once\n\n.*\n +Faults: none/m,
+    programText("stream-consumer", "javascript", "solution").replace("?.Shards ??", "?.Shards.slice(0, 1) ??")],
+] as const;
+
+for (const [name, mistake, failure, program] of mistakes) {
+  test(`${name}: ${mistake} fails`, async (context) => {
+    const { folder, exercise } = studentFolder(context);
+    await exercise("new", name, "--language", "javascript");
+    writeFileSync(join(folder, name, "main.mjs"), program);
+    const { code, output } = await exercise("check", name);
+    assert.equal(code, 1, output);
+    assert.match(output, failure);
+  });
+}

@@ -59,8 +59,8 @@ export async function checkExercise(context: CommandContext, check: CheckExercis
   return exitCodes[result.outcome];
 }
 
-const startGraderCluster: GradeDeps["startCluster"] = (regions) => startCluster({
-  inMemory: true, auth: false, record: false, reads: "latest",
+const startGraderCluster: GradeDeps["startCluster"] = (regions, partitionsPerTable) => startCluster({
+  inMemory: true, auth: false, record: false, reads: "latest", partitionsPerTable,
   ...(regions.length > 1 ? { regions, regionRtt: 2 } : { region: regions[0] as string }),
 }).catch((error: Error) => {
   throw new ExploreError(`The temporary cluster did not start: ${error.message}`);
@@ -70,6 +70,12 @@ function findProgram({ invocation, environment }: CommandContext, name: Exercise
   const folder = existsSync(join(invocation.folder, name)) ? join(invocation.folder, name) : invocation.folder;
   const [file, other] = Object.values(extensions).map((extension) => `main.${extension}`)
     .filter((each) => existsSync(join(folder, each)));
+  const isElsewhere = file === undefined || exerciseNames.some((each) => each === basename(folder));
+  if (basename(folder) !== name && isElsewhere) {
+    const begin = invocation.line(`exercise new ${name}`, invocation.defaultData);
+    throw new CommandError(`There is no folder ${name} here. Go to the folder that has it, begin with ` +
+      `\`${begin}\`, or give your program's command after --.`);
+  }
   if (file === undefined || other !== undefined) {
     const found = file === undefined ? "neither main.py nor main.mjs" : "both main.py and main.mjs";
     throw new CommandError(`${invocation.shown(folder)} has ${found}, so give your program's command after --.`);

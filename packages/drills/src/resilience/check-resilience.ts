@@ -13,7 +13,7 @@ interface Outcome {
 
 const retryFix = "Limit the attempts of each call, and stop retrying while most calls fail (a retry budget)";
 const timeoutFix = "Set a request timeout in the SDK: read_timeout in boto3, " +
-  "or requestTimeout with throwOnRequestTimeout in JavaScript";
+  "or requestTimeout with throwOnRequestTimeout, and socketTimeout, in JavaScript";
 export const backlogFix = "Bound the application's queues, and work them off at a limited rate";
 
 export function checkResilience(

@@ -12,7 +12,7 @@ import { sdkAttempts } from "../sandbox/sandbox.ts";
 import { Worker, type WorkerDeps } from "./worker.ts";
 
 export interface TestbedDeps extends WorkerDeps, Pick<ExploreDeps, "startProxy" | "openGuard"> {
-  startCluster(regions: readonly string[]): Promise<GraderCluster>;
+  startCluster(regions: readonly string[], partitionsPerTable: number): Promise<GraderCluster>;
 }
 
 export interface TestbedSpec {
@@ -20,6 +20,8 @@ export interface TestbedSpec {
   readonly tables: readonly Json[];
   /** The regions of the two workers. With them, the tables are global tables whose replication is paused. */
   readonly regions?: readonly [string, string];
+  /** Each partition is a shard of its table's stream. The default is 1. */
+  readonly partitionsPerTable?: number;
   /** Whether the SDK keeps its default number of attempts, because retries are the subject of the exercise. */
   readonly keepsSdkAttempts?: boolean;
 }
@@ -54,8 +56,8 @@ export class Testbed {
   readonly databaseByRegion = new Map<string, Database>();
 
   static async open(deps: TestbedDeps, exercise: TestbedSpec, program: ProgramSpec): Promise<Testbed> {
-    const { regions = [defaultRegion, defaultRegion] } = exercise;
-    const testbed = new Testbed(deps, await deps.startCluster([...new Set(regions)]));
+    const { regions = [defaultRegion, defaultRegion], partitionsPerTable = 1 } = exercise;
+    const testbed = new Testbed(deps, await deps.startCluster([...new Set(regions)], partitionsPerTable));
     try {
       await testbed.#createTables(exercise, [...new Set(regions)]);
       for (const region of regions) await testbed.#addStation(exercise, program, region);

@@ -33,12 +33,15 @@ export const lease: Exercise = {
     faults: ["interleave"],
     async play(trial) {
       const job = newJob(trial);
-      for (const second of [0, 2 * leaseSeconds]) {
-        const answers = await trial.race(
-          () => trial.ask(1, job.request(1, second)), () => trial.ask(2, job.request(2, second)));
-        demand(answers.map((answer) => answer.replace(/^token \d+$/, "token")).toSorted().join() === "busy,token",
-          `The replies were "${answers.join('" and "')}". One must be a token, and the other "busy".`);
-      }
+      for (const second of [0, 2 * leaseSeconds]) await job.contend(second);
+    },
+  }, {
+    name: "Of a holder that asks again and another that takes over, exactly one gets the lease",
+    faults: ["interleave"],
+    async play(trial) {
+      const job = newJob(trial);
+      await job.acquire(2, 0, "nobody holds the lease");
+      await job.contend(leaseSeconds);
     },
   }, {
     name: "The holder can publish, and a former holder cannot replace its report",
@@ -65,6 +68,17 @@ export const lease: Exercise = {
         async () => job.publish(2, await job.acquire(2, leaseSeconds + 5, "the first lease has expired")));
       demand(/^(published|rejected)$/.test(answer),
         `Worker 1 replied "${answer}" instead of "published" or "rejected".`);
+      await job.expectReport(text);
+    },
+  }, {
+    name: "A write of a former holder does not keep the holder from publishing",
+    faults: ["interleave"],
+    async play(trial) {
+      const job = newJob(trial);
+      const old = await job.acquire(2, 0, "nobody holds the lease");
+      const current = await job.acquire(1, leaseSeconds + 5, "the first lease has expired");
+      const [text] = await trial.race(
+        () => job.publish(1, current), () => trial.ask(2, `publish ${job.id} ${old} ${trial.id("late")}`));
       await job.expectReport(text);
     },
   }, {
@@ -101,6 +115,12 @@ function newJob(trial: Trial) {
       const token = BigInt(answer.slice("token ".length));
       demand(token > greatest, `The token ${token} is not greater than ${greatest}, that of the previous holder.`);
       return (greatest = token);
+    },
+    /** Both holders ask at the same time, at which no lease is in force. */
+    async contend(second: number): Promise<void> {
+      const answers = await trial.race(() => trial.ask(1, request(1, second)), () => trial.ask(2, request(2, second)));
+      demand(answers.map((answer) => answer.replace(/^token \d+$/, "token")).toSorted().join() === "busy,token",
+        `The replies were "${answers.join('" and "')}". One must be a token, and the other "busy".`);
     },
     /** Returns the new text of the report. */
     async publish(worker: WorkerNumber, token: bigint): Promise<string> {

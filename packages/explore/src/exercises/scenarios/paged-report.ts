@@ -38,6 +38,16 @@ export const pagedReport: Exercise = {
       const { customer, paid } = await storeOrders(trial, 18, "x".repeat(noteLength));
       await expectReport(trial, customer, paid);
     },
+  }, {
+    name: "A report of several pages includes an order that has just been added",
+    faults: ["stale-read"],
+    async play(trial) {
+      const { customer, paid } = await storeOrders(trial, 5, "x".repeat(noteLength));
+      // This id sorts after the others, so the order is on the last page.
+      const [id, cents] = [trial.id("order-z"), trial.random.between(100, 9_999)];
+      await trial.expect(2, `add ${customer} ${id} ${cents}`, "added", "the order is valid");
+      await expectReport(trial, customer, [...paid, cents]);
+    },
   }],
 };
 

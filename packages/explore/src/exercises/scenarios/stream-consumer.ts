@@ -1,5 +1,6 @@
 // The scenarios of exercises/tasks/stream-consumer.md. Each play gets a new stream and an empty table Progress.
 import type { Json } from "@azimuth/harness/data/item.ts";
+import { partitionPrefix } from "@azimuth/operations/request/position.ts";
 import { tableOf, type Exercise } from "../exercise.ts";
 import type { RequestOptions, Trial, WorkerNumber } from "../trial.ts";
 import { demand } from "../violation.ts";
@@ -8,6 +9,7 @@ const sales = { ...tableOf("Sales"), StreamSpecification: { StreamEnabled: true,
 
 export const streamConsumer: Exercise = {
   tables: [sales, tableOf("Totals"), tableOf("Progress")],
+  partitionsPerTable: 2,
   scenarios: [{
     name: "Each sale is counted once",
     faults: ["duplicate-records", "lost-response", "errors", "lost-responses", "conflict", "kill"],
@@ -42,6 +44,15 @@ export const streamConsumer: Exercise = {
   }],
 };
 
+/** Every third sale is in the second of the stream's two shards, so that each play leads to the same calls. */
+function saleId(trial: Trial, count: number): string {
+  for (;;) {
+    const value = trial.id("sale");
+    const isInSecond = partitionPrefix({ type: "S", value }).token >= "8";
+    if (isInSecond === (count % 3 === 2)) return value;
+  }
+}
+
 async function openShops(trial: Trial) {
   const { database } = trial.testbed;
   await database.deleteTable("Sales");
@@ -55,7 +66,7 @@ async function openShops(trial: Trial) {
     /** Each sale is deleted again, so that only the stream has it. */
     async sell(more: number): Promise<void> {
       for (const end = count + more; count < end; count++) {
-        const [id, seller] = [trial.id("sale"), shops[count % shops.length] as (typeof shops)[number]];
+        const [id, seller] = [saleId(trial, count), shops[count % shops.length] as (typeof shops)[number]];
         await trial.put("Sales", [{ id, shop: seller.shop, cents: seller.cents }]);
         await database.call("DeleteItem", { TableName: "Sales", Key: { id: { S: id } } });
         seller.sold++;

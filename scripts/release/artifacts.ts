@@ -1,6 +1,6 @@
 // Builds each file of a release, and tries it as its user would, in a project outside the checkout.
 import assert from "node:assert/strict";
-import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { root } from "../source-files.ts";
@@ -61,12 +61,12 @@ const wheel: Artifact = {
 const jar: Artifact = {
   name: "the JUnit extension",
   needs: ["mvn"],
-  build({ version, output, project, run }) {
-    const copy = copyTracked(run, "clients/java", join(project, "java-source"));
-    const name = `azimuth-junit-${version}`;
-    run(copy, [...maven, "package", "-Dmaven.test.skip"]);
-    copyFileSync(join(copy, "pom.xml"), join(output, `${name}.pom`));
-    copyFileSync(join(copy, "target", `${name}.jar`), join(output, `${name}.jar`));
+  build({ version, output, run }) {
+    const [folder, name] = [join(root, "clients/java"), `azimuth-junit-${version}`];
+    rmSync(join(folder, "target"), { recursive: true, force: true });
+    run(folder, [...maven, "package", "-Dmaven.test.skip"]);
+    copyFileSync(join(folder, "pom.xml"), join(output, `${name}.pom`));
+    copyFileSync(join(folder, "target", `${name}.jar`), join(output, `${name}.jar`));
     return join(output, `${name}.jar`);
   },
   use({ project, run }, built) {

@@ -50,7 +50,8 @@ x-node: &node
     interval: 20s
     timeout: 5s
     retries: 3
-    start_period: 10s
+    # `up --wait` fails if a container is unhealthy once. A router is healthy only when a majority of the zones is up.
+    start_period: 120s
 
 x-router: &router
   <<: *process

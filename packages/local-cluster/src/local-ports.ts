@@ -39,6 +39,7 @@ export class PortTakenError extends Error {
 }
 
 const randomPorts = { first: 10_000, end: 32_000 };
+const portMax = 65_535;
 const randomTries = 50;
 const connectTimeoutMs = 250;
 
@@ -84,11 +85,15 @@ async function chooseAll(
 
 /** The regions' own endpoints follow the usual one and those of further routers: 8001, 8002 and so on. */
 async function chooseRegionPorts(
-  { furtherRegions: names = [], routers = 1, last }: RequestedPorts, ports: LocalPorts, { choose }: Chooser,
+  requested: RequestedPorts, ports: LocalPorts, { choose }: Chooser,
 ): Promise<Pick<LocalPorts, "firstRegion" | "furtherRegions">> {
+  const { furtherRegions: names = [], routers = 1, last } = requested;
   if (names.length === 0) return {};
+  // A container publishes the ports that follow its requested one, although its other ports may be any.
+  const follows = requested.anyFree === true && requested.endpoint !== undefined;
+  const chooseEndpoint = (before: number | undefined, next: number) => choose(follows ? next : before, next);
   const kept = last?.endpoint === ports.endpoint ? last : undefined;
-  const firstRegion = await choose(kept?.firstRegion, ports.endpoint + routers);
+  const firstRegion = await chooseEndpoint(kept?.firstRegion, ports.endpoint + routers);
   const furtherRegions: RegionPorts[] = [];
   for (const [index, region] of names.entries()) {
     const before = kept?.furtherRegions?.find((each) => each.region === region);
@@ -99,7 +104,7 @@ async function chooseRegionPorts(
       nodes.push({ grpc, http: await choose(before?.nodes[node]?.http, known + 5 + node) });
     }
     furtherRegions.push({
-      region, nodes, endpoint: await choose(before?.endpoint, ports.endpoint + routers + 1 + index),
+      region, nodes, endpoint: await chooseEndpoint(before?.endpoint, ports.endpoint + routers + 1 + index),
       agent: await choose(before?.agent, known), routerHttp: await choose(before?.routerHttp, known + 1),
     });
   }
@@ -151,7 +156,7 @@ function createChooser(anyFree: boolean): Chooser {
     async choose(before, known) {
       const random = Array.from({ length: randomTries }, () => randomInt(randomPorts.first, randomPorts.end));
       for (const port of [before, anyFree ? undefined : known, ...random]) {
-        if (port === undefined || chosen.has(port)) continue;
+        if (port === undefined || port > portMax || chosen.has(port)) continue;
         // The router listens at the second address too, because localhost may mean either.
         if (!(await hold(port)) || !(await isFree(port)) || !(await canListen("::1", port))) continue;
         chosen.add(port);

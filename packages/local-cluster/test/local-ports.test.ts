@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
 import { test } from "node:test";
-import { isFree } from "../src/local-ports.ts";
+import { choosePorts, isFree } from "../src/local-ports.ts";
 
 // macOS and Windows let a program listen on 127.0.0.1 while another does on all addresses.
 test("a port is not free when another program listens there, though this one might listen too", async () => {
@@ -16,4 +16,17 @@ test("a port is not free when another program listens there, though this one mig
   other.close();
   await once(other, "close");
   assert.equal(await isFree(port, asOnMacOs), true);
+});
+
+test("the regions' endpoints follow a requested port, also if the other ports may be any", async () => {
+  const request = { console: undefined, nodes: 0, furtherRegions: ["us-west-2"], anyFree: true };
+  const earlier = await choosePorts({ ...request, endpoint: undefined, last: undefined });
+  earlier.release();
+  const { endpoint } = earlier.ports;
+  const areFree = await isFree(endpoint + 1) && await isFree(endpoint + 2);
+  const { ports, release } = await choosePorts({ ...request, endpoint, last: earlier.ports });
+  release();
+  // Another program may have one of the two.
+  if (areFree) assert.deepEqual([ports.firstRegion, ports.furtherRegions?.[0]?.endpoint], [endpoint + 1, endpoint + 2]);
+  else assert.equal(ports.endpoint, endpoint);
 });

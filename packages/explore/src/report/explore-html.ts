@@ -8,7 +8,8 @@ import { solutionCommand } from "@azimuth/harness/exercise-catalog.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { sitesHtml, sitesStyle, sourceHtml } from "./sites-html.ts";
 import {
-  absentText, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, toleranceLines,
+  absentText, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, shownItems,
+  toleranceLines,
   type ReportOptions,
 } from "./wording.ts";
 import { exerciseFor } from "./solutions.ts";
@@ -102,7 +103,7 @@ function groupHtml([finding, ...others]: Group, position: number, { replayComman
       ["Fault", `<strong>${kind}</strong> at call ${call.number}: ${escaped(description)}`] as const),
     ["Tests", outputHtml(tests.join("\n"))],
     ["Stack", outputHtml(stack.map((frame) => `${frame.file}:${frame.line}  ${frame.function ?? ""}`).join("\n"))],
-    ["Items", items.map(({ table, expected, found }) =>
+    ["Items", shownItems(finding).map(({ table, expected, found }) =>
       `<div class="item">${escaped(table)}${pair([expected ?? absent], [found ?? absent])}</div>`).join("") +
       more(itemCount - items.length, "item")],
     ["Printed", printed === "" ? "" : `<div class="item">${printed}</div>`],

@@ -5,7 +5,8 @@ import { solutionCommand } from "@azimuth/harness/exercise-catalog.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { outputExcerpt } from "./output-excerpt.ts";
 import {
-  absentText, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, sitesText, toleranceLines,
+  absentText, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, shownItems, sitesText,
+  toleranceLines,
   type ReportOptions,
 } from "./wording.ts";
 import { exerciseFor } from "./solutions.ts";
@@ -47,7 +48,7 @@ export function findingText(finding: ExploreFinding, { colour, replayCommand }: 
     [faults.length === 0 ? "Calls" : "Then",
       [...shown.flatMap(callLines), ...more(followingCount, shown.length)]],
     ["Items", [
-      ...items.flatMap(({ table, expected, found }) => [
+      ...shownItems(finding).flatMap(({ table, expected, found }) => [
         `${table}  ${paint(`expected ${expected ?? absentText(finding)}`, "green")}`,
         `${" ".repeat(table.length)}  ${paint(`found    ${found ?? absentText(finding)}`, "red")}`,
       ]),

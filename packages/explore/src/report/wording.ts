@@ -55,7 +55,8 @@ export function effortText(report: ExploreReport): string {
   const untested = tried === planned ? "" : `; ${planned - tried} untested`;
   const end = stopped === null ? "" : stopped === "budget" ? "; the budget ran out" : "; interrupted";
   if (report.suite !== undefined && stopped === null && tried < planned && report.sites.every(isFullyTried)) {
-    return `${plural(runs, "run")} in ${durationText(durationMs)}; the others repeat these faults at the same lines`;
+    return `${plural(runs, "run")} in ${durationText(durationMs)}; the others are at further calls of the same ` +
+      "lines, which may still fail, and --budget tries them";
   }
   return `${plural(tried, "fault")} tried at ${calls} of ${plural(coverage.length, "call")}, ` +
     `in ${plural(runs, "run")} and ${durationText(durationMs)}${untested}${end}`;
@@ -68,6 +69,12 @@ function isFullyTried({ faults }: ExploreReport["sites"][number]): boolean {
 /** The search of a suite knows only the items that a test writes, so an item that it lacks may exist unchanged. */
 export function absentText({ tests }: ExploreFinding): string {
   return tests === undefined ? "no item" : "no such item among the test's writes";
+}
+
+/** An item that only one of two runs deleted is absent from both, so its row would show no difference. */
+export function shownItems({ items }: ExploreFinding): ExploreFinding["items"] {
+  const telling = items.filter(({ expected, found }) => expected !== null || found !== null);
+  return telling.length > 0 ? telling : items;
 }
 
 export function faultsText({ faults }: Pick<ExploreFinding, "faults">): string {

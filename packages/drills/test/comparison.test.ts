@@ -159,6 +159,13 @@ test("drills differ by what they do, and not by their names, seeds or the order 
   assert.deepEqual(stricter.measures.find(({ name }) => name === "failedChecks")?.ranges, [null, null]);
 });
 
+test("a comparison shows each variant's variables as text, and notes a latency of few calls", () => {
+  const runOf = (env: readonly string[]) => [summarizeRun({ ...verdictOf(lostUpdate), drill: { ...drillOf(head), env } })];
+  const comparison = compare(runOf([]), runOf(["LIMIT=<b>"]));
+  assert.match(comparisonHtml(comparison), /differ in their environment\. A has no variables\. B has \S+LIMIT=&\S+b&/);
+  assert.ok(comparison.notes.includes("A, 1 of 1 run: The latency is that of fewer than 20 calls."), comparison.notes.join());
+});
+
 test("the timelines of a comparison have the same axes", () => {
   const slow = verdictOf([request(100, "GetItem", key(), { ended: start + 3_000 })]);
   const longer = { ...sample, times: { ...sample.times, ended: start + 9_000 } };

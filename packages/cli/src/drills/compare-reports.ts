@@ -57,7 +57,10 @@ function runsIn(folder: string, path: string): readonly RunSummary[] {
     .filter((file) => /^[^.].*\.json$/i.test(file));
   const runs = files.map((file) => readReport(folder, join(path, file)))
     .flatMap((report) => (report.kind === "run" ? [report.run] : []));
-  if (runs.length === 0) throw new CommandError(`The folder ${path} has no JSON report of a single run.`);
+  if (runs.length === 0) {
+    throw new CommandError(`The folder ${path} has no JSON report of a single run; give a folder of one variant, ` +
+      "or the JSON report of a comparison.");
+  }
   // A copy of a report is no further run.
   const distinct = [...new Map(runs.map((run) => [`${run.times.began} ${run.seed}`, run])).values()];
   if (new Set(distinct.map(({ conditions }) => JSON.stringify(conditions))).size > 1) {

@@ -31,7 +31,7 @@ export function comparisonText(comparison: Comparison, { colour }: { readonly co
     "", legend,
     ...section("Findings and failed assertions", variants.flatMap(problemLines)),
     ...section("Notes", [...notes.slice(0, notesShown), ...more]),
-    "", ...(differences === undefined ? [] : [paint(differences, "yellow")]),
+    "", ...(differences === undefined ? [] : [paint(visible(differences), "yellow")]),
     `${visible(name)}: ${paint(visible(headlineText(comparison)), winner === null ? "yellow" : "green")}. ` +
       visible(summary),
   ].join("\n")}\n`;

@@ -25,7 +25,7 @@ export function comparisonHtml(comparison: Comparison): string {
 <section class="summary ${winner === null ? "none" : "passed"}">
 <h2><span class="outcome">${escaped(headlineText(comparison))}</span></h2>
 <p class="why">${escaped(summary)}</p>
-${differences === undefined ? "" : `<p class="open">${differences}</p>`}
+${differences === undefined ? "" : `<p class="open">${escaped(differences)}</p>`}
 </section>
 <h2 id="measures">Measures</h2>
 ${measuresTable(comparison)}

@@ -28,8 +28,12 @@ export function outcomesText({ runs }: VariantRuns): string {
   }).join(", ") || "none";
 }
 
-export function differencesText({ differences }: Comparison): string | undefined {
-  return differences.length === 0 ? undefined : `The drills differ in their ${listText(differences)}.`;
+/** Names the conditions that differ, and each variant's variables if those do. */
+export function differencesText({ differences, variants }: Comparison): string | undefined {
+  if (differences.length === 0) return undefined;
+  const settings = !differences.includes("environment") ? [] : variants.map(({ name, runs: [run] }) =>
+    ` ${name} has ${run?.conditions.environment.replace(/^\[(.*)\]$/s, "$1") || "no variables"}.`);
+  return `The drills differ in their ${listText(differences)}.${settings.join("")}`;
 }
 
 /** Returns a line for each group of findings and each failed assertion, with the number of runs that had it. */

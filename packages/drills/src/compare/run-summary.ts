@@ -22,6 +22,9 @@ export interface RunSummary extends Timeline, Pick<DrillVerdict, "seed" | "outco
 export const conditions = ["application", "environment", "setup", "faults", "phases", "regions", "assertions"] as const;
 export type Condition = (typeof conditions)[number];
 
+/** With fewer calls, a single one can change even the p50 severalfold. */
+const latencyCallsMin = 20;
+
 export function summarizeRun(verdict: DrillVerdict): RunSummary {
   const { seed, outcome, why, notes, times, timeline, stats: { calls, failed, retried } } = verdict;
   const failures = [...verdict.assertions, ...verdict.guarantees]
@@ -29,9 +32,14 @@ export function summarizeRun(verdict: DrillVerdict): RunSummary {
   return {
     seed, outcome, why, ...measure(verdict, failures.length), conditions: conditionsOf(verdict), failures,
     findings: groupFindings(verdict.findings).map(({ title, members }) => ({ title, count: members.length })),
-    notes, times, stats: { calls, failed, retried },
+    notes: [...notes, ...sampleNotes(verdict)], times, stats: { calls, failed, retried },
     faults: verdict.faults.map(({ fault, began, ended }) => ({ fault, began, ended })), timeline,
   };
+}
+
+function sampleNotes({ faults, stats }: DrillVerdict): readonly string[] {
+  const { calls } = faults.length > 0 ? stats.during : stats.before;
+  return calls < latencyCallsMin ? [`The latency is that of fewer than ${latencyCallsMin} calls.`] : [];
 }
 
 function measure(verdict: DrillVerdict, failedChecks: number): Pick<RunSummary, "values" | "lowerBounds"> {

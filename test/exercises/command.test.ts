@@ -64,8 +64,8 @@ test("a payment that relies on its ClientRequestToken fails, and --all grades th
   assert.match(output, /^passed +Concurrent payments/m);
 });
 
-/** Each of these mistakes survives the faults that break the starter. */
-const mistakes = [
+/** Each of these bugs survives the faults that break the starter. */
+const wrongSolutions = [
   ["lease", "a renewal that keeps its token", /^FAILED +Of a holder that asks again and another that takes over/m, `
     import { DynamoDB } from "@aws-sdk/client-dynamodb";
     import { serve } from "./worker.mjs";
@@ -91,8 +91,8 @@ const mistakes = [
     programText("stream-consumer", "javascript", "solution").replace("?.Shards ??", "?.Shards.slice(0, 1) ??")],
 ] as const;
 
-for (const [name, mistake, failure, program] of mistakes) {
-  test(`${name}: ${mistake} fails`, async (context) => {
+for (const [name, bug, failure, program] of wrongSolutions) {
+  test(`${name}: ${bug} fails`, async (context) => {
     const { folder, exercise } = studentFolder(context);
     await exercise("new", name, "--language", "javascript");
     writeFileSync(join(folder, name, "main.mjs"), program);

@@ -15,9 +15,9 @@ export interface SpawnArguments {
 /** Returns the arguments with which `spawn` or `execFile` starts a command. For a missing one they give ENOENT. */
 export function spawnArguments(command: readonly string[], cwd: string, env: Environment): SpawnArguments {
   const [file = "", ...words] = command;
-  const isMissing = /[/\\]/.test(file) ? findFile([resolve(cwd, file)], env) === undefined
-    : findFile([join(cwd, file)], env) === undefined && findOnPath(file, env) === undefined;
-  if (process.platform !== "win32" || isMissing) return { file, words, windowsVerbatimArguments: false };
+  const isMissing = (): boolean => findFile([resolve(cwd, file)], env) === undefined &&
+    (/[/\\]/.test(file) || findOnPath(file, env) === undefined);
+  if (process.platform !== "win32" || isMissing()) return { file, words, windowsVerbatimArguments: false };
   const options: SpawnOptions = { cwd, env: { ...env, PATHEXT: variable(env, "PATHEXT") } };
   const { command: found, args, options: { windowsVerbatimArguments = false } } =
     normalizeSpawnCommand(file, words, options);

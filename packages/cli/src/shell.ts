@@ -1,5 +1,5 @@
 // Writes commands for the shell into which the user will paste them: a POSIX shell, or PowerShell.
-import type { Environment } from "@azimuth/harness/programs/program.ts";
+import { shellWord, type Environment } from "@azimuth/harness/programs/program.ts";
 
 export const shells = ["sh", "powershell"] as const;
 export type Shell = (typeof shells)[number];
@@ -12,8 +12,8 @@ export function detectShell(platform: NodeJS.Platform, environment: Environment)
 
 /** Returns a word as an argument, in quotes if the shell would change it. */
 export function quoteWord(shell: Shell, word: string): string {
-  const isPlain = shell === "sh" ? /^[\w@%+=:,./-]+$/.test(word) : isPlainInPowerShell(word);
-  return isPlain ? word : quoteText(shell, word);
+  if (shell === "sh") return shellWord(word);
+  return isPlainInPowerShell(word) ? word : quoteText(shell, word);
 }
 
 /** PowerShell treats typographic single quotes like the plain one. */

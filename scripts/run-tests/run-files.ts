@@ -47,10 +47,11 @@ export class TestRun {
   }
 
   #countPass(data: EventData.TestPass): void {
-    if (data.details.type === "suite" || isFile(data)) return;
+    if (isFile(data)) return;
     const reason = data.skip ?? data.todo;
-    if (reason === undefined) this.#progress.tally.passed++;
-    else this.#countSkip(reason);
+    // A skipped suite does not declare its tests, so it counts as one.
+    if (reason !== undefined) this.#countSkip(reason);
+    else if (data.details.type !== "suite") this.#progress.tally.passed++;
   }
 
   #countSkip(given: string | boolean): void {

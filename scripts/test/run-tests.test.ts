@@ -53,7 +53,8 @@ test("only a file with a failure shows its output, and a file that cannot load i
   const folder = mkdtempSync(join(tmpdir(), "azimuth-runner-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const paths = Object.entries({
-    good: 'console.log("quiet"); test("a", () => {}); test("b", { skip: "no reason" }, () => {});',
+    good: 'console.log("quiet"); test("a", () => {}); test("b", { skip: "no reason" }, () => {});' +
+      'test.describe("d", { skip: "no tool" }, () => test("e", () => {}));',
     bad: 'console.log("seed 7"); test("c", () => { throw new Error("wrong"); });',
     broken: 'throw new Error("cannot load");',
   }).map(([name, code]) => {
@@ -70,5 +71,5 @@ test("only a file with a failure shows its output, and a file that cannot load i
   assert.match(stdout, /seed 7\nFAILED c /);
   assert.match(stdout, /cannot load/);
   assert.doesNotMatch(stdout, /quiet/);
-  assert.match(stdout, /\{"files":3,"passed":1,"failed":2,"skipped":1\}/);
+  assert.match(stdout, /\{"files":3,"passed":1,"failed":2,"skipped":2\}/);
 });

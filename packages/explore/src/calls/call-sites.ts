@@ -123,3 +123,7 @@ function fileOf({ file }: Frame): string {
 export function lineOf({ file, line }: Frame): string {
   return `${file}:${line}`;
 }
+
+export function stackText({ origin }: Call): string {
+  return origin.frames.map(lineOf).join();
+}

@@ -1,13 +1,11 @@
 // Stage 4, compare: holds the run of one test against its runs without faults, and passes the facts to decide.ts.
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
-import { lineOf, type CallSites } from "../calls/call-sites.ts";
-import { isItemCall, nameText, requestIdentity, type Call } from "../calls/call.ts";
+import { stackText, type CallSites } from "../calls/call-sites.ts";
+import { isItemCall, nameText, type Call } from "../calls/call.ts";
 import { DataModel, type ItemDifference } from "../compare/data-model.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import { findVersions, versionTest, type AttributeRoles } from "../compare/versions.ts";
 import type { Change } from "../data/change-tracker.ts";
-import { causeOf } from "../faults/fault-catalog.ts";
-import { hasOneItem, isFiltered, isWholeScan, startsAtCursor } from "../faults/pages.ts";
 import { failureCause } from "../search/decide-failure.ts";
 import type { InjectedFault } from "../search/inject.ts";
 import { decideTest, type TestDecision } from "./decide.ts";
@@ -15,18 +13,14 @@ import { halfDoneItems } from "./half-done.ts";
 import { precedesWrite, type SuiteFault } from "./plan.ts";
 import type { RecordedTest } from "./record.ts";
 import type { SuiteRun } from "./run.ts";
-import { usesCursor } from "./single-pages.ts";
+import { ignoresCursor, rereadsPage, returnsPage, type PageContext } from "./single-pages.ts";
 import type { TestRun } from "./test-runs.ts";
 import { dataAfter } from "./written-items.ts";
 
-export interface CompareContext {
-  readonly sites: CallSites;
+export interface CompareContext extends PageContext {
   readonly roles: AttributeRoles;
-  /** The call sites at which some test asks for the next page. */
-  readonly pagingSites: ReadonlySet<string>;
   /** The recorded writes whose condition or old item the test has asked for. */
   readonly optionalWrites: ReadonlySet<Call>;
-  sourceLines(file: string): readonly string[];
   now(): number;
 }
 
@@ -59,7 +53,8 @@ export function compareTest(
   if (run === undefined || run.status === "skipped" || last === undefined) return undefined;
   const { items, tolerances } = compareData(context, test, run);
   // Only a request from the same line, with the same callers, can be the application's own retry.
-  const retries = stack(last.call) === "" ? [] : run.calls.filter((call) => stack(call) === stack(last.call));
+  const stack = stackText(last.call);
+  const retries = stack === "" ? [] : run.calls.filter((call) => stackText(call) === stack);
   const halfDone = halfDoneItems(last.planned, run, last.call, context.sites);
   const decision = decideTest({
     isHalfDone: halfDone.length > 0,
@@ -68,7 +63,7 @@ export function compareTest(
     writesDiffer: writesDiffer(context.sites, last, run, items.length > 0),
     isCallerOption: context.optionalWrites.has(last.planned.call),
     ignoresCursor: faults.some((fault) => fault.planned.test === test && ignoresCursor(context, fault, run)),
-    returnsPage: returnsPage(context, last, run) && !rereadsPage(last, run),
+    returnsPage: returnsPage(context, last, run) && !rereadsPage(context, last, run),
     isCleanup: test.calls.every((call) => call.index < last.planned.call.index || !isItemCall(call) || deletes(call)),
   });
   return { test, run, faults, decision, items: halfDone.length > 0 ? halfDone : items, tolerances };
@@ -128,46 +123,6 @@ function writesDiffer(sites: CallSites, fault: Injected, run: TestRun, dataDiffe
     other.index > call.index && other.access === "read" && sites.testLines(other) !== sites.testLines(call));
   const isOmitted = run.status === "passed" ? dataDiffers : hasGoneOn;
   return isOmitted && precedesWrite(planned.call, planned.test.calls, sites);
-}
-
-function returnsPage(context: CompareContext, { kind, call, planned }: Injected, { calls, status }: TestRun): boolean {
-  const { sites, pagingSites, sourceLines } = context;
-  const next = calls.find((other) => other.index > call.index && other.nameInTest.shape === call.nameInTest.shape);
-  if (next !== undefined && startsAtCursor(next) && sites.testLines(next) === sites.testLines(call)) return false;
-  // This page lacks no item, so the test can only have noticed its cursor.
-  if (kind === "short-page" && hasOneItem(planned.call) && status !== "passed") return true;
-  // A loop that stops at an empty page uses the cursor too, so only a short page shows that there is no loop.
-  const passesCursorOn = kind === "short-page" &&
-    sites.applicationFrames(call).some(({ file, line }) => usesCursor(sourceLines(file), line));
-  return passesCursorOn || pagingSites.has(sites.siteOf(call).id) || ("Limit" in call.request && !isFiltered(call));
-}
-
-/** A test with weak assertions passes although the application never asked for the rest of the result. */
-export function leavesPageUnread({ kind, call }: Injected, { calls }: TestRun): boolean {
-  return causeOf(kind) === "short-page" && !calls.some((other) => other.index > call.index && startsAtCursor(other));
-}
-
-/** A Scan of everything that stops at its first page is wrong once the table has 1 MB, whatever the test asserts. */
-function ignoresCursor(context: CompareContext, fault: Injected, run: TestRun): boolean {
-  const { call, planned: { site } } = fault;
-  if (rereadsPage(fault, run)) return true;
-  if (site.frame === undefined || context.sites.isInTestFile(call) || !isWholeScan(call)) return false;
-  // A loop that deletes what it reads needs no cursor.
-  const startsAgain = run.calls.some((other) => other.index > call.index && stack(other) === stack(call));
-  return !startsAgain && leavesPageUnread(fault, run) && !returnsPage(context, fault, run);
-}
-
-/** A loop that sees the cursor but does not send it reads the first page again, which no clean run does. */
-export function rereadsPage({ kind, call, planned }: Injected, run: TestRun): boolean {
-  const next = run.calls.find(({ index }) => index > call.index);
-  if (kind !== "short-page" || next === undefined || requestIdentity(next) !== requestIdentity(call)) return false;
-  const count = ({ calls }: TestRun): number =>
-    calls.filter((other) => other.nameInTest.shape === call.nameInTest.shape && !startsAtCursor(other)).length;
-  return planned.test.references.every((clean) => count(run) > count(clean));
-}
-
-function stack({ origin }: Call): string {
-  return origin.frames.map(lineOf).join();
 }
 
 function deletes({ operation, request }: Call): boolean {

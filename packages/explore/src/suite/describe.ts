@@ -1,17 +1,14 @@
 // Stage 6, report: describes a confirmed failure of a test as a finding at its call site.
 import { digest } from "@azimuth/harness/data/item.ts";
-import type { CallSites } from "../calls/call-sites.ts";
 import type { ExploreFinding, ExploreSymptom } from "../explore-types.ts";
 import { causeOf, faultCatalog } from "../faults/fault-catalog.ts";
 import type { Frame } from "../runners/protocol.ts";
 import type { Problem } from "../search/evaluation.ts";
 import { describeFinding, effectKey } from "../search/finding.ts";
-import { leavesPageUnread, rereadsPage, type Injected, type TestComparison } from "./compare.ts";
+import type { Injected, TestComparison } from "./compare.ts";
+import { leavesPageUnread, rereadsPage, type SourceContext } from "./single-pages.ts";
 
-export interface DescribeContext {
-  readonly sites: CallSites;
-  /** Returns no lines if the file cannot be read. */
-  sourceLines(file: string): readonly string[];
+export interface DescribeContext extends SourceContext {
   isAccepted(key: string): boolean;
 }
 
@@ -21,7 +18,7 @@ export function describeTestFinding(
   const { test, run, faults, items } = comparison;
   const last = faults.at(-1) as Injected;
   const result = symptom === "hang" ? "violation" : "difference";
-  const effect = rereadsPage(last, run) ? "The same page is read again, because its cursor is not sent."
+  const effect = rereadsPage(context, last, run) ? "The same page is read again, because its cursor is not sent."
     : effectText(last, symptom, leavesPageUnread(last, run));
   const summary = `${effect}${run.status === "passed" ? " The test does not notice." : ""}`;
   const problem: Problem = { result, symptom, summary, items: symptom === "output-differs" ? [] : items };

@@ -1,8 +1,26 @@
-// Recognises a call site that returns one page and its cursor to its caller. A test that expects that page to be full
+// Decides what a short or empty page shows about a call site of a test suite: that it returns one page and its cursor
+// to its caller, or that it needs every page and does not ask for them. A test that expects a single page to be full
 // says nothing against the application.
-import type { CallSites } from "../calls/call-sites.ts";
-import type { Call } from "../calls/call.ts";
-import { startsAtCursor } from "../faults/pages.ts";
+import { stackText, type CallSites } from "../calls/call-sites.ts";
+import { requestIdentity, type Call } from "../calls/call.ts";
+import { causeOf } from "../faults/fault-catalog.ts";
+import { hasOneItem, isFiltered, isWholeScan, startsAtCursor } from "../faults/pages.ts";
+import type { InjectedFault } from "../search/inject.ts";
+import type { SuiteFault } from "./plan.ts";
+import type { TestRun } from "./test-runs.ts";
+
+export interface SourceContext {
+  readonly sites: CallSites;
+  /** Returns no lines if the file cannot be read. */
+  sourceLines(file: string): readonly string[];
+}
+
+export interface PageContext extends SourceContext {
+  /** The call sites at which some test asks for the next page. */
+  readonly pagingSites: ReadonlySet<string>;
+}
+
+type PageFault = InjectedFault & { readonly planned: SuiteFault };
 
 const functionLinesMax = 40;
 
@@ -14,11 +32,52 @@ export function sitesPagedByCaller(calls: readonly Call[], sites: CallSites): Re
     .filter(([, own]) => own.some((call, at) => isByCaller(call, own[at - 1]))).map(([id]) => id));
 }
 
+export function returnsPage(context: PageContext, { kind, call, planned }: PageFault, run: TestRun): boolean {
+  const { sites, pagingSites } = context;
+  const next = run.calls.find((other) => other.index > call.index && other.nameInTest.shape === call.nameInTest.shape);
+  if (next !== undefined && startsAtCursor(next) && sites.testLines(next) === sites.testLines(call)) return false;
+  // This page lacks no item, so the test can only have noticed its cursor.
+  if (kind === "short-page" && hasOneItem(planned.call) && run.status !== "passed") return true;
+  // A loop that stops at an empty page uses the cursor too, so only a short page shows that there is no loop.
+  const passesCursorOn = kind === "short-page" && readsCursor(context, call);
+  return passesCursorOn || pagingSites.has(sites.siteOf(call).id) || ("Limit" in call.request && !isFiltered(call));
+}
+
+/** A test with weak assertions passes although the application never asked for the rest of the result. */
+export function leavesPageUnread({ kind, call }: PageFault, { calls }: TestRun): boolean {
+  return causeOf(kind) === "short-page" && !calls.some((other) => other.index > call.index && startsAtCursor(other));
+}
+
+/** A Scan of everything that stops at its first page is wrong once the table has 1 MB, whatever the test asserts. */
+export function ignoresCursor(context: PageContext, fault: PageFault, run: TestRun): boolean {
+  const { call, planned: { site } } = fault;
+  if (rereadsPage(context, fault, run)) return true;
+  if (site.frame === undefined || context.sites.isInTestFile(call) || !isWholeScan(call)) return false;
+  // A loop that deletes what it reads needs no cursor.
+  const startsAgain = run.calls.some((other) => other.index > call.index && stackText(other) === stackText(call));
+  return !startsAgain && leavesPageUnread(fault, run) && !returnsPage(context, fault, run);
+}
+
+/** A loop that sees the cursor but does not send it reads the first page again, which no clean run does. */
+export function rereadsPage(context: SourceContext, { kind, call, planned }: PageFault, run: TestRun): boolean {
+  const next = run.calls.find(({ index }) => index > call.index);
+  if (kind !== "short-page" || next === undefined || requestIdentity(next) !== requestIdentity(call)) return false;
+  // A loop that waits until a read has enough items also repeats it, but only if the page lacks one.
+  if (!hasOneItem(planned.call) && !readsCursor(context, call)) return false;
+  const count = ({ calls }: TestRun): number =>
+    calls.filter((other) => other.nameInTest.shape === call.nameInTest.shape && !startsAtCursor(other)).length;
+  return planned.test.references.every((clean) => count(run) > count(clean));
+}
+
+function readsCursor({ sites, sourceLines }: SourceContext, call: Call): boolean {
+  return sites.applicationFrames(call).some(({ file, line }) => usesCursor(sourceLines(file), line));
+}
+
 /**
  * Whether the code after a read uses the cursor of DynamoDB's response. The function is taken to end at the first empty
  * line that precedes a smaller indentation.
  */
-export function usesCursor(lines: readonly string[], line: number): boolean {
+function usesCursor(lines: readonly string[], line: number): boolean {
   const following = lines.slice(line - 1, line + functionLinesMax);
   const indentations = following.map((text) => text.search(/\S/));
   const end = indentations.findIndex((own, at) => indentations[at - 1] === -1 && own >= 0 &&

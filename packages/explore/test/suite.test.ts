@@ -26,7 +26,8 @@ async function runSuite(process: Process, suite: Suite, isKnown: boolean): Promi
     let testLine = 0;
     const at: At = (...lines) => {
       if (!state.has("one line")) testLine++;
-      const frames = [...lines.map((line) => ({ file: "/app.js", line, function: "f" })), { file, line: testLine }];
+      const own = lines.map((line) => ({ file: "/app.js", line, function: "f" }));
+      const frames = state.has("callbacks") ? own.slice(0, 1) : [...own, { file, line: testLine }];
       const headers = isKnown ? { [originHeader]: encodeURIComponent(JSON.stringify({ frames })) } : undefined;
       return shopOf({ ...process, db: (operation, input) => process.db(operation, input, headers) }, words);
     };
@@ -243,6 +244,37 @@ test("a loop that tests the cursor but never sends it is a finding", async () =>
   }, { faults: ["short-page"] }, { files: new Map([["/app.js", "while (scan().LastEvaluatedKey);"]]) });
   assert.deepEqual(findingsOf(report), ["1 short-page output-differs"]);
   assert.match(report.findings[0]?.summary ?? "", /same page is read again/);
+});
+
+test("a loop that repeats a read until it has enough items is no finding", async () => {
+  const report = await search({
+    async "a.js waits"(at) {
+      const shop = at(1);
+      while ((await shop.call("Scan", old))["Count"] < 3) await shop.sleep(1);
+    },
+  }, { faults: ["short-page"] }, { files: new Map([["/app.js", "while (scan().Count < 3);"]]) });
+  assert.deepEqual([findingsOf(report), report.sites.map(({ result }) => result)], [[], ["noted"]]);
+});
+
+test("a caller that hides the error of a write is found behind one that does not, also if the stacks end at a callback", async () => {
+  for (const stacks of ["whole", "callbacks"]) {
+    const remove = (shop: Shop) => shop.call("DeleteItem", { Key: { id: { S: "e" } } });
+    const report = await search({
+      async "a.js removes"(at, state) {
+        await at().put("e");
+        state.add(stacks);
+        await remove(at(1)).finally(() => state.delete(stacks));
+      },
+      async "a.js sweeps"(at, state) {
+        await at().put("e");
+        state.add(stacks);
+        await at(2).get("e");
+        await remove(at(1, 3)).catch(() => undefined);
+        await at(4).get("a").finally(() => state.delete(stacks));
+      },
+    }, { faults: ["errors"] });
+    assert.deepEqual(findingsOf(report), ["1 errors data-differs"], stacks);
+  }
 });
 
 test("a function that returns its cursor is no finding, but its neighbour is, and so is a loop that stops at an empty page", async () => {

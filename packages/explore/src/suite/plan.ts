@@ -51,6 +51,9 @@ export const faultGroups: readonly FaultGroup[] = [
   { kinds: ["kill"], callsPerTarget: 1, faultsPerTest: 1, period: 6, isAlone: true },
 ];
 
+/** Each caller of a function decides for itself whether to hide its error, and a hidden error loses the write. */
+const callersPerFailedWrite = 3;
+
 const allKinds = faultGroups.flatMap(({ kinds }) => kinds);
 
 /** Returns the selected faults that the search of a suite can try. A killed test runner would report nothing. */
@@ -82,7 +85,10 @@ export function planSuite(tests: readonly RecordedTest[], sites: CallSites, scop
     const varied = interleaved(interleaved(faults, ({ test }) => test.id), ({ call }) => callerOf(call, sites));
     // A test's later calls of one shape would each need a run of their own.
     const distinct = firstOfEach(preferred(varied), ({ call }) => call.nameInTest.shape);
-    return distinct.slice(0, groupOf(faults[0] as SuiteFault).callsPerTarget);
+    const first = faults[0] as SuiteFault;
+    return first.kind === "errors" && first.call.access === "write"
+      ? firstOfEach(distinct, (fault) => routeOf(fault, sites)).slice(0, callersPerFailedWrite)
+      : distinct.slice(0, groupOf(first).callsPerTarget);
   });
   const isChosen = new Set(chosen);
   const byTarget = (faults: readonly SuiteFault[]) => interleaved(faults, ({ kind, target }) => `${kind} ${target}`);
@@ -160,6 +166,14 @@ function preferred(faults: readonly SuiteFault[]): readonly SuiteFault[] {
 
 function callerOf(call: Call, sites: CallSites): string {
   return [...sites.applicationFrames(call).map(lineOf), ...Object.keys(call.request).sort()].join();
+}
+
+/** A stack ends at a callback, and then only the preceding call of the test tells two callers apart. */
+function routeOf({ call, test }: SuiteFault, sites: CallSites): string {
+  const lines = sites.applicationFrames(call).map(lineOf).join();
+  const previous = test.calls.findLast((other) => other.index < call.index && isItemCall(other));
+  if (sites.testLines(call) !== "" || previous === undefined || sites.isByTest(previous)) return lines;
+  return `${lines} after ${sites.siteOf(previous).id}`;
 }
 
 /** The cost of a test is the time from its first call to its last, in steps that the machine's load rarely changes. */

@@ -15,14 +15,13 @@ import { choosePorts } from "@azimuth/local-cluster/local-ports.ts";
 import { withoutColours } from "@azimuth/harness/programs/program.ts";
 import { hookProjects } from "../../test/runners/hook-projects.ts";
 import { root } from "../source-files.ts";
+import { userEnvironment } from "../user-environment.ts";
 
 const oldestNode = "18.20.8";
 /** The timeout, about ten times what an idle machine needs. */
 const limitMs = 900_000;
 /** The services are in the package twice: as programs, and as the script of the single-process cluster. */
 const packageBytesMax = 4_200_000;
-/** The variables that npm sets for its scripts, and those that would affect the cluster or its clients. */
-const ownVariables = /^(npm_(command|lifecycle|package|config_local_prefix)|INIT_CWD|NODE_COMPILE_CACHE|AWS_|AZIMUTH_)/;
 
 /** For each test runner: its command, a test file for test/runners/suite.cjs, and the summary that it must print. */
 const runners = {
@@ -127,8 +126,7 @@ function run(folder: string, node: string, command: string, ...words: string[]):
 }
 
 function environmentWith(node: string): NodeJS.ProcessEnv {
-  const others = Object.entries(process.env).filter(([name]) => !ownVariables.test(name));
-  return { ...Object.fromEntries(others), PATH: [dirname(node), process.env["PATH"]].join(delimiter) };
+  return { ...userEnvironment, PATH: [dirname(node), process.env["PATH"]].join(delimiter) };
 }
 
 async function pack(): Promise<string> {

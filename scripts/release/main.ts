@@ -1,23 +1,18 @@
 // npm run release: builds the npm package, the wheel, the jar and the chart into release/, and the image into Docker,
 // all with one version, and tries each outside the checkout. It publishes nothing. The last line is
 // `N passed, N failed`.
-import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { findOnPath } from "@azimuth/harness/programs/real-executables.ts";
 import { root } from "../source-files.ts";
+import { runAsUser, userEnvironment } from "../user-environment.ts";
 import { artifacts } from "./artifacts.ts";
 import { releaseVersion } from "./versions.ts";
 
-const commandMsMax = 20 * 60_000;
-/** The variables of npm's scripts, and those that would lead a trial to another command or cluster. */
-const ownVariables = /^(npm_(command|lifecycle|package|config_local_prefix)|INIT_CWD|AWS_|AZIMUTH_(?!DOCKER_ENGINE))/;
-const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !ownVariables.test(name)));
-
 const version = versionOrExit();
-const missing = artifacts.flatMap(({ needs }) => needs).filter((name) => findOnPath(name, env) === undefined);
+const missing = artifacts.flatMap(({ needs }) => needs).filter((name) => !findOnPath(name, userEnvironment));
 if (missing.length > 0) exit(`a release needs ${missing.join(" and ")} on PATH.`);
 
 const output = join(root, "release");
@@ -27,7 +22,7 @@ const project = mkdtempSync(join(tmpdir(), "azimuth-release-"));
 let failed = 0;
 for (const { name, build, use } of artifacts) {
   try {
-    const release = { version, output, project, run };
+    const release = { version, output, project, run: runAsUser };
     const built = build(release);
     await use(release, built);
     process.stdout.write(`ok      ${name}: ${built.startsWith(output) ? relative(root, built) : built}\n`);
@@ -40,14 +35,6 @@ rmSync(project, { recursive: true, force: true });
 if (failed === 0) writeFileSync(join(output, "SHA256SUMS"), readdirSync(output).map(checksumLine).join(""));
 process.stdout.write(`${artifacts.length - failed} passed, ${failed} failed\n`);
 process.exitCode = failed === 0 ? 0 : 1;
-
-function run(cwd: string, command: readonly string[], expected = 0): string {
-  const [file = "", ...words] = command;
-  const { status, error, stdout, stderr } =
-    spawnSync(file, words, { cwd, env, encoding: "utf8", timeout: commandMsMax, maxBuffer: 1 << 26 });
-  if (status === expected) return stdout;
-  throw new Error(`\`${command.join(" ")}\` ${error?.message ?? `exited with ${status}:\n${stdout}${stderr}`}`);
-}
 
 function checksumLine(name: string): string {
   return `${createHash("sha256").update(readFileSync(join(output, name))).digest("hex")}  ${name}\n`;

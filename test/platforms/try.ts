@@ -6,8 +6,8 @@ import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSy
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { spawnArguments } from "@azimuth/harness/programs/real-executables.ts";
 import { root } from "../../scripts/source-files.ts";
+import { runAsUser, userEnvironment } from "../../scripts/user-environment.ts";
 import { systems } from "./systems.ts";
 
 const { values, positionals } =
@@ -21,14 +21,11 @@ if (unknown !== undefined) {
 
 const sdk = `@aws-sdk/client-dynamodb@${
   JSON.parse(readFileSync(join(root, "package.json"), "utf8")).devDependencies["@aws-sdk/client-dynamodb"]}`;
-/** The variables of npm's scripts, and those that would affect the cluster or its clients. */
-const ownVariables = /^(npm_(command|lifecycle|package|execpath|node_|config_local_prefix)|INIT_CWD|NODE_COMPILE|AWS_|AZIMUTH_)/;
-const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => !ownVariables.test(name)));
 const home = mkdtempSync(join(tmpdir(), "azimuth-platforms-"));
 const tally = { passed: 0, failed: 0 };
 try {
   const tarball = values.tarball === undefined
-    ? join(home, npm(root, "pack", "--silent", "--pack-destination", home).trim()) : resolve(values.tarball);
+    ? join(home, runAsUser(root, ["npm", "pack", "--silent", "--pack-destination", home]).trim()) : resolve(values.tarball);
   for (const name of names) {
     process.stdout.write(`== ${name}\n`);
     const output = attempt(() => runJourney(name, tarball));
@@ -53,25 +50,18 @@ function runJourney(name: string, tarball: string): string {
     cpSync(join(import.meta.dirname, "project"), project, { recursive: true });
     const scripts = { main: "node main.mjs", test: "node --test visits.mjs" };
     writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, scripts }));
-    npm(project, "install", "--no-audit", "--no-fund", ...system.npmFlags, tarball, sdk);
+    runAsUser(project, ["npm", "install", "--no-audit", "--no-fund", ...system.npmFlags, tarball, sdk]);
     // An imitated system gets only a loopback network. Wine cannot write to a Unix pipe, so the output is a file.
     const isolation = name === "native" ? [] : ["unshare", "--net", "--map-root-user", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
     const [file = "", ...words] = [...isolation, ...system.node, "journey.mjs", ...system.startFlags];
     const output = openSync(join(folder, "output"), "w");
-    const env = { ...inherited, ...system.environment };
+    const env = { ...userEnvironment, ...system.environment };
     const { status, signal } = spawnSync(file, words, { cwd: project, env, stdio: ["ignore", output, output] });
     closeSync(output);
     return readFileSync(join(folder, "output"), "utf8") || `FAILED  Node printed nothing, and ended with ${signal ?? status}\n`;
   } finally {
     system.stop?.();
   }
-}
-
-function npm(cwd: string, ...command: string[]): string {
-  const { file, words, windowsVerbatimArguments } = spawnArguments(["npm", ...command], cwd, inherited);
-  const { status, stdout, stderr } = spawnSync(file, words, { cwd, env: inherited, encoding: "utf8", windowsVerbatimArguments });
-  if (status !== 0) throw new Error(`npm ${command[0]} failed: ${stderr}`);
-  return stdout;
 }
 
 function attempt(work: () => string): string {

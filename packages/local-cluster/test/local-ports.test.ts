@@ -20,13 +20,12 @@ test("a port is not free when another program listens there, though this one mig
 
 test("the regions' endpoints follow a requested port, also if the other ports may be any", async () => {
   const request = { console: undefined, nodes: 0, furtherRegions: ["us-west-2"], anyFree: true };
-  const earlier = await choosePorts({ ...request, endpoint: undefined, last: undefined });
-  earlier.release();
-  const { endpoint } = earlier.ports;
-  const areFree = await isFree(endpoint + 1) && await isFree(endpoint + 2);
-  const { ports, release } = await choosePorts({ ...request, endpoint, last: earlier.ports });
+  const last = await choosePorts({ ...request, endpoint: undefined, last: undefined });
+  last.release();
+  // The ports from 32,000 up to the ephemeral range are never chosen at random, so no other test takes one.
+  let endpoint = 32_100;
+  while (!(await Promise.all([0, 1, 2].map((offset) => isFree(endpoint + offset)))).every(Boolean)) endpoint += 3;
+  const { ports, release } = await choosePorts({ ...request, endpoint, last: { ...last.ports, endpoint } });
   release();
-  // Another program may have one of the two.
-  if (areFree) assert.deepEqual([ports.firstRegion, ports.furtherRegions?.[0]?.endpoint], [endpoint + 1, endpoint + 2]);
-  else assert.equal(ports.endpoint, endpoint);
+  assert.deepEqual([ports.firstRegion, ports.furtherRegions?.[0]?.endpoint], [endpoint + 1, endpoint + 2]);
 });

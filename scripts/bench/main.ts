@@ -11,7 +11,8 @@
 //   npm run bench -- --soak 60 [--pause 0]                   memory over this many minutes; seconds between turns
 //   npm run bench -- --encryption [--starts 5] [--items N]   the cost of encryption at rest, over new clusters
 //   npm run bench -- --tls [--starts 5] [--only mutual]      the cost of Unix sockets and mutual TLS over plain TCP
-//   npm run bench -- --equal [--starts 5]                    the control for those two: two equal clusters
+//   npm run bench -- --traces [--starts 5]                   the cost of tracing every request on the nodes
+//   npm run bench -- --equal [--starts 5]                    the control for those three: two equal clusters
 //   npm run bench -- --start                                 the time from `npm start` to a first write
 //   npm run bench -- --regions [--seconds 10]                three regions beside one: memory, and the cost of a put
 //   npm run bench -- --repair 1024                           the time to rebuild so many MB, and the cost of scrubs
@@ -72,6 +73,7 @@ const flagTypes = {
   access: { type: "boolean", default: false },
   encryption: { type: "boolean", default: false },
   tls: { type: "boolean", default: false },
+  traces: { type: "boolean", default: false },
   equal: { type: "boolean", default: false },
   start: { type: "boolean", default: false },
   regions: { type: "boolean", default: false },
@@ -82,8 +84,9 @@ const flagTypes = {
   json: text, profile: text, directory: text, against: text, failover: text, idle: text,
 } as const;
 /** The flags that replace the comparison of systems with another measurement. */
-const otherModes =
-  ["record", "access", "encryption", "tls", "equal", "start", "regions", "search", "suite", "soak", "repair"] as const;
+const otherModes = [
+  "record", "access", "encryption", "tls", "traces", "equal", "start", "regions", "search", "suite", "soak", "repair",
+] as const;
 const flags = readFlags();
 
 const seconds = numberOf("seconds", 2.5);
@@ -196,7 +199,7 @@ async function bench(): Promise<void> {
     const { measureRepair } = await import("./repair.ts");
     return measureRepair({ megabytes: numberOf("repair", 1024), say, isInterrupted: () => interrupted });
   }
-  if (flags.tls || flags.encryption || flags.equal) return compareWithFirst(comparedSettings());
+  if (flags.tls || flags.encryption || flags.traces || flags.equal) return compareWithFirst(comparedSettings());
   const checkouts = await Promise.all(commits.map((commit) => loadCommit(commit, say)));
   for (const name of chosenSystems) await start(name);
   for (const { label, shape } of otherShapes) await start("azimuth", label, shape);
@@ -247,6 +250,10 @@ function comparedSettings(): readonly Setting[] {
     return (["plain", ...chosenLinks] as const).map((label) =>
       ({ label, environment: { AZIMUTH_PLAIN_PEERS: links[label][0], AZIMUTH_TCP_PEERS: links[label][1] } }));
   }
+  if (flags.traces) {
+    return Object.entries({ "plain": "parentbased_always_on", "all traced": "always_on" })
+      .map(([label, sampler]) => ({ label, environment: { OTEL_TRACES_SAMPLER: sampler } }));
+  }
   return [
     { label: "plain", shape: { items } },
     flags.equal ? { label: "equal", shape: { items } }
@@ -273,7 +280,8 @@ async function compareWithFirst(settings: readonly Setting[]): Promise<void> {
       rmSync(join(directory, system.label), { recursive: true, force: true });
     }
   }
-  if (starts > 1) for (const line of linesOfStarts(costs, flags.equal ? undefined : settingTarget)) say(line);
+  const target = flags.equal || flags.traces ? undefined : settingTarget;
+  if (starts > 1) for (const line of linesOfStarts(costs, target)) say(line);
   else say("one start may be off by several per cent; --starts 6 gives the mean of six, and a verdict");
 }
 

@@ -3,13 +3,37 @@
 `azimuth explore` does not watch its input, so without this script a search would outlive a pytest that was killed.
 """
 
+from __future__ import annotations
+
 import os
 import subprocess
 import sys
 import threading
+from collections.abc import Callable
+
+if sys.platform == "win32":
+    import ctypes
+
+    def enter_job() -> Callable[[], object] | None:
+        """Puts this process and its later descendants into a job object, and returns the function that ends them all.
+
+        The command is a batch file, so terminating its own process would leave the search running.
+        """
+        kernel = ctypes.WinDLL("kernel32")
+        kernel.CreateJobObjectW.restype = kernel.GetCurrentProcess.restype = ctypes.c_void_p
+        job = ctypes.c_void_p(kernel.CreateJobObjectW(None, None))
+        if not kernel.AssignProcessToJobObject(job, ctypes.c_void_p(kernel.GetCurrentProcess())):
+            return None
+        return lambda: kernel.TerminateJobObject(job, 1)
+
+else:
+
+    def enter_job() -> Callable[[], object] | None:
+        return None
 
 
 def main() -> int:
+    terminate_job = enter_job()
     try:
         child = subprocess.Popen(sys.argv[1:], stdin=subprocess.DEVNULL)
     except OSError as error:
@@ -18,10 +42,7 @@ def main() -> int:
 
     def terminate_after_input() -> None:
         os.read(0, 1)
-        if os.name == "nt":
-            # The command is a batch file, and terminating it would leave the search running.
-            subprocess.run(["taskkill", "/T", "/F", "/PID", str(child.pid)], capture_output=True, check=False)
-        child.terminate()
+        (terminate_job or child.terminate)()
 
     threading.Thread(target=terminate_after_input, daemon=True).start()
     return child.wait()

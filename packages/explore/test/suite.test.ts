@@ -235,24 +235,24 @@ test("a failed test whose concurrent writes end in another order has no wrong da
   assert.deepEqual(findingsOf(report), ["1 lost-response command-failed"]);
 });
 
-test("a loop that tests the cursor but never sends it is a finding", async () => {
+test("a loop that tests the cursor but never sends it is a finding, whatever its source says", async () => {
   const report = await search({
     async "a.js loads"(at) {
       const shop = at(1);
       while ((await shop.call("Scan", old))["LastEvaluatedKey"]) await shop.sleep(1);
     },
-  }, { faults: ["short-page"] }, { files: new Map([["/app.js", "while (scan().LastEvaluatedKey);"]]) });
+  }, { faults: ["short-page"] }, { files: new Map([["/app.js", "while (hasMore(scan()));"]]) });
   assert.deepEqual(findingsOf(report), ["1 short-page output-differs"]);
   assert.match(report.findings[0]?.summary ?? "", /same page is read again/);
 });
 
-test("a loop that repeats a read until it has enough items is no finding", async () => {
+test("a loop that repeats a read until it has enough items is no finding, whatever its source says", async () => {
   const report = await search({
     async "a.js waits"(at) {
       const shop = at(1);
       while ((await shop.call("Scan", old))["Count"] < 3) await shop.sleep(1);
     },
-  }, { faults: ["short-page"] }, { files: new Map([["/app.js", "while (scan().Count < 3);"]]) });
+  }, { faults: ["short-page"] }, { files: new Map([["/app.js", "while (scan(lastEvaluatedKey).Count < 3);"]]) });
   assert.deepEqual([findingsOf(report), report.sites.map(({ result }) => result)], [[], ["noted"]]);
 });
 
@@ -275,6 +275,20 @@ test("a caller that hides the error of a write is found behind one that does not
     }, { faults: ["errors"] });
     assert.deepEqual(findingsOf(report), ["1 errors data-differs"], stacks);
   }
+});
+
+test("two callers that send the same write in one test each receive an error", async () => {
+  const remove = (shop: Shop) => shop.call("DeleteItem", { Key: { id: { S: "e" } } });
+  const report = await search({
+    async "a.js removes and sweeps"(at) {
+      await at().put("e");
+      await remove(at(1, 2));
+      await at().put("e");
+      await remove(at(1, 3)).catch(() => undefined);
+      await at(4).get("a");
+    },
+  }, { faults: ["errors"] });
+  assert.deepEqual(findingsOf(report), ["1 errors data-differs"]);
 });
 
 test("a function that returns its cursor is no finding, but its neighbour is, and so is a loop that stops at an empty page", async () => {

@@ -41,6 +41,11 @@ export class CallSites {
     return inside.length > 0 ? inside : frames;
   }
 
+  /** Returns the application's frames as one text, which is equal for calls from the same callers. */
+  applicationLines(call: Call): string {
+    return this.applicationFrames(call).map(lineOf).join();
+  }
+
   siteOf(call: Call): CallSite {
     const frames = this.applicationFrames(call);
     const dispatches = frames.map((each) => this.#dispatchers.has(lineOf(each)));

@@ -38,6 +38,16 @@ export const shortPage: FaultDefinition = {
   },
 };
 
+/** Returns every item of the page, and a cursor, as DynamoDB does if the last item reaches its size limit. */
+export const fullPageWithCursor: FaultDefinition["inject"] = ({ isTarget, injected }) => async (call, next) => {
+  if (!isTarget(call)) return next();
+  const whole = await read(next, call.request);
+  const page = await read(next, { ...call.request, Limit: Math.max(1, scannedCount(whole)) });
+  if (page === undefined || matchCount(page) !== matchCount(whole)) return next();
+  injected(call);
+  return jsonResponse(page);
+};
+
 export const emptyPage: FaultDefinition = {
   description: "the page is empty but is not the last, as when the filter rejects the first 1 MB",
   visibility: "response",

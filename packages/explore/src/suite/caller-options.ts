@@ -1,6 +1,6 @@
 // Recognises a write whose condition or old item is an option of the caller, as in a client library. The test has then
 // chosen a request that a retry affects, and the code under test has only passed it on.
-import { lineOf, type CallSites } from "../calls/call-sites.ts";
+import type { CallSites } from "../calls/call-sites.ts";
 import type { Call } from "../calls/call.ts";
 import { writeTerms } from "../calls/write-terms.ts";
 
@@ -8,7 +8,7 @@ import { writeTerms } from "../calls/write-terms.ts";
 export function writesWithCallerOptions(calls: readonly Call[], sites: CallSites): ReadonlySet<Call> {
   // A stack that does not reach the test may lack the function that chose the request.
   const writes = calls.filter((call) => call.access === "write" && sites.testLines(call) !== "");
-  const stacks = Map.groupBy(writes, (call) => [call.operation, ...sites.applicationFrames(call).map(lineOf)].join());
+  const stacks = Map.groupBy(writes, (call) => `${call.operation} ${sites.applicationLines(call)}`);
   return new Set([...stacks.values()].flatMap((same) => {
     const dependent = same.filter(dependsOnOldItem);
     return 2 * dependent.length <= same.length ? dependent : [];

@@ -7,12 +7,11 @@ import type { AppliedTolerance } from "../compare/tolerances.ts";
 import { findVersions, versionTest, type AttributeRoles } from "../compare/versions.ts";
 import type { Change } from "../data/change-tracker.ts";
 import { failureCause } from "../search/decide-failure.ts";
-import type { InjectedFault } from "../search/inject.ts";
 import { decideTest, type TestDecision } from "./decide.ts";
 import { halfDoneItems } from "./half-done.ts";
-import { precedesWrite, type SuiteFault } from "./plan.ts";
+import { precedesWrite } from "./plan.ts";
 import type { RecordedTest } from "./record.ts";
-import type { SuiteRun } from "./run.ts";
+import type { Injected, SuiteRun } from "./run.ts";
 import { ignoresCursor, rereadsPage, returnsPage, type PageContext } from "./single-pages.ts";
 import type { TestRun } from "./test-runs.ts";
 import { dataAfter } from "./written-items.ts";
@@ -24,10 +23,6 @@ export interface CompareContext extends PageContext {
   now(): number;
 }
 
-export interface Injected extends InjectedFault {
-  readonly planned: SuiteFault;
-}
-
 export interface TestComparison {
   readonly test: RecordedTest;
   readonly run: TestRun;
@@ -36,13 +31,6 @@ export interface TestComparison {
   readonly decision: TestDecision;
   readonly items: readonly ItemDifference[];
   readonly tolerances: readonly AppliedTolerance[];
-}
-
-export function injectedFaults(faults: readonly SuiteFault[], { effects }: SuiteRun): readonly Injected[] {
-  return faults.flatMap((planned) => {
-    const call = effects.get(planned)?.call;
-    return call === undefined ? [] : [{ kind: planned.kind, call, planned }];
-  }).sort((one, other) => one.call.index - other.call.index);
 }
 
 /** Returns undefined if the test did not run, or if there is no fault. */

@@ -4,13 +4,13 @@ import { sleep } from "@azimuth/harness/sleep.ts";
 import type { ToleranceName } from "../compare/tolerances.ts";
 import { expiringItems } from "../faults/expiry.ts";
 import type { FaultDefinition } from "../faults/fault.ts";
-import {
-  compareData, compareTest, injectedFaults, type CompareContext, type Injected, type TestComparison,
-} from "./compare.ts";
+import { fullPageWithCursor, hasOneItem } from "../faults/pages.ts";
+import { compareData, compareTest, type CompareContext, type TestComparison } from "./compare.ts";
 import type { SuiteFault } from "./plan.ts";
 import { scopes, type Scope } from "./record.ts";
-import type { RunRequest, SuiteRun } from "./run.ts";
+import { injectedFaults, type Injected, type RunRequest, type SuiteRun } from "./run.ts";
 import { shrink } from "./shrink.ts";
+import { rereadsPage } from "./single-pages.ts";
 
 export interface ConfirmContext extends CompareContext {
   readonly scope: Scope;
@@ -52,6 +52,9 @@ export async function confirm(context: ConfirmContext, suspect: TestComparison):
   if (needed.length > faultsMax) return { outcome: "cleared", tolerance: "many-faults" };
   const faults = injectedFaults(needed, failed);
   const doubt = await control(context, { ...request(needed), inject: delaying(faults) }, suspect);
+  for (const fault of doubt === undefined ? faults : []) {
+    if (await isPolling(context, fault, failed)) context.pollingReads.add(fault.planned.call);
+  }
   // The control run is a further reference, which may have shown that a value is random.
   const comparison = compareTest(context, test, failed, faults);
   return doubt ?? (comparison ? { outcome: "reduced", comparison } : { outcome: "cleared", tolerance: "not-repeated" });
@@ -78,6 +81,21 @@ export async function control(
     return undefined;
   }
   return { outcome: "unreliable" };
+}
+
+/**
+ * Two kinds of loop repeat a read after a short page: one waits for more items, and one fails to send the cursor. Only
+ * the second also repeats it after a page that has a cursor and lacks no item.
+ */
+async function isPolling(context: ConfirmContext, fault: Injected, failed: SuiteRun): Promise<boolean> {
+  const { planned } = fault;
+  const rereads = (run: SuiteRun): boolean => {
+    const [[injected], own] = [injectedFaults([planned], run), run.tests.get(planned.test.id)];
+    return injected !== undefined && own !== undefined && rereadsPage(context, injected, own);
+  };
+  if (!rereads(failed) || hasOneItem(planned.call)) return false;
+  const request = { tests: [planned.test], scope: context.scope, faults: [planned], inject: fullPageWithCursor };
+  return !rereads(await context.run(request));
 }
 
 function delaying(faults: readonly Injected[]): FaultDefinition["inject"] {

@@ -5,10 +5,11 @@ import { causeOf, faultCatalog } from "../faults/fault-catalog.ts";
 import type { Frame } from "../runners/protocol.ts";
 import type { Problem } from "../search/evaluation.ts";
 import { describeFinding, effectKey } from "../search/finding.ts";
-import type { Injected, TestComparison } from "./compare.ts";
-import { leavesPageUnread, rereadsPage, type SourceContext } from "./single-pages.ts";
+import type { TestComparison } from "./compare.ts";
+import type { Injected } from "./run.ts";
+import { leavesPageUnread, rereadsPage, type PageContext } from "./single-pages.ts";
 
-export interface DescribeContext extends SourceContext {
+export interface DescribeContext extends PageContext {
   isAccepted(key: string): boolean;
 }
 

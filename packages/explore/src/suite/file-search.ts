@@ -5,12 +5,12 @@ import { requestIdentity } from "../calls/call.ts";
 import { faultCatalog, persistentForms } from "../faults/fault-catalog.ts";
 import { setAside } from "../search/evaluation.ts";
 import { callNotMade } from "../search/inject.ts";
-import { compareTest, injectedFaults, type CompareContext, type Injected, type TestComparison } from "./compare.ts";
+import { compareTest, type CompareContext, type TestComparison } from "./compare.ts";
 import { confirm, control, mostLikely, type Confirmation, type ConfirmContext } from "./confirm.ts";
 import { compatibleFaults, faultGroups, groupOf, type FaultGroup, type SuiteFault } from "./plan.ts";
 import type { RecordedTest, Scope } from "./record.ts";
 import type { SuiteResults } from "./results.ts";
-import type { SuiteRun } from "./run.ts";
+import { injectedFaults, type Injected, type SuiteRun } from "./run.ts";
 import type { Scheduler } from "./scheduler.ts";
 import { leavesPageUnread } from "./single-pages.ts";
 

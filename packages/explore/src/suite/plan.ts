@@ -2,7 +2,7 @@
 // target: one kind of fault at one call site, for one way of using it. Each target gets a bounded number of calls, from
 // different callers and from the cheapest tests, so the plan does not grow with the suite.
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
-import { lineOf, type CallSite, type CallSites } from "../calls/call-sites.ts";
+import type { CallSite, CallSites } from "../calls/call-sites.ts";
 import { isItemCall, mayComeFrom, mayShareItem, type Call } from "../calls/call.ts";
 import { writeTerms } from "../calls/write-terms.ts";
 import type { ExploreFaultKind, ExploreOptions } from "../explore-types.ts";
@@ -26,6 +26,11 @@ export interface FaultGroup {
   readonly kinds: readonly ExploreFaultKind[];
   /** The calls that each target receives, unless a budget or a minimum coverage asks for more. */
   readonly callsPerTarget: number;
+  /**
+   * For these kinds, a write's target instead receives one call from each of up to this many callers. Each caller
+   * decides for itself whether to hide an error, and a hidden error loses the write.
+   */
+  readonly callersPerWrite?: Partial<Record<ExploreFaultKind, number>>;
   /** If a correct test may fail after the fault, a second one in that test would show nothing. */
   readonly faultsPerTest: number;
   /** After its first run, a group runs this many times less often than the first one. */
@@ -46,13 +51,10 @@ export const faultGroups: readonly FaultGroup[] = [
       "errors", "conflict", "lost-responses", "partial-batches", "table-creating",
       "persistent-errors", "persistent-conflicts",
     ],
-    callsPerTarget: 1, faultsPerTest: 1, period: 6,
+    callsPerTarget: 1, callersPerWrite: { errors: 3 }, faultsPerTest: 1, period: 6,
   },
   { kinds: ["kill"], callsPerTarget: 1, faultsPerTest: 1, period: 6, isAlone: true },
 ];
-
-/** Each caller of a function decides for itself whether to hide its error, and a hidden error loses the write. */
-const callersPerFailedWrite = 3;
 
 const allKinds = faultGroups.flatMap(({ kinds }) => kinds);
 
@@ -81,15 +83,8 @@ export function planSuite(tests: readonly RecordedTest[], sites: CallSites, scop
     return calls.filter(isChanged).flatMap((call) => selected.filter((kind) => applies(kind, call, calls, sites))
       .map((kind) => suiteFault(kind, call, test, sites)));
   });
-  const chosen = [...Map.groupBy(all, ({ kind, target }) => `${kind} ${target}`).values()].flatMap((faults) => {
-    const varied = interleaved(interleaved(faults, ({ test }) => test.id), ({ call }) => callerOf(call, sites));
-    // A test's later calls of one shape would each need a run of their own.
-    const distinct = firstOfEach(preferred(varied), ({ call }) => call.nameInTest.shape);
-    const first = faults[0] as SuiteFault;
-    return first.kind === "errors" && first.call.access === "write"
-      ? firstOfEach(distinct, (fault) => routeOf(fault, sites)).slice(0, callersPerFailedWrite)
-      : distinct.slice(0, groupOf(first).callsPerTarget);
-  });
+  const chosen = [...Map.groupBy(all, ({ kind, target }) => `${kind} ${target}`).values()]
+    .flatMap((faults) => chooseCalls(faults, sites));
   const isChosen = new Set(chosen);
   const byTarget = (faults: readonly SuiteFault[]) => interleaved(faults, ({ kind, target }) => `${kind} ${target}`);
   return { chosen: byTarget(chosen), reserve: byTarget(all.filter((fault) => !isChosen.has(fault))) };
@@ -158,6 +153,17 @@ function usageOf(kind: ExploreFaultKind, call: Call, test: RecordedTest, sites: 
   }
 }
 
+/** Returns the faults of one kind and target that are tried first. */
+function chooseCalls(faults: readonly SuiteFault[], sites: CallSites): readonly SuiteFault[] {
+  const first = faults[0] as SuiteFault;
+  const { callsPerTarget, callersPerWrite } = groupOf(first);
+  const varied = interleaved(interleaved(faults, ({ test }) => test.id), ({ call }) => callerOf(call, sites));
+  const callers = first.call.access === "write" ? callersPerWrite?.[first.kind] : undefined;
+  if (callers !== undefined) return firstOfEach(varied, (fault) => routeOf(fault, sites)).slice(0, callers);
+  // A test's later calls of one shape would each need a run of their own.
+  return firstOfEach(preferred(varied), ({ call }) => call.nameInTest.shape).slice(0, callsPerTarget);
+}
+
 /** A short page that omits items gives a clearer finding than one that only has a cursor. */
 function preferred(faults: readonly SuiteFault[]): readonly SuiteFault[] {
   const clear = faults.filter(({ kind, call }) => kind !== "short-page" || !hasOneItem(call));
@@ -165,12 +171,12 @@ function preferred(faults: readonly SuiteFault[]): readonly SuiteFault[] {
 }
 
 function callerOf(call: Call, sites: CallSites): string {
-  return [...sites.applicationFrames(call).map(lineOf), ...Object.keys(call.request).sort()].join();
+  return [sites.applicationLines(call), ...Object.keys(call.request).sort()].join();
 }
 
 /** A stack ends at a callback, and then only the preceding call of the test tells two callers apart. */
 function routeOf({ call, test }: SuiteFault, sites: CallSites): string {
-  const lines = sites.applicationFrames(call).map(lineOf).join();
+  const lines = sites.applicationLines(call);
   const previous = test.calls.findLast((other) => other.index < call.index && isItemCall(other));
   if (sites.testLines(call) !== "" || previous === undefined || sites.isByTest(previous)) return lines;
   return `${lines} after ${sites.siteOf(previous).id}`;

@@ -7,7 +7,7 @@ import type { Selection } from "../runners/protocol.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { Session } from "../sandbox/session.ts";
 import { measurePace, sequential } from "../search/concurrency.ts";
-import { executePlan } from "../search/inject.ts";
+import { executePlan, type InjectedFault } from "../search/inject.ts";
 import type { Runner } from "../search/runner.ts";
 import type { SuiteFault } from "./plan.ts";
 import type { RecordedTest, Recording, Scope } from "./record.ts";
@@ -30,6 +30,10 @@ export interface SuiteRun {
   /** The call that each fault affected, or the reason why it affected none. */
   readonly effects: ReadonlyMap<SuiteFault, { readonly call: Call | undefined; readonly reason: string }>;
   readonly tolerances: readonly AppliedTolerance[];
+}
+
+export interface Injected extends InjectedFault {
+  readonly planned: SuiteFault;
 }
 
 const hangMsDefault = 30_000;
@@ -56,6 +60,14 @@ export async function runTests(runner: Runner, recording: Recording, requests: r
     execution, tolerances, tests: recording.split({ execution, written }),
     effects: new Map(effects.map((effect, at) => [faults[at]?.fault as SuiteFault, effect])),
   } satisfies SuiteRun;
+}
+
+/** Returns the faults that affected a call of the run, in the order of those calls. */
+export function injectedFaults(faults: readonly SuiteFault[], { effects }: SuiteRun): readonly Injected[] {
+  return faults.flatMap((planned) => {
+    const call = effects.get(planned)?.call;
+    return call === undefined ? [] : [{ kind: planned.kind, call, planned }];
+  }).sort((one, other) => one.call.index - other.call.index);
 }
 
 function selectionOf(requests: readonly RunRequest[]): Selection | undefined {

@@ -5,22 +5,18 @@ import { stackText, type CallSites } from "../calls/call-sites.ts";
 import { requestIdentity, type Call } from "../calls/call.ts";
 import { causeOf } from "../faults/fault-catalog.ts";
 import { hasOneItem, isFiltered, isWholeScan, startsAtCursor } from "../faults/pages.ts";
-import type { InjectedFault } from "../search/inject.ts";
-import type { SuiteFault } from "./plan.ts";
+import type { Injected } from "./run.ts";
 import type { TestRun } from "./test-runs.ts";
 
-export interface SourceContext {
+export interface PageContext {
   readonly sites: CallSites;
   /** Returns no lines if the file cannot be read. */
   sourceLines(file: string): readonly string[];
-}
-
-export interface PageContext extends SourceContext {
   /** The call sites at which some test asks for the next page. */
   readonly pagingSites: ReadonlySet<string>;
+  /** The recorded reads that the application repeats until they have enough items. confirm.ts adds them. */
+  readonly pollingReads: Set<Call>;
 }
-
-type PageFault = InjectedFault & { readonly planned: SuiteFault };
 
 const functionLinesMax = 40;
 
@@ -32,7 +28,7 @@ export function sitesPagedByCaller(calls: readonly Call[], sites: CallSites): Re
     .filter(([, own]) => own.some((call, at) => isByCaller(call, own[at - 1]))).map(([id]) => id));
 }
 
-export function returnsPage(context: PageContext, { kind, call, planned }: PageFault, run: TestRun): boolean {
+export function returnsPage(context: PageContext, { kind, call, planned }: Injected, run: TestRun): boolean {
   const { sites, pagingSites } = context;
   const next = run.calls.find((other) => other.index > call.index && other.nameInTest.shape === call.nameInTest.shape);
   if (next !== undefined && startsAtCursor(next) && sites.testLines(next) === sites.testLines(call)) return false;
@@ -44,12 +40,12 @@ export function returnsPage(context: PageContext, { kind, call, planned }: PageF
 }
 
 /** A test with weak assertions passes although the application never asked for the rest of the result. */
-export function leavesPageUnread({ kind, call }: PageFault, { calls }: TestRun): boolean {
+export function leavesPageUnread({ kind, call }: Injected, { calls }: TestRun): boolean {
   return causeOf(kind) === "short-page" && !calls.some((other) => other.index > call.index && startsAtCursor(other));
 }
 
 /** A Scan of everything that stops at its first page is wrong once the table has 1 MB, whatever the test asserts. */
-export function ignoresCursor(context: PageContext, fault: PageFault, run: TestRun): boolean {
+export function ignoresCursor(context: PageContext, fault: Injected, run: TestRun): boolean {
   const { call, planned: { site } } = fault;
   if (rereadsPage(context, fault, run)) return true;
   if (site.frame === undefined || context.sites.isInTestFile(call) || !isWholeScan(call)) return false;
@@ -59,17 +55,16 @@ export function ignoresCursor(context: PageContext, fault: PageFault, run: TestR
 }
 
 /** A loop that sees the cursor but does not send it reads the first page again, which no clean run does. */
-export function rereadsPage(context: SourceContext, { kind, call, planned }: PageFault, run: TestRun): boolean {
+export function rereadsPage(context: PageContext, { kind, call, planned }: Injected, run: TestRun): boolean {
   const next = run.calls.find(({ index }) => index > call.index);
   if (kind !== "short-page" || next === undefined || requestIdentity(next) !== requestIdentity(call)) return false;
-  // A loop that waits until a read has enough items also repeats it, but only if the page lacks one.
-  if (!hasOneItem(planned.call) && !readsCursor(context, call)) return false;
+  if (context.pollingReads.has(planned.call)) return false;
   const count = ({ calls }: TestRun): number =>
     calls.filter((other) => other.nameInTest.shape === call.nameInTest.shape && !startsAtCursor(other)).length;
   return planned.test.references.every((clean) => count(run) > count(clean));
 }
 
-function readsCursor({ sites, sourceLines }: SourceContext, call: Call): boolean {
+function readsCursor({ sites, sourceLines }: PageContext, call: Call): boolean {
   return sites.applicationFrames(call).some(({ file, line }) => usesCursor(sourceLines(file), line));
 }
 

@@ -40,6 +40,7 @@ export const longFiles: readonly string[] = [
   "test/cluster/nodes-come-and-go.test.ts",
   "test/cluster/power-cuts.test.ts",
   "test/cluster/recovery.test.ts",
+  "test/cluster/regions-console.test.ts",
   "test/cluster/regions.test.ts",
   "test/cluster/replacement.test.ts",
   "test/cluster/single-process.test.ts",
@@ -53,6 +54,7 @@ export const longFiles: readonly string[] = [
   "test/drills/planted-fault.test.ts",
   "test/drills/ready-drills.test.ts",
   "test/drills/regions.test.ts",
+  "test/drills/sample-applications.test.ts",
   "test/drills/templates.test.ts",
   "test/ecosystem/ecosystem.test.ts",
   "test/exercises/command.test.ts",
@@ -102,7 +104,10 @@ export function selectFiles(files: readonly string[], { words, all, changedPaths
   const omitted = all || words.length > 0 ? [] : matching.filter((path) => longFiles.includes(path));
   const selected = matching.filter((path) => !omitted.includes(path));
   const isSerial = (path: string): boolean => path.startsWith("test/") && !toleratesLoad.test(path);
-  return { parallel: selected.filter((path) => !isSerial(path)), serial: selected.filter(isSerial), omitted };
+  // A long file that started last would run alone while the other cores are idle.
+  const parallel = selected.filter((path) => !isSerial(path))
+    .toSorted((one, other) => Number(longFiles.includes(other)) - Number(longFiles.includes(one)));
+  return { parallel, serial: selected.filter(isSerial), omitted };
 }
 
 /** Returns the paths with uncommitted changes, or those of the last commit if there are none. */

@@ -19,6 +19,11 @@ test("a plain run omits exactly the long files, and --all or a word selects them
   assert.deepEqual(selectFiles(files, { words: ["cluster/power-cuts"], all: false }).serial, ["test/cluster/power-cuts.test.ts"]);
 });
 
+test("the long files start before the others that run in parallel", () => {
+  const given = ["packages/raft/test/a.test.ts", "test/documents/documents.test.ts"];
+  assert.deepEqual(selectFiles(given, { words: [], all: true }).parallel, given.toReversed());
+});
+
 test("--quick selects the tests of changed packages and the changed test files", () => {
   const changedPaths = ["packages/placement/src/ring.ts", "test/cluster/tls.test.ts", "README.md"];
   assert.deepEqual(selectFiles(files, { words: [], all: false, changedPaths }), {

@@ -25,9 +25,9 @@ test("the long files start before the others that run in parallel", () => {
 });
 
 test("--quick selects the tests of changed packages and the changed test files", () => {
-  const changedPaths = ["packages/placement/src/ring.ts", "test/cluster/tls.test.ts", "README.md"];
+  const changedPaths = ["packages/placement/src/ring.ts", "test/cluster/faults.test.ts", "README.md"];
   assert.deepEqual(selectFiles(files, { words: [], all: false, changedPaths }), {
-    parallel: files.filter((path) => path.startsWith("packages/placement/")), serial: ["test/cluster/tls.test.ts"], omitted: [],
+    parallel: files.filter((path) => path.startsWith("packages/placement/")), serial: ["test/cluster/faults.test.ts"], omitted: [],
   });
 });
 

@@ -246,6 +246,23 @@ test("a loop that tests the cursor but never sends it is a finding, whatever its
   assert.match(report.findings[0]?.summary ?? "", /same page is read again/);
 });
 
+test("a loop that tests the cursor and a count is a finding, also if it gives duplicates and its source names the cursor", async () => {
+  const load = (line: number, isDistinct: boolean): Suite[string] => async (at) => {
+    const shop = at(line);
+    let [ids, page] = [[] as string[], {} as Awaited<ReturnType<Shop["call"]>>];
+    do {
+      page = await shop.call("Scan", old);
+      ids.push(...page["Items"].map(({ id }: { id: { S: string } }) => id.S));
+      if (isDistinct) ids = [...new Set(ids)];
+    } while (page["LastEvaluatedKey"] && ids.length < 4);
+    assert.equal(ids.length, 4);
+  };
+  const report = await search({ "a.js set": load(1, true), "b.js list": load(2, false) }, { faults: ["short-page"] },
+    { files: new Map([["/app.js", "while (scan().LastEvaluatedKey);\n".repeat(2)]]) });
+  assert.deepEqual(findingsOf(report).toSorted(), ["1 short-page output-differs", "2 short-page command-failed"]);
+  for (const { summary } of report.findings) assert.match(summary, /same page is read again/);
+});
+
 test("a loop that repeats a read until it has enough items is no finding, whatever its source says", async () => {
   const report = await search({
     async "a.js waits"(at) {

@@ -16,8 +16,8 @@ export const shortPage: FaultDefinition = {
   description: "the page ends early, as it does when the items reach 1 MB",
   visibility: "response",
   appliesTo: (call, calls) => isRangeRead(call) && scannedCount(call.response) > 1 && !isTopN(call, calls),
-  fix: (call) => `Repeat the read until the response has no ${cursorNames(call).next}, or use the SDK's paginator. ` +
-    "A page with fewer items than Limit need not be the last.",
+  fix: (call) => `Repeat the read until the response has no ${cursorNames(call).next}, sending each one as ` +
+    `${cursorNames(call).start}, or use the SDK's paginator. A page with fewer items than Limit need not be the last.`,
   inject({ isTarget, injected, skipped }) {
     let cursor: string | undefined;
     let left = shortPagesMax;
@@ -38,14 +38,14 @@ export const shortPage: FaultDefinition = {
   },
 };
 
-/** Returns every item of the page, and a cursor, as DynamoDB does if the last item reaches its size limit. */
-export const fullPageWithCursor: FaultDefinition["inject"] = ({ isTarget, injected }) => async (call, next) => {
-  if (!isTarget(call)) return next();
-  const whole = await read(next, call.request);
-  const page = await read(next, { ...call.request, Limit: Math.max(1, scannedCount(whole)) });
-  if (page === undefined || matchCount(page) !== matchCount(whole)) return next();
-  injected(call);
-  return jsonResponse(page);
+/** Returns the page of `shortPage` without its cursor, as if the other items did not exist yet. */
+export const shortLastPage: FaultDefinition["inject"] = (context) => {
+  const shorten = shortPage.inject(context);
+  return async (call, next, attempt) => {
+    const reply = await shorten(call, next, attempt);
+    const page = context.isTarget(call) && reply !== "reset" ? resultOf(reply) : undefined;
+    return page === undefined ? reply : jsonResponse({ ...page, [cursorNames(call).next]: undefined });
+  };
 };
 
 export const emptyPage: FaultDefinition = {

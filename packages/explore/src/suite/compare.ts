@@ -51,7 +51,7 @@ export function compareTest(
     writesDiffer: writesDiffer(context.sites, last, run, items.length > 0),
     isCallerOption: context.optionalWrites.has(last.planned.call),
     ignoresCursor: faults.some((fault) => fault.planned.test === test && ignoresCursor(context, fault, run)),
-    returnsPage: returnsPage(context, last, run) && !rereadsPage(context, last, run),
+    returnsPage: returnsPage(context, last, run) && !rereadsPage(last, run),
     isCleanup: test.calls.every((call) => call.index < last.planned.call.index || !isItemCall(call) || deletes(call)),
   });
   return { test, run, faults, decision, items: halfDone.length > 0 ? halfDone : items, tolerances };

@@ -4,13 +4,13 @@ import { sleep } from "@azimuth/harness/sleep.ts";
 import type { ToleranceName } from "../compare/tolerances.ts";
 import { expiringItems } from "../faults/expiry.ts";
 import type { FaultDefinition } from "../faults/fault.ts";
-import { fullPageWithCursor, hasOneItem } from "../faults/pages.ts";
+import { shortLastPage } from "../faults/pages.ts";
 import { compareData, compareTest, type CompareContext, type TestComparison } from "./compare.ts";
 import type { SuiteFault } from "./plan.ts";
 import { scopes, type Scope } from "./record.ts";
 import { injectedFaults, type Injected, type RunRequest, type SuiteRun } from "./run.ts";
 import { shrink } from "./shrink.ts";
-import { rereadsPage } from "./single-pages.ts";
+import { repeatsRequest, rereadsPage } from "./single-pages.ts";
 
 export interface ConfirmContext extends CompareContext {
   readonly scope: Scope;
@@ -52,9 +52,9 @@ export async function confirm(context: ConfirmContext, suspect: TestComparison):
   if (needed.length > faultsMax) return { outcome: "cleared", tolerance: "many-faults" };
   const faults = injectedFaults(needed, failed);
   const doubt = await control(context, { ...request(needed), inject: delaying(faults) }, suspect);
-  for (const fault of doubt === undefined ? faults : []) {
-    if (await isPolling(context, fault, failed)) context.pollingReads.add(fault.planned.call);
-  }
+  const own = doubt === undefined ? failed.tests.get(test.id) : undefined;
+  const repeated = own?.status === "passed" ? faults.filter((fault) => rereadsPage(fault, own)) : [];
+  for (const { planned } of repeated) if (await isPolling(context, planned)) context.pollingReads.add(planned.call);
   // The control run is a further reference, which may have shown that a value is random.
   const comparison = compareTest(context, test, failed, faults);
   return doubt ?? (comparison ? { outcome: "reduced", comparison } : { outcome: "cleared", tolerance: "not-repeated" });
@@ -85,17 +85,12 @@ export async function control(
 
 /**
  * Two kinds of loop repeat a read after a short page: one waits for more items, and one fails to send the cursor. Only
- * the second also repeats it after a page that has a cursor and lacks no item.
+ * the first also repeats it if that page has no cursor. A run that shows neither must not lead to a finding.
  */
-async function isPolling(context: ConfirmContext, fault: Injected, failed: SuiteRun): Promise<boolean> {
-  const { planned } = fault;
-  const rereads = (run: SuiteRun): boolean => {
-    const [[injected], own] = [injectedFaults([planned], run), run.tests.get(planned.test.id)];
-    return injected !== undefined && own !== undefined && rereadsPage(context, injected, own);
-  };
-  if (!rereads(failed) || hasOneItem(planned.call)) return false;
-  const request = { tests: [planned.test], scope: context.scope, faults: [planned], inject: fullPageWithCursor };
-  return !rereads(await context.run(request));
+async function isPolling(context: ConfirmContext, fault: SuiteFault): Promise<boolean> {
+  const run = await context.run({ tests: [fault.test], scope: context.scope, faults: [fault], inject: shortLastPage });
+  const [[injected], own] = [injectedFaults([fault], run), run.tests.get(fault.test.id)];
+  return injected === undefined || own === undefined || repeatsRequest(injected, own);
 }
 
 function delaying(faults: readonly Injected[]): FaultDefinition["inject"] {

@@ -7,9 +7,9 @@ import type { Problem } from "../search/evaluation.ts";
 import { describeFinding, effectKey } from "../search/finding.ts";
 import type { TestComparison } from "./compare.ts";
 import type { Injected } from "./run.ts";
-import { leavesPageUnread, rereadsPage, type PageContext } from "./single-pages.ts";
+import { leavesPageUnread, rereadsPage, type SourceContext } from "./single-pages.ts";
 
-export interface DescribeContext extends PageContext {
+export interface DescribeContext extends SourceContext {
   isAccepted(key: string): boolean;
 }
 
@@ -19,7 +19,7 @@ export function describeTestFinding(
   const { test, run, faults, items } = comparison;
   const last = faults.at(-1) as Injected;
   const result = symptom === "hang" ? "violation" : "difference";
-  const effect = rereadsPage(context, last, run) ? "The same page is read again, because its cursor is not sent."
+  const effect = rereadsPage(last, run) ? "The same page is read again, because its cursor is not sent."
     : effectText(last, symptom, leavesPageUnread(last, run));
   const summary = `${effect}${run.status === "passed" ? " The test does not notice." : ""}`;
   const problem: Problem = { result, symptom, summary, items: symptom === "output-differs" ? [] : items };

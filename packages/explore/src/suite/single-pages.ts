@@ -8,10 +8,13 @@ import { hasOneItem, isFiltered, isWholeScan, startsAtCursor } from "../faults/p
 import type { Injected } from "./run.ts";
 import type { TestRun } from "./test-runs.ts";
 
-export interface PageContext {
+export interface SourceContext {
   readonly sites: CallSites;
   /** Returns no lines if the file cannot be read. */
   sourceLines(file: string): readonly string[];
+}
+
+export interface PageContext extends SourceContext {
   /** The call sites at which some test asks for the next page. */
   readonly pagingSites: ReadonlySet<string>;
   /** The recorded reads that the application repeats until they have enough items. confirm.ts adds them. */
@@ -47,24 +50,28 @@ export function leavesPageUnread({ kind, call }: Injected, { calls }: TestRun): 
 /** A Scan of everything that stops at its first page is wrong once the table has 1 MB, whatever the test asserts. */
 export function ignoresCursor(context: PageContext, fault: Injected, run: TestRun): boolean {
   const { call, planned: { site } } = fault;
-  if (rereadsPage(context, fault, run)) return true;
+  if (rereadsPage(fault, run)) return !context.pollingReads.has(fault.planned.call);
   if (site.frame === undefined || context.sites.isInTestFile(call) || !isWholeScan(call)) return false;
   // A loop that deletes what it reads needs no cursor.
   const startsAgain = run.calls.some((other) => other.index > call.index && stackText(other) === stackText(call));
   return !startsAgain && leavesPageUnread(fault, run) && !returnsPage(context, fault, run);
 }
 
-/** A loop that sees the cursor but does not send it reads the first page again, which no clean run does. */
-export function rereadsPage(context: PageContext, { kind, call, planned }: Injected, run: TestRun): boolean {
-  const next = run.calls.find(({ index }) => index > call.index);
-  if (kind !== "short-page" || next === undefined || requestIdentity(next) !== requestIdentity(call)) return false;
-  if (context.pollingReads.has(planned.call)) return false;
+export function repeatsRequest({ call }: Injected, { calls }: TestRun): boolean {
+  const next = calls.find(({ index }) => index > call.index);
+  return next !== undefined && requestIdentity(next) === requestIdentity(call);
+}
+
+/** Whether the application reads a short page again, without its cursor, more often than in any clean run. */
+export function rereadsPage(fault: Injected, run: TestRun): boolean {
+  const { kind, call, planned } = fault;
+  if (kind !== "short-page" || !repeatsRequest(fault, run)) return false;
   const count = ({ calls }: TestRun): number =>
     calls.filter((other) => other.nameInTest.shape === call.nameInTest.shape && !startsAtCursor(other)).length;
   return planned.test.references.every((clean) => count(run) > count(clean));
 }
 
-function readsCursor({ sites, sourceLines }: PageContext, call: Call): boolean {
+function readsCursor({ sites, sourceLines }: SourceContext, call: Call): boolean {
   return sites.applicationFrames(call).some(({ file, line }) => usesCursor(sourceLines(file), line));
 }
 

@@ -25,7 +25,7 @@ import type { Recording } from "./record.ts";
 import { SuiteResults } from "./results.ts";
 import { runTests } from "./run.ts";
 import { Scheduler, type ScheduledRequest } from "./scheduler.ts";
-import { sitesPagedByCaller, type PageContext } from "./single-pages.ts";
+import { sitesPagedByCaller } from "./single-pages.ts";
 import { wholeSuite } from "./test-runs.ts";
 
 export class SuiteSearch {
@@ -44,18 +44,15 @@ export class SuiteSearch {
     const hasFixedNames = tests.every(({ references }) => references.every(({ calls }) =>
       calls.every(({ tableNames }) => tableNames.every((name) => names.has(name)))));
     const sites = new CallSites(sample.calls, sample.tests.files, hasFixedNames ? "name" : "schema");
-    const pages: PageContext = {
-      sites, pagingSites: sitesPagedByCaller(sample.calls, sites), pollingReads: new Set(),
-      sourceLines: context.sourceLines,
-    };
     const results = new SuiteResults({
       onFinding: context.onFinding,
-      describe: (comparison, symptom) => describeTestFinding({ ...context, ...pages }, comparison, symptom),
+      describe: (comparison, symptom) => describeTestFinding({ ...context, sites }, comparison, symptom),
     });
     const shared = {
-      ...pages, results, roles: options, now: () => clock.wallNow(),
+      sites, results, roles: options, now: () => clock.wallNow(),
       scheduler: new Scheduler(clock, runners, (runner, requests) => this.#run(runner, requests)),
-      optionalWrites: writesWithCallerOptions(sample.calls, sites),
+      optionalWrites: writesWithCallerOptions(sample.calls, sites), pollingReads: new Set<Call>(),
+      pagingSites: sitesPagedByCaller(sample.calls, sites), sourceLines: context.sourceLines,
     };
     this.#context = context;
     this.#recording = recording;

@@ -1,9 +1,9 @@
 // Copies the working tree to a temporary folder, where code may be changed and run. The copy has its own workspace
 // packages and shares all others with the original. Files keep their modification times.
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, symlinkSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { root } from "./source-files.ts";
 
 const workspaceScope = "@azimuth";
@@ -23,13 +23,12 @@ export function copyTree(): string {
   for (const name of readdirSync(join(root, "node_modules"))) {
     if (name !== workspaceScope) symlinkSync(join(root, "node_modules", name), join(modules, name));
   }
-  for (const folder of ["packages", "services"]) {
-    for (const name of readdirSync(join(copy, folder))) {
-      symlinkSync(join(copy, folder, name), join(modules, workspaceScope, name));
-      // A package may have its own version of a dependency.
-      const own = join(folder, name, "node_modules");
-      if (existsSync(join(root, own))) symlinkSync(join(root, own), join(copy, own));
-    }
+  for (const name of readdirSync(join(root, "node_modules", workspaceScope))) {
+    const folder = relative(realpathSync(root), realpathSync(join(root, "node_modules", workspaceScope, name)));
+    symlinkSync(join(copy, folder), join(modules, workspaceScope, name));
+    // A package may have its own version of a dependency.
+    const own = join(folder, "node_modules");
+    if (existsSync(join(root, own))) symlinkSync(join(root, own), join(copy, own));
   }
   return copy;
 }

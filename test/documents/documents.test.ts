@@ -6,6 +6,7 @@ import { realpathSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { copyTree } from "../../scripts/copy-tree.ts";
+import { findMissing } from "../../scripts/dependencies.cjs";
 
 const ownNetwork = ["unshare", "--net", "--map-root-user", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
 
@@ -16,6 +17,8 @@ test("the examples of the documents work as they are written", (context) => {
   }
   const copy = realpathSync(copyTree());
   try {
+    // An install in the copy would follow its links, and delete packages that other tests are using.
+    assert.equal(findMissing(copy, { development: true }), undefined);
     const run = [process.execPath, join(copy, "test/documents/run-documents.mjs"), copy];
     const { stdout, stderr, status } = spawnSync(command, [...words, ...run], { cwd: copy, encoding: "utf8" });
     assert.equal(status, 0, `${stdout}${stderr}`);

@@ -1,11 +1,13 @@
-# Searches the DynamoDB calls that a pull request has changed, and shows the findings in its diff. Copy this file to
-# .github/workflows. The project needs azimuth-db among its development dependencies, and the azimuth.yaml that
-# `azimuth init` writes.
+# Searches the DynamoDB calls that a pull request has changed. A finding fails the job, and is shown in the diff if its
+# own line has changed. Copy this file to .github/workflows. The project needs azimuth-db among its development
+# dependencies, with the tarball committed, and the azimuth.yaml that `azimuth init` writes.
 name: Fault search
 
 on: pull_request
 
 permissions:
+  # In a private repository the upload needs this to read its own workflow run.
+  actions: read
   contents: read
   security-events: write
 

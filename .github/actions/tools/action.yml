@@ -16,5 +16,7 @@ runs:
         # Ubuntu forbids the user namespaces in which the tests keep programs off the network.
         sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
         pip install --quiet --requirement .ci/python-tools.txt
+        # setup-go has put the folder of this command on the PATH.
+        go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
         npm ci
         npm install --silent --prefix test/adapters

@@ -1,7 +1,7 @@
 // Runs `azimuth explore`, the fault search, which reruns a program with one fault at each of its calls. It shows
 // progress and findings (bugs in the program) as they occur, prints the summary and writes the reports. Ctrl-C ends the
 // search, and the findings so far are still reported.
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
@@ -66,7 +66,9 @@ export async function runExploreCommand(context: CommandContext, command: Explor
     print(`The differences are recorded in ${options.acceptedFile ?? acceptedFileDefault}.\n`);
   }
   try {
-    const files = reportFiles(command, report, { ...textOptions, folder: pathInRepository(invocation.folder) });
+    const isFile = (path: string): boolean =>
+      existsSync(resolve(invocation.folder, path)) && statSync(resolve(invocation.folder, path)).isFile();
+    const files = reportFiles(command, report, { ...textOptions, folder: pathInRepository(invocation.folder), isFile });
     for (const [file, text] of files) deps.writeFile(resolve(invocation.folder, file), text);
     if (files.length > 0) print(`Reports: ${files.map(([file]) => file).join(", ")}\n`);
   } catch (error) {

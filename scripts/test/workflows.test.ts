@@ -1,0 +1,24 @@
+// Tests what actionlint cannot know about the workflows: the tools of GitHub's runners, and what an action requires.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { parse } from "yaml";
+import { root } from "../source-files.ts";
+
+const read = (path: string): string => readFileSync(join(root, path), "utf8");
+
+test("the workflows install each tool that .ci/run takes from conda-forge and that the Ubuntu runner lacks", () => {
+  // From the list of software in actions/runner-images.
+  const onRunner = ["kubernetes-helm", "shellcheck"];
+  const lacking = /^conda=\((.*)\)$/m.exec(read(".ci/run"))![1]!.split(" ").filter((tool) => !onRunner.includes(tool));
+  const steps: readonly { run?: string }[] = parse(read(".github/actions/tools/action.yml")).runs.steps;
+  const script = steps.map(({ run }) => run ?? "").join("\n");
+  assert.notDeepEqual(lacking, []);
+  for (const tool of lacking) assert.match(script, new RegExp(`^[^#\\n]* install .*\\b${tool}\\b`, "m"));
+});
+
+test("the example workflow has the permissions that the upload of SARIF needs in a private repository", () => {
+  assert.deepEqual(parse(read("examples/github/fault-search.yml")).permissions,
+    { actions: "read", contents: "read", "security-events": "write" });
+});

@@ -11,8 +11,9 @@ test("a command line of DynamoDB Local becomes the options of a cluster that acc
   const command = parseCommandLine(["serve", ...flags]);
   assert.ok(command.kind === "serve");
   assert.partialDeepStrictEqual(command.launch.options, {
-    port: 8003, auth: false, shared: true, rejectGet: true, inMemory: true, tableWait: false, reads: "latest", tables: ["t.yaml"],
+    port: 8003, auth: false, shared: true, rejectGet: true, inMemory: true, reads: "latest", tables: ["t.yaml"],
   });
+  assert.notEqual(command.launch.options.tableWait, false, "-delayTransientStatuses does not delay new tables");
 });
 
 test("options need no jar before them, and may have two dashes or an equals sign", () => {

@@ -94,6 +94,8 @@ const cachedCluster = {
 };
 
 if (isPlainInstall()) process.exit(0);
+// `npm pack` does not install the build's tools. They need no install script, and one of those would start this build.
+from("../install-dependencies.cjs").installDependencies(root, { development: true, skipsScripts: true });
 await buildPackage(from("esbuild"));
 
 /** Detects `npm install`, `npm ci` or `npx azimuth` in a checkout. When npm packs a folder, it names that folder. */

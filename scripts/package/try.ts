@@ -1,6 +1,6 @@
 // Tests the npm package end to end. It packs the package, installs it in empty folders from the tarball and from this
-// clone's git URL, and uses the command and `startCluster` there, also on the oldest supported Node. The last line is
-// `N passed, N failed`. Uncommitted changes are in the tarball but not in the clone.
+// clone's git URL, and uses the command and `startCluster` there, also on the oldest supported Node and npm. The last
+// line is `N passed, N failed`. Uncommitted changes are in the tarball but not in the clone.
 //   node scripts/run.cjs scripts/package/try.ts
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -8,7 +8,7 @@ import {
   copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, dirname, join } from "node:path";
+import { basename, delimiter, dirname, join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { CreateTableCommand, DynamoDBClient, GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { choosePorts } from "@azimuth/local-cluster/local-ports.ts";
@@ -18,6 +18,7 @@ import { root } from "../source-files.ts";
 import { userEnvironment } from "../user-environment.ts";
 
 const oldestNode = "18.20.8";
+const [oldestNpm, newestNpm] = ["9.9.4", "12.2.3"];
 /** The timeout, about ten times what an idle machine needs. */
 const limitMs = 900_000;
 /** The services are in the package twice: as programs, and as the script of the single-process cluster. */
@@ -56,17 +57,18 @@ interface Place {
 }
 
 try {
+  await check(`npm ${oldestNpm} and ${newestNpm} install, to be used with it`, () =>
+    Promise.all([oldestNpm, newestNpm].map(installNpm)));
   const current = placeFor("git", process.execPath);
   // This takes longest, because npm installs all build dependencies.
-  const cloned = check("the clone installs by its git URL in an empty folder", () =>
-    install(current.folder, `git+file://${root}`, ...runnerPackages));
+  const cloned = check("the clone installs by its git URL in an empty folder", () => installClone(current));
   const [tarball, oldNode] = await Promise.all([
     check("it packs what it needs and nothing else", pack),
     check(`Node ${oldestNode} installs, to be used with it`, installOldNode),
   ]);
   const old = placeFor("tarball", oldNode ?? "no-old-node");
-  // The placeholder is a path, because npm would look up a plain name in the registry.
-  await check("the tarball installs in an empty folder", () => install(old.folder, tarball ?? "./not-packed.tgz"));
+  await check("the tarball installs as the manual says, and again with npm ci", () =>
+    installTarball(old, tarball ?? "not-packed.tgz"));
   await cloned;
   const places = [[old, `tarball, Node ${oldestNode}`], [current, `git URL, Node ${process.versions.node}`]] as const;
   for (const [place, name] of places) {
@@ -129,9 +131,25 @@ function environmentWith(node: string): NodeJS.ProcessEnv {
   return { ...userEnvironment, PATH: [dirname(node), process.env["PATH"]].join(delimiter) };
 }
 
+async function installNpm(version: string): Promise<void> {
+  await install(placeFor(`npm-${version}`, process.execPath).folder, `npm@${version}`);
+}
+
+function npm(version: string, folder: string, ...words: string[]): Promise<string> {
+  const script = join(home, `npm-${version}`, "node_modules", "npm", "bin", "npm-cli.js");
+  return run(folder, process.execPath, "node", script, "--no-audit", "--no-fund", ...words);
+}
+
+async function installClone({ folder }: Place): Promise<void> {
+  const setting = /`(allow-git=\w+)`/.exec(readFileSync(join(root, "docs/install.md"), "utf8"))?.[1];
+  writeFileSync(join(folder, ".npmrc"), `${setting}\n`);
+  await npm(newestNpm, folder, "install", `git+file://${root}`, ...runnerPackages);
+}
+
 async function pack(): Promise<string> {
-  const output = await run(root, process.execPath, "npm", "pack", "--json", "--silent", "--pack-destination", home);
-  const [packed] = JSON.parse(output.slice(output.indexOf("["))) as [{
+  const output = await npm(newestNpm, home, "pack", root, "--json", "--silent");
+  // npm 12 prints an object by package name, and earlier versions a list.
+  const [packed] = Object.values(JSON.parse(output.slice(output.search(/^[[{]/m)))) as [{
     readonly filename: string; readonly size: number; readonly files: readonly { readonly path: string }[];
   }];
   const paths = packed.files.map(({ path }) => path);
@@ -150,6 +168,19 @@ async function pack(): Promise<string> {
   assert.deepEqual([...own, ...needed].filter((path) => !paths.includes(path)), [], "missing files");
   assert.ok(packed.size < packageBytesMax, `${packed.size} bytes`);
   return join(home, packed.filename);
+}
+
+/** Installs in one project and runs `npm ci` in a copy of its files, as a job in continuous integration does. */
+async function installTarball({ folder }: Place, tarball: string): Promise<void> {
+  const words = /^npm (install .*)$/m.exec(readFileSync(join(root, "docs/install.md"), "utf8"))?.[1]?.split(" ") ?? [];
+  const first = placeFor("first-install", process.execPath).folder;
+  copyFileSync(tarball, join(first, basename(tarball)));
+  await npm(oldestNpm, first, ...words);
+  for (const name of ["package.json", "package-lock.json", basename(tarball)]) {
+    copyFileSync(join(first, name), join(folder, name));
+  }
+  rmSync(first, { recursive: true });
+  await npm(newestNpm, folder, "ci");
 }
 
 async function installOldNode(): Promise<string> {

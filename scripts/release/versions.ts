@@ -7,6 +7,8 @@ const mavenVersion = /<artifactId>azimuth-junit<\/artifactId>\s*<version>(.*)</;
 const places: readonly (readonly [path: string, pattern: RegExp])[] = [
   ["package.json", /"version": "(.*)"/],
   ["package-lock.json", /"version": "(.*)"/],
+  ...["README.md", "docs/install.md", "docs/tutorial.md", "docs/guides/testing.md"]
+    .map((path) => [path, /azimuth-db-(\S*)\.tgz/] as const),
   ["clients/python/pyproject.toml", /^version = "(.*)"/m],
   ["clients/java/pom.xml", mavenVersion],
   ["docs/guides/java.md", mavenVersion],

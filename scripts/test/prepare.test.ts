@@ -67,6 +67,19 @@ test("npm's production and ignore-scripts settings do not leave a checkout half 
   assert.equal(prepare(folder, settings), "", "the second time there is nothing to do");
 });
 
+test("npm pack of a new clone installs the build's tools first", posixOnly, (context) => {
+  const folder = createCheckout(context);
+  const tool = join(folder, "vendor", "esbuild");
+  writePackage(tool, { name: "esbuild" });
+  writeFileSync(join(tool, "index.js"), 'require("node:fs").appendFileSync("builds", "1"); process.exit(0);');
+  writePackage(folder, {
+    name: "checkout", scripts: { prepare: "node scripts/package/build.mjs" }, devDependencies: { esbuild: "file:vendor/esbuild" },
+  });
+  npm(folder, "install", "--package-lock-only", "--ignore-scripts");
+  npm(join(folder, "vendor", "product"), "pack", folder);
+  assert.equal(readFileSync(join(folder, "builds"), "utf8"), "1");
+});
+
 test("an install without the development dependencies serves the cluster and is completed for tests", posixOnly, (context) => {
   const folder = createCheckout(context);
   npm(folder, "ci", "--omit=dev");

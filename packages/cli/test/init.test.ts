@@ -1,6 +1,6 @@
 // Tests what `azimuth init` concludes from small projects, and that it changes nothing else.
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { appendFileSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { parse } from "yaml";
@@ -12,7 +12,7 @@ async function init(t: TestContext, files: Readonly<Record<string, string | Buff
   const { folder, run } = temporaryProject(t, files);
   const { code, out, warnings } = await run("init");
   assert.equal(code, 0, warnings.join());
-  return { folder, out, settings: parse(readFileSync(join(folder, "azimuth.yaml"), "utf8")) };
+  return { folder, out, warnings, settings: parse(readFileSync(join(folder, "azimuth.yaml"), "utf8")) };
 }
 
 test("init finds the command, the port, the tables and the emulator, and says where", async (t) => {
@@ -103,4 +103,71 @@ test("init lists a unittest file that pytest would not collect, and names a tabl
   });
   assert.equal(settings.command, "python3 -m pytest unit/Orders.py");
   assert.match(out, /tables\.sh:1 creates a table/);
+});
+
+test("the advice for a script that creates tables serves both run and explore", async (t) => {
+  const { folder, out } = await init(t, { "package.json": '{"scripts":{"test":"jest"}}', "tables.sh": "aws dynamodb create-table" });
+  appendFileSync(join(folder, "azimuth.yaml"), /add these settings:\n((?: {6}.*\n)+)/.exec(out)?.[1]?.replaceAll(/^ {6}/gm, "") ?? "");
+  assert.partialDeepStrictEqual(parse(readFileSync(join(folder, "azimuth.yaml"), "utf8")),
+    { command: "npm test", setup: "bash tables.sh", run: { command: "bash tables.sh && npm test" } });
+});
+
+test("init knows DynamoDB Local under its name in AWS's registry", async (t) => {
+  const { settings, out } = await init(t, {
+    "compose.yaml": "services:\n  db:\n    image: public.ecr.aws/aws-dynamodb-local/aws-dynamodb-local\n    ports:\n      - 8200:8000\n",
+  });
+  assert.equal(settings.port, 8200);
+  assert.match(out, /starts DynamoDB Local.*compose\.yaml:3/);
+});
+
+test("init names the lines that start jest-dynalite without its preset", async (t) => {
+  const { out } = await init(t, {
+    "package.json": '{ "devDependencies": { "jest-dynalite": "3" } }',
+    "before.js": 'require("jest-dynalite").setup(__dirname);', "a.test.js": 'import "jest-dynalite/withDb";',
+  });
+  assert.match(out, /jest-dynalite starts an emulator.*\(a\.test\.js:1, before\.js:1\)/);
+});
+
+test("init chooses the script whose tests use DynamoDB", async (t) => {
+  const files = { "test/unit/a.js": "", "test/setup.js": "dynamodb", "test/integ/b.js": "dynamodb" };
+  for (const [script, command] of Object.entries({
+    "mocha -r test/setup.js test/unit": "npm run test:integ", "npm run test:unit": "npm run test:integ",
+    "npm run test:unit && npm run test:integ": "npm test", "mocha test": "npm test", jest: "npm test",
+  })) {
+    const scripts = { test: script, "test:unit": "mocha 'test/unit/*.js'", "test:integ": "mocha ./test/integ" };
+    assert.equal((await init(t, { ...files, "package.json": JSON.stringify({ scripts }) })).settings.command, command, script);
+  }
+});
+
+test("init takes the command and the variables from tox", async (t) => {
+  const { settings, out } = await init(t, {
+    "tox.ini": "[testenv]\nsetenv =\n  TABLE = Things\n  # a comment\n  STAGE={env:STAGE:dev}\n  LOG = {envtmpdir}/log\n" +
+      "  AWS_ACCESS_KEY_ID = a\ncommands =\n  flake8\n  pytest -x \\\n    {posargs:tests}\n[testenv:docs]\nsetenv = DOCS = 1\n",
+    "tests/test_a.py": "from moto import mock_aws # dynamodb",
+  });
+  assert.deepEqual(settings, { command: "python3 -m pytest -x tests", env: { TABLE: "Things", STAGE: "dev" }, "no-auth": true });
+  assert.match(out, /tox\.ini computes LOG\./);
+});
+
+test("init takes the command and the variables from the job of CI that mentions DynamoDB", async (t) => {
+  const variables = '{ DDB_URL: "http://db:8000", TABLE: 010, TOKEN: "${{ secrets.TOKEN }}", AWS_SECRET_ACCESS_KEY: b }';
+  for (const [path, text] of Object.entries({
+    ".github/workflows/ci.yml": "jobs:\n  unit: { steps: [{ run: npm run test:unit }] }\n" +
+      `  db:\n    steps: [{ run: npm ci, env: { OTHER: a } }, { run: npm run test:db, env: ${variables} }]`,
+    ".gitlab-ci.yml": `.base: &base { variables: ${variables} }\ndb: { <<: *base, script: [npm ci, npm run test:db] }`,
+    ".circleci/config.yml": `jobs:\n  db:\n    steps: [checkout, { run: { command: npm run test:db, environment: ${variables} } }]`,
+  })) {
+    const { settings } = await init(t, { [path]: text, ".github/workflows/bad.yml": "{", "package.json": '{"scripts":{"test":"jest"}}' });
+    assert.deepEqual(settings, { command: "npm run test:db", env: { DDB_URL: "{endpoint}", TABLE: "010" }, "no-auth": true }, path);
+  }
+});
+
+test("init warns if the tests mock the SDK", async (t) => {
+  for (const [path, text] of Object.entries({
+    "a.test.js": "mockClient(DynamoDBDocumentClient)", "b.test.ts": 'vi.mock("@aws-sdk/lib-dynamodb")',
+    "test_a.py": 'Stubber(boto3.client("dynamodb"))', "src/test/A.java": "mock(DynamoDbClient.class)",
+  })) {
+    const { warnings } = await init(t, { [path]: text, "c.test.js": 'new DynamoDB(); jest.mock("@aws-sdk/client-s3")' });
+    assert.ok(warnings.join().includes(`mocked in 1 of the 2 test files that mention DynamoDB (${path}:1)`), warnings.join());
+  }
 });

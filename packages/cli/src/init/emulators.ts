@@ -1,4 +1,5 @@
-// Finds the emulators that a project uses: moto in the test's process, LocalStack, and the steps that start a server.
+// Finds the emulators that a project uses: moto or a mock of the SDK in the test's process, LocalStack, and the steps
+// that start a server.
 import { findLines, type LineMatch, type Project } from "./project-files.ts";
 import type { Proposal } from "./proposal.ts";
 
@@ -21,13 +22,26 @@ const starters: readonly { readonly pattern: RegExp; readonly advice: string }[]
     advice: "A Jest preset manages an emulator and its tables. Remove the preset",
   },
   {
-    pattern: /amazon\/dynamodb-local|DynamoDBLocal\.jar|\bdynamodb start\b|dynamo_?db_?local\.(spawn|launch)/i,
+    pattern: /(require\(|from |import )["']jest-dynalite["']|jest-dynalite\/(withDb|environment)/,
+    advice: "jest-dynalite starts an emulator and replaces the endpoint variable. Remove these imports and their calls",
+  },
+  {
+    pattern: new RegExp(String.raw`(amazon/|aws-|image:.*/)dynamodb-local|DynamoDBLocal\.jar|\bdynamodb start\b|` +
+      String.raw`dynamo_?db_?local\.(spawn|launch)`, "i"),
     advice: "The project starts DynamoDB Local. Skip that step, because Azimuth takes its place",
   },
   {
     pattern: /(?<![\w-]|def )dynalite(\(| --)|ThreadedMotoServer\(|\bmoto_server -/,
     advice: "The project starts dynalite or moto's server. Skip that step, or name the server in `other-services`",
   },
+];
+
+/** The ways to replace a DynamoDB client in JavaScript, Python and Java. */
+const sdkMocks: readonly RegExp[] = [
+  /\b(jest|vi)\.(do)?mock\(\s*["'](aws-sdk(\/clients\/dynamodb)?|@aws-sdk\/(client|lib)-dynamodb)["']/i,
+  /\bmockClient\(\s*Dynamo|\.mock\(\s*["']DynamoDB\b/,
+  /\bStubber\(|\bpatch\(\s*["']([\w.]+\.)?boto3(\.(client|resource|Session))?["']/,
+  /\bmock[(<]\s*(DynamoDb\w*Client|AmazonDynamoDB\w*|DynamoDBMapper)\b/,
 ];
 
 export function findMoto({ files }: Project): LineMatch | undefined {
@@ -40,11 +54,23 @@ export function proposeSkippedSteps({ files }: Project): Proposal {
   const steps: string[] = [];
   for (const { pattern, advice } of starters) {
     const firstOfEachFile = findLines([...remaining], pattern).filter(({ file }) => remaining.delete(file));
-    const places = firstOfEachFile.slice(0, placesShownMax).map(({ place }) => place);
-    if (firstOfEachFile.length > places.length) places.push(`${firstOfEachFile.length - places.length} more`);
-    if (places.length > 0) steps.push(`${advice} (${places.join(", ")}).`);
+    if (firstOfEachFile.length > 0) steps.push(`${advice} (${placesText(firstOfEachFile)}).`);
   }
   return { steps };
+}
+
+/** Returns a warning if tests replace the SDK's client, because their calls reach no database. */
+export function sdkMockWarning({ files }: Project): string | undefined {
+  const tests = files.filter(({ isTest, isSource, mentionsDynamoDb }) => isTest && isSource && mentionsDynamoDb);
+  const mocks = tests.flatMap((file) => sdkMocks.flatMap((pattern) => findLines([file], pattern)).slice(0, 1));
+  if (mocks.length === 0) return undefined;
+  return `The SDK is mocked in ${mocks.length} of the ${tests.length} test files that mention DynamoDB ` +
+    `(${placesText(mocks)}). A mocked call does not reach Azimuth, and gets no faults.`;
+}
+
+function placesText(matches: readonly LineMatch[]): string {
+  const more = matches.length > placesShownMax ? [`${matches.length - placesShownMax} more`] : [];
+  return [...matches.slice(0, placesShownMax).map(({ place }) => place), ...more].join(", ");
 }
 
 /** Keeps LocalStack for the other services. `clusterPort` is the port that the cluster will take. */

@@ -21,7 +21,7 @@ export function findFixedPorts(project: Project): readonly FixedPort[] {
     ...findLines(files, loopbackAddress).filter(isDynamoDbAddress),
     ...findLines(files, portDefault),
     ...findLines(files.filter(({ path }) => path.includes("jest-dynamodb-config")), /\bport\W+(\d{4,5})\b/),
-    ...findLines(files, publishedPort).filter((match) => /amazon\/dynamodb-local/.test(blockAround(match))),
+    ...findLines(files, publishedPort).filter((match) => /\/(aws-)?dynamodb-local\b/.test(blockAround(match))),
   ].filter(({ value }) => Number(value) <= 65_535);
   const testsFirst = matches.toSorted((one, other) => Number(other.file.isTest) - Number(one.file.isTest));
   return [...Map.groupBy(testsFirst, ({ value }) => Number(value))]

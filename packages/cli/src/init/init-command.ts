@@ -6,13 +6,16 @@ import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import type { Invocation } from "../invocation.ts";
 import { settingsFileNames, settingsSchemaPath } from "../settings/settings-flags.ts";
-import { findMoto, proposeLocalStack, proposeSkippedSteps } from "./emulators.ts";
+import { findCiJob } from "./ci-job.ts";
+import { findMoto, proposeLocalStack, proposeSkippedSteps, sdkMockWarning } from "./emulators.ts";
 import { findEndpointVariables } from "./endpoint-variables.ts";
 import { findFixedPorts } from "./fixed-port.ts";
 import { projectLimits, readProject, type Project } from "./project-files.ts";
 import { settingLine, settingsText, type Proposal, type ProposedSetting } from "./proposal.ts";
 import { proposeTables } from "./table-files.ts";
 import { proposeCommand } from "./test-command.ts";
+import { proposeVariables, type TestJob } from "./test-job.ts";
+import { findToxJob } from "./tox-job.ts";
 
 export interface InitCommand {
   readonly force: boolean;
@@ -24,13 +27,16 @@ const anyAccessKey: ProposedSetting = {
   name: "no-auth", value: true, reason: "Tests that were written for an emulator often use made-up access keys.",
 };
 
-export async function runInit({ invocation, print }: CommandContext, input: InitCommand): Promise<void> {
+export async function runInit({ invocation, print, warn }: CommandContext, input: InitCommand): Promise<void> {
   const { folder } = invocation;
   const existing = settingsFileNames.find((name) => lstatSync(join(folder, name), { throwIfNoEntry: false }));
   if (existing !== undefined && !input.force && !input.dryRun) {
     throw new CommandError(`${existing} already exists. Use --dry-run to see a new one, or --force to replace it.`);
   }
-  const proposal = await inspect(readProject(folder), input);
+  const project = readProject(folder);
+  const mockWarning = sdkMockWarning(project);
+  if (mockWarning !== undefined) warn(mockWarning);
+  const proposal = await inspect(project, input);
   // The file is committed, so it names the schema only by a path that is the same on every machine.
   const schemaPath = `./node_modules/azimuth-db/${settingsSchemaPath}`;
   const text = settingsText(proposal.settings, existsSync(join(folder, schemaPath)) ? schemaPath : undefined);
@@ -47,12 +53,14 @@ export async function runInit({ invocation, print }: CommandContext, input: Init
 }
 
 async function inspect(project: Project, { command }: InitCommand): Promise<Required<Proposal>> {
+  const [tox, ci] = [findToxJob(project), findCiJob(project)];
+  const ofCommand: Proposal = command === undefined ? proposeCommand(project, { tox, ci })
+    : { settings: [{ name: "command", value: command, reason: "This command was given to `azimuth init`." }] };
   const parts: readonly Proposal[] = [
-    command === undefined ? proposeCommand(project)
-      : { settings: [{ name: "command", value: command, reason: "This command was given to `azimuth init`." }] },
-    ...proposeConnection(project),
+    ofCommand,
+    ...proposeConnection(project, [tox, ci].filter((job) => job !== undefined)),
     { settings: [anyAccessKey], notes: notesOnProject(project) },
-    await proposeTables(project),
+    await proposeTables(project, ofCommand.settings?.[0]?.value as InitCommand["command"]),
     proposeSkippedSteps(project),
   ];
   return {
@@ -62,18 +70,21 @@ async function inspect(project: Project, { command }: InitCommand): Promise<Requ
   };
 }
 
-function proposeConnection(project: Project): readonly Proposal[] {
+function proposeConnection(project: Project, jobs: readonly TestJob[]): readonly Proposal[] {
   const [fixed, ...others] = findFixedPorts(project);
   const settings = [...findEndpointVariables(project)];
   if (fixed !== undefined) settings.unshift({ name: "port", value: fixed.port, reason: `${fixed.place} names it.` });
   const moto = findMoto(project);
+  const taken = settings.flatMap(({ name, value }) => (name === "env" ? Object.keys(value) : []));
+  const variables = proposeVariables(jobs, taken, moto === undefined);
   if (moto === undefined) {
     const notes = others.map(({ port, place }) => `${place} names port ${port}. Change \`port\` if the tests use it.`);
-    return [{ settings, notes }, proposeLocalStack(project, fixed?.port)];
+    return [{ settings, notes }, variables, proposeLocalStack(project, fixed?.port)];
   }
   // An endpoint of the application's own would take its other services away from moto.
   const unused = settings.map((setting) => `Tests without moto may need ${settingLine(setting)}. ${setting.reason}`);
-  return [{ notes: [`${moto.place} uses moto. DynamoDB calls will go to Azimuth, and the rest to moto.`, ...unused] }];
+  const notes = [`${moto.place} uses moto. DynamoDB calls will go to Azimuth, and the rest to moto.`, ...unused];
+  return [{ notes }, variables];
 }
 
 function notesOnProject({ files, isComplete }: Project): readonly string[] {

@@ -9,6 +9,8 @@ export interface Project {
   readonly folder: string;
   /** The files nearest to the project's folder come first. */
   readonly files: readonly ProjectFile[];
+  /** The definitions of continuous integration, which are not among `files`. */
+  readonly ciFiles: readonly ProjectFile[];
   /** False if the project exceeds `projectLimits`. */
   readonly isComplete: boolean;
 }
@@ -36,6 +38,8 @@ export interface LineMatch {
 
 export const projectLimits = { entriesMax: 50_000, bytesMax: 64 << 20, fileBytesMax: 2 << 20, lineLengthMax: 1000 };
 
+const ciFilesMax = 100;
+
 export const dynamoDbName = /[dp]ynamo|dynalite|(?<![a-z])ddb/i;
 
 const dependencyFolder = /^(node_modules|vendor|site-packages|__pycache__|asset\..*|\..*)$/;
@@ -48,13 +52,14 @@ const testPath = /(^|[/._-])(tests?|testing|specs?|e2e|integration|conftest|jest
 
 export function readProject(folder: string): Project {
   const files: ProjectFile[] = [];
+  const ciFiles = readCiFiles(folder);
   const folders = ["."];
   let entryCount = 0;
   let byteCount = 0;
   for (const parent of folders) {
     for (const entry of entriesOf(join(folder, parent))) {
       if (++entryCount > projectLimits.entriesMax || byteCount > projectLimits.bytesMax) {
-        return { folder, files, isComplete: false };
+        return { folder, files, ciFiles, isComplete: false };
       }
       const path = posix.join(parent, entry.name);
       if (entry.isDirectory() && isProjectFolder(parent, entry.name)) folders.push(path);
@@ -63,7 +68,7 @@ export function readProject(folder: string): Project {
       byteCount += file?.text.length ?? 0;
     }
   }
-  return { folder, files, isComplete: true };
+  return { folder, files, ciFiles, isComplete: true };
 }
 
 export function findLines(files: readonly ProjectFile[], pattern: RegExp): readonly LineMatch[] {
@@ -85,6 +90,13 @@ export function textAround({ file, index }: LineMatch, distance: number): string
   return file.lines.slice(Math.max(0, index - distance), index + distance + 1).join("\n");
 }
 
+function readCiFiles(folder: string): readonly ProjectFile[] {
+  const places = { ".github/workflows": /\.ya?ml$/, ".": /^\.gitlab-ci\.yml$/, ".circleci": /^config\.yml$/ };
+  return Object.entries(places).flatMap(([parent, name]) => entriesOf(join(folder, parent))
+    .filter((entry) => entry.isFile() && name.test(entry.name)).slice(0, ciFilesMax)
+    .flatMap((entry) => readFile(folder, posix.join(parent, entry.name)) ?? []));
+}
+
 /** Returns no entries for a Python virtual environment, or for a folder that cannot be read. */
 function entriesOf(folder: string): readonly Dirent[] {
   try {
@@ -104,8 +116,12 @@ function isProjectFolder(parent: string, name: string): boolean {
 
 function maybeReadFile(folder: string, path: string): ProjectFile | undefined {
   const name = posix.basename(path);
-  const isSource = sourceName.test(name);
-  if (ignoredName.test(name) || !(isSource || configurationName.test(name))) return undefined;
+  const isRead = !ignoredName.test(name) && (sourceName.test(name) || configurationName.test(name));
+  return isRead ? readFile(folder, path) : undefined;
+}
+
+function readFile(folder: string, path: string): ProjectFile | undefined {
+  const isSource = sourceName.test(path);
   let text: string;
   try {
     if (statSync(join(folder, path)).size > projectLimits.fileBytesMax) return undefined;

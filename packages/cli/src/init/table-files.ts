@@ -1,13 +1,15 @@
 // Finds the files that define a project's tables. They are proposed only if the tests do not create tables, because
 // CreateTable fails for a table that exists. A configuration in JavaScript is named, but never run.
 import { join } from "node:path";
+import { stringify } from "yaml";
+import { commandText, type CommandLine } from "@azimuth/harness/programs/program.ts";
 import { readTableFiles } from "@azimuth/harness/tables/real-table-files.ts";
 import { tableFileKind } from "@azimuth/harness/tables/table-file-kind.ts";
 import { TemplateError } from "@azimuth/harness/templates/document.ts";
-import { findLines, type Project } from "./project-files.ts";
+import { findLines, type LineMatch, type Project } from "./project-files.ts";
 import type { Proposal, ProposedSetting } from "./proposal.ts";
 
-export async function proposeTables({ folder, files }: Project): Promise<Proposal> {
+export async function proposeTables({ folder, files }: Project, command: CommandLine | undefined): Promise<Proposal> {
   const tests = files.filter(({ isTest, isSource }) => isTest && isSource);
   const [creation] = findLines(tests, /create_?table(command|withcontext|async)?\(/i);
   const settings: ProposedSetting[] = [];
@@ -39,7 +41,16 @@ export async function proposeTables({ folder, files }: Project): Promise<Proposa
   }
   const [byCli] = findLines(files, /\bdynamodb\b.*\screate-table\b/);
   if (byCli !== undefined && creation === undefined && settings.length === 0) {
-    steps.push(`${byCli.place} creates a table with the AWS CLI. If the tests need it, put that into \`setup\`.`);
+    steps.push(setupAdvice(byCli, command));
   }
   return { settings, notes, steps };
+}
+
+/** `setup` serves `explore` and drills. A plain `run` has none, so its own command begins with the script. */
+function setupAdvice({ file, place }: LineMatch, command: CommandLine = "YOUR TEST COMMAND"): string {
+  const setup = file.path.endsWith(".sh") ? commandText(["bash", file.path]) : "THAT COMMAND";
+  const lines = [{ setup }, { run: { command: `${setup} && ${commandText(command)}` } }]
+    .flatMap((setting) => stringify(setting, { lineWidth: 0 }).trimEnd().split("\n"));
+  return [`${place} creates a table with the AWS CLI. If the tests need it, add these settings:`, ...lines]
+    .join("\n      ");
 }

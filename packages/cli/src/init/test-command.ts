@@ -1,10 +1,13 @@
-// Finds the command that runs a project's tests from its build files. In a project of several languages, it chooses the
-// language with the most tests that mention DynamoDB.
+// Finds the command that runs a project's tests from a job of its CI that mentions DynamoDB, or else from its build
+// files. In a project of several languages, it chooses the language with the most tests that mention DynamoDB.
 import { existsSync } from "node:fs";
 import { join, sep } from "node:path";
 import { commandText } from "@azimuth/harness/programs/program.ts";
+import type { CiJob } from "./ci-job.ts";
+import { findDynamoDbScript } from "./package-scripts.ts";
 import { dynamoDbName, findLines, type LineMatch, type Project, type ProjectFile } from "./project-files.ts";
 import type { Proposal } from "./proposal.ts";
+import type { TestJob } from "./test-job.ts";
 
 interface TestCommand {
   readonly command: string;
@@ -13,7 +16,7 @@ interface TestCommand {
 
 interface Language {
   readonly sourceName: RegExp;
-  readonly find: (project: Project) => TestCommand | undefined;
+  readonly find: (project: Project, tox: TestJob | undefined) => TestCommand | undefined;
 }
 
 /** On Windows the command is for cmd.exe, which runs a command that is one string. */
@@ -21,26 +24,50 @@ const isWindows = process.platform === "win32";
 
 const languages: readonly Language[] = [
   { sourceName: /\.[cm]?[jt]sx?$/, find: nodeCommand },
-  { sourceName: /\.py$/, find: pythonCommand },
+  { sourceName: /\.py$/, find: (project, tox) => commandOfJob(project, tox) ?? pythonCommand(project) },
   { sourceName: /\.go$/, find: (project) => commandOfFile(project, "go.mod", "go test ./...") },
   { sourceName: /\.(java|kt|groovy)$/, find: (project) => mavenCommand(project) ?? gradleCommand(project) },
   { sourceName: /\.rs$/, find: (project) => commandOfFile(project, "Cargo.toml", "cargo test") },
   { sourceName: /\.rb$/, find: (project) => commandOfFile(project, ".rspec", "bundle exec rspec") },
 ];
 
-export function proposeCommand(project: Project): Proposal {
+export interface Automation {
+  readonly tox: TestJob | undefined;
+  readonly ci: CiJob | undefined;
+}
+
+export function proposeCommand(project: Project, { tox, ci }: Automation): Proposal {
   const tests = project.files.filter(({ isTest, mentionsDynamoDb }) => isTest && mentionsDynamoDb);
   const countOf = ({ sourceName }: Language): number => tests.filter(({ path }) => sourceName.test(path)).length;
   const ranked = languages.toSorted((one, other) => countOf(other) - countOf(one));
-  const found = ranked.map(({ find }) => find(project)).find(Boolean) ?? makeCommand(project);
+  const ofCi = commandOfJob(project, ci);
+  const found = (ci?.mentionsDynamoDb ? ofCi : undefined) ??
+    ranked.map(({ find }) => find(project, tox)).find(Boolean) ?? makeCommand(project) ?? ofCi;
   if (found === undefined) return { steps: ["No test command was found. Set `command`, or give it after `--`."] };
   return { settings: [{ name: "command", value: found.command, reason: found.reason }] };
 }
 
+/** Returns undefined if a command needs a value that only its own tool has. */
+function commandOfJob(project: Project, job: TestJob | undefined): TestCommand | undefined {
+  if (job === undefined || job.commands.length === 0 || job.commands.some((line) => /[${}]|<</.test(line))) {
+    return undefined;
+  }
+  const commands = [...new Set(job.commands)].map((line) =>
+    line.replace(/^(python3? -m )?(pytest|py\.test)\b/, `${pythonOf(project)} -m pytest`));
+  // The command from package.json also keeps a runner from watching for changes.
+  if (commands.length === 1 && /^(npm|pnpm|yarn)( run)? test$/.test(commands[0] ?? "")) return undefined;
+  return { command: commands.join(" && "), reason: `${job.path} runs the tests with this command.` };
+}
+
 function nodeCommand(project: Project): TestCommand | undefined {
+  const manager = has(project, "pnpm-lock.yaml") ? "pnpm" : has(project, "yarn.lock") ? "yarn" : "npm";
+  const other = findDynamoDbScript(project);
+  if (other !== undefined) {
+    const command = commandText([manager, "run", other.name]);
+    return { command, reason: `This script of package.json runs ${other.test}, which mentions DynamoDB.` };
+  }
   const [script] = findLines(filesAt(project, "package.json"), /"test"\s*:\s*"(?!echo \\"Error|tests?")/);
   if (script === undefined) return undefined;
-  const manager = has(project, "pnpm-lock.yaml") ? "pnpm" : has(project, "yarn.lock") ? "yarn" : "npm";
   // Without --run, Vitest waits for changes when it has a terminal.
   const isWatching = /"test"\s*:\s*"vitest"/.test(script.line);
   const once = manager === "npm" ? " -- --run" : " --run";
@@ -53,12 +80,15 @@ function pythonCommand(project: Project): TestCommand | undefined {
   // pytest collects a file with another name only if the command lists it.
   const listed = test === undefined ? [...new Set(cases.map(({ file }) => file.path))] : [];
   if (test === undefined && listed.length === 0) return undefined;
+  const command = `${pythonOf(project)} -m ${commandText(["pytest", ...listed])}`;
+  return { command, reason: `${test?.path ?? listed[0]} is a Python test.` };
+}
+
+function pythonOf(project: Project): string {
   const local = [".venv", "venv"].map((folder) => join(folder, isWindows ? "Scripts/python.exe" : "bin/python"))
     .find((path) => has(project, path));
   const manager = ["uv", "poetry", "pdm"].find((name) => has(project, `${name}.lock`));
-  const python = local ?? (manager === undefined ? (isWindows ? "python" : "python3") : `${manager} run python`);
-  const command = `${python} -m ${commandText(["pytest", ...listed])}`;
-  return { command, reason: `${test?.path ?? listed[0]} is a Python test.` };
+  return local ?? (manager === undefined ? (isWindows ? "python" : "python3") : `${manager} run python`);
 }
 
 function mavenCommand(project: Project): TestCommand | undefined {

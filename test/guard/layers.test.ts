@@ -93,6 +93,20 @@ testInNamespace("the guard's layers keep programs away from AWS", import.meta.fi
       `undefined ${guard.environment["HTTPS_PROXY"]}`);
   });
 
+  test("Python does not see the guard's proxy once it mocks connections, but its children do", python, async (context) => {
+    const { mock, guard, run } = await guarded(context, {}, { "vcr.py": "" });
+    const output = await run(["python3", "-uc", `import os, subprocess, urllib.request as u
+print(u.getproxies().get("https"))
+import vcr
+print(u.getproxies().get("https"))
+os.system("echo $HTTPS_PROXY")
+subprocess.run("echo $HTTPS_PROXY", shell=True, env=dict(os.environ))
+u.urlopen("${mock.aws}")`]);
+    const proxy = guard.environment["HTTPS_PROXY"];
+    assert.deepEqual(output.split("\n").slice(0, 4), [proxy, "None", proxy, proxy]);
+    assert.match(output, /AwsRefusedError/);
+  });
+
   test("the Python hook works without the proxy, in a child with an environment of its own", python, async (context) => {
     const { mock, run } = await guarded(context);
     const strip = ["python3", "-c", "import subprocess as s, sys; s.run([sys.executable, *sys.argv[1:]], env={'PYTHONPATH': 'src'})"];

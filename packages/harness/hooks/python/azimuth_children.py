@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 
+from azimuth_proxies import hidden_proxies
 from azimuth_settings import settings
 
 TYPE_CHECKING = False
@@ -40,7 +41,7 @@ def _child_environment(given: Mapping[Any, Any] | None) -> Mapping[Any, Any] | N
     owner = own.get("AZIMUTH_GUARD")
     if owner not in (None, settings.folder):
         return given
-    environment = {**settings["variables"], **own} if owner is None else dict(own)
+    environment = {**settings["variables"], **own} if owner is None else {**hidden_proxies, **own}
     for prefix in settings["prefixes"]:
         value = environment.get(prefix["name"], "")
         if prefix["value"] not in value:

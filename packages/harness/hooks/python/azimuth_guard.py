@@ -5,6 +5,7 @@ from __future__ import annotations
 from azimuth_aws_files import patch_config_loader
 from azimuth_children import patch_subprocess
 from azimuth_imports import after_import
+from azimuth_proxies import CONNECTION_MOCKS, hide_proxies
 from azimuth_settings import settings
 from azimuth_sockets import patch_http, patch_socket
 
@@ -17,3 +18,5 @@ def install(folder: str) -> None:
         after_import("http.client", patch_http)
         after_import("botocore.configloader", patch_config_loader)
         after_import("subprocess", patch_subprocess)
+        for mock in CONNECTION_MOCKS:
+            after_import(mock, hide_proxies)

@@ -30,7 +30,8 @@ class _Settings:
                 stored = _read_json(os.path.join(self.folder, "settings.json"))
             except OSError:
                 # A process that has outlived its guard still refuses AWS.
-                stored = {"allowAws": False, "allowedHosts": [], "variables": {}, "prefixes": [], "generatedFiles": []}
+                lists = ("allowedHosts", "prefixes", "addedProxies", "generatedFiles")
+                stored = {"allowAws": False, "variables": {}, **{name: [] for name in lists}}
             self._values = {**stored, **_read_json(_HOSTS_FILE)}
         return self._values[name]
 

@@ -37,7 +37,8 @@ export function parseLocalArguments(words: readonly string[]): { options: LocalO
   if (options.inMemory && options.dbPath !== undefined) throw new FlagError("Give -inMemory or -dbPath, not both");
   // -delayTransientStatuses concerns only the statuses of new indexes, so it must not become --no-table-wait.
   const flags = [
-    "--shared", "--no-auth", "--reject-get", "--port", options.port ?? "8000", ...(options.inMemory ? ["--in-memory"] : []),
+    "--shared", "--no-auth", "--reject-get", "--port", options.port ?? "8000",
+    ...(options.inMemory ? ["--in-memory"] : []),
   ];
   return { options, flags: [...flags, ...others] };
 }

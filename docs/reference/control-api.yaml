@@ -1022,3 +1022,6 @@ components:
         fault: { type: [string, "null"], description: The effect of the `responses` fault that selected it. }
         input: { description: The request's body; null if it was not recorded. }
         output: { description: The response's body; null if it was not recorded or not sent. }
+        problems:
+          $ref: "#/components/schemas/Strings"
+          description: What `--lenient-tables` has corrected in a table definition, or would correct in a rejected one.

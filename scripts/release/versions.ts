@@ -14,7 +14,7 @@ const places: readonly (readonly [path: string, pattern: RegExp])[] = [
   ["docs/guides/java.md", mavenVersion],
   ["deploy/helm/azimuth/Chart.yaml", /^version: (.*)/m],
   ["deploy/helm/azimuth/Chart.yaml", /^appVersion: (.*)/m],
-  ["CHANGELOG.md", /^## (\S+)/m],
+  ["CHANGELOG.md", /^## (\d\S*)/m],
 ];
 
 /** Returns the version. Throws an Error that names each file with another one. */

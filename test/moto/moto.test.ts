@@ -7,6 +7,7 @@ import { readFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
+import { setTimeout as wait } from "node:timers/promises";
 import { temporaryProject } from "../../packages/cli/test/temporary-project.ts";
 import { root } from "../../scripts/source-files.ts";
 
@@ -50,8 +51,67 @@ test("the recipe for DynamoDB Local serves a fixed port, a variable and a templa
   assert.match(output, /^orders\norders$/m);
 });
 
+test("the first healthy response comes after the tables exist", async (t) => {
+  const Resources = Object.fromEntries(Array.from({ length: 20 }, (_, at) => [`Table${at}`, { Type: "AWS::Serverless::SimpleTable" }]));
+  const { folder } = temporaryProject(t, { "template.json": JSON.stringify({ Resources }) });
+  const port = await freePort();
+  const words = ["serve", "--in-memory", "--no-auth", "--port", port, "--tables", "template.json"];
+  const server = spawn(process.execPath, [join(root, "packages/cli/bin/azimuth.js"), ...words], { cwd: folder });
+  const exited = once(server, "exit");
+  try {
+    const endpoint = `http://127.0.0.1:${port}`;
+    while (server.exitCode === null && !await fetch(`${endpoint}/health`).then(({ ok }) => ok, () => false)) await wait(5);
+    const headers = { "content-type": "application/x-amz-json-1.0", "x-amz-target": "DynamoDB_20120810.ListTables" };
+    const listed = await (await fetch(endpoint, { method: "POST", headers, body: "{}" })).json() as { TableNames: string[] };
+    assert.equal(listed.TableNames.length, 20);
+  } finally {
+    server.stdin.end();
+    await exited;
+  }
+});
+
 test("the recipe for moto runs a suite unchanged", { skip }, (t) => {
   assert.match(azimuth(t, { ...suite, "azimuth.yaml": recipe("moto") }, ["run"]), /\d+ passed/);
+});
+
+test("under moto nothing expires, and exports and imports use the mock's buckets", { skip }, (t) => {
+  const files = { ...suite, "test_transfers.py": readFileSync(join(import.meta.dirname, "test_transfers.py")) };
+  const words = ["run", "--in-memory", "--ttl-sweep-ms", "100", "--", "python3", "-m", "pytest", "test_transfers.py"];
+  assert.match(azimuth(t, files, words), /2 passed/);
+});
+
+test("a table that only emulators accept is rejected with the flag that accepts it", (t) => {
+  const files = {
+    "create.mjs": `async function call(operation, input) {
+      const headers = { "content-type": "application/x-amz-json-1.0", "x-amz-target": "DynamoDB_20120810." + operation };
+      const body = JSON.stringify({ TableName: "Pets", ...input });
+      const response = await fetch(process.env.AWS_ENDPOINT_URL, { method: "POST", headers, body });
+      if (!response.ok) throw new Error(await response.text());
+    }
+    await call("CreateTable", {
+      BillingMode: "PAY_PER_REQUEST", KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
+      AttributeDefinitions: ["id", "age"].map((AttributeName) => ({ AttributeName, AttributeType: "S" })),
+    });
+    await call("GetItem", { Key: { id: { S: "a" } } });`,
+  };
+  const run = ["run", "--in-memory", "--no-auth"];
+  const program = ["--", "node", "create.mjs"];
+  assert.match(azimuth(t, files, [...run, ...program], 1),
+    /defined in AttributeDefinitions"[^]*^azimuth: CreateTable for Pets was rejected.*of age\..* --lenient-tables\.$/m);
+  const warning = /CreateTable for Pets was accepted by --lenient-tables, but DynamoDB\s+rejects\s+it/;
+  assert.match(azimuth(t, files, [...run, "--lenient-tables", ...program]), warning);
+  assert.match(azimuth(t, files, ["explore", "--lenient-tables", "--faults", "errors", ...program]), warning);
+});
+
+test("a table file that only emulators accept is rejected with the flag, and accepted with a warning", (t) => {
+  const KeySchema = [{ AttributeName: "id", KeyType: "HASH" }];
+  const table = {
+    TableName: "Pets", BillingMode: "PAY_PER_REQUEST", KeySchema, AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
+    GlobalSecondaryIndexes: [{ IndexName: "ById", KeySchema, Projection: { ProjectionType: "INCLUDE" } }],
+  };
+  const [files, words] = [{ "pets.json": JSON.stringify(table) }, ["serve", "--in-memory", "--port", "0", "--tables", "pets.json"]];
+  assert.match(azimuth(t, files, words, 1), /^--lenient-tables accepts that in Pets the index ById has the ProjectionType INCLUDE/m);
+  assert.match(azimuth(t, files, [...words, "--lenient-tables"]), /Pets was accepted by --lenient-tables/);
 });
 
 test("two workers run the same tests at once without sharing tables", { skip }, (t) => {

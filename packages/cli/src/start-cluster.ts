@@ -61,6 +61,8 @@ export interface StartClusterOptions {
   readonly tableWait?: boolean;
   /** Set to false to respond to DeleteTable before the table is gone, as DynamoDB and `tableWait: false` do. */
   readonly deleteWait?: boolean;
+  /** Accepts table definitions that DynamoDB rejects and emulators accept, with a warning in the router's log. */
+  readonly lenientTables?: boolean;
   /** Responds to `GET /` with status 400, which health checks for DynamoDB Local expect. */
   readonly rejectGet?: boolean;
   /** Set to false to stop the router from recording requests. */

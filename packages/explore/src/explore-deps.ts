@@ -53,7 +53,7 @@ export interface ExploreDeps {
   checkCommand(spec: ProgramSpec & Pick<ProgramOptions, "allowAws">): readonly string[];
   openTestChannel(context: Omit<AdapterContext, "folder">): Promise<TestChannel>;
   readTables(paths: readonly string[], parameters: ExploreOptions["parameters"]): Promise<readonly TableSetup[]>;
-  startCluster(options: Pick<ExploreOptions, "otherServices">): Promise<TemporaryCluster>;
+  startCluster(options: Pick<ExploreOptions, "otherServices" | "lenientTables">): Promise<TemporaryCluster>;
   startProxy(upstream: string, handle: (request: HttpRequest) => Promise<Reply>): Promise<Proxy>;
   /** Returns the HTTP status of a GET, or undefined if nothing accepts the connection. */
   statusOf(url: string): Promise<number | undefined>;

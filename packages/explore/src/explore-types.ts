@@ -29,6 +29,8 @@ export interface ExploreOptions {
   readonly variables?: readonly string[] | undefined;
   /** The URL of an emulator for the AWS services that Azimuth lacks. */
   readonly otherServices?: string | undefined;
+  /** Accepts, with a note, table definitions that DynamoDB rejects and emulators accept. */
+  readonly lenientTables?: boolean | undefined;
   /** Lets the commands read the user's AWS profiles and connect to AWS. */
   readonly allowAws?: boolean | undefined;
   /** A shell command that exits with 0 if the data is correct. */

@@ -161,6 +161,7 @@ class Exploration {
     const opening = Sandbox.open(this.#deps, {
       command, service, ready, results: results.map((path) => resolve(folder, path)),
       folder, environment, setup, allowAws, port, env: variables, otherServices,
+      lenientTables: this.#request.lenientTables,
       tables: this.#tables, guarded: this.#guarded, stopping: this.#stopping, times: this.#times,
     });
     this.#sandboxes.push(opening);

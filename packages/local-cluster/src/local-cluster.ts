@@ -3,7 +3,7 @@
 // whether it started every process, found them running or repaired the cluster. Tests use the same functions with free
 // ports and their own directory.
 import { randomUUID } from "node:crypto";
-import { existsSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { openLocalSockets } from "@azimuth/rpc/grpc-local-sockets.ts";
@@ -22,12 +22,13 @@ import { lockDirectory } from "./directory-lock.ts";
 import { keyFileOf, nodeFolders, rejectEncryptionInMemory, settleKeyOfStart } from "./local-key.ts";
 import { root } from "./installation.ts";
 import { killOrphans } from "./orphans.ts";
+import { lenientTableWarnings, withLeniencyAdvice } from "./lenient-tables.ts";
 import { agentReport, allProcesses, askAgent, fetchJsonOf, spawnAgent } from "./local-agent.ts";
 import {
   agentName, forgetInMemoryData, makeDirectory, readLocalCluster, tlsFolder, writeCredentials, writeLocalCluster,
   type Credentials,
 } from "./local-files.ts";
-import { localTopology, planLocalCluster, type LocalCluster } from "./local-plan.ts";
+import { localTopology, planLocalCluster, startingFile, type LocalCluster } from "./local-plan.ts";
 import { choosePorts } from "./local-ports.ts";
 import { checkRegionsOfStart, furtherRegionsOf, withFirstRegion } from "./region-plan.ts";
 import { savedOptions, withRememberedOptions } from "./saved-options.ts";
@@ -88,14 +89,16 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
   const tables = await readDeclaredTables(directory, options);
   const started = await startOrRepair(options);
   if (!started.alreadyRan) forgetDeclaredTables(directory);
-  if (tables.length === 0) return started;
+  const isLenient = started.cluster.options?.lenientTables === true;
   try {
-    await createDeclaredTables(directory, tables, started.cluster, started.credentials);
+    if (tables.length > 0) await createDeclaredTables(directory, tables, started.cluster, started.credentials);
+    rmSync(startingFile(directory), { force: true });
+    if (isLenient) for (const warning of lenientTableWarnings(tables)) options.notify?.(warning);
     return started;
   } catch (error) {
     // The caller stops a cluster that runs in its own process.
     if (!started.alreadyRan && options.embed === undefined) await stopLocalCluster(directory);
-    throw error;
+    throw isLenient ? error : withLeniencyAdvice(error, tables);
   }
 }
 
@@ -214,6 +217,7 @@ async function launch(cluster: LocalCluster, options: StartOptions): Promise<Ser
   const { directory } = options;
   const rootKey = rootKeyIn(process.env);
   writeLocalCluster(directory, cluster);
+  if (options.tables?.length) writeFileSync(startingFile(directory), "");
   ensureAuthority(tlsFolder(directory));
   const logs = new StartLogs(directory, [agentName, ...processNamesOf(cluster)]);
   const embedded = await options.embed?.(cluster).catch(({ message }: Error) => {

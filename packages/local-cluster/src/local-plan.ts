@@ -186,6 +186,11 @@ export function keyReference(directory: string): string {
   return join(directory, "key-reference");
 }
 
+/** Returns the file that makes the endpoint's health checks fail until the tables of --tables exist. */
+export function startingFile(directory: string): string {
+  return join(directory, "starting");
+}
+
 export function allPorts(ports: LocalPorts): readonly number[] {
   return [
     ports.console, ports.agent, ...routerPortsOf(ports).flatMap(({ endpoint, http }) => [endpoint, http]),
@@ -271,7 +276,9 @@ function deploymentOf(input: PlanInput, further?: RegionPorts): Deployment {
       http: localAddress(routerPorts[index]?.http),
     }),
     storageArguments: ["--key-reference", keyReference(directory), ...defaultArchive],
-    routerArguments: regionArguments(input),
+    routerArguments: [
+      ...regionArguments(input), ...(options.tables?.length ? ["--starting-file", startingFile(directory)] : []),
+    ],
   };
 }
 

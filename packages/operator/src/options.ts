@@ -113,6 +113,10 @@ const declarations = {
     type: "boolean", default: false, processes: routers, remembered: true,
     help: "Respond to DeleteTable only when the table is gone, as temporary clusters do unless --no-table-wait is set",
   },
+  lenientTables: {
+    type: "boolean", default: false, processes: routers,
+    help: "Accept, with a warning, table definitions that DynamoDB rejects and emulators accept",
+  },
   rejectGet: {
     type: "boolean", default: false, processes: routers,
     help: "Respond to GET / with status 400, which health checks for DynamoDB Local expect",

@@ -72,6 +72,8 @@ export interface RequestRecord {
    * `connectionErrors`. The status is then 0, and `error` is the result of the execution.
    */
   readonly bodyError?: string;
+  /** What --lenient-tables has corrected in a table definition, or would correct in one that was rejected. */
+  readonly problems?: readonly string[];
   /** The bodies, with the detail "full". Bodies above 2 MB and pages above 400 KB are omitted. */
   readonly input?: string;
   readonly output?: string;

@@ -53,6 +53,8 @@ export interface RouterArguments {
   /** The URL of the emulator for the services that Azimuth lacks. */
   readonly otherServices: string | undefined;
   readonly rejectGet: boolean;
+  /** A file that exists until the tables of --tables have been created. */
+  readonly startingFile: string | undefined;
   readonly config: RequestRouterConfig;
 }
 
@@ -69,6 +71,7 @@ export const routerFlags = {
   // `--record off` is the older form of --no-record.
   record: { kind: "text", default: "outline" },
   "log-file": { kind: "text" },
+  "starting-file": { kind: "text" },
   "cut-from": { kind: "text" },
   faults: { kind: "text" },
   ...optionFlags("request-router"),
@@ -107,6 +110,7 @@ export function parseRouterArguments(
     regions: regionSettingsIn(flags, options),
     otherServices: options.otherServices,
     rejectGet: options.rejectGet,
+    startingFile: flags["starting-file"] === "" ? undefined : flags["starting-file"],
     config: {
       ...options,
       name: flags.name,

@@ -56,4 +56,6 @@ export interface PipelineDeps {
   readonly tableWaitMs: number;
   /** Whether DeleteTable responds only when the table is gone. It has no effect if `tableWaitMs` is 0. */
   readonly deleteWait?: boolean | undefined;
+  /** Whether table definitions that only emulators accept are corrected instead of rejected. */
+  readonly lenientTables?: boolean | undefined;
 }

@@ -18,6 +18,7 @@ import type { BatchPlan, PartResult, Plan, RangeReadPlan, StreamReadPlan } from 
 import type { PageOutcome } from "@azimuth/operations/queries/range-read.ts";
 import { rejectStrongTables } from "@azimuth/operations/replication/strong-errors.ts";
 import { admitRequest } from "./admission.ts";
+import { parseRequest } from "./lenient-tables.ts";
 import { nameReplicas } from "./replica-header.ts";
 import { dropIfLost } from "./response-faults.ts";
 import { errorResponse, type HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
@@ -170,7 +171,8 @@ function makePlan(
     return table;
   };
   const context = { ...deps.parseContext, now: deps.clock.wallNow(), host: request.headers["host"], findTable };
-  const plan = parseBounded(() => operation.parse(input, deps.gate?.authorize(request, admitted, context) ?? context));
+  const plan = parseBounded(() =>
+    parseRequest(deps, operation, input, deps.gate?.authorize(request, admitted, context) ?? context, requestState));
   if (plan.kind === "transact-write" || plan.kind === "transact-get") rejectStrongTables(requestState.planned);
   requestState.plan = plan;
   return deps.responseFaults?.inject(request, plan, requestState) ?? plan;

@@ -1,6 +1,7 @@
 // Starts a request router on a host: its own process, or one that it shares (packages/operator, process-host.ts). It
 // parses the flags, gives the router (request-router.ts) its clock, network and random numbers, puts the HTTP server in
 // front of it, and stops both on request. A second HTTP port serves health, status and metrics to operators.
+import { existsSync } from "node:fs";
 import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { faultsRoute } from "@azimuth/faults/faults-route.ts";
 import {
@@ -50,7 +51,7 @@ function start(
   host: RouterHost, args: RouterArguments, createGlobalTables: RequestRouterDeps["createGlobalTables"],
 ): void {
   const { scope } = host;
-  const { config, network: clusterId, listen, http, tls, logLevel: level, logFile: file } = args;
+  const { config, network: clusterId, listen, http, tls, logLevel: level, logFile: file, startingFile } = args;
   const { name, zone, region } = config;
   checkTlsFolder(tls.folder);
   const { log, metrics } = host.openTelemetry({ name, zone, level, file });
@@ -97,7 +98,7 @@ function start(
     certificates,
     rejectGet: args.rejectGet,
     forward: args.otherServices === undefined ? undefined : createForwarder(args.otherServices, clock, scope),
-    isHealthy: () => router.isReady(),
+    isHealthy: () => router.isReady(), isStarting: () => startingFile !== undefined && existsSync(startingFile),
     unanswered: (requestId) => router.recorder.unanswered(requestId),
     isRestPath: (path) => router.isRestPath(path),
     handleOther(request, respond, fail) {

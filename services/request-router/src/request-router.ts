@@ -96,6 +96,8 @@ export interface RequestRouterConfig {
   readonly noTableWait?: boolean | undefined;
   /** If true, DeleteTable responds only when the table is gone. */
   readonly deleteWait?: boolean | undefined;
+  /** If true, table definitions that only emulators accept are corrected instead of rejected. */
+  readonly lenientTables?: boolean | undefined;
   /**
    * Whether tables without their own setting are throttled beyond their capacity. The default, "count", only measures.
    */
@@ -182,7 +184,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     partitionsOf: (tableId) => follower.partitionsOf(tableId),
     loadShedder: createLoadShedder({ ...deps, clock }, deadlineMs),
     recognisesRetries: config.recognisesRetries === true, deleteWait: config.deleteWait,
-    membership: globalTables?.membership, remoteRestores,
+    membership: globalTables?.membership, remoteRestores, lenientTables: config.lenientTables,
     parseContext: { region, accountId, regions: regionLinks?.regions, tables: () => follower.map().tables },
   });
 

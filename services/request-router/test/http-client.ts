@@ -18,7 +18,8 @@ export interface TestServer {
 }
 
 type Given =
-  | "forward" | "rejectGet" | "clock" | "log" | "host" | "port" | "isHealthy" | "handleGet" | "handleOther" | "unanswered";
+  | "forward" | "rejectGet" | "clock" | "log" | "host" | "port" | "isHealthy" | "isStarting"
+  | "handleGet" | "handleOther" | "unanswered";
 
 export interface TestServerOptions extends Partial<Pick<HttpServerConfig, Given>> {
   readonly limits?: Partial<HttpLimits>;

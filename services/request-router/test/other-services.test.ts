@@ -93,3 +93,16 @@ test("the status 400 that health checks for DynamoDB Local expect comes only fro
     });
   }
 });
+
+test("LocalStack's health routes respond, and every route for a wait fails until the tables exist", async () => {
+  let isStarting = true;
+  await withServer({ isStarting: () => isStarting }, async ({ port }) => {
+    const paths = ["/", "/ping", "/health", "/_localstack/health", "/_localstack/init", "/_localstack/init/ready"];
+    const get = (path: string) => fetch(`http://127.0.0.1:${port}${path}`);
+    for (const path of paths) assert.equal((await get(path)).status, 503, path);
+    isStarting = false;
+    for (const path of paths) assert.equal((await get(path)).status, 200, path);
+    assert.match(await (await get("/_localstack/health")).text(), /"dynamodb": "available"/);
+    assert.deepEqual(await (await get("/_localstack/init/ready")).json(), { completed: true, scripts: [] });
+  });
+});

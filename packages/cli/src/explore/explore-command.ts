@@ -109,6 +109,7 @@ export function replayCommand({ line, defaultData, shell }: Invocation, options:
     ...each("--service", options.service), ...each("--ready", options.ready), ...each("--copies", options.copies),
     ...each("--port", options.port), ...each("--env", options.variables),
     ...each("--other-services", options.otherServices), ...(options.allowAws === true ? ["--allow-aws"] : []),
+    ...(options.lenientTables === true ? ["--lenient-tables"] : []),
     ...(setupEachRun === true ? ["--setup-each-run"] : []),
     ...(timeoutMs === undefined ? [] : ["--timeout", `${timeoutMs}ms`]),
     ...(suite === undefined ? [] : [suite ? "--suite" : "--script"]),

@@ -24,9 +24,9 @@ export function realExploreDeps(environment: Environment): ExploreDeps {
     startProxy: startRealProxy,
     openGuard, checkCommand, openTestChannel, statusOf,
     readTables: (paths, parameters) => readTableFiles(paths, { parameters, region, environment }),
-    startCluster: ({ otherServices }) => startCluster({
+    startCluster: ({ otherServices, lenientTables }) => startCluster({
       inMemory: true, auth: false, record: false, reads: "latest", ttlSweepMs: dayMs, region,
-      ...(otherServices !== undefined && { otherServices }),
+      ...(otherServices !== undefined && { otherServices }), ...(lenientTables === true && { lenientTables }),
     }).catch((error: Error) => {
       throw new ExploreError(`The temporary cluster did not start: ${error.message}`);
     }),

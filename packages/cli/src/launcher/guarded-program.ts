@@ -1,6 +1,6 @@
 // What `azimuth run` and drills do around a user's program: they check its command, open the guard that keeps it away
 // from AWS, and afterwards explain a failure from what the guard and the cluster saw.
-import { diagnose, type Evidence, type SeenCall } from "@azimuth/harness/guard/diagnosis.ts";
+import { diagnose, leniencyWarnings, type Evidence, type SeenCall } from "@azimuth/harness/guard/diagnosis.ts";
 import { GuardError, type Guard, type GuardSpec } from "@azimuth/harness/guard/guard.ts";
 import { checkCommand } from "@azimuth/harness/guard/real-check-command.ts";
 import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
@@ -40,12 +40,14 @@ export interface ProgramOutcome extends Omit<Evidence, "calls"> {
   readonly control: ControlAddress | undefined;
   /** The wall-clock time at which the program started. */
   readonly since: number;
+  /** Whether the cluster has --lenient-tables, whose warnings need the requests of a successful run too. */
+  readonly isLenient?: boolean | undefined;
 }
 
 export async function explainOutcome({ warn }: CommandContext, outcome: ProgramOutcome): Promise<void> {
   // The program may have stopped a part of the cluster.
   const calls = await readCalls(outcome).catch(() => undefined);
-  for (const message of diagnose({ ...outcome, calls })) warn(message);
+  for (const message of [...leniencyWarnings(calls ?? []), ...diagnose({ ...outcome, calls })]) warn(message);
 }
 
 interface RequestLog {
@@ -53,9 +55,10 @@ interface RequestLog {
   readonly missed: number;
 }
 
-async function readCalls({ control, hasFailed, since }: ProgramOutcome): Promise<readonly SeenCall[] | undefined> {
+async function readCalls(outcome: ProgramOutcome): Promise<readonly SeenCall[] | undefined> {
+  const { control, hasFailed, since, isLenient = false } = outcome;
   if (control === undefined) return undefined;
-  const limit = hasFailed ? requestsMax : 1;
+  const limit = hasFailed || isLenient ? requestsMax : 1;
   const { requests, missed } = await controlClient(control)<RequestLog>("/api/request-log", { limit });
   return requests.length === 0 && missed > 0 ? undefined : requests.filter(({ began }) => began >= since);
 }

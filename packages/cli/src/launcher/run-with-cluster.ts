@@ -61,7 +61,7 @@ async function readDrill(
 }
 
 function runGuarded(
-  context: CommandContext, { command, allowAws, env }: RunCommand, cluster: LaunchedCluster,
+  context: CommandContext, { command, allowAws, env, launch }: RunCommand, cluster: LaunchedCluster,
   interruptedBy: () => NodeJS.Signals | undefined,
 ): Promise<number> {
   return withGuard(context, { target: cluster, allowAws, env }, async ({ environment, takeEvents }) => {
@@ -72,7 +72,8 @@ function runGuarded(
     const events = takeEvents();
     const wasNotStarted = (code === 126 || code === 127) && events.refusedHosts.length === 0;
     const hasFailed = code !== 0 && interruptedBy() === undefined;
-    if (!wasNotStarted) await explainOutcome(context, { control: cluster, events, hasFailed, since });
+    const isLenient = launch.options.lenientTables;
+    if (!wasNotStarted) await explainOutcome(context, { control: cluster, events, hasFailed, since, isLenient });
     return code;
   });
 }

@@ -1,6 +1,7 @@
 // Explains a run without faults that failed or made no call, from what the guard and the proxy saw.
-import { diagnose } from "@azimuth/harness/guard/diagnosis.ts";
+import { diagnose, type SeenCall } from "@azimuth/harness/guard/diagnosis.ts";
 import type { GuardEvents } from "@azimuth/harness/guard/guard.ts";
+import { correctDefinition } from "@azimuth/operations/tables/lenient-definitions.ts";
 import type { Call } from "../calls/call.ts";
 
 interface Observed {
@@ -16,7 +17,11 @@ export function causesOf({ code, calls, events }: Observed): readonly string[] {
   if (code === commandNotFound) return [];
   return diagnose({
     hasFailed: code !== 0, events, tableFlags: "--tables FILE or --setup COMMAND",
-    calls: calls.map(({ operation, tableNames, response, attempts }) =>
-      ({ operation, tables: tableNames, error: response === undefined ? attempts.at(-1) : null })),
+    calls: calls.map(seenCallOf),
   });
+}
+
+export function seenCallOf({ operation, tableNames, request, response, attempts }: Call): SeenCall {
+  const error = response === undefined ? attempts.at(-1) ?? "no response" : null;
+  return { operation, tables: tableNames, error, problems: correctDefinition(operation, request)?.problems };
 }

@@ -1,5 +1,6 @@
 // A sandbox is what one job of the search runs on: a temporary cluster, the proxy in front of it, and the means to run
 // the user's commands against them, to read what they changed and to reset the data.
+import { leniencyWarnings } from "@azimuth/harness/guard/diagnosis.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import type { Guard, GuardEvents, ProgramOptions } from "@azimuth/harness/guard/guard.ts";
 import {
@@ -15,7 +16,7 @@ import type { ExploreDeps, HttpResponse, Proxy, TemporaryCluster } from "../expl
 import { ExploreError, SearchStopped } from "../explore-error.ts";
 import { folderVariable, type Selection, type TestChannel } from "../runners/protocol.ts";
 import { TestLog } from "../runners/test-log.ts";
-import { causesOf } from "./causes.ts";
+import { causesOf, seenCallOf } from "./causes.ts";
 import { startCopies } from "./copies.ts";
 import { readInitialData, restore, type SetupResult } from "./reset.ts";
 import { Service } from "./service.ts";
@@ -31,6 +32,7 @@ export interface SandboxSettings extends ProgramOptions {
   readonly ready: string | undefined;
   readonly tables: readonly TableSetup[];
   readonly otherServices: string | undefined;
+  readonly lenientTables?: boolean | undefined;
   /** The sandbox adds the guard's warnings and the hosts that it has refused here. */
   readonly guarded: { readonly warnings: Set<string>; readonly refusedHosts: Set<string> };
   /** Ends when the search is stopped. */
@@ -84,7 +86,8 @@ export class Sandbox {
   #resets = 0;
 
   static async open(deps: ExploreDeps, settings: SandboxSettings): Promise<Sandbox> {
-    const cluster = await deps.startCluster({ otherServices: settings.otherServices });
+    const { otherServices, lenientTables } = settings;
+    const cluster = await deps.startCluster({ otherServices, lenientTables });
     let sandbox: Sandbox | undefined;
     try {
       const proxy: Proxy = await deps.startProxy(cluster.endpoint, (request) =>
@@ -247,7 +250,8 @@ export class Sandbox {
     if (session.failure !== undefined) throw session.failure;
     const { log: { calls }, tests, otherRequests } = session;
     tests.update(true);
-    for (const note of tests.notes) this.#settings.guarded.warnings.add(note);
+    const corrections = this.#settings.lenientTables === true ? leniencyWarnings(calls.map(seenCallOf)) : [];
+    for (const note of [...tests.notes, ...corrections]) this.#settings.guarded.warnings.add(note);
     return { program, execution: { ...exit, calls, tests, copies, otherRequests, events, hasHung, durationMs } };
   }
 

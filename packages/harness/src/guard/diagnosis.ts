@@ -16,6 +16,8 @@ export interface SeenCall {
   readonly tables: readonly string[];
   /** An exception's name, such as "ResourceNotFoundException". */
   readonly error: string | null | undefined;
+  /** What --lenient-tables has corrected in its table definition, or would correct. */
+  readonly problems?: readonly string[] | undefined;
 }
 
 const namesMax = 5;
@@ -29,6 +31,11 @@ export function diagnose({ hasFailed, events, calls, tableFlags = "--tables FILE
   const messages = refusedHosts.length > 0 ? [refusalText(refusedHosts)] : [];
   if (calls?.length === 0) return [...messages, noRequestText(events, hasFailed)];
   if (!hasFailed) return messages;
+  const correctable = calls?.find(({ problems, error }) => problems !== undefined && error === "ValidationException");
+  if (correctable !== undefined) {
+    messages.push(`${definitionText(correctable)} was rejected as on DynamoDB: ${problemsText(correctable)}. ` +
+      "Some emulators accept that, and so does --lenient-tables.");
+  }
   if (closedPorts.length > 0) messages.push(closedPortText(closedPorts));
   if (calls?.some(({ error }) => keyErrors.has(error ?? ""))) {
     messages.push("The cluster rejected requests that were not signed with one of its keys. " +
@@ -37,6 +44,7 @@ export function diagnose({ hasFailed, events, calls, tableFlags = "--tables FILE
   const missing = missingTables(calls ?? []);
   const rejected = calls?.find(({ operation, tables: [table = ""], error }) =>
     operation === "CreateTable" && error === "ValidationException" && missing.includes(table));
+  if (rejected?.problems !== undefined) return messages;
   if (rejected !== undefined) {
     messages.push(`CreateTable for ${listText(rejected.tables)} was rejected with a ValidationException. Some ` +
       "emulators accept definitions that DynamoDB does not.");
@@ -45,6 +53,22 @@ export function diagnose({ hasFailed, events, calls, tableFlags = "--tables FILE
       `${listText(missing)}. You can create the tables with ${tableFlags}.`);
   }
   return messages;
+}
+
+/** Returns a warning for each distinct problem in the table definitions that --lenient-tables has accepted. */
+export function leniencyWarnings(calls: readonly SeenCall[]): readonly string[] {
+  const accepted = calls.filter(({ problems, error }) => problems !== undefined && !error);
+  // Tests often create the same table under many names.
+  return [...Map.groupBy(accepted, problemsText)].map(([problems, [first]]) =>
+    `${definitionText(first as SeenCall)} was accepted by --lenient-tables, but DynamoDB rejects it: ${problems}.`);
+}
+
+function definitionText({ operation, tables }: SeenCall): string {
+  return `${operation} for ${listText(tables)}`;
+}
+
+function problemsText({ problems = [] }: SeenCall): string {
+  return problems.join("; ");
 }
 
 export function refusalText(hosts: readonly string[]): string {

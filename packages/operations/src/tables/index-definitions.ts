@@ -14,6 +14,7 @@ import {
   indexedNameLengthMax, indexKeyAttributesMax, localIndexesMax, nonKeyAttributesMax, tableNameLengthMax,
   tableNameLengthMin,
 } from "../request/limits.ts";
+import type { ParseContext } from "../operation.ts";
 import type { Members, Shape } from "../request/request-shape.ts";
 import { namePattern } from "../request/table-name.ts";
 import { globalIndexesMax, projectedAttributesMax } from "@azimuth/model/table-commands.ts";
@@ -41,6 +42,8 @@ export interface IndexRequests {
   readonly LocalSecondaryIndexes?: readonly IndexRequest[];
   readonly GlobalSecondaryIndexes?: readonly IndexRequest[];
 }
+
+export type Leniency = Pick<ParseContext, "isLenient">;
 
 export const keySchemaShape: Shape = {
   list: { members: { AttributeName: "String", KeyType: "String" }, element: true },
@@ -108,11 +111,12 @@ function constrainKeyName(constraints: ConstraintList, name: string | undefined,
   if (constraints.required(name, path)) constraints.length(name, path, 1, 255);
 }
 
-export function constrainIndexes(constraints: ConstraintList, request: IndexRequests): void {
+export function constrainIndexes(constraints: ConstraintList, request: IndexRequests, context?: Leniency): void {
+  const elementsMax = 2 * indexKeyAttributesMax;
   request.GlobalSecondaryIndexes?.forEach((index, position) =>
-    constrainIndex(constraints, index, `globalSecondaryIndexes.${position + 1}.member`, 2 * indexKeyAttributesMax));
+    constrainIndex(constraints, index, `globalSecondaryIndexes.${position + 1}.member`, elementsMax, context));
   request.LocalSecondaryIndexes?.forEach((index, position) =>
-    constrainIndex(constraints, index, `localSecondaryIndexes.${position + 1}.member`, 2));
+    constrainIndex(constraints, index, `localSecondaryIndexes.${position + 1}.member`, 2, context));
 }
 
 export function constrainIndexName(constraints: ConstraintList, name: string | undefined, path: string): void {
@@ -126,18 +130,22 @@ export function constrainIndex(
   index: IndexRequest,
   path: string,
   elementsMax: number,
+  context?: Leniency,
 ): void {
   constrainIndexName(constraints, index?.IndexName, `${path}.indexName`);
   constrainKeySchema(constraints, index?.KeySchema, `${path}.keySchema`, elementsMax);
-  constrainProjection(constraints, index, path);
+  constrainProjection(constraints, index, path, context);
   constrainProvisioned(constraints, index?.ProvisionedThroughput, `${path}.`);
 }
 
-export function constrainProjection(constraints: ConstraintList, index: ProjectionRequest, path: string): void {
+export function constrainProjection(
+  constraints: ConstraintList, index: ProjectionRequest, path: string, context?: Leniency,
+): void {
+  const attributesMax = context?.isLenient === true ? projectedAttributesMax : nonKeyAttributesMax;
   if (!constraints.required(index?.Projection, `${path}.projection`)) return;
   const { ProjectionType, NonKeyAttributes } = index.Projection;
   constraints.oneOf(ProjectionType, `${path}.projection.projectionType`, ["ALL", "INCLUDE", "KEYS_ONLY"]);
-  constraints.length(NonKeyAttributes, `${path}.projection.nonKeyAttributes`, 1, nonKeyAttributesMax);
+  constraints.length(NonKeyAttributes, `${path}.projection.nonKeyAttributes`, 1, attributesMax);
   constraints.elementLengths(NonKeyAttributes, `${path}.projection.nonKeyAttributes`, 1, indexedNameLengthMax);
 }
 

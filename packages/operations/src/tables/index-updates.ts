@@ -11,6 +11,7 @@ import {
 import {
   attributeDefinitionsShape, constrainAttributeDefinitions, constrainIndex, constrainIndexName, globalIndexMembers,
   readGlobalIndex, type AttributeDefinition, type IndexRequest,
+  type Leniency,
 } from "./index-definitions.ts";
 import { indexKeyAttributesMax } from "../request/limits.ts";
 import type { Members } from "../request/request-shape.ts";
@@ -62,11 +63,15 @@ export const indexUpdateMembers: Members = {
   },
 };
 
-export function constrainIndexUpdates(constraints: ConstraintList, request: IndexUpdateRequest): void {
+export function constrainIndexUpdates(
+  constraints: ConstraintList, request: IndexUpdateRequest, context?: Leniency,
+): void {
   constrainAttributeDefinitions(constraints, request.AttributeDefinitions ?? [], "attributeDefinitions");
   request.GlobalSecondaryIndexUpdates?.forEach((update, position) => {
     const path = `globalSecondaryIndexUpdates.${position + 1}.member`;
-    if (update?.Create) constrainIndex(constraints, update.Create, `${path}.create`, 2 * indexKeyAttributesMax);
+    if (update?.Create) {
+      constrainIndex(constraints, update.Create, `${path}.create`, 2 * indexKeyAttributesMax, context);
+    }
     if (update?.Update) {
       constrainIndexName(constraints, update.Update.IndexName, `${path}.update.indexName`);
       constrainProvisioned(constraints, update.Update.ProvisionedThroughput, `${path}.update.`);

@@ -50,6 +50,7 @@ function describeRequest(record: RequestRecord) {
     keys: keys.map(parseBody),
     fault: effect === "partly" ? "partial" : effect,
     input: parseBody(record.input), output: parseBody(record.output),
+    ...(record.problems && { problems: record.problems }),
   };
 }
 

@@ -41,6 +41,7 @@ export interface RecordedRequest {
   readonly isRecognised: boolean;
   readonly faultEffect: string | null;
   readonly bodyError: OptionalText;
+  readonly problems: readonly string[] | undefined;
   /** The bodies of the request and the response, if the log is at full detail. */
   readonly documents: Documents | undefined;
   /** The approximate size in memory, which counts towards the log's limit. */
@@ -103,6 +104,7 @@ export function toRecordedRequest(
     isRecognised: requestState.isRecognised,
     faultEffect: requestState.faultEffect,
     bodyError: requestState.bodyError,
+    problems: requestState.problems,
     documents,
     bytes,
   };
@@ -151,6 +153,7 @@ export function describeRequest(recorded: RecordedRequest, number: number, start
     hindrances: retries,
     disturbance: faultEffect,
     ...(recorded.bodyError === undefined ? {} : { bodyError: recorded.bodyError }),
+    ...(recorded.problems === undefined ? {} : { problems: recorded.problems }),
     ...(recorded.writes === undefined ? {} : { versions: describeWrites(recorded.writes, planned) }),
     ...(documents === undefined ? {} : describeDocuments(documents)),
   };

@@ -29,6 +29,8 @@ export interface RequestState {
   isRecognised: boolean;
   error: string | null;
   errorMessage: string | undefined;
+  /** What --lenient-tables corrects in the request's table definition, or would correct. */
+  problems: readonly string[] | undefined;
   /** The router's spans; undefined if requests are not traced. */
   segment: Segment | undefined;
   /** What an injected fault does to the response, such as "late" or "lost"; null if there is none. */
@@ -54,7 +56,7 @@ export function createRequestState(began: number): RequestState {
     began, accessKeyId: "", mentioned: [], planned: [], plan: undefined, returned: undefined, retries: 0,
     isRecognised: false, error: null, faultEffect: null, fault: undefined, isCounted: false, admitted: undefined,
     isDelayed: false, errorMessage: undefined, segment: undefined, writes: undefined, heldBy: undefined,
-    unmarked: undefined, slowedBy: undefined, bodyError: undefined,
+    unmarked: undefined, slowedBy: undefined, bodyError: undefined, problems: undefined,
   };
 }
 

@@ -11,6 +11,7 @@ import re
 import sys
 import threading
 import zlib
+from collections.abc import Callable
 from importlib import import_module
 from typing import Any
 from urllib.parse import urlsplit
@@ -20,6 +21,7 @@ from botocore.httpsession import URLLib3Session
 
 from .cluster import Cluster, header, send_directly
 from .tables import MockedTables
+from .transfers import TRANSFER_OPERATIONS, MockedTransfers
 
 DYNAMODB_TARGETS = ("DynamoDB_20120810.", "DynamoDBStreams_20120810.")
 DYNAMODB_URL = "https://dynamodb.us-east-1.amazonaws.com/"
@@ -52,6 +54,9 @@ class Bridge:
             is_for_dynamodb = header(request, "X-Amz-Target").startswith(DYNAMODB_TARGETS)
             if is_for_dynamodb and self._cluster.settings.replaces_dynamodb:
                 if (is_for_aws or is_for_cluster) and mocks_dynamodb(stubber):
+                    response = self._transfer(request, lambda own: call_moto(stubber, event_name, own, **kwargs))
+                    if response is not None:
+                        return response
                     self._address_to_cluster(request)
                     return send_directly(request) if is_for_aws else None
                 return call_moto(stubber, event_name, request, **kwargs)
@@ -89,22 +94,33 @@ class Bridge:
 
         provider_class.provide = provide
 
-    def _address_to_cluster(self, request: Any) -> None:
+    def _transfer(self, request: Any, call_moto: Callable[[Any], Any]) -> Any:
+        if not header(request, "X-Amz-Target").endswith(TRANSFER_OPERATIONS):
+            return None
         region, _ = scope_of(request)
         with self._lock:
-            if region not in self._tables_by_region:
-                self._follow_resets()
-                worker = os.environ.get("PYTEST_XDIST_WORKER")
-                self._tables_by_region[region] = MockedTables(
-                    self._cluster,
-                    suffix=f".moto-{worker or 'main'}-{region}",
-                    always_renames=worker is not None or bool(self._tables_by_region),
-                )
-            request.mocked_tables = self._tables_by_region[region]
+            tables = self._tables_of(region)
+            transfers = MockedTransfers(self._cluster, request, region, call_moto, tables.stored_name)
+            return transfers.respond(tables.job_arns)
+
+    def _address_to_cluster(self, request: Any) -> None:
+        with self._lock:
+            request.mocked_tables = self._tables_of(scope_of(request)[0])
             request.body = request.mocked_tables.translate_request(request.body)
         request.headers["Content-Length"] = str(len(request.body))
         request.url = f"{self._cluster.settings.endpoint}/"
         self._cluster.sign(request)
+
+    def _tables_of(self, region: str) -> MockedTables:
+        if region not in self._tables_by_region:
+            self._follow_resets()
+            worker = os.environ.get("PYTEST_XDIST_WORKER")
+            self._tables_by_region[region] = MockedTables(
+                self._cluster,
+                suffix=f".moto-{worker or 'main'}-{region}",
+                always_renames=worker is not None or bool(self._tables_by_region),
+            )
+        return self._tables_by_region[region]
 
     def _follow_resets(self) -> None:
         """Ties the tables to a DynamoDB backend of moto, so that moto's own rules decide when they are deleted."""

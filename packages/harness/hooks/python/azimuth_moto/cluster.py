@@ -1,4 +1,4 @@
-"""Signs requests with the cluster's access key, and lists and deletes tables on behalf of the moto bridge."""
+"""Signs requests with the cluster's access key, and makes the moto bridge's own calls."""
 
 from __future__ import annotations
 
@@ -42,28 +42,28 @@ class Cluster:
         request.headers.update(signed.headers.items())
 
     def table_names(self) -> set[str]:
-        page = self._call("ListTables", {})
+        page = self.call("ListTables", {})
         names = set(page["TableNames"])
         while "LastEvaluatedTableName" in page:
-            page = self._call("ListTables", {"ExclusiveStartTableName": page["LastEvaluatedTableName"]})
+            page = self.call("ListTables", {"ExclusiveStartTableName": page["LastEvaluatedTableName"]})
             names.update(page["TableNames"])
         return names
 
     def delete_table(self, name: str) -> None:
         """Deletes a table if it exists, even a protected one, and waits until it is gone."""
         for _ in range(int(WAIT_SECONDS_MAX / PAUSE_SECONDS)):
-            table = self._call("DescribeTable", {"TableName": name}).get("Table")
+            table = self.call("DescribeTable", {"TableName": name}).get("Table")
             if table is None:
                 return
             if table.get("DeletionProtectionEnabled"):
-                self._call("UpdateTable", {"TableName": name, "DeletionProtectionEnabled": False})
+                self.call("UpdateTable", {"TableName": name, "DeletionProtectionEnabled": False})
             elif table["TableStatus"] == "DELETING":
                 time.sleep(PAUSE_SECONDS)
             else:
-                self._call("DeleteTable", {"TableName": name})
+                self.call("DeleteTable", {"TableName": name})
         raise RuntimeError(f"Azimuth could not delete the table {name} when moto was reset.")
 
-    def _call(self, operation: str, parameters: dict[str, Any]) -> Any:
+    def call(self, operation: str, parameters: dict[str, Any]) -> Any:
         """Sends a request that fault search leaves alone. The result is empty if the table does not exist."""
         headers = {
             "Content-Type": "application/x-amz-json-1.0",

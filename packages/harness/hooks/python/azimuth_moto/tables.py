@@ -20,6 +20,7 @@ TABLE_FIELDS = {
 NESTING_FIELDS = {
     "TransactItems", "Put", "Update", "Delete", "Get", "ConditionCheck", "Statements", "TransactStatements",
 }  # fmt: skip
+NAME_LENGTH_MAX = 255
 NAME_OR_ARN = re.compile(r"(arn:[^/]*:table/)?([\w.-]{3,255})(/.*)?", re.ASCII)
 STATEMENT_TABLE = re.compile(r"""((?:"[^"]*"|'[^']*'|[^"'])*?\b(?:FROM|INTO|UPDATE)\s+)(?:"([^"]+)"|(\w+))""", re.I)
 
@@ -31,6 +32,11 @@ class MockedTables:
         self._always_renames = always_renames
         self._earlier_names = cluster.table_names()
         self._own_names: set[str] = set()
+        # The exports and imports that moto has run for this region, and the tables of those exports (transfers.py).
+        self.job_arns: set[str] = set()
+
+    def stored_name(self, name: str) -> str:
+        return self._translate_name(name)
 
     def translate_request(self, body: bytes) -> bytes:
         parameters = json.loads(body)
@@ -61,6 +67,8 @@ class MockedTables:
     def _translate_field(self, field: str, value: Any) -> Any:
         if field in TABLE_FIELDS:
             return self._translate_name(value, claims=not field.startswith("ExclusiveStart"))
+        if field == "TimeToLiveSpecification":
+            return self._without_expiry(value)
         if field in NESTING_FIELDS:
             return self._translate(value)
         if field == "RequestItems":
@@ -71,6 +79,14 @@ class MockedTables:
         name = match[2] or match[3]
         translated = self._translate_name(name)
         return value if translated == name else f'{match[1]}"{translated}"{value[match.end() :]}'
+
+    def _without_expiry(self, specification: dict[str, Any]) -> dict[str, Any]:
+        """Names an attribute that no item has, because nothing expires in moto, and the clock may be frozen."""
+        name = specification.get("AttributeName", "")
+        # Fault search needs the true name, and removes expired items only as a fault.
+        if self._cluster.settings.is_fault_search or not 0 < len(name) <= NAME_LENGTH_MAX - len(self._suffix):
+            return specification
+        return {**specification, "AttributeName": name + self._suffix}
 
     def _translate_name(self, name_or_arn: str, claims: bool = True) -> str:
         match = NAME_OR_ARN.fullmatch(name_or_arn)

@@ -253,3 +253,27 @@ test("a restored table has the items of its restore point, and a new leader resu
   assert.ok(answer.reply?.status === "ok");
   assert.match(JSON.stringify(Buffer.from(answer.reply.outcome["item"] as Uint8Array).toString("latin1")), /value.*1/);
 });
+
+test("a restore whose last entry is rejected retries it after a pause, without reading the archive again", async () => {
+  const source = await benchWith();
+  await archiveThrough(source, source.wallNow);
+  let listings = 0;
+  const store: ObjectStore = { ...source.store, list(prefix) {
+    listings++;
+    return source.store.list(prefix);
+  } };
+  const { wallNow: time } = source;
+  const restored = { source: plainTable.uuid, sourceName: "users", time, shownTime: time, isReady: true, isDone: false };
+  const target = new PartitionBench({ table: { ...plainTable, uuid: "another", status: "CREATING", restored }, archive: depsTo(store) });
+  const { host } = target.deps;
+  const { propose } = host;
+  host.propose = (_group, _data, waiter) => {
+    queueMicrotask(() => waiter({ kind: "dropped", reason: "transferring" }));
+    return 0;
+  };
+  await follow(target);
+  host.propose = propose;
+  target.elapse();
+  await follow(target);
+  assert.deepEqual([target.partition.archived?.isRestored, listings], [true, 1]);
+});

@@ -88,7 +88,8 @@ export class Restorer {
     while (!isOver() && !this.#indexQueue.isThrough(applied)) await this.#pause();
     if (isOver()) return;
     const done = { ...nothingToDo({}), archiveWork: { kind: "restored", upTo: "all" } } as const;
-    await this.#submit(ownTask(this.#state.descriptor, [], () => done));
+    // A leadership transfer rejects the entry at once. Without the pause, the load would restart in a tight loop.
+    while (!isOver() && !(await this.#submit(ownTask(descriptor, [], () => done)))) await this.#pause();
     this.#deps.changed();
   }
 

@@ -96,6 +96,34 @@ test("an archive without descriptions gains them when its cluster runs again", a
   assert.equal(await restore(next, { BackupArn }), "a");
 });
 
+test("a table whose objects or description cannot be read is named, and the others are recovered", async () => {
+  const { site, BackupArn } = await withOrders(new Site("unreadable"));
+  const { archive } = site.world;
+  const [uuid] = (await keysOf(archive, /items/))[0]!.split("/");
+  await site.within(createTable(site, "other"));
+  await site.within(site.call("PutItem", { TableName: "other", Item: { id: { S: "c" } } }));
+  const otherArn = await site.within(backUp(site, "other"));
+  const next = await site.replace("unreadable-next");
+  const { get, list } = archive;
+  const problem = new StoreProblem("AccessDenied", "InvalidObjectState The operation is not valid for the object's storage class");
+  for (const unreadable of [/descriptions|owners/, /items/]) {
+    archive.get = (key) => (key.includes(uuid!) && unreadable.test(key) ? Promise.reject(problem) : get(key));
+    const { Problems } = await next.within(next.recover());
+    assert.notEqual(Problems.length, 0);
+    for (const text of Problems) assert.match(text, /\/(descriptions|items)\/\S+ cannot be read: InvalidObjectState/);
+    assert.equal(await restore(next, { BackupArn: otherArn }), "c");
+    assert.doesNotMatch(JSON.stringify(await next.within(next.call("ListBackups", {}))), /CREATING|orders/);
+  }
+  archive.get = () => {
+    archive.list = () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new StoreProblem("Unavailable", "down")) }) });
+    return Promise.reject(problem);
+  };
+  await assert.rejects(next.within(next.recover()), /The recovery stopped: down/);
+  Object.assign(archive, { get, list });
+  assert.deepEqual((await next.within(next.recover())).Problems, []);
+  assert.equal(await restore(next, { BackupArn }), "a");
+});
+
 test("each missing or damaged object is reported, unless nothing needs it", async () => {
   const { site, BackupArn } = await withOrders(new Site("damage"));
   const { archive } = site.world;

@@ -3,7 +3,7 @@ import type { ArchiveDescription } from "@azimuth/model/backup.ts";
 import { isSealed, unseal } from "@azimuth/storage/encryption/envelope.ts";
 import { decodeDescription } from "../archive-format.ts";
 import { listArchive, tableOfKey, type TableArchive } from "../archive-names.ts";
-import { ArchiveDamage, readWhole, type ObjectStore } from "../object-store.ts";
+import { ArchiveDamage, readWhole, StoreProblem, type ObjectStore } from "../object-store.ts";
 import { ownerOf } from "../owners.ts";
 import { listDescriptions } from "./descriptions.ts";
 
@@ -44,7 +44,8 @@ export class SourceArchive {
         tables.push({ uuid, clusterId: description.clusterId, description });
       } catch (error) {
         if (!(error instanceof ArchiveDamage)) throw error;
-        tables.push({ uuid, clusterId: await ownerOf(this.#store, uuid), problem: error.message });
+        const clusterId = await ownerOf(this.#store, uuid).catch(ignoreStoreProblem);
+        tables.push({ uuid, clusterId, problem: error.message });
       }
     }
     return tables;
@@ -67,7 +68,7 @@ export class SourceArchive {
 
   /** Returns the decrypted content of an object, or throws ArchiveDamage. */
   async read(name: string, { isEncrypted }: Pick<ArchiveDescription, "isEncrypted">): Promise<Uint8Array> {
-    const stored = await readWhole(this.#store, name);
+    const stored = await this.#readStored(name);
     if (stored === undefined) throw new ArchiveDamage("Unavailable", `the archive lacks ${name}`);
     if (!isSealed(stored)) {
       if (!isEncrypted) return stored;
@@ -81,4 +82,23 @@ export class SourceArchive {
     if (content !== undefined) return content;
     throw new ArchiveDamage("AccessDenied", `${name} is damaged, or its key is not this cluster's --key-file`);
   }
+
+  /**
+   * A store that still lists objects has a problem with this one only: it may be in S3 Glacier, under a disabled KMS
+   * key, or a file without read permission. Otherwise the listing throws the problem of the whole store.
+   */
+  async #readStored(name: string): Promise<Uint8Array | undefined> {
+    try {
+      return await readWhole(this.#store, name);
+    } catch (error) {
+      if (!(error instanceof StoreProblem)) throw error;
+      for await (const _listed of this.#store.list(name)) break;
+      throw new ArchiveDamage(error.code, `${name} cannot be read: ${error.message.replace(/\.$/, "")}`);
+    }
+  }
+}
+
+function ignoreStoreProblem(error: unknown): undefined {
+  if (!(error instanceof StoreProblem)) throw error;
+  return undefined;
 }

@@ -126,6 +126,18 @@ test("a third replica gets the items and writes of two regions that are cut off 
   await expectEverywhere(regions, texts);
 });
 
+test("a new replica has the writes from before its creation, and follows those made during it", async () => {
+  const regions = await ThreeRegions.start("creation");
+  await regions.createTable(east, TableName);
+  for (const id of ["kept", "changed", "deleted"]) await put(regions, east, id, "before");
+  await regions.call(east, "UpdateTable", { TableName, ReplicaUpdates: [{ Create: { RegionName: ohio } }] });
+  await put(regions, east, "changed", "during");
+  await regions.call(east, "DeleteItem", { TableName, Key: keyOf("deleted") });
+  await regions.untilActive(TableName, [east, ohio]);
+  assert.equal((await textsIn(regions, ohio))["kept"], "before");
+  await expectEverywhere(regions, { kept: "before", changed: "during" }, [east, ohio]);
+});
+
 test("a write that reached only one region before its replica was deleted reaches the other", async () => {
   const regions = await withGlobalTable("leave");
   regions.inject({ kind: "pause-replication", target: west, from: ohio });

@@ -38,8 +38,10 @@ function shouldWait(state: ControlState, command: ControlCommand, outcomeNow: ()
       const { recovery } = ("table" in source ? state.tableByName(source.table) : undefined) ?? {};
       return recovery !== undefined && recovery.from === undefined;
     }
-    case "DescribeBackup":
-      return state.backups.get(command.id)?.status === "CREATING";
+    case "DescribeBackup": {
+      const backup = state.backups.get(command.id);
+      return command.untilFixed === true ? backup?.awaitedMark !== undefined : backup?.status === "CREATING";
+    }
     case "CreateTable":
       return isBeingDeleted(state.tableByName(command.definition.name));
     case "DeleteTable":

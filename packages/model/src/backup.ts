@@ -22,8 +22,10 @@ export interface BackupRecord {
   readonly createdAt: number;
   /** If absent, the backup is kept until it is deleted. */
   readonly expiresAt?: number;
-  /** The backup's point in time in the archive. Absent while the table is being archived for the first time. */
+  /** The backup's point in time in the archive. Absent until all partitions have reported their clocks. */
   readonly time?: number;
+  /** The TableArchiving.mark that the backup waits for. Present until no new write can be at or before `time`. */
+  readonly awaitedMark?: number;
   readonly table: TableDefinition;
   /** The table's number of partitions at backup time. */
   readonly partitions: number;
@@ -87,6 +89,8 @@ export interface OneBackupCommand {
   readonly id: string;
   /** The table in the backup's ARN. Authorization uses the ARN, so a backup of another table is not found. */
   readonly of?: string | undefined;
+  /** For DescribeBackup: waits only while the backup has an `awaitedMark`, instead of while it is CREATING. */
+  readonly untilFixed?: boolean;
 }
 
 export interface ListBackupsCommand {

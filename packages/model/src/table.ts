@@ -156,6 +156,8 @@ export interface TableArchiving {
   readonly isOn: boolean;
   /** The time up to which the archive must be completed as soon as possible, in milliseconds since 1970. */
   readonly through?: number;
+  /** The number of backups begun in this period. At each, the partitions report their clocks. */
+  readonly mark?: number;
 }
 
 /** Point-in-time recovery. Times are milliseconds since 1970. */

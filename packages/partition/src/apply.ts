@@ -80,9 +80,10 @@ export class EntryApplier {
     if (decoded.epoch !== epoch) return "wrong-epoch";
     const { split, effects, streamWork, archiveWork, globalWork } = decoded;
     if (split !== undefined) return this.#applySplit(entry.index, { ...decoded, split }, batch, config);
-    // In a deleted table, entries may only expire old records or mark the remaining changes as archived.
+    // In a deleted table, entries may only expire old records or mark its remaining data as archived.
     const isRejected = state.streams.isRetired === true && !decoded.expires && streamWork?.kind !== "trim"
-      && archiveWork?.kind !== "archived";
+      && archiveWork?.kind !== "archived"
+      && (archiveWork?.kind !== "items" || state.archive.firstSnapshot === undefined);
     if (isRejected) return "wrong-epoch";
     for (const effect of effects) {
       batch.push(effect);
@@ -92,7 +93,7 @@ export class EntryApplier {
     }
     if (streamWork !== undefined) applyStreamWork(state, streamWork, entry.index, effects, batch);
     if (streamWork?.kind === "retire") this.#indexQueue.reset();
-    if (archiveWork !== undefined) applyArchiveWork(state, archiveWork, entry, batch);
+    if (archiveWork !== undefined) applyArchiveWork(state, archiveWork, entry, effects, batch);
     if (globalWork !== undefined) applyGlobalWork(state, globalWork, effects, batch);
     state.vectors?.note(entry.index, effects);
     let { generations } = state.statistics;

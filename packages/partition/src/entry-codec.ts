@@ -117,6 +117,7 @@ export function encodeEntry(entry: PartitionEntry): Uint8Array {
   const extensions = (streamWork === undefined ? 0 : hasStreamWork) | (archiveWork === undefined ? 0 : hasArchiveWork)
     | (globalWork === undefined ? 0 : hasGlobalWork);
   if (streamWork?.kind === "change") estimate += 16 + (streamWork.before?.length ?? 0);
+  if (archiveWork?.kind === "change") estimate += archiveWork.before?.length ?? 0;
   const writer = new ByteWriter(estimate);
   const flags =
     (record === undefined ? 0 : hasRecord) | (record?.isRetry === true ? isRetry : 0) |

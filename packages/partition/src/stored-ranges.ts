@@ -3,6 +3,7 @@
 import type { KeyRange } from "@azimuth/replication/state-machine.ts";
 import type { EngineReader } from "@azimuth/storage/engine.ts";
 import { archiveRange, archiveRecordKey, archiveStateKey } from "@azimuth/storage/keys/archive-key.ts";
+import { beforeImageRange } from "@azimuth/storage/keys/before-image-key.ts";
 import { collectionRange } from "@azimuth/storage/keys/collection-key.ts";
 import { idempotencyRange } from "@azimuth/storage/keys/idempotency-key.ts";
 import { indexMarkRange } from "@azimuth/storage/keys/index-mark-key.ts";
@@ -21,11 +22,12 @@ import type { StoredMetadata } from "./replica-state.ts";
 import { decodeStatistics, emptyStatistics } from "./statistics.ts";
 import { decodeStreamState, noStreams } from "./streams/stream-state.ts";
 
-/** Returns the ranges of a state. Those of a global table are left out only if `global` shows that they are empty. */
+/** Returns the ranges of a state. Some are left out if `global` or `archive` shows that they are empty. */
 export function rangesOf(
-  descriptor: PartitionDescriptor, generations: readonly number[], global?: GlobalState,
+  descriptor: PartitionDescriptor, generations: readonly number[], global?: GlobalState, archive?: ArchiveState,
 ): readonly KeyRange[] {
-  const { partition } = descriptor;
+  const { partition, tableId, firstToken, lastToken } = descriptor;
+  const mayHaveImages = archive === undefined || archive.firstSnapshot !== undefined;
   const statistics = partitionStatisticsKey(partition);
   return [
     ...itemRangesOf(descriptor),
@@ -35,15 +37,20 @@ export function rangesOf(
     { start: statistics, end: Buffer.concat([statistics, Buffer.of(0)]) },
     ...idempotencyRanges(generations, descriptor),
     ...(global === neverGlobal ? [] : [...versionRangesOf(descriptor), outboxRange(partition)]),
+    ...(mayHaveImages ? [beforeImageRange(tableId, firstToken, lastToken)] : []),
   ];
 }
 
 /** Returns the ranges of the items and their derived data, all of which is deleted with the table. */
-export function itemRangesOf(
+export function itemRangesOf(descriptor: PartitionDescriptor): readonly KeyRange[] {
+  const { tableId, firstToken, lastToken } = descriptor;
+  return [partitionRange(tableId, firstToken, lastToken), ...derivedRangesOf(descriptor)];
+}
+
+export function derivedRangesOf(
   { partition, tableId, firstToken, lastToken, localIndexes = [] }: PartitionDescriptor,
 ): readonly KeyRange[] {
   return [
-    partitionRange(tableId, firstToken, lastToken),
     ...localIndexes.map((index) => partitionRange(index, firstToken, lastToken)),
     collectionRange(tableId, firstToken, lastToken),
     lockRange(tableId, firstToken, lastToken),

@@ -15,6 +15,7 @@ import { createItemsWorkload } from "@azimuth/workloads/items.ts";
 import { createListAppendWorkload } from "@azimuth/workloads/list-append.ts";
 import { createMeteredWritesWorkload } from "@azimuth/workloads/metered-writes.ts";
 import { createRangesWorkload } from "@azimuth/workloads/ranges.ts";
+import { createBackupsWorkload } from "@azimuth/workloads/archives/backups.ts";
 import { createRecoveryWorkload } from "@azimuth/workloads/archives/recovery.ts";
 import { createRegistersWorkload } from "@azimuth/workloads/registers.ts";
 import { createScansWorkload } from "@azimuth/workloads/scans.ts";
@@ -46,12 +47,13 @@ const workloadMakers: Readonly<Record<string, () => Workload>> = {
   dialects: createDialectsWorkload,
   streams: createStreamsWorkload,
   recovery: createRecoveryWorkload,
+  backups: createBackupsWorkload,
   functions: createFunctionsWorkload,
 };
 
 export const workloadNames: readonly string[] = Object.keys(workloadMakers);
 /** The workloads that no seed chooses, because that would change the load of the regression seeds (corpus.ts). */
-const onlyByName: ReadonlySet<string> = new Set(["dialects", "streams", "recovery", "functions"]);
+const onlyByName: ReadonlySet<string> = new Set(["dialects", "streams", "recovery", "backups", "functions"]);
 
 export interface RandomOptions {
   readonly nodesPerZone: number;

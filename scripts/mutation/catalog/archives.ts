@@ -27,8 +27,8 @@ const some: readonly Mutation[] = [
   {
     name: "give each part of a transaction its own timestamp",
     file: "packages/partition/src/writes/write-path.ts",
-    from: `    return { kind: "change", time: committedAt ?? clock, clock };`,
-    to: `    return { kind: "change", time: clock, clock };`,
+    from: `    return { kind: "change", time: committedAt ?? clock, clock, ...image };`,
+    to: `    return { kind: "change", time: clock, clock, ...image };`,
   },
   {
     name: "archive changes from before a split under the range after it",

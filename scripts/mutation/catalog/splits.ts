@@ -61,8 +61,8 @@ export const mutationsOfSplits: readonly Mutation[] = [
   {
     name: "snapshot an older state with the range of the newer one",
     file: `${partition}/partition.ts`,
-    from: "      const ranges = rangesOf({ ...this.#state.descriptor, ...range }, statistics.generations, global);",
-    to: "      const ranges = rangesOf(this.#state.descriptor, statistics.generations, global);",
+    from: "rangesOf({ ...this.#state.descriptor, ...range }, statistics.generations, global, archive);",
+    to: "rangesOf(this.#state.descriptor, statistics.generations, global, archive);",
   },
   {
     name: "create only the last of several children",

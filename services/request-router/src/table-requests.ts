@@ -2,7 +2,7 @@
 // waits briefly for a table that is about to be ready (packages/control-plane, wait-queue.ts).
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import type { DispatchContext } from "@azimuth/cluster/delivery/dispatch.ts";
-import type { RestoreTableCommand } from "@azimuth/model/backup.ts";
+import type { BackupRecord, RestoreTableCommand } from "@azimuth/model/backup.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { TableCommand } from "@azimuth/model/table-commands.ts";
 import { chosenKeyIn } from "@azimuth/operations/tables/encryption-settings.ts";
@@ -24,6 +24,7 @@ const followUpsMax = 2;
 /** A deletion takes milliseconds, unless a fault holds it up. */
 const deletionWaitMs = 3000;
 const deletionPollMs = 10;
+const backupPollMs = 10;
 
 /** Whether the request could miss a change made through another router, such as a new stream or a new KMS key. */
 export function needsCurrentMap(operation: string, input: unknown): boolean {
@@ -65,6 +66,7 @@ async function executeCommand(
     throw failureOf({ kind: isKnown ? "unavailable" : "unknown", reason: result.reason });
   }
   let { outcome } = result;
+  if (command.operation === "CreateBackup" && outcome.backup) await awaitFixedBackup(deps, outcome.backup, context);
   if (command.operation === "SetResourcePolicy" && outcome.table) await deps.gate?.followPolicies(outcome.table);
   for (let count = 0; count < followUpsMax; count++) {
     const next = followUp?.(outcome);
@@ -78,6 +80,20 @@ async function executeCommand(
   const deleted = command.operation === "DeleteTable" && outcome.refused === undefined ? outcome.table : undefined;
   if (deleted && deps.deleteWait === true && deps.tableWaitMs > 0) await awaitDeletion(deps, deleted, context);
   return reply(outcome);
+}
+
+/**
+ * Waits until no new write can enter the backup. Clients rely on that after the response, so a wait that times out is
+ * an error. The backup is still completed later, as any request with an unknown outcome may be.
+ */
+async function awaitFixedBackup(deps: PipelineDeps, { id }: BackupRecord, context: DispatchContext): Promise<void> {
+  while (deps.clock.now() < context.deadline) {
+    const result = await send(deps, { operation: "DescribeBackup", id, untilFixed: true }, context);
+    if (result.status !== "ok") break;
+    if (result.outcome.backup?.awaitedMark === undefined) return;
+    await pause(deps.clock, backupPollMs);
+  }
+  throw failureOf({ kind: "unknown", reason: "not all partitions of the table have begun the backup" });
 }
 
 /** Waits until the table is gone. The deletion has been accepted, so a wait that fails or times out is no error. */

@@ -114,8 +114,10 @@ export type ArchiveEventCommand = { readonly operation: "ArchiveEvent" } & (
   | { readonly event: "restore-failed"; readonly tableId: number; readonly reason: string }
   /** Further changes need not be archived. */
   | { readonly event: "unneeded"; readonly tableId: number }
-  /** Like "based", for a backup. `time` is the point in time that the backup captures. */
+  /** `time` is the point in time that the backup captures. */
   | { readonly event: "backup-dated"; readonly backup: string; readonly time: number }
+  /** No write that begins from now on is in the backup. */
+  | { readonly event: "backup-fixed"; readonly backup: string; readonly itemCount: number; readonly bytes: number }
   | { readonly event: "backup-made"; readonly backup: string; readonly itemCount: number; readonly bytes: number }
   | { readonly event: "backup-expired"; readonly backup: string }
   /**

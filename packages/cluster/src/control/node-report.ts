@@ -68,6 +68,10 @@ export interface ArchiveReported {
   readonly restoreFailure?: string;
   /** True if the partition may have a change that is later than TableArchiving.through. */
   readonly needsCheckpoint?: boolean;
+  /** A TableArchiving.mark that the leader has seen. No change before then is later than `time`, nor is `from`. */
+  readonly marked?: { readonly mark: number; readonly time: number };
+  /** A TableArchiving.through that precedes every write which begins from now on. Only for a table with a mark. */
+  readonly passed?: number;
 }
 
 export type StreamReported = number | "retired";

@@ -173,6 +173,8 @@ function relevantFieldsOf(group: GroupReport): string {
   return [
     group.group, group.replica, group.role, group.initialised, group.joint, group.corrupted, group.lastSplit?.child,
     group.splitAt, group.voters.join("+"), group.learners.join("+"),
+    // CreateBackup waits for these.
+    group.archived?.marked?.mark, group.archived?.passed,
   ].join(",");
 }
 

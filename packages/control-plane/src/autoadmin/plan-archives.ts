@@ -82,20 +82,33 @@ function isCheckpointDue(view: ClusterView): boolean {
     .some(({ partition }) => view.group(partition).leader?.archived?.needsCheckpoint === true));
 }
 
-function planBackup(
-  view: ClusterView, { id, status, time, table, expiresAt = Infinity }: BackupRecord,
-): readonly Event[] {
+function planBackup(view: ClusterView, backup: BackupRecord): readonly Event[] {
+  const { id, status, time, table, expiresAt = Infinity, awaitedMark, itemCount, bytes } = backup;
   if (status === "AVAILABLE") return expiresAt <= view.wallNow ? [{ event: "backup-expired", backup: id }] : [];
   const source = archivedTable(view.state, table.uuid);
-  if (source === undefined) return [];
+  const leaders = source && leadersOf(view, source);
+  if (source === undefined || leaders === undefined) return [];
   if (time === undefined) {
-    const from = restorableSince(view, source);
+    // A backup that an earlier version began has no mark.
+    const from = awaitedMark === undefined ? restorableSince(view, source) : markedTime(leaders, source, awaitedMark);
     return from === undefined ? [] : [{ event: "backup-dated", backup: id, time: Math.max(from, view.wallNow) }];
   }
-  const leaders = leadersOf(view, source);
-  if (leaders === undefined || !isArchivedThrough(view, source, time)) return [];
-  const sum = (field: "items" | "bytes"): number => leaders.reduce((total, report) => total + report[field], 0);
-  return [{ event: "backup-made", backup: id, itemCount: sum("items"), bytes: sum("bytes") }];
+  if (awaitedMark !== undefined) {
+    if (!leaders.every(({ archived }) => (archived?.passed ?? 0) >= time)) return [];
+    const sum = (field: "items" | "bytes"): number => leaders.reduce((total, report) => total + report[field], 0);
+    return [{ event: "backup-fixed", backup: id, itemCount: sum("items"), bytes: sum("bytes") }];
+  }
+  if (restorableSince(view, source) === undefined || !isArchivedThrough(view, source, time)) return [];
+  return [{ event: "backup-made", backup: id, itemCount, bytes }];
+}
+
+/** Returns the latest of the clocks that the partitions have reported since `mark`; undefined if one has not. */
+function markedTime(leaders: readonly GroupReport[], { archiving }: TableDefinition, mark: number): number | undefined {
+  const times = leaders.map(({ archived }) => {
+    const marked = archived?.number === archiving?.number ? archived?.marked : undefined;
+    return marked !== undefined && marked.mark >= mark ? marked.time : undefined;
+  });
+  return times.every((time) => time !== undefined) ? Math.max(...times) : undefined;
 }
 
 /**

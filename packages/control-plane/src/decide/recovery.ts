@@ -3,7 +3,8 @@
 // point in time of that archive.
 //
 //   enable recovery or create a backup → the table is archived → "based": every partition has all its items archived
-//   backup → "backup-dated": its time is known → "backup-made": the archive is complete up to there
+//   backup → "backup-dated": its time is after all changes so far → "backup-fixed": all later writes are after it, and
+//    the router responds → "backup-made": the archive is complete up to there
 //   nothing needs later changes any more → "unneeded": the table is not archived from now on
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -88,8 +89,11 @@ export function decideCreateBackup(
   const table = archivableTable(state, name);
   if ("effects" in table) return table;
   if (!context.options.hasArchive) return noArchive;
-  const backup = newBackup(state, table, { kind: "USER", name: backupName }, context);
-  return { effects: [putBackup(backup), putTable(withArchiving(table))], outcome: { backup } };
+  const archiving = withArchiving(table).archiving!;
+  const mark = (archiving.mark ?? 0) + 1;
+  const backup = { ...newBackup(state, table, { kind: "USER", name: backupName }, context), awaitedMark: mark };
+  const marked = { ...table, archiving: { ...archiving, mark } };
+  return { effects: [putBackup(backup), putTable(marked)], outcome: { backup } };
 }
 
 export function newBackup(
@@ -214,6 +218,12 @@ export function decideArchiveEvent(
       if (backup === undefined || backup.time !== undefined || table === undefined) return ignored;
       const { time } = command;
       return changed(putBackup({ ...backup, time }), putTable(withArchivedThrough(table, time)));
+    }
+    case "backup-fixed": {
+      const backup = state.backups.get(command.backup);
+      if (backup?.awaitedMark === undefined) return ignored;
+      const { awaitedMark: _mark, ...rest } = backup;
+      return changed(putBackup({ ...rest, itemCount: command.itemCount, bytes: command.bytes }));
     }
     case "backup-made": {
       const backup = state.backups.get(command.backup);

@@ -118,7 +118,7 @@ export function decideDeleteTable(
 function systemBackup(
   state: ControlState, table: TableDefinition, context: DecisionContext,
 ): (BackupRecord & { readonly time: number }) | undefined {
-  if (table.recovery?.from === undefined) return undefined;
+  if (table.recovery === undefined) return undefined;
   const name = `${table.name}$DeletedTableBackup`;
   return { ...newBackup(state, table, { kind: "SYSTEM", name }, context), time: endOfTime };
 }

@@ -4,16 +4,21 @@
 // put.
 import type { WriteOperation } from "@azimuth/storage/engine.ts";
 import { archiveRecordKey, archiveStateKey } from "@azimuth/storage/keys/archive-key.ts";
+import { beforeImageKey, beforeImageRange } from "@azimuth/storage/keys/before-image-key.ts";
+import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
 import type { AppliedEntry } from "@azimuth/replication/state-machine.ts";
 import type { PartitionDescriptor } from "../descriptor.ts";
+import type { EntryEffect } from "../entry-codec.ts";
 import type { ReplicaState } from "../replica-state.ts";
+import { changedItem } from "../streams/item-change.ts";
 import { encodeArchiveState, type ArchiveState } from "./archive-state.ts";
 import type { ArchiveWork } from "./archive-work.ts";
 
 export function applyArchiveWork(
-  state: ReplicaState, work: ArchiveWork, { index, data }: AppliedEntry, batch: WriteOperation[],
+  state: ReplicaState, work: ArchiveWork, { index, data }: AppliedEntry, effects: readonly EntryEffect[],
+  batch: WriteOperation[],
 ): void {
-  const { archive, changeClock, descriptor: { partition } } = state;
+  const { archive, changeClock, descriptor: { partition, tableId, epoch } } = state;
   switch (work.kind) {
     case "change":
       changeClock.applied(work.clock);
@@ -21,21 +26,32 @@ export function applyArchiveWork(
       if (!archive.isOpen) return;
       state.recordedBytes += data.length;
       batch.push({ kind: "put", key: archiveRecordKey(partition, index), value: data });
+      if (archive.firstSnapshot !== undefined && work.before !== undefined) {
+        const key = beforeImageKey(changedItem(effects, tableId)!.key, { epoch, index });
+        batch.push({ kind: "put", key, value: work.before });
+      }
       return;
     case "open": {
       // A leader may have proposed this twice.
       if (work.number <= archive.number) return;
       changeClock.applied(work.time);
-      const { from: _from, items: _items, ...rest } = archive;
+      const { from: _from, items: _items, ...rest } = endFirstSnapshot(state, batch);
       const settled = Math.max(archive.settled, work.time - 1);
       if (archive.isOpen) dropRecords(partition, archive.through, index, batch);
       return setState(state, {
         ...rest, number: work.number, isOpen: true, through: index, settled, bytesSince: 0, former: [],
+        ...(work.keepsImages === true ? { firstSnapshot: { partition, epoch, index } } : {}),
       }, batch);
+    }
+    case "dated": {
+      const { firstSnapshot, number } = archive;
+      if (firstSnapshot === undefined || firstSnapshot.time !== undefined || work.number !== number) return;
+      changeClock.advanced(work.time);
+      return setState(state, { ...archive, firstSnapshot: { ...firstSnapshot, time: work.time } }, batch);
     }
     case "close": {
       if (!archive.isOpen || work.number !== archive.number) return;
-      const { from: _from, items: _items, ...rest } = archive;
+      const { from: _from, items: _items, ...rest } = endFirstSnapshot(state, batch);
       dropRecords(partition, archive.through, index, batch);
       return setState(state, { ...rest, isOpen: false, through: index, former: [] }, batch);
     }
@@ -53,9 +69,11 @@ export function applyArchiveWork(
       }, batch);
     }
     case "items": {
-      if (!archive.isOpen) return;
       const { time, bytes } = work;
-      return setState(state, { ...archive, from: archive.from ?? time, items: { time, bytes }, bytesSince: 0 }, batch);
+      // With another time, it is a snapshot of an earlier period.
+      if (!archive.isOpen || (archive.firstSnapshot !== undefined && archive.firstSnapshot.time !== time)) return;
+      const rest = endFirstSnapshot(state, batch);
+      return setState(state, { ...rest, from: archive.from ?? time, items: { time, bytes }, bytesSince: 0 }, batch);
     }
     case "restored":
       return setState(state, { ...archive, restored: work.upTo === "all" ? "all" : Uint8Array.from(work.upTo) }, batch);
@@ -68,13 +86,25 @@ export function splitArchive(
   batch: WriteOperation[],
 ): void {
   const { archive, changeClock } = state;
-  if (archive.number === 0 && archive.restored === undefined) return;
+  if (archive.number === 0 && archive.restored === undefined && archive.clock === 0) return;
   const { items: _items, ...rest } = archive;
   const begun: ArchiveState = { ...rest, through: 0, bytesSince: 0, former: [], clock: changeClock.now };
   batch.push({ kind: "put", key: archiveStateKey(child.partition), value: encodeArchiveState(begun) });
   const { epoch, lastToken } = before;
   const former = archive.isOpen ? [...archive.former, { epoch, lastToken, through: index }] : [];
   setState(state, { ...archive, former }, batch);
+}
+
+/** Deletes what was kept for the first snapshot, and returns the state without it. */
+function endFirstSnapshot({ archive, descriptor, streams }: ReplicaState, batch: WriteOperation[]): ArchiveState {
+  const { firstSnapshot, ...rest } = archive;
+  if (firstSnapshot === undefined) return archive;
+  const { tableId, firstToken, lastToken } = descriptor;
+  batch.push({ kind: "delete-range", ...beforeImageRange(tableId, firstToken, lastToken) });
+  if (streams.isRetired === true) {
+    batch.push({ kind: "delete-range", ...partitionRange(tableId, firstToken, lastToken) });
+  }
+  return rest;
 }
 
 function dropRecords(partition: number, after: number, through: number, batch: WriteOperation[]): void {

@@ -18,6 +18,8 @@ export interface ArchiveState {
   readonly settled: number;
   /** The time of this period's first copy of all items: the earliest restore point. Absent until there is one. */
   readonly from?: number;
+  /** Present until that first copy is archived. Changes store before images meanwhile (snapshot-items.ts). */
+  readonly firstSnapshot?: FirstSnapshot;
   /** The newest archived copy of all items. */
   readonly items?: { readonly time: number; readonly bytes: number };
   /** The bytes of changes archived since that copy. */
@@ -28,6 +30,15 @@ export interface ArchiveState {
   readonly clock: number;
   /** In a restored table, the key of the last item loaded; "all" when the restore is complete. */
   readonly restored?: Uint8Array | "all";
+}
+
+/** The log entry that opened the period. Both halves of a split archive their first snapshot as of this entry. */
+export interface FirstSnapshot {
+  readonly partition: number;
+  readonly epoch: number;
+  readonly index: number;
+  /** The earliest restore point. Absent until all writes and transactions from before the period have ended. */
+  readonly time?: number;
 }
 
 /** The partition's token range before a split. `epoch` is the version of that range. */
@@ -41,6 +52,11 @@ export interface FormerRange {
 export const noArchive: ArchiveState = {
   number: 0, isOpen: false, through: 0, settled: 0, bytesSince: 0, former: [], clock: 0,
 };
+
+/** Returns whether the period `number` is open, and has a time from which it is restorable once it is archived. */
+export function hasRestorePoint(state: ArchiveState, number: number): boolean {
+  return state.isOpen && state.number === number && (state.from ?? state.firstSnapshot?.time) !== undefined;
+}
 
 export function encodeArchiveState(state: ArchiveState): Uint8Array {
   return encodeBody(state);

@@ -9,6 +9,9 @@
 //   5 archived  log index varint | settled varint | bytes varint
 //   6 items     time varint | bytes varint
 //   7 restored  0 u8, key bytes | 1 u8: all
+//   8 open      as 2, and changes keep before images until the first snapshot is archived
+//   9 change    as 1 | before image bytes, empty if the item did not exist
+//  10 dated     number varint | time varint
 //
 // Times are milliseconds since 1970.
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -16,9 +19,11 @@ import type { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 
 export type ArchiveWork =
   /** The entry changes an item, at `time`; no change that is decided after it is earlier than `clock`. */
-  | { readonly kind: "change"; readonly time: number; readonly clock: number }
+  | { readonly kind: "change"; readonly time: number; readonly clock: number; readonly before?: Uint8Array }
   /** Starts recording changes, for the archiving period `number`; "close" stops it. */
-  | { readonly kind: "open"; readonly number: number; readonly time: number }
+  | { readonly kind: "open"; readonly number: number; readonly time: number; readonly keepsImages?: true }
+  /** Sets FirstSnapshot.time. */
+  | { readonly kind: "dated"; readonly number: number; readonly time: number }
   | { readonly kind: "close"; readonly number: number }
   | { readonly kind: "advance"; readonly time: number }
   /** The new ArchiveState.through and settled, and the size of the archived changes. */
@@ -28,15 +33,20 @@ export type ArchiveWork =
   /** A restore has loaded the items up to this key. */
   | { readonly kind: "restored"; readonly upTo: Uint8Array | "all" };
 
-const kinds = ["change", "open", "close", "advance", "archived", "items", "restored"] as const;
+const kinds = [
+  "change", "open", "close", "advance", "archived", "items", "restored",
+  "open-with-images", "change-with-image", "dated",
+] as const;
 
 export function writeArchiveWork(writer: ByteWriter, work: ArchiveWork): void {
-  writer.uint8(kinds.indexOf(work.kind) + 1);
+  writer.uint8(kinds.indexOf(storedKindOf(work)) + 1);
   switch (work.kind) {
     case "change":
       writer.varint(work.time).varint(work.clock - work.time);
+      if (work.before !== undefined) writer.bytes(work.before);
       return;
     case "open":
+    case "dated":
       writer.varint(work.number).varint(work.time);
       return;
     case "close":
@@ -57,6 +67,11 @@ export function writeArchiveWork(writer: ByteWriter, work: ArchiveWork): void {
   }
 }
 
+function storedKindOf(work: ArchiveWork): (typeof kinds)[number] {
+  if (work.kind === "open" && work.keepsImages === true) return "open-with-images";
+  return work.kind === "change" && work.before !== undefined ? "change-with-image" : work.kind;
+}
+
 export function readArchiveWork(reader: ByteReader): ArchiveWork {
   const kind = kinds[reader.uint8() - 1];
   assert(kind !== undefined,
@@ -66,7 +81,14 @@ export function readArchiveWork(reader: ByteReader): ArchiveWork {
       const time = reader.varint();
       return { kind, time, clock: time + reader.varint() };
     }
+    case "change-with-image": {
+      const time = reader.varint();
+      return { kind: "change", time, clock: time + reader.varint(), before: reader.bytes() };
+    }
+    case "open-with-images":
+      return { kind: "open", number: reader.varint(), time: reader.varint(), keepsImages: true };
     case "open":
+    case "dated":
       return { kind, number: reader.varint(), time: reader.varint() };
     case "close":
       return { kind, number: reader.varint() };

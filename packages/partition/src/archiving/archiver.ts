@@ -8,21 +8,24 @@
 // then logs that all future changes are later, and archives up to that time. A transaction that was prepared before
 // that time may still commit with an earlier timestamp, so the archiver waits for its lock.
 //
+// For a new backup, the leader first reports its clock (TableArchiving.mark), so that the backup's time is not before
+// any change so far. It then reports that its clock has passed that time. Neither step needs the object store.
+//
 // The archived content is determined by the log. So a new leader that repeats the last step changes nothing, and a
 // deposed leader that is still running does no harm.
 import { ChangesWriter, encodeItems, type ArchivedChange, type ArchivedItem } from "@azimuth/archive/archive-format.ts";
 import {
   changesKey, itemsKey, wholeItemsKey, type ArchivedRange, type ItemsObject,
 } from "@azimuth/archive/archive-names.ts";
+import type { ArchiveReported } from "@azimuth/cluster/control/node-report.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { endOfTime } from "@azimuth/model/backup.ts";
 import type { TableArchiving } from "@azimuth/model/table.ts";
-import type { EngineReader, KeyValue } from "@azimuth/storage/engine.ts";
 import { archiveRecordKey, indexOfArchiveRecord } from "@azimuth/storage/keys/archive-key.ts";
-import { partitionRange, tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
+import { tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
 import { readToken } from "@azimuth/storage/keys/token-bytes.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
 import type { ArchiveDeps, PartitionDeps } from "../deps.ts";
@@ -37,7 +40,9 @@ import { decodeLock } from "../transactions/transaction-locks.ts";
 import type { WritePath } from "../writes/write-path.ts";
 import { nothingToDo, ownTask } from "../writes/write-task.ts";
 import { pauseAfterFailure } from "./archive-failure.ts";
+import { hasRestorePoint } from "./archive-state.ts";
 import type { ArchiveWork } from "./archive-work.ts";
+import { snapshotItems } from "./snapshot-items.ts";
 
 export class Archiver {
   readonly #deps: PartitionDeps;
@@ -48,6 +53,8 @@ export class Archiver {
   #backoffUntil = 0;
   readonly #backoff = new Backoff();
   #archivedAt = 0;
+  /** The last mark that this replica has logged, in the archiving period `number`. */
+  #marked: { readonly number: number; readonly mark: number; readonly time: number } | undefined;
 
   constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath) {
     this.#deps = deps;
@@ -66,6 +73,18 @@ export class Archiver {
     return table?.recovery !== undefined && this.#state.changeClock.latestChange > (table.archiving?.through ?? 0);
   }
 
+  /** What the control plane needs to fix the time of a new backup. */
+  get backupProgress(): Pick<ArchiveReported, "marked" | "passed"> {
+    const { archive, changeClock, descriptor: { tableId } } = this.#state;
+    const { mark, through } = this.#deps.findTable(tableId)?.archiving ?? {};
+    if (mark === undefined) return {};
+    const marked = this.#marked;
+    return {
+      ...(marked?.number === archive.number ? { marked: { mark: marked.mark, time: marked.time } } : {}),
+      ...(through !== undefined && changeClock.now > through ? { passed: through } : {}),
+    };
+  }
+
   /** Starts the work that is due. Call it periodically and when the map changes. */
   poll(): void {
     const { archive, descriptor: { tableId }, readyTerm } = this.#state;
@@ -77,6 +96,8 @@ export class Archiver {
     if (archiving === undefined) return;
     const work = this.#requiredWork(archiving);
     if (work !== undefined) this.#run("table", () => this.#propose(() => work()));
+    else if (this.#isFirstSnapshotUndated()) this.#run("table", () => this.#dateFirstSnapshot());
+    else if (this.#isMarkDue(archiving)) this.#run("table", () => this.#mark(archiving));
     if (!archive.isOpen || clock.now() < this.#backoffUntil) return;
     if (this.#areChangesDue(archiving)) this.#run("changes", () => this.#archiveChanges(deps, uuid));
     if (this.#areItemsDue()) this.#run("items", () => this.#archiveItems(deps, uuid));
@@ -85,13 +106,19 @@ export class Archiver {
   #run(what: "table" | "changes" | "items", work: () => Promise<unknown>): void {
     if (this.#busy.has(what)) return;
     this.#busy.add(what);
-    work().then(() => {
+    let hasLogged = false;
+    work().then((result) => {
+      hasLogged = result === true;
       if (what === "table") return;
       this.#backoffUntil = 0;
       this.#backoff.reset();
     }, (problem: unknown) => {
       this.#backoffUntil = this.#deps.clock.now() + pauseAfterFailure(this.#deps, problem, this.#backoff);
-    }).finally(() => this.#busy.delete(what));
+    }).finally(() => {
+      this.#busy.delete(what);
+      // CreateBackup waits for the next step, so it must not wait for the next period.
+      if (hasLogged) this.#deps.changed();
+    });
   }
 
   /** Returns the work to log so that this partition matches the cluster map. */
@@ -100,11 +127,51 @@ export class Archiver {
     if (streams.isRetired === true) return undefined;
     const { clock } = this.#deps;
     if (isOn && number > archive.number) {
-      return () => ({ kind: "open", number, time: changeClock.next(clock.wallNow()) });
+      return () => ({ kind: "open", number, time: changeClock.next(clock.wallNow()), keepsImages: true });
     }
     if (!isOn && archive.isOpen && number === archive.number) return () => ({ kind: "close", number });
     if (!archive.isOpen || through < changeClock.now || through === endOfTime) return undefined;
     return () => ({ kind: "advance", time: changeClock.next(through + 1) });
+  }
+
+  #isFirstSnapshotUndated(): boolean {
+    const { firstSnapshot } = this.#state.archive;
+    return firstSnapshot !== undefined && firstSnapshot.time === undefined;
+  }
+
+  async #dateFirstSnapshot(): Promise<boolean> {
+    const { archive: { number }, changeClock } = this.#state;
+    if (!await this.#haveEarlierWritesEnded()) return false;
+    return this.#propose(() => ({ kind: "dated", number, time: changeClock.next(this.#deps.clock.wallNow()) }));
+  }
+
+  /** Returns whether all writes and transactions that were decided before recording began are applied. */
+  async #haveEarlierWritesEnded(): Promise<boolean> {
+    const { readyTerm } = this.#state;
+    if (!await this.#logBarrier() || this.#isOver(readyTerm)) return false;
+    for (const { value } of this.#state.locks.all()) {
+      if (decodeLock(value).since !== undefined) continue;
+      probe("an archive waited for a transaction from before it");
+      return false;
+    }
+    return true;
+  }
+
+  /** Logs an entry without an effect. Once it is applied, so is everything that any leader has decided before. */
+  #logBarrier(): Promise<boolean> {
+    return this.#propose(() => ({ kind: "advance", time: this.#state.changeClock.next(0) }));
+  }
+
+  #isMarkDue({ number, mark }: TableArchiving): boolean {
+    const { archive, streams } = this.#state;
+    if (mark === undefined || streams.isRetired === true || !hasRestorePoint(archive, number)) return false;
+    return this.#marked?.number !== number || this.#marked.mark < mark;
+  }
+
+  async #mark({ number, mark = 0 }: TableArchiving): Promise<boolean> {
+    if (!await this.#logBarrier()) return false;
+    this.#marked = { number, mark, time: this.#state.changeClock.now };
+    return true;
   }
 
   #areChangesDue({ through = 0 }: TableArchiving): boolean {
@@ -175,30 +242,25 @@ export class Archiver {
   }
 
   #areItemsDue(): boolean {
-    const { archive: { items, bytesSince, settled }, streams } = this.#state;
-    if (streams.isRetired === true) return false;
+    const { archive: { items, bytesSince, settled, firstSnapshot }, streams } = this.#state;
+    if (firstSnapshot?.time !== undefined) return !buggify("a first snapshot is archived late");
+    if (firstSnapshot !== undefined || streams.isRetired === true) return false;
     if (items === undefined || bytesSince >= Math.max(items.bytes, changesBetweenItemsMin)) return true;
     if (bytesSince === 0) return settled - items.time >= unchangedItemsLastMs;
     return buggify("items are archived anew") || this.#deps.clock.wallNow() - items.time >= itemsLastMs;
   }
 
   async #archiveItems(deps: ArchiveDeps, table: string): Promise<void> {
-    const { readyTerm } = this.#state;
-    // This entry is a barrier: changes decided before recording began are applied before it.
-    const isLogged = await this.#propose(() => ({ kind: "advance", time: this.#state.changeClock.next(0) }));
-    if (!isLogged || this.#isOver(readyTerm)) return;
-    for (const { value } of this.#state.locks.all()) {
-      if (decodeLock(value).since !== undefined) continue;
-      probe("an archive waited for a transaction from before it");
-      return;
-    }
+    const { readyTerm, archive: { number, firstSnapshot } } = this.#state;
+    if (firstSnapshot === undefined && !await this.#haveEarlierWritesEnded()) return;
+    const isOver = (): boolean => this.#isOver(readyTerm) || this.#state.archive.number !== number;
     // This runs synchronously, because the next entry may be applied right after and would be missing from the
     // snapshot.
-    const { descriptor, time, index, snapshot } = await this.#visible(() => ({
+    const { descriptor, time, index, snapshot, isFirst } = await this.#visible(() => ({
       descriptor: this.#state.descriptor, time: this.#state.changeClock.now, index: this.#applied(),
-      snapshot: this.#deps.engine.snapshot(),
+      snapshot: this.#deps.engine.snapshot(), isFirst: this.#state.archive.firstSnapshot !== undefined,
     }));
-    const object: ItemsObject = { ...rangeOf(descriptor), index, time };
+    const object: ItemsObject = { ...rangeOf(descriptor), index, time, ...firstSnapshot };
     let [chunkCount, bytes] = [0, 0];
     const add = async (items: readonly ArchivedItem[]): Promise<void> => {
       const [first] = items;
@@ -209,13 +271,15 @@ export class Archiver {
       bytes += content.length;
     };
     try {
+      // The period may have been closed meanwhile, which deletes the before images.
+      if (isOver() || isFirst !== (firstSnapshot !== undefined)) return;
       let items: ArchivedItem[] = [];
       let bufferedBytes = 0;
-      const { tableId, firstToken, lastToken } = descriptor;
-      for await (const pairs of pagesOf(snapshot, partitionRange(tableId, firstToken, lastToken))) {
-        if (this.#isOver(readyTerm)) return;
-        for (const { key, value } of pairs) items.push({ key: key.subarray(tablePrefixBytes), value });
-        bufferedBytes += pairs.reduce((sum, { value }) => sum + value.length, 0);
+      // The pieces depend only on the items, because several leaders may upload a first snapshot under one name.
+      for await (const { key, value } of snapshotItems(snapshot, descriptor)) {
+        if (isOver()) return;
+        items.push({ key: key.subarray(tablePrefixBytes), value });
+        bufferedBytes += value.length;
         if (bufferedBytes < archivedPieceBytes) continue;
         await add(items);
         [items, bufferedBytes] = [[], 0];
@@ -225,7 +289,7 @@ export class Archiver {
       snapshot.close();
     }
     await deps.store.put(wholeItemsKey(table, object, chunkCount), new Uint8Array(0));
-    if (!this.#isOver(readyTerm)) await this.#propose(() => ({ kind: "items", time, bytes }));
+    if (!isOver()) await this.#propose(() => ({ kind: "items", time: object.time, bytes }));
   }
 
   /** Returns the last applied index. The replica state counts only non-empty entries applied since it was loaded. */
@@ -263,21 +327,4 @@ function changeIn(entry: Uint8Array, index: number, tableId: number): ArchivedCh
   assert(effect !== undefined && archiveWork?.kind === "change", "the record of a change without a change");
   const key = effect.key.subarray(tablePrefixBytes);
   return { index, time: archiveWork.time, key, value: effect.kind === "put" ? effect.value : undefined };
-}
-
-/** Yields copies of the pairs in a range, page by page. */
-async function* pagesOf(
-  reader: EngineReader, range: { readonly start: Uint8Array; readonly end: Uint8Array },
-): AsyncGenerator<readonly KeyValue[]> {
-  const iterator = reader.iterate(range);
-  try {
-    for (;;) {
-      const page = await new Promise<readonly KeyValue[]>((resolve) => iterator.next(rangeChunkBytes, (pairs) =>
-        resolve(pairs.map(({ key, value }) => ({ key: Uint8Array.from(key), value: Uint8Array.from(value) })))));
-      if (page.length === 0) return;
-      yield page;
-    }
-  } finally {
-    iterator.close();
-  }
 }

@@ -9,7 +9,7 @@ import { encodeRecord } from "@azimuth/streams/stream-record.ts";
 import type { PartitionDescriptor } from "../descriptor.ts";
 import type { EntryEffect } from "../entry-codec.ts";
 import type { ReplicaState } from "../replica-state.ts";
-import { itemRangesOf, versionRangesOf } from "../stored-ranges.ts";
+import { derivedRangesOf, itemRangesOf, versionRangesOf } from "../stored-ranges.ts";
 import { changedItem } from "./item-change.ts";
 import {
   divideStreams, encodeStreamState, openShard, withClosed, withOpened, withTrimmed, withView, type StreamState,
@@ -70,7 +70,9 @@ function addRecord(
 
 /** Deletes the items and all derived data; from now on the partition only serves its streams. */
 function retire(state: ReplicaState, time: number, index: number, batch: WriteOperation[]): void {
-  for (const range of itemRangesOf(state.descriptor)) batch.push({ kind: "delete-range", ...range });
+  // Items that are not in the archive yet stay until they are, for the table's last backup.
+  const ranges = state.archive.firstSnapshot === undefined ? itemRangesOf : derivedRangesOf;
+  for (const range of ranges(state.descriptor)) batch.push({ kind: "delete-range", ...range });
   if (state.global.id !== "") {
     for (const range of versionRangesOf(state.descriptor)) batch.push({ kind: "delete-range", ...range });
   }

@@ -9,6 +9,7 @@ import { indexOfStreamRecord, streamRange, streamRecordKey } from "@azimuth/stor
 import { streamRetentionMs } from "@azimuth/streams/limits.ts";
 import { timeOfRecord } from "@azimuth/streams/stream-record.ts";
 import { writtenStream } from "@azimuth/streams/table-streams.ts";
+import { hasRestorePoint } from "../archiving/archive-state.ts";
 import type { PartitionDeps } from "../deps.ts";
 import { rangeChunkBytes } from "../limits.ts";
 import type { ReplicaState } from "../replica-state.ts";
@@ -40,7 +41,13 @@ export class StreamManager {
     const table = this.#deps.findTable(tableId);
     if (table?.tableId !== tableId || streams.isRetired === true) return undefined;
     const time = this.#deps.clock.wallNow();
-    if (table.formerName !== undefined) return { kind: "retire", time };
+    if (table.formerName !== undefined) {
+      // The last backup of a table needs a restore point, which cannot be logged afterwards.
+      const { archiving } = table;
+      const isTooEarly = archiving?.isOn === true && this.#deps.archive !== undefined
+        && !hasRestorePoint(this.#state.archive, archiving.number);
+      return isTooEarly ? undefined : { kind: "retire", time };
+    }
     const open = openShard(streams);
     const written = writtenStream(table);
     if (written === undefined) {

@@ -333,16 +333,21 @@ class LeaderWritePath implements WritePath {
     const streamWork = decision.streamWork ?? (open && changeOf(open, decision.effects, lookup, {
       tableId: descriptor.tableId, time: this.#deps.clock.wallNow(), isExpiry: task.isExpiry === true,
     }));
-    const archiveWork = decision.archiveWork ?? this.#recordedChange(task, decision);
+    const archiveWork = decision.archiveWork ?? this.#recordedChange(task, decision, lookup);
     this.#propose(pending, decision, generation, { streamWork, archiveWork });
   }
 
   /** Returns the archive work for an item change, if the table is archived. */
-  #recordedChange({ committedAt }: WriteTask, { effects }: TaskDecision): ArchiveWork | undefined {
+  #recordedChange({ committedAt }: WriteTask, { effects }: TaskDecision, lookup: Lookup): ArchiveWork | undefined {
     const { archive, changeClock, descriptor: { tableId } } = this.#state;
-    if (!archive.isOpen || changedItem(effects, tableId) === undefined) return undefined;
+    if (!archive.isOpen && committedAt === undefined) return undefined;
+    const effect = changedItem(effects, tableId);
+    if (effect === undefined) return undefined;
     const clock = changeClock.next(Math.max(this.#deps.clock.wallNow(), committedAt ?? 0));
-    return { kind: "change", time: committedAt ?? clock, clock };
+    // Another part of the transaction is archived already. No restore point here may precede that part.
+    if (!archive.isOpen) return { kind: "advance", time: clock };
+    const image = archive.firstSnapshot && { before: lookup(effect.key) ?? new Uint8Array(0) };
+    return { kind: "change", time: committedAt ?? clock, clock, ...image };
   }
 
   #propose(

@@ -12,6 +12,7 @@ const probabilityBySite: Readonly<Record<string, number>> = {
   "a follower campaigns before its time": 0.002,
   "a group stays between two configurations": 0.8,
   "a leader hands over without need": 0.002,
+  "a first snapshot is archived late": 0.95,
   "a leader is removed before it has handed over": 0.95,
   "a leader offers a snapshot to one that only lags": 0.3,
   "a leader sends one entry at a time": 0.3,

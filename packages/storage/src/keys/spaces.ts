@@ -14,5 +14,6 @@ export const indexQueueSpace = 0x71; // "q": index-queue-key.ts
 export const idempotencySpace = 0x72; // "r": idempotency-key.ts
 export const statisticsSpace = 0x73; // "s": partition-statistics-key.ts
 export const outboxSpace = 0x6f; // "o": outbox-key.ts
+export const beforeImageSpace = 0x70; // "p", as in previous: before-image-key.ts
 export const tombstoneSpace = 0x74; // "t": version-key.ts
 export const versionSpace = 0x76; // "v": version-key.ts

@@ -14,20 +14,28 @@ const pairs = 3;
 const timestampCount = 200;
 const restoresMax = 2;
 
-interface State {
+/** The writes to a table. `now` gives the times of their calls and responses. */
+export interface Writes {
+  readonly table: string;
   readonly written: WrittenVersions;
+  versions: number;
+  now(): number;
+}
+
+interface State extends Writes {
   /** The restore time of each table that was restored to the latest time; undefined if the response was lost. */
   readonly restored: Map<string, number | undefined>;
   /** The table's id, which identifies its archive. */
   uuid: string;
   /** The earliest restorable time, in milliseconds since 1970. */
   from: number;
-  versions: number;
 }
 
 /** `pastRestores` tables are restored at the end, each to a random second of the history. */
 export function createRecoveryWorkload(pastRestores = 2): Workload {
-  const state: State = { written: new WrittenVersions(), restored: new Map(), uuid: "", from: 0, versions: 0 };
+  const state: State = {
+    table, written: new WrittenVersions(), restored: new Map(), uuid: "", from: 0, versions: 0, now: () => 0,
+  };
   return {
     name: "recovery",
     async setUp(context) {
@@ -41,6 +49,7 @@ export function createRecoveryWorkload(pastRestores = 2): Workload {
       const { TableId } = await untilActive(context, table) as { readonly TableId: string };
       const PointInTimeRecoverySpecification = { PointInTimeRecoveryEnabled: true };
       await callUntilKnown(context, "UpdateContinuousBackups", { TableName: table, PointInTimeRecoverySpecification });
+      state.now = () => context.time.wallNow();
       state.uuid = TableId;
       state.from = await earliest(context);
     },
@@ -68,23 +77,24 @@ async function earliest(context: WorkloadContext): Promise<number> {
   }
 }
 
-async function write(context: WorkloadContext, client: Client, number: number, state: State): Promise<void> {
-  const { random, time } = context;
+/** Puts or deletes one of the client's items, or a pair of them in a transaction. */
+export async function write(context: WorkloadContext, client: Client, number: number, state: Writes): Promise<void> {
+  const { random } = context;
   const which = random.integer(singles + pairs);
   const isPair = which >= singles;
   const version = random.chance(0.25) ? undefined : ++state.versions;
   const keys = isPair ? ["left", "right"].map((side) => `${number}-${which}-${side}`) : [`${number}-${which}`];
-  const parts = keys.map((id) => transactItemOf(id, version));
+  const parts = keys.map((id) => transactItemOf(state, id, version));
   const [single] = parts;
   const { target, input } = isPair
     ? { target: "TransactWriteItems", input: { TransactItems: parts } }
     : "Put" in single! ? { target: "PutItem", input: single.Put } : { target: "DeleteItem", input: single!.Delete };
   const open = context.history.invoke(client.name, "write", version ?? null, keys[0]);
-  const ends = keys.map((key) => state.written.begin(key, version, time.wallNow()));
+  const ends = keys.map((key) => state.written.begin(key, version, state.now()));
   const result = await client.call(target, input as object);
   const isNotApplied = result.kind === "unreachable" || (result.kind === "refused" && conflicts.has(result.type));
   if (isNotApplied) ends.forEach((end) => end("refused"));
-  else if (result.kind === "ok") ends.forEach((end) => end(time.wallNow()));
+  else if (result.kind === "ok") ends.forEach((end) => end(state.now()));
   if (result.kind !== "refused") record(context, open, result, () => null);
   else if (isNotApplied) open.fail(result.type);
   else open.info(result.type);
@@ -92,10 +102,12 @@ async function write(context: WorkloadContext, client: Client, number: number, s
 
 const conflicts: ReadonlySet<string> = new Set(["TransactionConflictException", "TransactionCanceledException"]);
 
-function transactItemOf(id: string, version: Version): { readonly Put?: object; readonly Delete?: object } {
-  if (version === undefined) return { Delete: { TableName: table, Key: { id: { S: id } } } };
+function transactItemOf(
+  { table: TableName }: Writes, id: string, version: Version,
+): { readonly Put?: object; readonly Delete?: object } {
+  if (version === undefined) return { Delete: { TableName, Key: { id: { S: id } } } };
   const Item = { id: { S: id }, version: { N: String(version) }, group: { S: `group-${version % 3}` } };
-  return { Put: { TableName: table, Item } };
+  return { Put: { TableName, Item } };
 }
 
 /**
@@ -150,11 +162,15 @@ async function checkRestores(context: WorkloadContext, state: State, pastRestore
   for (const timestamp of [state.from, ...timestamps, until]) {
     const found = versionsOf(await itemsAt(context, state, timestamp));
     for (const problem of state.written.problemsAt(timestamp, found, error)) context.violated(problem);
-    for (const [key, version] of found) {
-      const other = key.replace(/left$|right$/, (side) => (side === "left" ? "right" : "left"));
-      if (found.get(other) !== version) context.violated(`as of ${timestamp} half of a transaction is there: ${key}`);
-    }
+    for (const problem of halfTransactions(found)) context.violated(`as of ${timestamp} ${problem}`);
   }
+}
+
+/** Returns a message for each item that differs from the other item of its pair. */
+export function halfTransactions(found: ReadonlyMap<string, Version>): readonly string[] {
+  const otherOf = (key: string): string => key.replace(/left$|right$/, (side) => (side === "left" ? "right" : "left"));
+  return [...found].filter(([key, version]) => found.get(otherOf(key)) !== version)
+    .map(([key]) => `half of a transaction is there: ${key}`);
 }
 
 async function callUntilRestored(context: WorkloadContext, TargetTableName: string, when: object): Promise<void> {
@@ -187,6 +203,6 @@ async function itemsAt(
   return read(uuid, timestamp) as Promise<readonly Attributes[]>;
 }
 
-function versionsOf(items: readonly Attributes[]): ReadonlyMap<string, Version> {
+export function versionsOf(items: readonly Attributes[]): ReadonlyMap<string, Version> {
   return new Map(items.map(({ id, version }) => [id?.S ?? "", Number(version?.N)]));
 }

@@ -1,0 +1,140 @@
+// A backup has every write that was acknowledged before CreateBackup, and none that began after its response.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
+import { StoreProblem, type ObjectStore } from "@azimuth/archive/object-store.ts";
+import { runSimulation } from "@azimuth/simulation/run-simulation.ts";
+import { creation, TransferCluster, type Export } from "./transfer-cluster.ts";
+
+const TableName = "orders";
+const ids = Array.from({ length: 12 }, (_, number) => `order-${number}`);
+const textsOf = (text: string) => Object.fromEntries(ids.map((id) => [id, text]));
+const withRecovery = { TableName, PointInTimeRecoverySpecification: { PointInTimeRecoveryEnabled: true } };
+
+/** A cluster whose table has `ids` with the text "old", and whose archive can reject uploads. */
+class Shop extends TransferCluster {
+  readonly outage: { isOn: boolean };
+
+  constructor(seed: string) {
+    const outage = { isOn: false };
+    const inner = createMemoryObjectStore();
+    const put: ObjectStore["put"] = (key, content) =>
+      (outage.isOn ? Promise.reject(new StoreProblem("Unavailable", "down")) : inner.put(key, content));
+    super(seed, { routers: 1, partitionsPerTable: 2, archive: { ...inner, put } });
+    this.outage = outage;
+  }
+
+  async open(): Promise<void> {
+    await this.world.sleep(2000);
+    await this.call("CreateTable", creation(TableName));
+    await this.call("DescribeTable", { TableName });
+    await this.write("old");
+  }
+
+  async write(text: string | undefined, some = ids): Promise<void> {
+    await Promise.all(some.map((S) => (text === undefined ? this.call("DeleteItem", { TableName, Key: { id: { S } } })
+      : this.call("PutItem", { TableName, Item: { id: { S }, text: { S: text } } }))));
+  }
+
+  async backUp(): Promise<string> {
+    const input = { TableName, BackupName: "before" };
+    return (await this.call<{ BackupDetails: { BackupArn: string } }>("CreateBackup", input)).BackupDetails.BackupArn;
+  }
+
+  async until(operation: string, input: object, pattern: RegExp): Promise<string> {
+    for (;; await this.world.sleep(100)) {
+      const text = JSON.stringify(await this.call(operation, input));
+      if (pattern.test(text)) return text;
+    }
+  }
+
+  async textsIn(name: string): Promise<Record<string, string>> {
+    await this.until("DescribeTable", { TableName: name }, /"TableStatus":"ACTIVE"/);
+    const items = await this.items(name) as readonly Record<"id" | "text", { S: string }>[];
+    return Object.fromEntries(items.map(({ id, text }) => [id.S, text.S]));
+  }
+
+  async restore(BackupArn: string): Promise<Record<string, string>> {
+    await this.until("DescribeBackup", { BackupArn }, /"AVAILABLE"/);
+    const TargetTableName = `copy-${Math.floor(this.world.now())}`;
+    await this.call("RestoreTableFromBackup", { BackupArn, TargetTableName });
+    return this.textsIn(TargetTableName);
+  }
+}
+
+function story(name: string, run: (shop: Shop) => Promise<void>): void {
+  test(name, async () => {
+    const shop = new Shop(name);
+    await shop.within(shop.open().then(() => run(shop)));
+  });
+}
+
+for (const hasRecovery of [false, true]) {
+  story(`items deleted right after CreateBackup are in the backup and its count (recovery: ${hasRecovery})`, async (shop) => {
+    if (hasRecovery) await shop.call("UpdateContinuousBackups", withRecovery);
+    const calledAt = shop.world.now();
+    const BackupArn = await shop.backUp();
+    assert.ok(shop.world.now() - calledAt < 300, `CreateBackup took ${shop.world.now() - calledAt} ms`);
+    await shop.write(undefined);
+    assert.deepEqual(await shop.restore(BackupArn), textsOf("old"));
+    await shop.until("DescribeBackup", { BackupArn }, /"ItemCount":12\b/);
+  });
+}
+
+story("backups keep their contents through an outage of the archive, a split and a restart of all nodes", async (shop) => {
+  const { world } = shop;
+  const operator = world.startOperator();
+  shop.outage.isOn = true;
+  const first = await shop.backUp();
+  await shop.write("newer");
+  const second = await shop.backUp();
+  await shop.write(undefined, ids.slice(0, 4));
+  const { tableId } = operator.map().tables.find(({ name }) => name === TableName)!;
+  const partitions = () => operator.map().partitions.filter((each) => each.tableId === tableId);
+  for (const { partition } of partitions()) operator.send({ operation: "StartSplit", partition });
+  while (partitions().length < 4) await world.sleep(100);
+  await shop.write("newest", [...ids.slice(2), "added"]);
+  for (const name of world.nodes.keys()) world.crashNode(name);
+  world.startAll();
+  await shop.write(undefined, ids.slice(8));
+  shop.outage.isOn = false;
+  assert.deepEqual([await shop.restore(first), await shop.restore(second)], [textsOf("old"), textsOf("newer")]);
+});
+
+story("a table that is deleted before its first snapshot is archived still leaves a backup", async (shop) => {
+  shop.outage.isOn = true;
+  await shop.call("UpdateContinuousBackups", withRecovery);
+  await shop.write("last");
+  await shop.call("DeleteTable", { TableName });
+  await shop.until("ListTables", {}, /\[\]/);
+  const { BackupSummaries } = await shop.call<{ BackupSummaries: { BackupArn: string }[] }>("ListBackups", { BackupType: "SYSTEM" });
+  assert.equal(BackupSummaries.length, 1);
+  shop.outage.isOn = false;
+  assert.deepEqual(await shop.restore(BackupSummaries[0]!.BackupArn), textsOf("last"));
+});
+
+story("an export and a restore to the latest time have the items that are deleted right after the response", async (shop) => {
+  await shop.call("UpdateContinuousBackups", withRecovery);
+  await shop.write("exported");
+  const TableArn = `arn:aws:dynamodb:us-east-1:000000000000:table/${TableName}`;
+  const { ExportDescription: { ExportArn } } =
+    await shop.call<{ ExportDescription: Export }>("ExportTableToPointInTime", { TableArn, S3Bucket: "files" });
+  await shop.write(undefined);
+  await shop.write("restored");
+  await shop.call("RestoreTableToPointInTime", { SourceTableName: TableName, TargetTableName: "copy", UseLatestRestorableTime: true });
+  await shop.write(undefined);
+  assert.deepEqual(await shop.textsIn("copy"), textsOf("restored"));
+  await shop.until("DescribeExport", { ExportArn }, /"COMPLETED"/);
+  await shop.imported(await shop.import(`AWSDynamoDB/${ExportArn.split("/").at(-1)}/data`, "imported", { InputCompressionType: "GZIP" }));
+  assert.deepEqual(await shop.textsIn("imported"), textsOf("exported"));
+});
+
+const loadMs = 5000;
+
+for (const [seed, scenario] of [[1, "splits"], [2, "swarm"], [3, "crashes"]] as const) {
+  const command = `npm run sim -- --seed ${seed} --until ${loadMs} --scenario ${scenario} --workloads backups`;
+  test(`every backup has the writes before its call and none after its response (${command})`, async () => {
+    const { result } = await runSimulation({ seed: String(seed), loadMs, scenario, workloads: ["backups"] });
+    assert.deepEqual(result.violations, []);
+  });
+}

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
@@ -112,6 +112,16 @@ test("a table file that only emulators accept is rejected with the flag, and acc
   const [files, words] = [{ "pets.json": JSON.stringify(table) }, ["serve", "--in-memory", "--port", "0", "--tables", "pets.json"]];
   assert.match(azimuth(t, files, words, 1), /^--lenient-tables accepts that in Pets the index ById has the ProjectionType INCLUDE/m);
   assert.match(azimuth(t, files, [...words, "--lenient-tables"]), /Pets was accepted by --lenient-tables/);
+});
+
+test("a reset deletes all files of a start whose tables could not be created", (t) => {
+  const KeySchema = [{ AttributeName: "id", KeyType: "HASH" }];
+  const table = { TableName: "Pets", KeySchema, AttributeDefinitions: [{ AttributeName: "id", AttributeType: "BOOL" }] };
+  const data = join(temporaryProject(t, {}).folder, "data");
+  azimuth(t, { "pets.json": JSON.stringify(table) }, ["serve", "--in-memory", "--port", "0", "--data", data, "--tables", "pets.json"], 1);
+  assert.ok(existsSync(join(data, "creating-tables")));
+  azimuth(t, {}, ["reset", "--yes", "--data", data]);
+  assert.ok(!existsSync(data));
 });
 
 test("two workers run the same tests at once without sharing tables", { skip }, (t) => {

@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { keepToOwner, makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
 import { regionNamesOf } from "@azimuth/operator/regions/region-sources.ts";
-import { archiveFolder, archivePath, type LocalCluster } from "./local-plan.ts";
+import { archiveFolder, archivePath, startingFile, type LocalCluster } from "./local-plan.ts";
 
 export interface Credentials {
   readonly accessKeyId: string;
@@ -116,7 +116,7 @@ export function hasArchives(directory: string): boolean {
 export function deleteLocalCluster(directory: string): readonly string[] {
   const isOurs = (name: string): boolean =>
     /^((cluster\.json|key-reference)(\.new)?|credentials|tls(\.new-\w+)?|pids|logs|archive|node-\d+|lock-\d+)$/
-      .test(name) || name === declaredTablesFile;
+      .test(name) || name === declaredTablesFile || join(directory, name) === startingFile(directory);
   for (const folder of regionFolders(directory)) rmSync(folder, { recursive: true, force: true });
   for (const name of readdirSync(directory).filter(isOurs)) rmSync(join(directory, name), { recursive: true });
   const ignoring = join(directory, ".gitignore");

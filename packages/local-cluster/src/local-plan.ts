@@ -188,7 +188,7 @@ export function keyReference(directory: string): string {
 
 /** Returns the file that makes the endpoint's health checks fail until the tables of --tables exist. */
 export function startingFile(directory: string): string {
-  return join(directory, "starting");
+  return join(directory, "creating-tables");
 }
 
 export function allPorts(ports: LocalPorts): readonly number[] {

@@ -38,6 +38,12 @@ test("declared tables and their items come back after every reset, and a deleted
   }
 });
 
+test("startCluster prints the warnings about its table files", async (context) => {
+  const write = context.mock.method(process.stderr, "write", () => true);
+  await (await startCluster({ inMemory: true, tables: fileOf("warned.json", orders), parameters: { stage: "test" } })).stop();
+  assert.ok(write.mock.calls.some(({ arguments: [text] }) => text === "azimuth: --parameter stage affects no table\n"));
+});
+
 test("a start leaves no incomplete table behind, and leaves an existing table alone", async () => {
   const options = { singleProcess: true, directory: join(folder, "data") };
   const invalid = fileOf("invalid.json", { ...orders, data: [{ name: "no key" }] });

@@ -105,7 +105,10 @@ async function finishVerdict(): Promise<unknown> {
 }
 
 async function start({ directory: given, ...values }: Readonly<Record<string, unknown>>): Promise<unknown> {
-  const options = resolvePaths({ reads: "latest", ...parseOptionObject(values) }, process.cwd());
+  const resolved = resolvePaths({ reads: "latest", ...parseOptionObject(values) }, process.cwd());
+  // A start is silent, except that the user must learn what a file of `tables` omits.
+  const notify = (notice: string): void => void process.stdout.write(`${JSON.stringify({ notice })}\n`);
+  const options = (resolved.tables ?? []).length === 0 ? resolved : { ...resolved, notify };
   const path = given === undefined ? undefined : resolve(String(given));
   kept = isSingleProcess(options) ? keepInThisProcess(options, path) : keepProcesses(options, path);
   const started = await kept.started;

@@ -52,7 +52,9 @@ export interface ExploreDeps {
   /** Returns warnings, and throws a GuardError for a command that would escape the guard. */
   checkCommand(spec: ProgramSpec & Pick<ProgramOptions, "allowAws">): readonly string[];
   openTestChannel(context: Omit<AdapterContext, "folder">): Promise<TestChannel>;
-  readTables(paths: readonly string[], parameters: ExploreOptions["parameters"]): Promise<readonly TableSetup[]>;
+  readTables(
+    paths: readonly string[], parameters: ExploreOptions["parameters"], notify: (warning: string) => void,
+  ): Promise<readonly TableSetup[]>;
   startCluster(options: Pick<ExploreOptions, "otherServices" | "lenientTables">): Promise<TemporaryCluster>;
   startProxy(upstream: string, handle: (request: HttpRequest) => Promise<Reply>): Promise<Proxy>;
   /** Returns the HTTP status of a GET, or undefined if nothing accepts the connection. */

@@ -126,7 +126,8 @@ class Exploration {
       const warnings = this.#deps.checkCommand({ command: each, folder, environment, allowAws });
       for (const warning of warnings) this.#guarded.warnings.add(warning);
     }
-    this.#tables = await this.#deps.readTables([tables].flat().map((path) => resolve(folder, path)), parameters);
+    this.#tables = await this.#deps.readTables([tables].flat().map((path) => resolve(folder, path)), parameters,
+      (warning) => this.#guarded.warnings.add(warning));
   }
 
   async #searchContext(): Promise<SearchContext> {

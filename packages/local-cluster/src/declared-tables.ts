@@ -16,21 +16,37 @@ import { withFirstRegion } from "./region-plan.ts";
 import { withRememberedOptions } from "./saved-options.ts";
 import { ClusterError } from "./start-failure.ts";
 
-export async function readDeclaredTables(directory: string, options: ClusterOptions): Promise<readonly TableSetup[]> {
-  const { tables = [], parameters } = options;
+type Notify = ((message: string) => void) | undefined;
+
+const progressIntervalMs = 5000;
+
+export async function readDeclaredTables(
+  directory: string, options: ClusterOptions & { readonly notify?: Notify },
+): Promise<readonly TableSetup[]> {
+  const { tables = [], parameters, notify } = options;
   if (tables.length === 0) return [];
   const { region, accountId } = withRememberedOptions(withFirstRegion(options), readLocalCluster(directory));
   const { readTableFiles } = await import("@azimuth/harness/tables/real-table-files.ts");
-  return readTableFiles(tables, { parameters, region, accountId }).catch(throwAsClusterError);
+  return readTableFiles(tables, { parameters, region, accountId, notify }).catch(throwAsClusterError);
 }
 
 export async function createDeclaredTables(
   directory: string, tables: readonly TableSetup[], { endpoint, region }: LocalCluster,
-  credentials: Credentials = { accessKeyId: "any", secretAccessKey: "any" },
+  credentials: Credentials = { accessKeyId: "any", secretAccessKey: "any" }, notify?: Notify,
 ): Promise<void> {
-  const { openDatabase } = await import("@azimuth/console/control/open-database.ts");
+  const { openForDeclaredTables } = await import("@azimuth/console/control/open-database.ts");
   const deps = { clock: createRealClock(), random: createRealRandom(), fetchJson: fetchJsonOf(directory) };
-  await createTables(tables, openDatabase(deps, { endpoint, region, credentials }).call).catch(throwAsClusterError);
+  const client = openForDeclaredTables(deps, { endpoint, region, credentials });
+  let notifiedAt = deps.clock.now();
+  await createTables(tables, client.send, {
+    ...client,
+    onProgress({ tables: created, tablesDue, items, itemsDue }) {
+      client.onProgress();
+      if (deps.clock.now() - notifiedAt < progressIntervalMs) return;
+      notifiedAt = deps.clock.now();
+      notify?.(`Created ${created} of ${tablesDue} tables${itemsDue > 0 ? ` and ${items} of ${itemsDue} items` : ""}.`);
+    },
+  }).catch(throwAsClusterError);
   writeFileSync(join(directory, declaredTablesFile), JSON.stringify(tables), { mode: 0o600 });
 }
 

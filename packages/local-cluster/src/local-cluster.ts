@@ -91,7 +91,8 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
   if (!started.alreadyRan) forgetDeclaredTables(directory);
   const isLenient = started.cluster.options?.lenientTables === true;
   try {
-    if (tables.length > 0) await createDeclaredTables(directory, tables, started.cluster, started.credentials);
+    const { cluster, credentials } = started;
+    if (tables.length > 0) await createDeclaredTables(directory, tables, cluster, credentials, options.notify);
     rmSync(startingFile(directory), { force: true });
     if (isLenient) for (const warning of lenientTableWarnings(tables)) options.notify?.(warning);
     return started;

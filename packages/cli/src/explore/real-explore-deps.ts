@@ -23,7 +23,7 @@ export function realExploreDeps(environment: Environment): ExploreDeps {
     startProgram: startRealProgram,
     startProxy: startRealProxy,
     openGuard, checkCommand, openTestChannel, statusOf,
-    readTables: (paths, parameters) => readTableFiles(paths, { parameters, region, environment }),
+    readTables: (paths, parameters, notify) => readTableFiles(paths, { parameters, region, environment, notify }),
     startCluster: ({ otherServices, lenientTables }) => startCluster({
       inMemory: true, auth: false, record: false, reads: "latest", ttlSweepMs: dayMs, region,
       ...(otherServices !== undefined && { otherServices }), ...(lenientTables === true && { lenientTables }),

@@ -28,7 +28,8 @@ export async function proposeTables({ folder, files }: Project, command: Command
       continue;
     }
     try {
-      const names = (await readTableFiles([join(folder, path)])).map(({ name }) => name);
+      const notify = (warning: string): void => void notes.push(warning.replaceAll(join(folder, "/"), ""));
+      const names = (await readTableFiles([join(folder, path)], { notify })).map(({ name }) => name);
       const repeated = names.find((name) => defined.has(name));
       if (repeated !== undefined) notes.push(`${path} is not in \`tables\`, because another file defines ${repeated}.`);
       if (repeated !== undefined || names.length === 0) continue;

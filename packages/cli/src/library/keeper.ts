@@ -66,7 +66,9 @@ export function startKeeper(onEvent?: (event: unknown) => void): Keeper {
     waiting.clear();
   };
   readLines(child.stdout, (line) => {
-    const { id, value, error } = JSON.parse(line) as { readonly id?: number; value?: unknown; error?: string };
+    const { id, value, error, notice } =
+      JSON.parse(line) as { readonly id?: number; value?: unknown; error?: string; notice?: string };
+    if (notice !== undefined) return void process.stderr.write(`azimuth: ${notice}\n`);
     if (id === undefined) return onEvent?.(value);
     const waiter = waiting.get(id);
     waiting.delete(id);

@@ -9,24 +9,43 @@ export type SendRequest = (operation: string, input: object) => Promise<unknown>
 /** The file beside a local cluster's plan that holds its TableSetups, from which a reset restores them. */
 export const declaredTablesFile = "declared-tables.json";
 
+export interface CreationOptions {
+  /** The most items that are written at once; 1 by default. Those with one partition key keep their order. */
+  readonly concurrency?: number;
+  /** Called after each table and each item, with the numbers that are done and due. */
+  readonly onProgress?: (progress: Readonly<Record<"tables" | "tablesDue" | "items" | "itemsDue", number>>) => void;
+}
+
 /** Creates the tables that do not exist, and returns their names once they are ACTIVE. Throws a TemplateError. */
-export async function createTables(tables: readonly TableSetup[], send: SendRequest): Promise<readonly string[]> {
+export async function createTables(
+  tables: readonly TableSetup[], send: SendRequest, { concurrency = 1, onProgress }: CreationOptions = {},
+): Promise<readonly string[]> {
   if (tables.length === 0) return [];
   const existing = await new Database(send as CallOperation).listTables();
   const missing = tables.filter(({ name }) => !existing.includes(name));
+  const progress = { tables: 0, tablesDue: missing.length, items: 0, itemsDue: missing.flatMap(itemsOf).length };
+  const count = (what: "tables" | "items"): void => {
+    progress[what]++;
+    onProgress?.(progress);
+  };
   for (const table of missing) {
-    await createTable(table, send).catch(({ message }: Error) => {
+    const fill = (): Promise<void> => putItems(table, send, { concurrency, onItem: () => count("items") });
+    await createTable(table, send, fill).catch(({ message }: Error) => {
       throw new TemplateError(table, message);
     });
+    count("tables");
   }
   return missing.map(({ name }) => name);
 }
 
-async function createTable({ name: TableName, requests }: TableSetup, send: SendRequest): Promise<void> {
+async function createTable(
+  { name: TableName, requests }: TableSetup, send: SendRequest, fill: () => Promise<void>,
+): Promise<void> {
   await sendAll(requests.slice(0, 1), send);
   try {
     while (valueAt(await send("DescribeTable", { TableName }), "Table", "TableStatus") === "CREATING");
-    await sendAll(requests.slice(1), send);
+    await sendAll(requests.slice(1).filter(({ operation }) => operation !== "PutItem"), send);
+    await fill();
   } catch (error) {
     // The next start would leave an incomplete table alone.
     await send("DeleteTable", { TableName }).catch(() => undefined);
@@ -35,10 +54,39 @@ async function createTable({ name: TableName, requests }: TableSetup, send: Send
 }
 
 /** Brings back the tables and their initial items after all tables were emptied or dropped. */
-export async function restoreDeclaredTables(tables: readonly TableSetup[], send: SendRequest): Promise<void> {
-  const created = await createTables(tables, send);
-  const requests = tables.filter(({ name }) => !created.includes(name)).flatMap((table) => table.requests);
-  await sendAll(requests.filter(({ operation }) => operation === "PutItem"), send);
+export async function restoreDeclaredTables(
+  tables: readonly TableSetup[], send: SendRequest,
+  { concurrency, onProgress }: { readonly concurrency: number; onProgress(): void },
+): Promise<void> {
+  const created = await createTables(tables, send, { concurrency, onProgress });
+  for (const table of tables) {
+    if (!created.includes(table.name)) await putItems(table, send, { concurrency, onItem: onProgress });
+  }
+}
+
+async function putItems(
+  table: TableSetup, send: SendRequest, { concurrency, onItem }: { readonly concurrency: number; onItem(): void },
+): Promise<void> {
+  const keyName = [valueAt(table.requests[0]?.input, "KeySchema")].flat()
+    .map((element) => valueAt(element, "KeyType") === "HASH" && valueAt(element, "AttributeName")).find(Boolean);
+  const keyOf = ({ input }: TableRequest): string =>
+    (concurrency === 1 ? "" : JSON.stringify(valueAt(input, "Item", String(keyName))));
+  const groups = Map.groupBy(itemsOf(table), keyOf).values();
+  const errors: unknown[] = [];
+  const work = async (): Promise<void> => {
+    for (const group of groups) {
+      for (const { operation, input } of group) {
+        if (errors.length > 0) return;
+        await send(operation, input).then(onItem, (error: unknown) => errors.push(error));
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: concurrency }, work));
+  if (errors.length > 0) throw errors[0];
+}
+
+function itemsOf({ requests }: TableSetup): readonly TableRequest[] {
+  return requests.filter(({ operation }) => operation === "PutItem");
 }
 
 async function sendAll(requests: readonly TableRequest[], send: SendRequest): Promise<void> {

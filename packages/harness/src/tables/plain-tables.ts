@@ -20,8 +20,12 @@ export function plainTable(place: Place, definition: unknown): TableSetup {
   const description = valueAt(definition, "Table") ?? valueAt(definition, "TableDescription");
   const data = valueAt(definition, "data") ?? [];
   if (!Array.isArray(data) || !data.every(isJson)) throw new TemplateError(place, "data must be a list of items");
-  const items = data.map((item) => marshalEntries(place, Object.entries(item), 0));
+  const items = data.map((item) => marshalItem(place, item));
   return tableSetup(place, (...path) => valueAt(description, ...path) ?? valueAt(definition, ...path), items);
+}
+
+export function marshalItem(place: Place, item: Json): Json {
+  return marshalEntries(place, Object.entries(item), 0);
 }
 
 function marshalEntries(place: Place, entries: readonly [string, unknown][], depth: number): Json {

@@ -1,32 +1,45 @@
 // Reads the files of `--tables` and returns the requests that create their tables (docs/reference/tables.md). A file's
-// content decides its format, except that a script is recognised by its extension.
+// content decides its format, except that a script is recognised by its extension. Whatever could define, name, change
+// or fill a table is applied, or gets an error or a warning.
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { isCloudFormation } from "../templates/cloudformation.ts";
-import { parseDocument, plainValue, TemplateError, tooLarge, type SourceNode } from "../templates/document.ts";
-import type { TemplateOptions } from "../templates/evaluation.ts";
+import { isCloudFormation, type Resource } from "../templates/cloudformation.ts";
+import {
+  decodeTemplate, isDecodable, nodeAt, parseDocument, plainValue, TemplateError, tooLarge, type SourceNode,
+} from "../templates/document.ts";
+import { suppliedValue, type TemplateOptions } from "../templates/evaluation.ts";
+import { withIncludes, type ReadDocument } from "../templates/includes.ts";
 import { templateLimits } from "../templates/limits.ts";
+import { unlessInvalid, type Warn } from "../templates/template-error.ts";
 import { plainDefinitions, plainTable } from "./plain-tables.ts";
+import { cdkTemplate, cdkTemplatesIn } from "./real-cdk-assembly.ts";
 import { runTableScript } from "./real-table-script.ts";
-import { isServerless, serverlessTemplate } from "./serverless-template.ts";
+import { warnAboutPlugins, withSeeds } from "./serverless-plugins.ts";
+import { isServerless, serverlessService } from "./serverless-template.ts";
 import { isScript } from "./table-file-kind.ts";
 import type { TableSetup } from "./table-setup.ts";
+import { warnAboutOmissions } from "./template-omissions.ts";
 import { templateTables } from "./template-tables.ts";
 
 export interface TableFileOptions extends TemplateOptions {
   /** The variables of scripts and of `${env:NAME}`; those of this process by default. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
+  /** Receives each warning once, with its file and line. */
+  readonly notify?: ((warning: string) => void) | undefined;
 }
 
-const cdkTemplate = /\.template\.json$/;
+const terraformFile = /\.(tf|tofu)(\.json)?$|\.tfstate$/;
+const terraformAdvice = "--tables does not read Terraform; apply it to the cluster as docs/guides/terraform.md shows";
+const workbenchAdvice = "this is a NoSQL Workbench model; load it with azimuth import (docs/guides/import-export.md)";
 
 /** Throws a TemplateError, also for a path without any table and for two different tables of one name. */
 export async function readTableFiles(paths: readonly string[], options: TableFileOptions = {}): Promise<TableSetup[]> {
+  const reader = new TableReader(paths, options);
   const tableByName = new Map<string, TableSetup>();
-  for (const path of paths) {
+  for (const [path, files] of reader.filesByPath) {
     const tables: TableSetup[] = [];
-    for (const file of filesAt(path)) tables.push(...await readTables(file, options));
+    for (const file of files) tables.push(...await reader.read(file));
     if (tables.length === 0) {
       throw new TemplateError({ file: path, line: 0 }, "it defines no table, or only tables whose condition is false");
     }
@@ -38,57 +51,153 @@ export async function readTableFiles(paths: readonly string[], options: TableFil
       tableByName.set(table.name, other);
     }
   }
+  reader.warnAboutUnusedParameters();
   return [...tableByName.values()];
 }
 
-/** Returns the file itself, or the templates in a folder that the CDK has synthesized, with those of its stages. */
-function filesAt(path: string): readonly string[] {
-  if (!accessing(path, () => statSync(path)).isDirectory()) return [path];
-  const files = accessing(path, () => readdirSync(path, { withFileTypes: true }))
-    .filter((entry) => (entry.isDirectory() ? /^assembly-/ : cdkTemplate).test(entry.name))
-    .flatMap(({ name }) => filesAt(join(path, name)));
-  if (files.length > 0) return files.sort();
-  throw new TemplateError({ file: path, line: 0 }, "this folder has no *.template.json of the CDK; name a file");
-}
+class TableReader {
+  readonly filesByPath: ReadonlyMap<string, readonly string[]>;
+  readonly #options: TableFileOptions;
+  readonly #rootByFile = new Map<string, SourceNode | undefined>();
+  readonly #warnings = new Set<string>();
+  /** The parameters that a file has used or declared. */
+  readonly #knownParameters = new Set<string>();
+  /** The files that have a table without a name, by its logical ID. */
+  readonly #filesByLogicalId = new Map<string, readonly string[]>();
+  #hasUndecodableFile = false;
 
-async function readTables(file: string, options: TableFileOptions): Promise<readonly TableSetup[]> {
-  const { environment = process.env, parameters } = options;
-  if (isScript(file)) {
+  constructor(paths: readonly string[], options: TableFileOptions) {
+    this.#options = { ...options, onParameterUsed: (name) => this.#knownParameters.add(name) };
+    this.filesByPath = new Map(paths.map((path) => [path, filesAt(path, this.#readDocument)]));
+  }
+
+  async read(file: string): Promise<readonly TableSetup[]> {
+    this.#hasUndecodableFile = false;
+    const tables = await (isScript(file) ? this.#readScript(file) : this.#readDefinitions(file));
+    // In a file that is valid Unicode, U+FFFD is a character like any other.
+    const damaged = this.#hasUndecodableFile && tables.find((table) => JSON.stringify(table).includes("\ufffd"));
+    if (!damaged) return tables;
+    throw new TemplateError(damaged, "this table has a character in another encoding; save the file as UTF-8");
+  }
+
+  warnAboutUnusedParameters(): void {
+    for (const name of Object.keys(this.#options.parameters ?? {})) {
+      if (this.#knownParameters.has(name)) continue;
+      const similar = [...this.#knownParameters].find((known) => known.toLowerCase() === name.toLowerCase());
+      this.#notify(`--parameter ${name} affects no table${similar === undefined ? "" : `; did you mean ${similar}?`}`);
+    }
+  }
+
+  async #readScript(file: string): Promise<readonly TableSetup[]> {
+    const { environment = process.env, parameters = {} } = this.#options;
     const definitions = await runTableScript(file, { ...environment, ...parameters });
+    this.#readBytes(file, templateLimits.seedBytesMax);
+    // A script may read any of them.
+    for (const name of Object.keys(parameters)) this.#knownParameters.add(name);
     return definitions.map((definition) => plainTable({ file, line: 0 }, definition));
   }
-  const root = parseFile(file);
-  // The CDK writes no Resources for an empty stack.
-  if (isCloudFormation(root) || cdkTemplate.test(file)) return templateTables(root, options);
-  if (isServerless(root)) {
-    const template = serverlessTemplate(root, { ...options, environment, readDocument: cachingReader() });
-    return templateTables(template, options);
+
+  #readDefinitions(file: string): readonly TableSetup[] {
+    const root = this.#parse(file);
+    // The CDK writes no Resources for an empty stack.
+    const isTemplate = isCloudFormation(root) || cdkTemplate.test(file);
+    if (isTemplate) return this.#readTemplate(withIncludes(root, this.#readDocument));
+    if (isServerless(root)) return this.#readService(root);
+    const definitions = plainDefinitions(root);
+    if (definitions.length > 0) return definitions.map((node) => plainTable(node, plainValue(node)));
+    throw new TemplateError({ file, line: 0 }, nodeAt(root, "DataModel") !== undefined ? workbenchAdvice
+      : "this is not a CloudFormation template, a serverless.yml, or the JSON of CreateTable or DescribeTable");
   }
-  const definitions = plainDefinitions(root);
-  if (definitions.length > 0) return definitions.map((node) => plainTable(node, plainValue(node)));
-  throw new TemplateError({ file, line: 0 },
-    "this is not a CloudFormation template, a serverless.yml, or the JSON of CreateTable or DescribeTable");
-}
 
-function cachingReader(): (file: string) => SourceNode | undefined {
-  const rootByFile = new Map<string, SourceNode | undefined>();
-  return (file) => {
-    if (!rootByFile.has(file)) rootByFile.set(file, existsSync(file) ? parseFile(file) : undefined);
-    return rootByFile.get(file);
+  #readTemplate(root: SourceNode): readonly TableSetup[] {
+    const declared = nodeAt(root, "Parameters");
+    for (const name of declared?.kind === "map" ? declared.keys : []) this.#knownParameters.add(name);
+    const files = [...this.filesByPath.values()].flat().map((file) => resolve(file));
+    warnAboutOmissions(root, (path) => files.includes(path), this.#warn);
+    const defaultName = (resource: Resource): string => this.#defaultName(resource, resolve(root.file));
+    return templateTables(root, { ...this.#options, warn: this.#warn, defaultName });
+  }
+
+  #readService(root: SourceNode): readonly TableSetup[] {
+    const { environment = process.env } = this.#options;
+    for (const name of ["stage", "region"]) this.#knownParameters.add(name);
+    const service = serverlessService(root, {
+      ...this.#options, environment, readDocument: this.#readDocument, warn: this.#warn,
+      dotenvFileWith: (name) => dotenvFileWith(dirname(root.file), name),
+    });
+    warnAboutPlugins(service, this.#warn);
+    const readText = (path: string): string => decodeTemplate(this.#readBytes(path, templateLimits.seedBytesMax));
+    return withSeeds(this.#readTemplate(service.template), service, { readText, warn: this.#warn });
+  }
+
+  /** A logical ID is unique only within its stack, so the tables of further stacks get a number. */
+  #defaultName(resource: Resource, file: string): string {
+    const { logicalId } = resource;
+    const files = [...new Set([...this.#filesByLogicalId.get(logicalId) ?? [], file])];
+    this.#filesByLogicalId.set(logicalId, files);
+    const name = files[0] === file ? logicalId : `${logicalId}-${files.indexOf(file) + 1}`;
+    const supplied = suppliedValue(this.#options, name);
+    if (supplied === undefined && name !== logicalId) {
+      this.#warn(resource, `${files[0]} also has a table ${logicalId}, so this one is named ${name}; `
+        + `choose a name with --parameter ${name}=NAME`);
+    }
+    return supplied ?? name;
+  }
+
+  readonly #readDocument: ReadDocument = (file) => {
+    if (!this.#rootByFile.has(file)) this.#rootByFile.set(file, existsSync(file) ? this.#parse(file) : undefined);
+    return this.#rootByFile.get(file);
   };
+
+  #parse(file: string): SourceNode {
+    return parseDocument(file, this.#readBytes(file, templateLimits.bytesMax));
+  }
+
+  #readBytes(file: string, bytesMax: number): Uint8Array {
+    const status = accessing(file, () => statSync(file));
+    if (!status.isFile()) throw new TemplateError({ file, line: 0 }, "this is not a regular file");
+    if (status.size > bytesMax) throw new TemplateError({ file, line: 0 }, tooLarge(bytesMax));
+    const bytes = accessing(file, () => readFileSync(file));
+    this.#hasUndecodableFile ||= !isDecodable(bytes);
+    return bytes;
+  }
+
+  readonly #warn: Warn = (place, reason) => this.#notify(new TemplateError(place, reason).message);
+
+  #notify(warning: string): void {
+    if (!this.#warnings.has(warning)) this.#options.notify?.(warning);
+    this.#warnings.add(warning);
+  }
 }
 
-function parseFile(file: string): SourceNode {
-  const status = accessing(file, () => statSync(file));
-  if (!status.isFile()) throw new TemplateError({ file, line: 0 }, "this is not a regular file");
-  if (status.size > templateLimits.bytesMax) throw new TemplateError({ file, line: 0 }, tooLarge);
-  return parseDocument(file, accessing(file, () => readFileSync(file)));
+/** Returns the file itself, or the templates in a folder that the CDK has synthesized. */
+function filesAt(path: string, readDocument: ReadDocument): readonly string[] {
+  const place = { file: path, line: 0 };
+  if (!accessing(path, () => statSync(path)).isDirectory()) {
+    if (terraformFile.test(path)) throw new TemplateError(place, terraformAdvice);
+    return [path];
+  }
+  const files = accessing(path, () => cdkTemplatesIn(path, readDocument));
+  if (files.length > 0) return files;
+  if (readdirSync(path).some((name) => terraformFile.test(name))) throw new TemplateError(place, terraformAdvice);
+  throw new TemplateError(place, "this folder has no *.template.json of the CDK; name a file");
+}
+
+/** Returns the name of a `.env` file in the folder that sets the variable. */
+function dotenvFileWith(folder: string, name: string): string | undefined {
+  const sets = (line: string): boolean => /^\s*(?:export\s+)?([\w.-]+)\s*[=:]/.exec(line)?.[1] === name;
+  const linesOf = (path: string): readonly string[] =>
+    unlessInvalid(() => accessing(path, () => (statSync(path).isFile() ? readFileSync(path, "utf8") : "")))
+      ?.split("\n") ?? [];
+  return accessing(folder, () => readdirSync(folder)).sort()
+    .find((file) => /^\.env(\.|$)(?!example|sample|template)/.test(file) && linesOf(join(folder, file)).some(sets));
 }
 
 function accessing<Result>(file: string, access: () => Result): Result {
   try {
     return access();
   } catch (error) {
+    if (error instanceof TemplateError) throw error;
     const { code } = error as NodeJS.ErrnoException;
     const reason = code === "ENOENT" ? "there is no such file" : `it cannot be read (${code})`;
     throw new TemplateError({ file, line: 0 }, reason);

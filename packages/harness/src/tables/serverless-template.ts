@@ -5,21 +5,63 @@ import { nodeAt, scalarNode, TemplateError, textAt, type Place, type SourceNode 
 import {
   defaultAccountId, defaultRegion, EvaluationBudget, joinTexts, suppliedValue, unresolvedError, type TemplateOptions,
 } from "../templates/evaluation.ts";
+import type { Warn } from "../templates/template-error.ts";
 import { splitAlternatives, splitVariables } from "./serverless-syntax.ts";
 
 export interface ServerlessOptions extends TemplateOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Parses a file that `${file(...)}` names. Returns undefined if it does not exist. */
   readDocument(path: string): SourceNode | undefined;
+  /** Returns the name of a `.env` file of the service that sets this variable. */
+  dotenvFileWith(variable: string): string | undefined;
+  readonly warn: Warn;
+}
+
+export interface ServerlessService {
+  /** The whole file, whose variables are resolved when they are read. */
+  readonly root: SourceNode;
+  readonly template: SourceNode;
+  stage(): string;
 }
 
 export function isServerless(root: SourceNode): boolean {
   return nodeAt(root, "service") !== undefined && (nodeAt(root, "provider") ?? nodeAt(root, "resources")) !== undefined;
 }
 
-export function serverlessTemplate(root: SourceNode, options: ServerlessOptions): SourceNode {
-  const resources = nodeAt(new VariableResolver(root, options).service, "resources") ?? scalarNode(root, null);
-  return resources.kind === "list" ? merge(resources.items) ?? resources : resources;
+export function serverlessService(root: SourceNode, options: ServerlessOptions): ServerlessService {
+  const resolver = new VariableResolver(root, options);
+  const resources = nodeAt(resolver.service, "resources") ?? scalarNode(root, null);
+  const merged = resources.kind === "list" ? merge(resources.items) ?? resources : resources;
+  const template = { ...withExtensions(merged), file: root.file };
+  return { root: resolver.service, template, stage: () => resolver.stage() };
+}
+
+/** Applies `resources.extensions`. An extension replaces whole properties of a resource, and its condition. */
+function withExtensions(template: SourceNode): SourceNode {
+  const extensions = nodeAt(template, "extensions");
+  if (extensions === undefined) return template;
+  return mapValues(template, (section, resources) => (section !== "Resources" ? resources
+    : mapValues(resources, (id, resource) => {
+      const extension = nodeAt(extensions, id);
+      return mapValues(assign(resource, extension), (key, value) =>
+        (key === "Properties" ? assign(nodeAt(resource, key) ?? value, nodeAt(extension, key)) : value));
+    })));
+}
+
+function mapValues(node: SourceNode, change: (key: string, value: SourceNode) => SourceNode): SourceNode {
+  if (node.kind !== "map") return node;
+  return {
+    ...node,
+    get(key) {
+      const value = node.get(key);
+      return value && change(key, value);
+    },
+  };
+}
+
+function assign(node: SourceNode, other: SourceNode | undefined): SourceNode {
+  if (node.kind !== "map" || other?.kind !== "map") return node;
+  return { ...node, keys: [...new Set([...node.keys, ...other.keys])], get: (key) => other.get(key) ?? node.get(key) };
 }
 
 /** Merges mappings recursively. For other values the last one counts. */
@@ -95,9 +137,9 @@ class VariableResolver {
     const path = key === "" ? [] : key.split(".");
     switch (source) {
       case "self": return nodeAt(this.service, ...path) ?? this.#implicitSetting(key);
-      case "env": return this.#options.environment[key];
-      case "sls": return key === "stage" ? this.#stage() : undefined;
-      case "param": return this.#stageParameter(this.#stage(), key) ?? this.#stageParameter("default", key);
+      case "env": return this.#environmentVariable(place, key);
+      case "sls": return key === "stage" ? this.stage() : undefined;
+      case "param": return this.#stageParameter(this.stage(), key) ?? this.#stageParameter("default", key);
       case "file": return nodeAt(this.#file(place, argument.trim().replaceAll(/^["']|["']$/g, ""), address), ...path);
       case "strToBool": return scalarNode(place, /^["']?(true|1)["']?$/i.test(argument.trim()));
       case "aws":
@@ -107,14 +149,22 @@ class VariableResolver {
     }
   }
 
+  /** Which `.env` files count depends on the framework's version and plugins, so none is read. */
+  #environmentVariable(place: Place, name: string): string | undefined {
+    const { environment, dotenvFileWith, warn } = this.#options;
+    const file = environment[name] === undefined ? dotenvFileWith(name) : undefined;
+    if (file !== undefined) warn(place, `${file} sets ${name}, but is not read; use --parameter ${name}=VALUE`);
+    return environment[name];
+  }
+
   /** Returns a setting that the framework fills in if the file omits it. */
   #implicitSetting(key: string): string | undefined {
-    if (key === "provider.stage") return this.#stage();
+    if (key === "provider.stage") return this.stage();
     if (key === "provider.region") return this.#region();
     return key === "service.name" ? textAt(this.service, "service") : undefined;
   }
 
-  #stage(): string {
+  stage(): string {
     return suppliedValue(this.#options, "stage") ?? textAt(this.service, "provider", "stage") ?? "dev";
   }
 

@@ -39,12 +39,8 @@ export function tableSetup({ file, line }: Place, read: ReadMember, items: reado
     requests.push({ operation: "UpdateTimeToLive", input: { TableName, TimeToLiveSpecification } });
   }
   for (const Item of items) requests.push({ operation: "PutItem", input: { TableName, Item } });
-  const json = JSON.stringify(requests);
-  if (json.includes("\ufffd")) {
-    throw new TemplateError({ file, line }, "this table has a character in another encoding; save the file as UTF-8");
-  }
   // JSON drops the members that are undefined.
-  return { name: TableName, file, line, requests: JSON.parse(json) as TableRequest[] };
+  return { name: TableName, file, line, requests: JSON.parse(JSON.stringify(requests)) as TableRequest[] };
 }
 
 function createTableMembers(place: Place, read: ReadMember): Json {

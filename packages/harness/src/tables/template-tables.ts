@@ -5,20 +5,37 @@ import { resourcesOf, type Resource } from "../templates/cloudformation.ts";
 import type { SourceNode } from "../templates/document.ts";
 import { defaultRegion, suppliedValue, type TemplateOptions } from "../templates/evaluation.ts";
 import { tableTypes } from "../templates/intrinsic-functions.ts";
+import { unlessInvalid, type Warn } from "../templates/template-error.ts";
 import { tableSetup, valueAt, type TableSetup } from "./table-setup.ts";
 
 const attributeTypes: Json = { String: "S", Number: "N", Binary: "B" };
 
-export function templateTables(root: SourceNode, options: TemplateOptions): readonly TableSetup[] {
+export interface TemplateTableOptions extends TemplateOptions {
+  /** Returns the name of a table that has no TableName. */
+  defaultName(resource: Resource): string;
+  readonly warn: Warn;
+}
+
+export function templateTables(root: SourceNode, options: TemplateTableOptions): readonly TableSetup[] {
   return resourcesOf(root, tableTypes, options).map((resource) => {
-    const { logicalId, type, property } = resource;
+    const { type, property, propertyNames } = resource;
+    if (propertyNames.includes("ImportSourceSpecification")) {
+      options.warn(resource, "ImportSourceSpecification is not applied; load the table's items with azimuth import");
+    }
     const translated: Json = {
-      TableName: suppliedValue(options, logicalId) ?? property("TableName") ?? logicalId,
+      TableName: nameOf(resource, options),
       ...(type === "AWS::Serverless::SimpleTable" && simpleTableKey(resource)),
-      ...(type === "AWS::DynamoDB::GlobalTable" && globalTableCapacity(resource, options.region ?? defaultRegion)),
+      ...(type === "AWS::DynamoDB::GlobalTable" && globalTableSettings(resource, options)),
     };
     return tableSetup(resource, (...path) => valueAt(translated, ...path) ?? property(...path));
   });
+}
+
+function nameOf(resource: Resource, options: TemplateTableOptions): unknown {
+  const { logicalId, property, propertyNames } = resource;
+  const given = propertyNames.includes("TableName") ? suppliedValue(options, logicalId) ?? property("TableName")
+    : undefined;
+  return given ?? options.defaultName(resource);
 }
 
 function simpleTableKey({ property }: Resource): Json {
@@ -30,11 +47,35 @@ function simpleTableKey({ property }: Resource): Json {
   };
 }
 
-/** Returns the initial capacity of the replica in `region`, or of the first replica if there is none. */
-function globalTableCapacity({ property, count }: Resource, region: string): Json {
-  if (property("BillingMode") === "PAY_PER_REQUEST") return {};
+/** Returns the capacity and the class of the replica in the cluster's region, or else of the first replica. */
+function globalTableSettings(resource: Resource, { region = defaultRegion, warn }: TemplateTableOptions): Json {
+  const { property, count } = resource;
   const positions = Array.from({ length: count("Replicas") }, (_, position) => String(position));
-  const replica = positions.find((position) => property("Replicas", position, "Region") === region) ?? "0";
+  const replica = (): string =>
+    positions.find((position) => property("Replicas", position, "Region") === region) ?? "0";
+  const optional = (read: () => Json): Json | undefined =>
+    unlessInvalid(read, (error) => warn(error, `a replica's setting is not applied: ${error.reason}`));
+  const isOnDemand = property("BillingMode") === "PAY_PER_REQUEST";
+  return {
+    ...optional(() => ({ TableClass: property("Replicas", replica(), "TableClass") })),
+    ...(isOnDemand ? optional(() => onDemandLimits(resource, replica())) : provisionedCapacity(resource, replica())),
+  };
+}
+
+function onDemandLimits({ property }: Resource, replica: string): Json {
+  const [reads, writes] = ["ReadOnDemandThroughputSettings", "WriteOnDemandThroughputSettings"] as const;
+  const replicaIndexes = [property("Replicas", replica, "GlobalSecondaryIndexes")].flat().filter(isJson);
+  const limits = (...settings: readonly unknown[]): Json => Object.assign({}, ...settings.filter(isJson));
+  return {
+    OnDemandThroughput: limits(property("Replicas", replica, reads), property(writes)),
+    GlobalSecondaryIndexes: [property("GlobalSecondaryIndexes")].flat().filter(isJson).map((index) => {
+      const indexReads = replicaIndexes.find(({ IndexName }) => IndexName === index["IndexName"])?.[reads];
+      return { ...index, OnDemandThroughput: limits(indexReads, index[writes]) };
+    }),
+  };
+}
+
+function provisionedCapacity({ property }: Resource, replica: string): Json {
   const [reads, writes] = ["ReadProvisionedThroughputSettings", "WriteProvisionedThroughputSettings"] as const;
   const tableReads = property("Replicas", replica, reads);
   const replicaIndexes = [property("Replicas", replica, "GlobalSecondaryIndexes")].flat().filter(isJson);

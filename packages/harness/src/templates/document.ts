@@ -3,8 +3,9 @@
 import {
   isAlias, isMap, isScalar, isSeq, Lexer, LineCounter, parseAllDocuments, Parser, type ParsedNode, type YAMLMap,
 } from "yaml";
+import { indentContinuationLines } from "./continuation-lines.ts";
 import { templateLimits } from "./limits.ts";
-import { TemplateError, type Place } from "./template-error.ts";
+import { TemplateError, unlessInvalid, type Place } from "./template-error.ts";
 
 export { TemplateError, type Place };
 
@@ -14,20 +15,33 @@ export type SourceNode = Place & (
   | { readonly kind: "list"; readonly items: readonly SourceNode[] }
   | { readonly kind: "map"; readonly keys: readonly string[]; get(key: string): SourceNode | undefined });
 
-export const tooLarge = `the file is larger than the limit of ${templateLimits.bytesMax >> 20} MB`;
+export const tooLarge = (bytesMax: number): string => `the file is larger than the limit of ${bytesMax >> 20} MB`;
+const invalid = "this is not valid YAML or JSON";
 const tooDeep = `the file is nested deeper than the limit of ${templateLimits.depthMax} levels`;
 
 /** Parses a file's content. `file` is only used in errors, which are TemplateErrors. */
 export function parseDocument(file: string, content: string | Uint8Array): SourceNode {
-  if (content.length > templateLimits.bytesMax) throw new TemplateError({ file, line: 0 }, tooLarge);
+  const { bytesMax } = templateLimits;
+  if (content.length > bytesMax) throw new TemplateError({ file, line: 0 }, tooLarge(bytesMax));
   const text = decodeTemplate(content);
+  try {
+    return parseText(file, text);
+  } catch (error) {
+    const isSyntax = error instanceof TemplateError && error.reason.startsWith(invalid);
+    const root = isSyntax ? unlessInvalid(() => parseText(file, indentContinuationLines(text))) : undefined;
+    if (root === undefined) throw error;
+    return root;
+  }
+}
+
+function parseText(file: string, text: string): SourceNode {
   checkDepth(file, text);
   const lineCounter = new LineCounter();
   const placeOf = (offset: number): Place => ({ file, line: lineCounter.linePos(offset).line });
   // YAML 1.1 would read the attribute type N as false. The search for repeated keys takes quadratic time.
   const documents = parseAllDocuments(text, { lineCounter, schema: "core", uniqueKeys: false, prettyErrors: false });
   const [error] = documents.flatMap(({ errors }) => errors);
-  if (error) throw new TemplateError(placeOf(error.pos[0]), `this is not valid YAML or JSON: ${error.message}`);
+  if (error) throw new TemplateError(placeOf(error.pos[0]), `${invalid}: ${error.message}`);
   const [root, second] = documents.map(({ contents }) => contents)
     .filter((contents) => !isScalar(contents) || contents.value !== null);
   if (second) throw new TemplateError(placeOf(second.range[0]), "the file has more than one YAML document");
@@ -38,6 +52,16 @@ export function parseDocument(file: string, content: string | Uint8Array): Sourc
 export function decodeTemplate(content: string | Uint8Array): string {
   const text = typeof content === "string" ? content : new TextDecoder(encodingOf(content)).decode(content);
   return text.replace(/^\ufeff/, "").replaceAll(/\r+\n?/g, (end) => "\n".repeat(end.endsWith("\n") ? 1 : end.length));
+}
+
+/** Returns false if decoding replaces some bytes with U+FFFD. */
+export function isDecodable(content: Uint8Array): boolean {
+  try {
+    new TextDecoder(encodingOf(content), { fatal: true }).decode(content);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Detects the encoding as section 5.2 of the YAML specification does. */

@@ -6,6 +6,8 @@ import { templateLimits } from "./limits.ts";
 export interface TemplateOptions {
   /** The values of `--parameter`, which take precedence over the file's defaults. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;
+  /** Receives each name for which a parameter is looked up. */
+  readonly onParameterUsed?: ((name: string) => void) | undefined;
   readonly region?: string | undefined;
   readonly accountId?: string | undefined;
   /** Supplies a substitute for a value that only AWS knows, such as "Role.Arn". Undefined makes it an error. */
@@ -15,7 +17,8 @@ export interface TemplateOptions {
 export const defaultRegion = "us-east-1";
 export const defaultAccountId = "000000000000";
 
-export function suppliedValue({ parameters = {} }: TemplateOptions, name: string): string | undefined {
+export function suppliedValue({ parameters = {}, onParameterUsed }: TemplateOptions, name: string): string | undefined {
+  onParameterUsed?.(name);
   return Object.hasOwn(parameters, name) ? parameters[name] : undefined;
 }
 

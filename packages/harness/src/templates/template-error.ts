@@ -19,3 +19,17 @@ export class TemplateError extends Error {
     this.reason = reason;
   }
 }
+
+/** Reports something that is not applied, although it could affect a table. */
+export type Warn = (place: Place, reason: string) => void;
+
+/** Returns the result of `read`, or undefined if it throws a TemplateError. */
+export function unlessInvalid<Result>(read: () => Result, report?: (error: TemplateError) => void): Result | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof TemplateError)) throw error;
+    report?.(error);
+    return undefined;
+  }
+}

@@ -11,7 +11,7 @@ import { awaitReplicas, awaitRequests, awaitService } from "./await-cluster.ts";
 import { ClusterData, type SavedData } from "./cluster-data.ts";
 import { ControlError } from "./control-error.ts";
 import type { Observations, ObservationsDeps } from "./observations.ts";
-import { openDatabase } from "./open-database.ts";
+import { openDatabase, openForDeclaredTables } from "./open-database.ts";
 import { readMembers, readOptionalText, readText } from "./read-members.ts";
 import { snapshotBytesMax } from "./table-data.ts";
 
@@ -81,7 +81,8 @@ export class DataManager {
       const items = action === "empty" ? await data.empty() : 0;
       const declared = action === "keep" ? [] : deps.declaredTables?.() ?? [];
       if (declared.length > 0) {
-        await restoreDeclaredTables(declared, openDatabase(deps, await this.#service(status)).call);
+        const client = openForDeclaredTables(deps, await this.#service(status));
+        await restoreDeclaredTables(declared, client.send, client);
       }
       if (declared.length > 0 || (action !== "drop" && tables.length > 0)) await awaitReplicas(deps);
       return { tables: action === "keep" ? [] : tables, items, faults };

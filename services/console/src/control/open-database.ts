@@ -12,7 +12,16 @@ import { ControlError } from "./control-error.ts";
 const operationMsMax = 120_000;
 const requestMs = 30_000;
 const retryPauseMs = 50;
+const concurrentItemsMax = 16;
 const transient = /^(ResourceInUseException|TransactionConflictException)$/;
+
+/** Returns a client for the tables of `--tables`, whose deadline starts again with each call of `onProgress`. */
+export function openForDeclaredTables(deps: ServiceDeps, service: Service) {
+  let database = openDatabase(deps, service);
+  const send: Database["call"] = (operation, input) => database.call(operation, input);
+  const onProgress = (): void => void (database = openDatabase(deps, service));
+  return { send, concurrency: concurrentItemsMax, onProgress };
+}
 
 export function openDatabase({ clock, random, fetchJson }: ServiceDeps, service: Service): Database {
   const until = clock.now() + operationMsMax;

@@ -4,6 +4,7 @@ import type { Caller } from "@azimuth/aws-protocol/sender.ts";
 import { type RouterRequest, invocationOf } from "@azimuth/aws-protocol/router-request.ts";
 import type { ActiveFaults, DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import { FaultSelector } from "@azimuth/faults/fault-selector.ts";
+import { instanceHeader } from "@azimuth/faults/instance-header.ts";
 import { matchesKey, namesKeys } from "@azimuth/faults/key-filter.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -54,10 +55,11 @@ export class FaultSelection<Kind extends RequestFaultKind> {
   }
 }
 
-function matches(fault: RequestFault, { target }: RouterRequest, state: RequestState): boolean {
+function matches(fault: RequestFault, { target, headers }: RouterRequest, state: RequestState): boolean {
   if (fault.operation !== undefined && fault.operation !== target.operation) return false;
   if (fault.table !== undefined && !tablesOf(state).includes(fault.table)) return false;
-  if (fault.caller !== undefined && !namesOf(state.admitted?.caller).includes(fault.caller)) return false;
+  const names = [...namesOf(state.admitted?.caller), headers[instanceHeader]];
+  if (fault.caller !== undefined && !names.includes(fault.caller)) return false;
   return !namesKeys(fault) || keysOf(state.plan).some((key) => isTargeted(key, fault, state.planned));
 }
 

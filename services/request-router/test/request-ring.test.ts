@@ -7,14 +7,14 @@ import { RequestRing } from "../src/record/request-ring.ts";
 const key = { tableId: 1, bytes: "\x00\xffkey", isRange: false };
 const usual: RecordedRequest = {
   requestId: "first", operation: "GetItem", invocation: "call", attempts: "attempt=1", accessKeyId: "AK", remote: "::1",
-  userAgent: "sdk", mentioned: ["Things"], planned: [], keys: [key], began: 1.5, ended: 2.5, status: 200, error: null,
+  userAgent: "sdk", instance: undefined, mentioned: ["Things"], planned: [], keys: [key], began: 1.5, ended: 2.5, status: 200, error: null,
   replicas: "node-1", retries: 0, isRecognised: false, faultEffect: null,
   bodyError: undefined, documents: undefined, bytes: 700, writes: undefined, problems: undefined,
 };
 /** A new member of RecordedRequest needs a line here, and support in the ring. */
 const others: Record<keyof RecordedRequest, readonly unknown[]> = {
   requestId: ["second"], operation: ["PutItem"], invocation: [undefined, "", "é".repeat(300)], attempts: [undefined], accessKeyId: [""],
-  remote: ["127.0.0.1"], userAgent: ["cli"], mentioned: [[], ["Others"]], planned: [[{ name: "Things" }]],
+  remote: ["127.0.0.1"], userAgent: ["cli"], instance: ["instance-2"], mentioned: [[], ["Others"]], planned: [[{ name: "Things" }]],
   keys: [[], [key, key], [{ ...key, tableId: 2 }], [{ ...key, isRange: true }], [{ ...key, bytes: "k".repeat(183) }]],
   began: [0], ended: [9], status: [0], error: ["ThrottlingException"], replicas: [undefined], retries: [1], isRecognised: [true],
   faultEffect: ["lost"], bodyError: ["NoResponse"], documents: [{ output: "{}" }], bytes: [701], writes: [[key]], problems: [["one"]],

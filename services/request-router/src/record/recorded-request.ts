@@ -1,6 +1,7 @@
 // The in-memory form of a request in the request log (recorder.ts), and its conversion for readers. Every request is
 // recorded and few are read, so recording must be nearly free: it stores existing values unchanged, and text is
 // formatted only on reading.
+import { instanceHeader } from "@azimuth/faults/instance-header.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { decodeBody } from "@azimuth/aws-protocol/encodings.ts";
@@ -23,6 +24,8 @@ export interface RecordedRequest {
   readonly accessKeyId: string;
   readonly remote: OptionalText;
   readonly userAgent: OptionalText;
+  /** The instance of a drill's service that sent the request. */
+  readonly instance: OptionalText;
   /** The table names or ARNs, as given in the request. */
   readonly mentioned: readonly string[];
   /** The definitions of the tables for which the request was parsed. */
@@ -91,6 +94,7 @@ export function toRecordedRequest(
     accessKeyId: requestState.accessKeyId,
     remote,
     userAgent: headers["user-agent"],
+    instance: headers[instanceHeader],
     mentioned: requestState.mentioned,
     planned: requestState.planned,
     keys,
@@ -191,9 +195,9 @@ export function attemptIn(text: string): number {
 }
 
 /** Identifies the client. The feature list in a User-Agent ("m/E,b") is removed, because it varies by request. */
-export function clientOf({ accessKeyId, remote, userAgent }: RecordedRequest): string {
+export function clientOf({ accessKeyId, remote, instance, userAgent }: RecordedRequest): string {
   const program = (userAgent ?? "").replace(/ m\/\S+/, "");
-  return [accessKeyId, hostOf(remote), program].filter((part) => part !== undefined && part !== "").join(" ");
+  return [accessKeyId, hostOf(remote), instance, program].filter(Boolean).join(" ");
 }
 
 /** Normalises an address. Both loopback addresses are one host, because a client may use either at any time. */

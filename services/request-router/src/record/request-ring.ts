@@ -99,7 +99,7 @@ function isAlike(one: RecordedRequest, other: RecordedRequest): boolean {
     && one.retries === other.retries && one.faultEffect === other.faultEffect && one.bodyError === other.bodyError
     && one.isRecognised === other.isRecognised && (one.invocation === undefined) === (other.invocation === undefined)
     && one.attempts === other.attempts && one.accessKeyId === other.accessKeyId && one.remote === other.remote
-    && one.userAgent === other.userAgent && one.problems === other.problems
+    && one.userAgent === other.userAgent && one.problems === other.problems && one.instance === other.instance
     && isSameList(one.planned, other.planned) && isSameList(one.mentioned, other.mentioned);
 }
 

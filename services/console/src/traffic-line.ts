@@ -3,7 +3,8 @@
 // statistics are kept for an hour; the latencies of single requests only until their second is complete.
 //
 // An SDK retries a failed attempt. So a failed attempt counts as a failed call only if no retry has followed within a
-// few seconds. If a retry arrives, even later, the attempt counts as retried.
+// few seconds. If a retry arrives, even later, the attempt counts as retried. So it does if its record is read after
+// that of its retry, which another router has served.
 import { estimateClockOffset } from "@azimuth/drills/traffic/router-clock.ts";
 import { isFailure } from "@azimuth/drills/verdict/calls.ts";
 import type { TimeBucket } from "@azimuth/drills/verdict/time-buckets.ts";
@@ -59,6 +60,8 @@ export class TrafficLine {
   readonly #seconds = new Map<number, Second>();
   /** Calls whose last attempt failed. */
   readonly #open = new Map<string, OpenCall>();
+  /** The latest attempt of each call that was retried, and when it ended. */
+  readonly #retried = new Map<string, { readonly attempt: number; readonly ended: number }>();
   /** The id of each router's current process, which changes when the router restarts. */
   readonly #runs = new Map<string, string>();
   /** The number of the last known request of each router. */
@@ -121,6 +124,8 @@ export class TrafficLine {
     const [began, ended] = [request.began - clockOffset, request.ended - clockOffset];
     const second = this.#secondAt(Math.floor(ended / secondMs));
     const callId = request.invocation === null ? undefined : `${request.client}\n${request.invocation}`;
+    if (request.attempt < (this.#retried.get(callId ?? "")?.attempt ?? 0)) return void second.retries++;
+    if (callId !== undefined && request.attempt > 1) this.#retried.set(callId, { attempt: request.attempt, ended });
     const before = callId === undefined ? undefined : this.#open.get(callId);
     if (before !== undefined && callId !== undefined) {
       this.#open.delete(callId);
@@ -171,6 +176,7 @@ export class TrafficLine {
       second.durations = undefined;
     }
     for (const [name, { ended }] of this.#open) if (ended < now - callMsMax) this.#open.delete(name);
+    for (const [name, { ended }] of this.#retried) if (ended < now - callMsMax) this.#retried.delete(name);
   }
 }
 

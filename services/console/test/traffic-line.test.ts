@@ -70,3 +70,11 @@ test("the seconds with requests are kept for an hour, with their percentiles", (
   line.take(records("a", 3_611_000), 3_611_000);
   assert.deepEqual(line.history(0, 3_611_000), []);
 });
+
+test("an attempt whose retry another router has served is not a failed call, in whichever order they are read", () => {
+  const line = new TrafficLine();
+  line.take({ ...records("b", 10_000, request(1, 9_300, { invocation: "call-2", attempt: 2 })), router: "router-2" }, 10_000);
+  line.take(records("a", 10_000, request(2, 9_200, { status: 500, error: "InternalServerError" })), 10_000);
+  line.take(records("a", 20_000), 20_000);
+  assert.deepEqual(line.sum(9_000, 9_000), { answered: 1, failed: 0, retries: 1, longestMs: 10 });
+});

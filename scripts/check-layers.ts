@@ -14,7 +14,7 @@ const layerOf: Readonly<Record<string, number>> = {
   transfer: 2, regions: 2,
   operations: 3, replication: 3, workloads: 3, archive: 3,
   consumers: 3, harness: 3,
-  "aws-protocol": 4, cluster: 4, operator: 4,
+  "aws-protocol": 4, cluster: 4, operator: 4, "zonal-service": 4,
   partition: 5, "control-plane": 5, drills: 5, access: 5, "aws-services": 5, tracing: 5, "global-tables": 5,
   "request-router": 6, "storage-node": 6, console: 6, "host-agent": 6, explore: 6,
   simulation: 7, "local-cluster": 7,

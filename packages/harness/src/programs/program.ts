@@ -25,19 +25,22 @@ export interface ProgramExit {
   readonly output: string;
 }
 
+/** Windows cannot freeze a process, so SIGSTOP and SIGCONT do nothing there. */
+export type ProgramSignal = "SIGTERM" | "SIGKILL" | "SIGSTOP" | "SIGCONT";
+
 export interface RunningProgram {
   /** Resolves when the program's own process has ended. It never rejects. */
   readonly exit: Promise<ProgramExit>;
   /** Signals the program and every process that it started, also after its own exit. */
-  signal(signal: "SIGTERM" | "SIGKILL"): void;
+  signal(signal: ProgramSignal): void;
   /** Writes to the standard input of a program with `onOutput`. The text is dropped if the program has closed it. */
   write?(text: string): void;
 }
 
 /** A program and every process that it has started. */
 export interface ProcessTree {
-  /** On Windows both signals kill, because a console program cannot be asked to exit. */
-  signal(signal: "SIGTERM" | "SIGKILL"): void;
+  /** On Windows every signal kills, because a console program cannot be asked to exit. */
+  signal(signal: ProgramSignal): void;
   hasMembers(): boolean;
 }
 

@@ -56,6 +56,7 @@ export function startRealProgram(spec: ProgramSpec): RunningProgram {
     exit,
     write: (text) => void child.stdin?.write(text),
     signal(signal) {
+      if (isWindows && (signal === "SIGSTOP" || signal === "SIGCONT")) return;
       if (isWindows) killedBy ??= signal;
       tree?.signal(signal);
     },

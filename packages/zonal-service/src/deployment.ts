@@ -1,0 +1,49 @@
+// The interface by which a drill runs a user's service: instances in the zones behind a load balancer, or a service
+// that is already running. real-deployment.ts implements it; tests supply their own.
+import type { CommandLine, Environment, RunningProgram } from "@azimuth/harness/programs/program.ts";
+import type { Ending } from "@azimuth/harness/sleep.ts";
+import type { ServiceEvidence, UserRequest } from "./evidence.ts";
+import type { InstanceFault } from "./instances/conditions.ts";
+import type { InjectedFault } from "./instances/fleet.ts";
+import type { InstanceResult } from "./instances/instance.ts";
+import type { Placement } from "./instances/placement.ts";
+import type { CpuTimes } from "./machine-load.ts";
+import type { ServiceSpec } from "./spec.ts";
+import type { SendRequest } from "./traffic/exchange.ts";
+
+/** Throws a ServiceError. Nothing of the service runs before `Deployment.start`. */
+export type OpenDeployment = (request: DeploymentRequest) => Promise<Deployment>;
+
+export interface DeploymentRequest {
+  readonly service: ServiceSpec;
+  /** The instances. There are none for a service with `url`. */
+  readonly placements: readonly Placement[];
+  readonly evidence: ServiceEvidence;
+  /** Reports progress. */
+  report(message: string): void;
+  /**
+   * Is told when a request arrives that `send` did not send. Returns a function that receives it when it has ended,
+   * with any status as a success.
+   */
+  onRequest(headers: Readonly<Record<string, string>>): (request: UserRequest) => void;
+}
+
+export interface Deployment {
+  /** The load balancer's URL. */
+  readonly url: string;
+  /** The user's environment variables. */
+  readonly environment: Environment;
+  /** Resolves when the service is ready. Throws a ServiceError if it does not become so. */
+  start(ending: Ending): Promise<void>;
+  readonly send: SendRequest;
+  /** Applies a fault to the instances that its target names, if any. */
+  inject(fault: InstanceFault): InjectedFault;
+  /** Starts a command of the user's with the load balancer's URL in AZIMUTH_SERVICE_URL. */
+  startProgram(command: CommandLine): RunningProgram;
+  readCpu(): CpuTimes;
+  /** Stops the instances and closes all ports. */
+  close(): Promise<readonly InstanceResult[]>;
+}
+
+/** The name under which the requests to a service with `url` are recorded. */
+export const externalTarget = "service";

@@ -1,0 +1,82 @@
+// Decides what the active faults do to one instance of a service: to its process, to its place in the load balancer,
+// and to its network links. It is a pure function of the faults and the time.
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { rampLevel, type Ramp } from "@azimuth/faults/ramp.ts";
+import type { LinkCondition } from "../network/link.ts";
+import { instancesIn, type Placement } from "./placement.ts";
+
+/** The load balancer sends no new requests to the target, as in a zonal shift. */
+export interface Shift {
+  readonly kind: "shift";
+  readonly target: string;
+  readonly forMs?: number;
+}
+
+export type InstanceFault = FaultSpec | Shift;
+
+export interface ActiveFault {
+  readonly fault: InstanceFault;
+  /** Milliseconds since 1970. */
+  readonly since: number;
+}
+
+export type ProcessCondition = "running" | "paused" | "stopped" | "killed";
+
+/** The other end of a link: the load balancer, or DynamoDB in a region. */
+export type Peer = { readonly kind: "users" } | { readonly kind: "database"; readonly region: string };
+
+/** The kinds of fault that act on an instance. The others concern only the database. */
+export const instanceFaultKinds: readonly string[] =
+  ["kill", "wipe", "stop", "restart", "pause", "cut", "delay", "loss", "shift"];
+
+/** Whether a fault acts on the instance. A fault between a zone and one other zone or node leaves it alone. */
+export function affects(fault: InstanceFault, instance: Placement): boolean {
+  const isNamed = instanceFaultKinds.includes(fault.kind) && instancesIn([instance], fault.target).length > 0;
+  const from = "from" in fault ? fault.from : undefined;
+  // A network fault between two regions has instances on both sides.
+  return from === undefined ? isNamed : instanceFaultKinds.includes(fault.kind) &&
+    (fault.target === instance.region || from === instance.region);
+}
+
+export function processCondition(faults: readonly ActiveFault[], instance: Placement): ProcessCondition {
+  const has = (...kinds: readonly string[]): boolean => hasFault(faults, instance, kinds);
+  if (has("kill", "wipe")) return "killed";
+  if (has("stop", "restart")) return "stopped";
+  return has("pause") ? "paused" : "running";
+}
+
+export function hasFault(faults: readonly ActiveFault[], instance: Placement, kinds: readonly string[]): boolean {
+  return faults.some(({ fault }) => kinds.includes(fault.kind) && affects(fault, instance));
+}
+
+/** A machine that is frozen or has no power sends nothing, not even the reset of a connection. */
+export function linkCondition(
+  faults: readonly ActiveFault[], instance: Placement, peer: Peer, now: number,
+): LinkCondition {
+  let isSilent = hasFault(faults, instance, ["kill", "wipe", "pause"]);
+  let [delayMs, jitterMs, deliveredShare] = [0, 0, 1];
+  for (const { fault, since } of faults) {
+    if (!separates(fault, instance, peer)) continue;
+    const until = fault.forMs === undefined ? {} : { until: since + fault.forMs };
+    const level = rampLevel(fault as Ramp, { since, ...until }, now);
+    if (fault.kind === "cut") isSilent = true;
+    if (fault.kind === "loss") deliveredShare *= 1 - (level * fault.percent) / 100;
+    if (fault.kind !== "delay") continue;
+    delayMs += level * fault.ms;
+    jitterMs += level * (fault.jitterMs ?? 0);
+  }
+  return { isSilent, delayMs, jitterMs, lossShare: 1 - deliveredShare };
+}
+
+/** Whether a network fault lies between the instance and the peer. */
+function separates(fault: InstanceFault, instance: Placement, peer: Peer): boolean {
+  if (fault.kind !== "cut" && fault.kind !== "delay" && fault.kind !== "loss") return false;
+  const { target, from } = fault;
+  if (peer.kind === "database" && peer.region !== instance.region) {
+    const joins = (one: string, other: string): boolean => target === one && (from ?? other) === other;
+    if (joins(instance.region, peer.region) || joins(peer.region, instance.region)) return true;
+  }
+  if (from !== undefined || !affects(fault, instance)) return false;
+  // An isolated region still has its own DynamoDB.
+  return target !== instance.region || peer.kind === "users";
+}

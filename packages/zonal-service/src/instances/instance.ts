@@ -1,0 +1,123 @@
+// Supervises the process of one instance of a service. It brings the process into the condition that the faults ask
+// for, restarts one that exits unasked, and keeps the end of its output. At most one process runs at a time.
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { exitText, lastLines, type ProgramExit, type RunningProgram } from "@azimuth/harness/programs/program.ts";
+import { Ending, sleep } from "@azimuth/harness/sleep.ts";
+import type { ServiceEvidence } from "../evidence.ts";
+import type { ProcessCondition } from "./conditions.ts";
+import type { Placement } from "./placement.ts";
+
+export interface InstanceDeps {
+  readonly clock: Clock;
+  readonly evidence: ServiceEvidence;
+  /** Starts a process of the instance, on a new port. It never rejects. */
+  launch(): Promise<RunningProgram>;
+  /** Resolves when the instance has no request in progress, or after a bounded time. */
+  drain(): Promise<void>;
+  /** Is told when a process has exited unasked. */
+  onCrash(exit: ProgramExit): void;
+}
+
+export interface InstanceResult extends Placement {
+  /** The number of processes that were started. */
+  readonly starts: number;
+  /** The number of those that exited unasked. */
+  readonly crashes: number;
+  /** The last lines that its processes printed. */
+  readonly output: string;
+}
+
+/** An orchestrator does not restart a process at once. */
+export const restartDelayMs = 2_000;
+/** The time between SIGTERM and SIGKILL. */
+const shutdownMs = 10_000;
+const outputLines = 100;
+
+export class Instance {
+  readonly placement: Placement;
+  readonly #deps: InstanceDeps;
+  #condition: ProcessCondition = "stopped";
+  #program: RunningProgram | undefined;
+  /** Whether the current process has been told to exit. */
+  #isEnding = false;
+  /** Resolves when no process runs and none is about to start. */
+  #supervising: Promise<void> | undefined;
+  #restartWait = new Ending();
+  #starts = 0;
+  #crashes = 0;
+  #output = "";
+
+  constructor(deps: InstanceDeps, placement: Placement) {
+    this.#deps = deps;
+    this.placement = placement;
+  }
+
+  /** Whether a process exists that has not been told to exit. */
+  get isAlive(): boolean {
+    return this.#program !== undefined && !this.#isEnding;
+  }
+
+  get result(): InstanceResult {
+    return { ...this.placement, starts: this.#starts, crashes: this.#crashes, output: this.#output };
+  }
+
+  set(condition: ProcessCondition): void {
+    const before = this.#condition;
+    if (condition === before) return;
+    this.#condition = condition;
+    if (before === "paused" && condition !== "killed") this.#program?.signal("SIGCONT");
+    if (!this.#wantsProcess) this.#restartWait.end();
+    this.#enforce();
+    if (this.#wantsProcess) this.#supervising ??= this.#supervise();
+  }
+
+  /** Resolves when the process is gone. The condition must be "stopped" or "killed". */
+  async untilExited(): Promise<void> {
+    await this.#supervising;
+  }
+
+  get #wantsProcess(): boolean {
+    return this.#condition === "running" || this.#condition === "paused";
+  }
+
+  async #supervise(): Promise<void> {
+    const { clock, evidence } = this.#deps;
+    while (this.#wantsProcess) {
+      const program = await this.#deps.launch();
+      [this.#program, this.#isEnding] = [program, false];
+      this.#starts++;
+      this.#enforce();
+      const exit = await program.exit;
+      const hasCrashed = !this.#isEnding;
+      // A shell or a package manager may exit before the server that it has started.
+      program.signal("SIGKILL");
+      this.#program = undefined;
+      this.#output = lastLines([this.#output, exit.output].filter(Boolean).join("\n"), outputLines);
+      if (!hasCrashed) continue;
+      this.#crashes++;
+      evidence.setState(this.placement.name, "crashed", true, exitText(exit));
+      this.#restartWait = new Ending();
+      this.#deps.onCrash(exit);
+      if (this.#wantsProcess) await sleep(clock, restartDelayMs, this.#restartWait);
+    }
+    this.#supervising = undefined;
+  }
+
+  #enforce(): void {
+    const program = this.#program;
+    if (program === undefined || this.#condition === "running") return;
+    if (this.#condition === "paused") return program.signal("SIGSTOP");
+    if (this.#condition === "killed") program.signal("SIGKILL");
+    else if (!this.#isEnding) void this.#shutDown(program);
+    this.#isEnding = true;
+  }
+
+  async #shutDown(program: RunningProgram): Promise<void> {
+    const exited = new Ending();
+    void program.exit.then(() => exited.end());
+    await this.#deps.drain();
+    program.signal("SIGTERM");
+    await sleep(this.#deps.clock, shutdownMs, exited);
+    program.signal("SIGKILL");
+  }
+}

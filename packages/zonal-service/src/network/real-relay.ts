@@ -1,0 +1,52 @@
+// The DynamoDB endpoint of one instance. It names the instance in a header, records each call as the instance's SDK saw
+// it, and sends it over the link to the region for which it is signed. Each connection of the SDK has its own
+// connection to the cluster, so that faults on new connections and resets work as without a relay.
+import type { Agent as HttpAgent, IncomingMessage, ServerResponse } from "node:http";
+import { connect, createServer as createTcpServer, type Socket } from "node:net";
+import { instanceHeader } from "@azimuth/faults/instance-header.ts";
+import { Agent, createServer } from "@azimuth/foundation/real-http.ts";
+import { joinSockets, listen, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
+import type { ServiceEvidence } from "../evidence.ts";
+import type { Placement } from "../instances/placement.ts";
+import { forward } from "./real-proxy.ts";
+
+const signedRegion = /\/\d{8}\/([\w-]+)\/[\w-]+\/aws4_request/;
+const errorType = /"__type"\s*:\s*"(?:[^"#]*#)?(\w+)/;
+const http2Preface = "PRI ";
+
+/** `linkPortByRegion` has the port of the instance's link to each region. */
+export function openRelay(
+  evidence: ServiceEvidence, instance: Placement, linkPortByRegion: ReadonlyMap<string, number>,
+): Promise<Listener> {
+  const ownPort = linkPortByRegion.get(instance.region) as number;
+  const agentBySocket = new WeakMap<Socket, HttpAgent>();
+  const relay = (request: IncomingMessage, response: ServerResponse): void => {
+    const { headers, socket } = request;
+    const port = linkPortByRegion.get(signedRegion.exec(headers.authorization ?? "")?.[1] ?? "") ?? ownPort;
+    const began = evidence.now();
+    headers[instanceHeader] = instance.name;
+    forward(request, response, {
+      target: new URL(`http://127.0.0.1:${port}`), agent: agentBySocket.get(socket) as HttpAgent,
+      onError: () => response.destroy(),
+      onEnd({ status, end, body }) {
+        if (!String(headers["x-amz-target"]).startsWith("DynamoDB")) return;
+        const error = errorType.exec(body)?.[1] ?? null;
+        const ended = evidence.now();
+        evidence.addCall({ instance: instance.name, began, ended, status: end === "complete" ? status : 0, error });
+      },
+    });
+  };
+  const http = createServer({ keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 }, relay);
+  return listen(createTcpServer({ noDelay: true }, (socket) => socket.once("data", (first: Buffer) => {
+    socket.pause().unshift(first);
+    // The clients of Kinesis use HTTP/2, and are passed on unread.
+    if (first.toString("latin1", 0, http2Preface.length) === http2Preface) {
+      return joinSockets(socket, connect({ host: "127.0.0.1", port: ownPort, noDelay: true }));
+    }
+    const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+    agentBySocket.set(socket, agent);
+    socket.once("close", () => agent.destroy());
+    http.emit("connection", socket);
+    socket.resume();
+  })), "127.0.0.1", 0);
+}

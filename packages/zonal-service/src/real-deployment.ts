@@ -1,0 +1,104 @@
+// Runs a user's service on this machine (deployment.ts). It joins the load balancer's server to its targets: the
+// instances with their links, relays and guards, or the URL of a service that is already running.
+import { lookup } from "node:dns/promises";
+import { Agent as TlsAgent } from "node:https";
+import { cpus, networkInterfaces } from "node:os";
+import { Agent } from "@azimuth/foundation/real-http.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
+import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
+import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
+import { checkHealth } from "./balancer/real-health-check.ts";
+import { openBalancerServer, tagHeader } from "./balancer/real-balancer.ts";
+import { externalTarget, type Deployment, type DeploymentRequest } from "./deployment.ts";
+import { idleConnectionMs, openInstances, type HostDeps, type Targets } from "./instances/real-instances.ts";
+import type { CpuTimes } from "./machine-load.ts";
+import { isOwnAddress } from "./network/own-hosts.ts";
+import { ServiceError } from "./spec.ts";
+import { sendHttp } from "./traffic/real-client.ts";
+
+export interface RealDeploymentDeps extends HostDeps {
+  /** Whether `service.url` may name another machine. */
+  readonly allowsRemote: boolean;
+}
+
+const pollMs = 250;
+const checkMs = 5_000;
+
+export async function openRealDeployment(deps: RealDeploymentDeps, request: DeploymentRequest): Promise<Deployment> {
+  const { service, evidence, onRequest } = request;
+  const targets = service.url === undefined ? await openInstances(deps, request) : await openExternal(deps, request);
+  const instanceByTag = new Map<string, string | null>();
+  const onTagged = (tag: string, target: string): void =>
+    void (instanceByTag.has(tag) && instanceByTag.set(tag, target));
+  const server = await openBalancerServer({ ...targets, evidence, onRequest, onTagged }, service.balancer)
+    .catch(async (error: unknown) => {
+      await targets.close();
+      throw error;
+    });
+  const url = `http://127.0.0.1:${server.port}`;
+  const [base, agent] = [new URL(url), new Agent({ keepAlive: true })];
+  let count = 0;
+  return {
+    url, environment: deps.environment, start: targets.start, inject: targets.inject, readCpu,
+    async send(message, timeoutMs) {
+      const tag = String(++count);
+      instanceByTag.set(tag, null);
+      const headers = { "user-agent": "azimuth-drill", "accept": "*/*", ...message.headers, [tagHeader]: tag };
+      const outcome = await sendHttp(base, { ...message, headers }, { agent, timeoutMs });
+      const instance = instanceByTag.get(tag) ?? null;
+      instanceByTag.delete(tag);
+      return { ...outcome, instance };
+    },
+    startProgram: (command) => startRealProgram({
+      command, folder: deps.folder, environment: { ...deps.commandEnvironment, AZIMUTH_SERVICE_URL: url },
+    }),
+    async close() {
+      agent.destroy();
+      await server.close();
+      return targets.close();
+    },
+  };
+}
+
+/** The load balancer only measures a service that is already running, and never takes it out of rotation. */
+async function openExternal(deps: RealDeploymentDeps, { service }: DeploymentRequest): Promise<Targets> {
+  const { clock } = deps;
+  const target = new URL(service.url as string);
+  if (!deps.allowsRemote) await requireOwnHost(target);
+  const agent = new (target.protocol === "https:" ? TlsAgent : Agent)({ keepAlive: true, timeout: idleConnectionMs });
+  return {
+    route: () => ({ target: externalTarget, release() {} }),
+    upstreamOf: () => ({ target, agent, changeOrigin: true }),
+    inject: () => ({ instances: [], async end() {} }),
+    async start(ending: Ending) {
+      const giveUpAt = clock.now() + service.startupMs;
+      while (!ending.isOver) {
+        const problem = await checkHealth(target, service.ready, checkMs);
+        if (problem === undefined) return;
+        if (clock.now() >= giveUpAt) {
+          throw new ServiceError(`${service.url} was not ready within ${durationText(service.startupMs)}: ${problem}.`);
+        }
+        await sleep(clock, pollMs, ending);
+      }
+    },
+    async close() {
+      agent.destroy();
+      return [];
+    },
+  };
+}
+
+async function requireOwnHost({ hostname }: URL): Promise<void> {
+  const addresses = await lookup(hostname.replace(/^\[|\]$/g, ""), { all: true }).catch(() => []);
+  const networks = Object.entries(networkInterfaces())
+    .flatMap(([name, own = []]) => own.flatMap(({ cidr }) => (cidr === null ? [] : [{ name, cidr }])));
+  if (addresses.length > 0 && addresses.every(({ address }) => isOwnAddress(address, networks))) return;
+  throw new ServiceError(`${hostname} is not this machine or one of its containers, so nothing was sent to it. ` +
+    "--allow-remote permits that.");
+}
+
+function readCpu(): CpuTimes {
+  const times = cpus().map((cpu) => cpu.times);
+  const busyMs = times.reduce((sum, { user, sys, irq }) => sum + user + sys + irq, 0);
+  return { busyMs, totalMs: times.reduce((sum, { nice, idle }) => sum + nice + idle, busyMs) };
+}

@@ -1,0 +1,110 @@
+// The `service` and `traffic` of a drill: what runs in the zones, how the load balancer treats it, and what its users
+// send. docs/reference/services.md describes the fields.
+import type { CommandLine } from "@azimuth/harness/programs/program.ts";
+
+export interface ServiceSpec {
+  /** The command of one instance. A service has either this or `url`. */
+  readonly run?: CommandLine | undefined;
+  /** The address of a service that is already running, and that no fault reaches. */
+  readonly url?: string | undefined;
+  /** The path of the health check. Without one, any response to GET / below 500 counts as healthy. */
+  readonly ready?: string | undefined;
+  /** More variables for the instances, each as NAME=VALUE. */
+  readonly env: readonly string[];
+  /** How long an instance may take until it is ready. */
+  readonly startupMs: number;
+  readonly balancer: BalancerSpec;
+}
+
+export interface BalancerSpec {
+  /** The time between two health checks of an instance. */
+  readonly intervalMs: number;
+  readonly timeoutMs: number;
+  /** The consecutive failed checks that take an instance out of rotation. */
+  readonly unhealthyThreshold: number;
+  /** The consecutive passed checks that return an unhealthy instance. A new one needs a single check. */
+  readonly healthyThreshold: number;
+  /** An instance that sends nothing for this long gives its user a 504. */
+  readonly idleTimeoutMs: number;
+  /** Whether all instances get requests if none is healthy. Otherwise users get a 503. */
+  readonly failOpen: boolean;
+  /** With "failover", only the first region that has a healthy instance gets requests. */
+  readonly regions: "failover" | "spread";
+  /** The port on which it listens; 0 for any. */
+  readonly port: number;
+}
+
+/** The intervals and timeouts of an Application Load Balancer are tens of seconds, and a drill's fault lasts ten. */
+export const balancerDefaults: BalancerSpec = {
+  intervalMs: 1_000, timeoutMs: 1_000, unhealthyThreshold: 2, healthyThreshold: 2, idleTimeoutMs: 10_000,
+  failOpen: true, regions: "failover", port: 0,
+};
+export const startupMsDefault = 60_000;
+
+export type TrafficSpec = GeneratedTraffic | ProgramTraffic;
+
+export interface GeneratedTraffic {
+  /** The arrivals per second. They do not wait for earlier responses. */
+  readonly rate: number;
+  /** How long a user waits for the whole response. */
+  readonly timeoutMs: number;
+  /** The requests that are sent once, in order, before all others. */
+  readonly before: readonly RequestSpec[];
+  readonly requests: readonly RequestSpec[];
+}
+
+/** A program of the user's that sends requests to the load balancer. */
+export interface ProgramTraffic {
+  readonly run: CommandLine;
+  /** The statuses that count as success; by default 200 to 399. */
+  readonly statuses?: readonly number[] | undefined;
+}
+
+export const rateDefault = 30;
+export const rateMax = 5_000;
+export const timeoutMsDefault = 2_000;
+/** The number of users' requests that a drill keeps. */
+export const userRequestsMax = 500_000;
+
+/** The path, the headers and the body may contain placeholders (traffic/placeholders.ts). */
+export interface MessageSpec {
+  readonly method: string;
+  readonly path: string;
+  /** The headers by their names in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly json?: unknown;
+  readonly body?: string | undefined;
+  /** The statuses that count as success; by default 200 to 399. */
+  readonly statuses?: readonly number[] | undefined;
+}
+
+export interface RequestSpec extends MessageSpec {
+  readonly weight: number;
+  /** For each placeholder that the response sets, a path in its JSON or "header NAME". */
+  readonly save: Readonly<Record<string, string>>;
+  readonly verify?: VerifySpec | undefined;
+}
+
+/** The request that shows whether an acknowledged one has had its effect. Its default statuses are 200 to 299. */
+export interface VerifySpec extends MessageSpec {
+  /** Text that the response must contain, or members that some object in its JSON must have. */
+  readonly contains?: unknown;
+}
+
+/** The service or its traffic cannot be run. The message is one or more sentences for the user. */
+export class ServiceError extends Error {
+  override readonly name = "ServiceError";
+}
+
+export function isGenerated(traffic: TrafficSpec): traffic is GeneratedTraffic {
+  return "requests" in traffic;
+}
+
+export function isExpectedStatus(status: number, statuses: readonly number[] | undefined): boolean {
+  return statuses?.includes(status) ?? (status >= 200 && status < 400);
+}
+
+/** Returns, for example, "PUT /orders/{id}". The query is left out, because it may contain a credential. */
+export function requestName({ method, path }: Pick<MessageSpec, "method" | "path">): string {
+  return `${method} ${path.replace(/\?.*/s, "")}`;
+}

@@ -24,3 +24,8 @@ assertions:
   - timeout: 5s
   - recovery: 5s
   - findings: 0
+serviceAssertions:
+  - user recovery: 5s
+  - lost: 0
+  - timeout: 5s
+  - findings: 0

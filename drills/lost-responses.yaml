@@ -9,3 +9,8 @@ assertions:
   - errors: 5%
   - recovery: 5s
   - findings: 0
+serviceAssertions:
+  - user errors: 5%
+  - user recovery: 5s
+  - lost: 0
+  - findings: 0

@@ -20,3 +20,8 @@ assertions:
   - amplification: 3
   - recovery: 5s
   - findings: 0
+serviceAssertions:
+  - user recovery: 5s
+  - lost: 0
+  - amplification: 3
+  - findings: 0

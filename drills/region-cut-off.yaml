@@ -11,3 +11,9 @@ assertions:
   - discarded: 0
   - replicationLag: 20s
   - findings: 0
+serviceAssertions:
+  - user outage: 5s
+  - lost: 0
+  - discarded: 0
+  - replicationLag: 20s
+  - findings: 0

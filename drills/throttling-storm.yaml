@@ -9,3 +9,8 @@ assertions:
   - errors: 20%
   - recovery: 5s
   - findings: 0
+serviceAssertions:
+  - user errors: 20%
+  - user recovery: 5s
+  - lost: 0
+  - findings: 0

@@ -9,3 +9,7 @@ recovery: 15s
 assertions:
   - recovery: 10s
   - findings: 0
+serviceAssertions:
+  - user recovery: 10s
+  - lost: 0
+  - findings: 0

@@ -21,3 +21,9 @@ assertions:
   - outage: 10s
   - discarded: 0
   - findings: 0
+serviceAssertions:
+  - user outage: 10s
+  - user recovery: 10s
+  - lost: 0
+  - discarded: 0
+  - findings: 0

@@ -10,3 +10,10 @@ assertions:
   - outage: 5s
   - recovery: 5s
   - findings: 0
+serviceAssertions:
+  - user errors: 10%
+  - user latency: p90 1s
+  - user outage: 5s
+  - user recovery: 5s
+  - lost: 0
+  - findings: 0

@@ -114,6 +114,10 @@ export const variableSections: readonly VariableSection[] = [
     variables: {
       AZIMUTH_REGIONS: "The names of the cluster's regions, separated by commas, if it has several.",
       AZIMUTH_ENDPOINT_US_EAST_2: "The endpoint of us-east-2 in such a cluster. Each region has a variable like it.",
+      PORT: "For an instance of a drill's service: the port on which it must listen.",
+      AZIMUTH_ZONE: "Its zone, such as az-2.",
+      AZIMUTH_INSTANCE: "Its name, such as instance-2.",
+      AZIMUTH_SERVICE_URL: "For the traffic and the commands of a drill with a service: the load balancer's URL.",
       AZIMUTH_CONTROL_URL: "For the program of `azimuth run`: the URL of the control API.",
       AZIMUTH_CLUSTER_ENDPOINT: "The cluster's endpoint, for a suite that overwrites the AWS variables.",
       AZIMUTH_ACCESS_KEY_ID: "The cluster's access key, for the same purpose.",

@@ -59,6 +59,7 @@ export const longFiles: readonly string[] = [
   "test/drills/ready-drills.test.ts",
   "test/drills/regions.test.ts",
   "test/drills/sample-applications.test.ts",
+  "test/drills/service.test.ts",
   "test/drills/templates.test.ts",
   "test/ecosystem/ecosystem.test.ts",
   "test/exercises/command.test.ts",

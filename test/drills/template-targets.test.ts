@@ -8,6 +8,7 @@ import { STS } from "@aws-sdk/client-sts";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
 import { findMissingEvidence } from "@azimuth/drills/alarm-evidence.ts";
 import { resolveTargets } from "@azimuth/drills/fis/resolve-targets.ts";
+import { isCatalogFault } from "@azimuth/drills/drill.ts";
 import { readFisTemplate } from "@azimuth/drills/fis/template-drill.ts";
 import { ServiceClient } from "@azimuth/drills/load/service-client.ts";
 import { planRegions } from "@azimuth/drills/regions/region-plan.ts";
@@ -86,7 +87,7 @@ test("the errors of a role reach only its sessions, unless the cluster has none 
   const { Credentials } = await new STS(optionsWith(AccessKey)).assumeRole({ RoleArn: Role?.Arn, RoleSessionName: "one" });
   const outcomesUnder = async (names: readonly string[]) => {
     const { faults, messages } = await failRoles(names);
-    for (const fault of faults) await cluster.fault(fault);
+    for (const fault of faults.filter(isCatalogFault)) await cluster.fault(fault);
     const outcomes = await Promise.all([new DynamoDB(optionsWith(Credentials)), db].map((client) =>
       client.listTables().then(() => "ok", ({ name }: Error) => name)));
     await cluster.heal();

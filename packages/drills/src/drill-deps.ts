@@ -4,6 +4,7 @@ import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
 import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
+import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import type { StartApplication } from "./application.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import type { ServiceDeps } from "./load/service-client.ts";
@@ -44,6 +45,8 @@ export interface DrillDeps extends ServiceDeps {
   readonly regions?: RegionAccess | undefined;
   /** Starts a command with the AWS variables of the cluster; absent where no commands are run. */
   readonly startApplication?: StartApplication | undefined;
+  /** Opens the drill's service; absent where no commands are run. */
+  readonly openDeployment?: OpenDeployment | undefined;
   /** Runs a `command` assertion; undefined where commands are not allowed. */
   readonly runCommand: ((command: string) => Promise<CommandResult>) | undefined;
 }

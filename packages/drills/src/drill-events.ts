@@ -6,8 +6,15 @@ export type DrillEvent =
   | { readonly kind: "phase"; readonly phase: DrillPhase; readonly message: string }
   /** A fault began or ended, or something could not be done. */
   | { readonly kind: "note"; readonly message: string }
-  /** The calls of the last second. `answered` counts those that did not fail. */
-  | { readonly kind: "second"; readonly answered: number; readonly failed: number; readonly p99Ms: number | null };
+  /** The calls of the last second, and the requests of a service's users. */
+  | Second & { readonly kind: "second"; readonly users?: Second };
+
+export interface Second {
+  /** The number of those that did not fail. */
+  readonly answered: number;
+  readonly failed: number;
+  readonly p99Ms: number | null;
+}
 
 export interface TimedEvent {
   /** Milliseconds since 1970. */

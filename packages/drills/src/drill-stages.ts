@@ -1,6 +1,5 @@
 // Lists the stages of a drill, from its preparation to the checks, with the progress of each. The console shows them.
-import { describeFault } from "@azimuth/faults/fault-names.ts";
-import type { Drill } from "./drill.ts";
+import { describeStepFault, type Drill } from "./drill.ts";
 import type { DrillPhase, StepTimes, TimedEvent } from "./drill-events.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 
@@ -24,7 +23,8 @@ const phases: readonly DrillPhase[] = ["preparing", "steady", "faults", "recover
 
 /** Describes each step, for example "az-2 is killed for 10 s". */
 export function stepTitles({ steps }: Drill): readonly string[] {
-  return steps.map(({ fault }) => `${describeFault(fault)}${fault.forMs ? ` for ${durationText(fault.forMs)}` : ""}`);
+  return steps.map(({ fault }) =>
+    `${describeStepFault(fault)}${fault.forMs ? ` for ${durationText(fault.forMs)}` : ""}`);
 }
 
 /** In a manual drill the user injects the faults, which form one stage. `now` is in milliseconds since 1970. */
@@ -47,7 +47,8 @@ export function stagesOf(
   const plannedEnd = (startOf("steady") ?? Infinity) + drill.steadyMs;
   const manualStart = isManual && plannedEnd <= (endOf("steady") ?? now) ? plannedEnd : undefined;
   return [
-    phaseStage("preparing", drill.run !== undefined ? "Start the application"
+    phaseStage("preparing", drill.service !== undefined ? "Start the service and its traffic"
+      : drill.run !== undefined ? "Start the application"
       : drill.load === undefined ? "Start recording requests" : `Start the load ${drill.load.name}`),
     stage("Measure the steady state", drill.steadyMs, startOf("steady"), manualStart ?? endOf("steady")),
     ...(isManual ? [stage("Inject faults yourself", null, manualStart, endOf("faults"))] : []),

@@ -12,6 +12,7 @@ import type { RegionsSummary } from "./regions/regions-summary.ts";
 import type { DrillTimes } from "./verdict/drill-times.ts";
 import type { CallStats } from "./verdict/call-stats.ts";
 import type { ConsumedCapacity } from "./verdict/consumed-capacity.ts";
+import type { UsersSummary } from "./users/users-summary.ts";
 import type { TimeBucket } from "./verdict/time-buckets.ts";
 import type { AppliedTolerance } from "./verdict/tolerances.ts";
 
@@ -43,6 +44,12 @@ export interface OutsideEffects {
   readonly recoveryMs: number | null;
 }
 
+/** A reason why a drill has no verdict. */
+export interface NoVerdict {
+  readonly message: string;
+  readonly limitedBy?: "application" | "machine";
+}
+
 export interface DrillVerdict {
   readonly version: 1;
   readonly drill: Drill;
@@ -51,8 +58,14 @@ export interface DrillVerdict {
   /** "none" means that the drill was stopped early, or a fault or an assertion is untested; `why` has the reason. */
   readonly outcome: "passed" | "failed" | "none";
   readonly why: string | null;
+  /** Present if there is no verdict because the application fails without a fault, or the machine is overloaded. */
+  readonly limitedBy?: NoVerdict["limitedBy"];
   readonly times: DrillTimes;
   readonly faults: readonly InjectedFault[];
+  /** What was measured. It is absent in the verdict of a test, and in the reports of earlier versions. */
+  readonly scope?: "calls" | "users" | undefined;
+  /** Present if the drill has a service. */
+  readonly users?: UsersSummary;
   readonly stats: CallStats;
   /** The application's retries, timeouts and backlog. */
   readonly resilience: Resilience;

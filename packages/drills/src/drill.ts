@@ -1,7 +1,10 @@
 // A drill is a chaos experiment: it states assertions, injects faults under load, and ends with a verdict. Drill files
 // (YAML) are parsed into this form, which the runner, the reports and the console use.
+import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
+import type { Shift } from "@azimuth/zonal-service/instances/conditions.ts";
+import type { ServiceSpec, TrafficSpec } from "@azimuth/zonal-service/spec.ts";
 import type { IgnoreRule } from "./findings/finding.ts";
 
 export interface Drill {
@@ -14,6 +17,9 @@ export interface Drill {
   readonly setup?: string | undefined;
   /** The application, which the drill starts and stops. A drill has either this or `load`. */
   readonly run?: CommandLine | undefined;
+  /** An HTTP service whose users decide the verdict. It replaces `load` and `run`, and needs `traffic`. */
+  readonly service?: ServiceSpec | undefined;
+  readonly traffic?: TrafficSpec | undefined;
   /** Whether the application is a job that may exit with 0 before the drill ends. */
   readonly mayExit?: boolean | undefined;
   /** The seed of probabilistic faults and of the built-in load; random by default. */
@@ -34,6 +40,8 @@ export interface Drill {
   /** How long the traffic is watched after the last fault has ended. */
   readonly recoveryMs: number;
   readonly assertions: readonly Assertion[];
+  /** The assertions that replace `assertions` if the drill is given a service (service/service-drill.ts). */
+  readonly serviceAssertions?: readonly Assertion[] | undefined;
   /** In a run of a variant, its variables for the application and the commands of assertions, each as NAME=VALUE. */
   readonly env?: readonly string[] | undefined;
   /** The alternatives that are compared. */
@@ -54,7 +62,7 @@ export interface Drill {
 }
 
 /** One alternative of a comparison. It takes from the drill what it does not have itself. */
-export interface Variant extends Partial<Pick<Drill, "env" | "load" | "run" | "steps">> {
+export interface Variant extends Partial<Pick<Drill, "env" | "load" | "run" | "service" | "traffic" | "steps">> {
   readonly name: string;
 }
 
@@ -66,10 +74,22 @@ export interface SkippedAction {
   readonly reason: string;
 }
 
+/** A command of the user's that causes a fault, such as the drain of a Kubernetes node. */
+export interface CommandFault {
+  readonly kind: "command";
+  readonly command: string;
+  /** The command that ends the fault. It also runs if the drill is stopped early. */
+  readonly undo?: string | undefined;
+  readonly target?: undefined;
+  readonly forMs?: number;
+}
+
+export type StepFault = FaultSpec | Shift | CommandFault;
+
 export interface DrillStep {
   /** The start, counted from the end of the steady state. If undefined, the step follows the previous one. */
   readonly atMs: number | undefined;
-  readonly fault: FaultSpec;
+  readonly fault: StepFault;
   /** Set if the step is skipped on a cluster of one region. */
   readonly needsRegions?: true;
   /** In a template, restricts the fault to the global tables that have these tags. */
@@ -99,6 +119,7 @@ export type Assertion =
   /** The detectors report at most this many certain findings, or warnings. */
   | { readonly kind: "findings" | "warnings"; readonly max: number }
   | ResilienceAssertion
+  | UserAssertion
   /** Last-writer-wins discards at most this many acknowledged writes. */
   | { readonly kind: "discarded"; readonly writesMax: number }
   /** Every acknowledged write reaches all other replicas within this time. */
@@ -109,8 +130,16 @@ export type Assertion =
   | { readonly kind: "alarm-state"; readonly name: string; readonly states: readonly string[]; readonly atMs: number }
   /** A PartiQL statement must return these rows. */
   | { readonly kind: "query"; readonly statement: string; readonly rows: readonly unknown[] }
-  /** A shell command must exit with 0. */
-  | { readonly kind: "command"; readonly command: string };
+  /** A shell command must exit with 0, while the application runs or when it has stopped (run-commands.ts). */
+  | { readonly kind: "command"; readonly command: string; readonly when?: "running" | "stopped" };
+
+/** The conditions on the requests of a service's users. users/users-summary.ts defines the measurements. */
+export type UserAssertion =
+  | { readonly kind: "userErrors"; readonly percentMax: number }
+  | { readonly kind: "userLatency"; readonly percentile: number; readonly msMax: number }
+  | { readonly kind: "userOutage"; readonly msMax: number }
+  | { readonly kind: "userRecovery"; readonly msMax: number }
+  | { readonly kind: "lost"; readonly requestsMax: number };
 
 export type ResilienceAssertion =
   /** Retries multiply the requests during the faults by at most this factor. */
@@ -121,6 +150,17 @@ export type ResilienceAssertion =
 /** Whether the drill consists of several runs, whose results are compared. */
 export function isComparison({ variants, repeat }: Drill): boolean {
   return (variants ?? repeat) !== undefined;
+}
+
+/** Whether the fault is one of the catalog, which a cluster can inject. */
+export function isCatalogFault(fault: StepFault): fault is FaultSpec {
+  return fault.kind !== "shift" && fault.kind !== "command";
+}
+
+/** Returns one sentence without its full stop, such as "az-2 is killed". */
+export function describeStepFault(fault: StepFault): string {
+  if (fault.kind === "command") return `\`${fault.command}\` is applied`;
+  return fault.kind === "shift" ? `traffic is shifted away from ${fault.target}` : describeFault(fault);
 }
 
 /** Returns when the last fault ends, counted from the end of the steady state. Restarts count as instant. */

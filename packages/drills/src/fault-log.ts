@@ -2,9 +2,10 @@
 // verdict. The drill adds its own faults. Faults from the console, a command or a test are found by polling the
 // cluster, and so are outside faults, which Azimuth did not inject.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
+import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { OutsideCause, OutsideFault } from "@azimuth/faults/outside-fault.ts";
+import type { StepFault } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
 import { estimateClockOffset } from "./traffic/router-clock.ts";
 
@@ -12,8 +13,12 @@ export interface LoggedFault {
   /** A description, for example "az-2 is killed". */
   readonly fault: string;
   /** The fault as it was injected. For an outside fault, an injected one with the same effect. */
-  readonly spec: Fault;
+  readonly spec: StepFault;
+  /** The cluster's processes that it affected, and the instances of the drill's service. */
   readonly processes: readonly string[];
+  readonly instances?: readonly string[];
+  /** When the fault had certainly begun, if the drill injected it. */
+  readonly injectedAt?: number;
   /** Milliseconds since 1970, by this process's clock. */
   readonly began: number;
   /** When the fault was last known to be active. */
@@ -55,6 +60,11 @@ export class FaultLog {
   get faults(): readonly LoggedFault[] {
     return [...this.#added, ...this.#others.values(), ...this.#outsideById.values()]
       .toSorted((one, other) => one.began - other.began);
+  }
+
+  /** The faults that someone else has injected, and that were active at the last poll. */
+  get activeOthers(): readonly LoggedFault[] {
+    return [...this.#others.values()].filter(({ until }) => until === Infinity);
   }
 
   /** Makes polling skip the fault with this id, because the drill adds it itself. */

@@ -4,12 +4,15 @@
 // All faults are healed before the drill ends: after the last fault, when it is stopped, and after an exception.
 import { commandText, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import { placeInstances, type Placement } from "@azimuth/zonal-service/instances/placement.ts";
+import { ServiceError, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
+import { withoutCredentials } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { AlarmWatch } from "./alarm-watch.ts";
 import { Application, runSetup } from "./application.ts";
 import { lastEndMs, type Drill } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
-import type { DrillEvent, DrillPhase, StepTimes, TimedEvent } from "./drill-events.ts";
-import type { DrillVerdict } from "./drill-verdict.ts";
+import type { DrillEvent, DrillPhase, Second, StepTimes, TimedEvent } from "./drill-events.ts";
+import type { DrillVerdict, NoVerdict } from "./drill-verdict.ts";
 import { FaultLog } from "./fault-log.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { LoadError } from "./load/load.ts";
@@ -18,14 +21,19 @@ import { startLoad, type RunningLoad } from "./load/run-load.ts";
 import { makeGlobal } from "./regions/make-global.ts";
 import { inOneRegion } from "./regions/one-region.ts";
 import { planRegions, RegionsError, type RegionPlan } from "./regions/region-plan.ts";
+import { runAssertionCommands } from "./run-commands.ts";
 import { randomSeeds, runSteps } from "./run-steps.ts";
+import { ServiceRun } from "./service/service-run.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { inferRetries } from "./traffic/inferred-retries.ts";
 import { TrafficReader } from "./traffic-reader.ts";
 import { untested, type AssertionResult } from "./verdict/assertion-result.ts";
 import { callsOf } from "./verdict/calls.ts";
-import { buildVerdict } from "./verdict/build-verdict.ts";
+import { buildVerdict, type DrillRecord } from "./verdict/build-verdict.ts";
 import { consumedBetween } from "./verdict/consumed-capacity.ts";
+import { findUnsteadyCalls } from "./verdict/overload.ts";
+import { isOfApplication } from "./verdict/read-back.ts";
+import { durationOf, type Timed } from "./verdict/raised-latency.ts";
 import { percentileOf } from "./verdict/percentile.ts";
 
 export interface RunningDrill {
@@ -59,6 +67,9 @@ const healAfterMs = 250;
 /** How long a drill waits for the end of an outside fault, such as the return of a deleted pod. */
 const outsideFaultMsMax = 60_000;
 const progressEveryMs = 1_000;
+const steadyCheckEveryMs = 500;
+/** The calls are checked at the end of the steady state, and in a long one also at this check. */
+const earlyCallCheck = 10;
 const firstRequestMsMax = 120_000;
 const itemOperation = /Items?$|^(Query|Scan|GetRecords|SearchVectors)$|Execute/;
 
@@ -94,8 +105,11 @@ class DrillRun {
   readonly ending = new Ending();
   /** The reason why a step could not be injected. A drill without its fault proves nothing. */
   #injectionError: string | undefined;
+  #limitedBy: NoVerdict["limitedBy"];
   #setup: RunningProgram | undefined;
   #application: Application | undefined;
+  #service: ServiceRun | undefined;
+  #placements: readonly Placement[] = [];
   #plan: RegionPlan | undefined;
   #hasRegions = false;
   readonly seed: number;
@@ -129,7 +143,7 @@ class DrillRun {
       times.began = Math.min(clock.wallNow(), (this.#application && this.#firstItemRequest())?.began ?? Infinity);
       usageBefore = this.#deps.readUsage?.();
       this.#enter("steady", `Measuring the steady state for ${durationText(this.#drill.steadyMs)}.`);
-      await sleep(clock, this.#drill.steadyMs, this.ending);
+      await this.#watchSteadyState(times.began);
       const refusal = this.ending.isOver ? undefined : await this.#alarms.start();
       if (refusal !== undefined) this.#abort(refusal);
       times.faultsBegan = clock.wallNow();
@@ -140,10 +154,7 @@ class DrillRun {
       await this.#watchRecovery(this.#alarms.endFaults());
       await this.#watchOutsideRecovery(times.began);
     } catch (error) {
-      if (!(error instanceof LoadError || error instanceof RegionsError)) throw error;
-      const subject = this.#drill.run === undefined ? "The load" : "The application";
-      why = error instanceof RegionsError ? error.message
-        : `${subject} could not be prepared: ${error.message}${error.message.includes("\n") ? "" : "."}`;
+      why = describeError(error, this.#drill);
     } finally {
       await this.#heal();
     }
@@ -151,15 +162,20 @@ class DrillRun {
     if (this.ending.isOver) why ??= this.#injectionError ?? "The drill was stopped early.";
     this.#enter("judging", "Waiting for the last responses, and checking the results.");
     const usageAfter = usageBefore && this.#deps.readUsage?.();
-    const alarms = await this.#alarms.finish();
+    const [alarms] = await Promise.all([this.#alarms.finish(), this.#service?.stopTraffic()]);
     await load?.stop();
+    const commandResults = why === undefined ? await this.#checkWhileRunning() : undefined;
     const application = await this.#application?.stop() ?? null;
+    const service = await this.#service?.close();
     following.end();
     await Promise.all([followed, this.#faults.poll()]);
     const capacity = consumedBetween(await usageBefore, await usageAfter);
     const now = clock.wallNow();
+    const { traffic } = this.#drill;
     const verdict = await buildVerdict(this.#deps, {
-      drill: this.#drill, traffic: this.#traffic, faults: this.#faults.faults, why, application, seed: this.seed,
+      drill: { ...this.#drill, ...(traffic && { traffic: withoutCredentials(traffic) }) },
+      service, commandResults, limitedBy: this.#limitedBy, scope: this.#drill.service === undefined ? "calls" : "users",
+      traffic: this.#traffic, faults: this.#faults.faults, why, application, seed: this.seed,
       isOpenEnded: this.#options.meanwhile !== undefined, needsFault: this.#options.needsFault,
       hasLostConsole: this.#faults.hasLostConsole, events: this.events, notes: this.#notes, alarms,
       untestedActions: this.#untestedActions, capacity,
@@ -194,11 +210,13 @@ class DrillRun {
       this.#enter("preparing", `Replicating ${table} to ${plan.regions.slice(1).join(" and ")}.`);
       await makeGlobal(clock, this.#checker, table, plan);
     }
-    this.#enter("preparing", run !== undefined ? `Starting ${commandText(run)}, and waiting for its first request.`
-      : load === undefined ? "Watching your application's traffic." : `Starting the load ${load.name}.`);
+    if (this.#drill.service?.run !== undefined) this.#placements = placeInstances(plan.regions, first);
+    this.#enter("preparing", describeStart(this.#drill, this.#placements));
     for (const problem of await this.#keepRequests()) this.#addNote(problem);
     await this.#traffic.begin();
     if (this.ending.isOver) return undefined;
+    const { service: own, traffic } = this.#drill;
+    if (own !== undefined && traffic !== undefined) return this.#startService(own, traffic);
     if (run === undefined) return load && startLoad(this.#deps, service, load, this.seed, plan);
     this.#application = new Application(clock, startApplication, run, (message) => this.#emitNote(message));
     await this.#application.untilFirstRequest(async () => {
@@ -207,6 +225,52 @@ class DrillRun {
     }, firstRequestMsMax, this.ending);
     await this.#keepRequests();
     return undefined;
+  }
+
+  async #startService(service: ServiceSpec, traffic: TrafficSpec): Promise<undefined> {
+    const { clock, openDeployment = rejectCommand } = this.#deps;
+    const { ending, seed } = this;
+    const run = (this.#service = await ServiceRun.open(openDeployment, {
+      clock, service, traffic, seed, ending, assertions: this.#drill.assertions, placements: this.#placements,
+      report: (message) => this.#emitNote(message),
+    }));
+    await run.deployment.start(ending);
+    if (ending.isOver) return;
+    await this.#keepRequests();
+    this.#enter("preparing", `Warming up the service at ${run.deployment.url}.`);
+    await run.startTraffic();
+  }
+
+  /** Ends the drill without a verdict if it is already failing, because no fault could then prove anything. */
+  async #watchSteadyState(began: number): Promise<void> {
+    const { clock } = this.#deps;
+    const { steadyMs } = this.#drill;
+    const until = clock.now() + steadyMs;
+    this.#service?.beginSteadyState();
+    let problem: NoVerdict | undefined;
+    for (let check = 1, isComplete = steadyMs === 0; problem === undefined && !isComplete; check++) {
+      isComplete = until - clock.now() <= steadyCheckEveryMs;
+      await sleep(clock, isComplete ? until - clock.now() : steadyCheckEveryMs, this.ending);
+      if (this.ending.isOver) return;
+      if (this.#service !== undefined) problem = await this.#service.findProblem(isComplete);
+      if (!isComplete && check !== earlyCallCheck) continue;
+      const recorded = this.#traffic.requests.filter((each) => each.began >= began && isOfApplication(each));
+      problem ??= findUnsteadyCalls(callsOf(inferRetries(recorded)), this.#faults.faults.length > 0);
+    }
+    this.#limitedBy = problem?.limitedBy;
+    if (problem !== undefined) this.#abort(problem.message);
+  }
+
+  /** Verifies the acknowledged requests, and runs the commands that may need the application. */
+  async #checkWhileRunning(): Promise<DrillRecord["commandResults"]> {
+    await this.#service?.verify();
+    const start = this.#startCommand;
+    if (start === undefined || (this.#service ?? this.#application) === undefined) return undefined;
+    return runAssertionCommands({ clock: this.#deps.clock, start, ending: this.ending }, this.#drill);
+  }
+
+  get #startCommand(): DrillDeps["startApplication"] {
+    return this.#service?.deployment.startProgram ?? this.#deps.startApplication;
   }
 
   #firstItemRequest(): RequestRecord | undefined {
@@ -231,6 +295,7 @@ class DrillRun {
     await runSteps({
       deps: this.#deps, drill: this.#drill, plan: this.#plan as RegionPlan, seed: this.seed, checker: this.#checker,
       traffic: this.#traffic, faults: this.#faults, stepTimes: this.stepTimes, ending: this.#faultsEnding,
+      deployment: this.#service?.deployment, placements: this.#placements, startCommand: this.#startCommand,
       emitNote: (message) => this.#emitNote(message), addNote: (message) => this.#addNote(message),
       abort: (reason) => this.#abort(reason),
       noteEmptyAction: (action) => this.#noteUntested(action, "the cluster has none of its targets"),
@@ -287,14 +352,15 @@ class DrillRun {
   /** Follows the request logs, and emits a progress event every second. */
   async #follow(ending: Ending): Promise<void> {
     const { clock } = this.#deps;
-    let reported = 0;
+    let [reported, reportedUsers] = [0, this.#service?.evidence.requests.length];
     const ticking = clock.every(progressEveryMs, () => {
-      void this.#faults.poll();
+      void this.#faults.poll().then(() => this.#service?.followFaults(this.#faults.activeOthers));
       const calls = callsOf(inferRetries(this.#traffic.requests.slice(reported)));
       reported = this.#traffic.requests.length;
-      const failed = calls.filter(({ outcome }) => outcome === "failed").length;
-      const p99Ms = percentileOf(calls.map(({ began, ended }) => ended - began), 99) ?? null;
-      this.#emit({ kind: "second", answered: calls.length - failed, failed, p99Ms });
+      const requests = this.#service?.evidence.requests.slice(reportedUsers);
+      reportedUsers = this.#service?.evidence.requests.length;
+      const users = requests && { users: secondOf(requests, ({ failure }) => failure !== null) };
+      this.#emit({ kind: "second", ...secondOf(calls, ({ outcome }) => outcome === "failed"), ...users });
     });
     await this.#traffic.follow(ending);
     ticking.cancel();
@@ -319,6 +385,26 @@ class DrillRun {
     this.events.push(timed);
     this.#options.watch?.(timed);
   }
+}
+
+function secondOf<Each extends Timed>(all: readonly Each[], hasFailed: (each: Each) => boolean): Second {
+  const failed = all.filter(hasFailed).length;
+  return { answered: all.length - failed, failed, p99Ms: percentileOf(all.map(durationOf), 99) ?? null };
+}
+
+function describeStart({ service, run, load }: Drill, placements: readonly Placement[]): string {
+  if (service?.run !== undefined) return `Starting ${commandText(service.run)} in ${placements.length} zones.`;
+  if (service !== undefined) return `Waiting for ${service.url}.`;
+  if (run !== undefined) return `Starting ${commandText(run)}, and waiting for its first request.`;
+  return load === undefined ? "Watching your application's traffic." : `Starting the load ${load.name}.`;
+}
+
+/** Returns the reason for an expected error, and throws any other. */
+function describeError(error: unknown, { run, service }: Drill): string {
+  if (error instanceof RegionsError || error instanceof ServiceError) return error.message;
+  if (!(error instanceof LoadError)) throw error;
+  const subject = service !== undefined ? "The service" : run === undefined ? "The load" : "The application";
+  return `${subject} could not be prepared: ${error.message}${error.message.includes("\n") ? "" : "."}`;
 }
 
 function rejectCommand(): never {

@@ -1,10 +1,13 @@
 // Injects the faults of a drill's steps on schedule, and logs when each began and ended. run-drill.ts calls it between
 // the steady state and the recovery, and heals whatever remains.
 import { seedMax } from "@azimuth/faults/catalog.ts";
-import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
-import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { nameOf } from "@azimuth/faults/fault-names.ts";
 import { rampOf } from "@azimuth/faults/ramp.ts";
-import type { Drill, DrillStep } from "./drill.ts";
+import type { Deployment } from "@azimuth/zonal-service/deployment.ts";
+import type { InstanceFault } from "@azimuth/zonal-service/instances/conditions.ts";
+import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
+import type { StartApplication } from "./application.ts";
+import { describeStepFault, type CommandFault, type Drill, type DrillStep, type StepFault } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
 import type { StepTimes } from "./drill-events.ts";
 import type { FaultLog } from "./fault-log.ts";
@@ -12,7 +15,9 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import { resolveTargets, type ResolvedStep } from "./fis/resolve-targets.ts";
 import type { ServiceClient } from "./load/service-client.ts";
 import { withRegionNames, type RegionPlan } from "./regions/region-plan.ts";
-import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
+import { commandMsMax, runToEnd } from "./run-commands.ts";
+import { splitFault } from "./service/split-fault.ts";
+import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import type { TrafficReader } from "./traffic-reader.ts";
 
 /** The parts of a running drill that its steps use. */
@@ -24,6 +29,10 @@ export interface StepContext {
   readonly checker: ServiceClient;
   readonly traffic: TrafficReader;
   readonly faults: FaultLog;
+  /** The drill's service and its instances, if it has one. */
+  readonly deployment: Deployment | undefined;
+  readonly placements: readonly Placement[];
+  readonly startCommand: StartApplication | undefined;
   /** Receives the times of each step, by its index. */
   readonly stepTimes: Map<number, StepTimes>;
   /** Cuts the running steps short, and cancels the others. */
@@ -74,40 +83,72 @@ async function runStep(
   if (error !== undefined) context.abort(error);
   // A built-in load calls the other region only when its own fails.
   const isOptional = step.isOptional || (context.drill.load !== undefined && step.preferredRegion !== undefined);
-  await Promise.all(faults.map((fault) =>
-    inject(context, withSeed(fault, context.seed, position), { ...step, isOptional })));
+  await Promise.all(faults.map((fault) => (fault.kind === "command" ? runCommandStep(context, fault, step)
+    : inject(context, withSeed(fault, context.seed, position), { ...step, isOptional }))));
   context.stepTimes.set(position, { began, ended: context.deps.clock.wallNow() });
 }
 
 /** Resolves when the fault has ended. */
-async function inject(context: StepContext, spec: FaultSpec, { isOptional = false, action }: DrillStep): Promise<void> {
+async function inject(context: StepContext, given: InstanceFault, step: DrillStep): Promise<void> {
   const { clock } = context.deps;
-  const { forMs = 0, ...fault } = spec;
+  const { isOptional = false, action } = step;
+  const { onCluster, onInstances, note, error } = splitFault(given, context.placements);
+  if (error !== undefined) return context.abort(error);
+  if (note !== undefined) context.addNote(note);
+  const { forMs = 0, ...fault } = onCluster ?? given;
   const isSingle = (fault.kind === "answers" || fault.kind === "endpoint") &&
     (fault.nth ?? fault.times) !== undefined;
   const span = isSingle ? ` (if it comes within ${durationText(forMs)})` : ` for ${durationText(forMs)}`;
-  const description = `${describeFault(fault)}${forMs === 0 ? "" : span}`;
+  const description = `${describeStepFault(fault)}${forMs === 0 ? "" : span}`;
   // A killed region loses the records that have not been read, and they show what had not been replicated.
   if (context.plan.regions.includes(fault.target ?? "") && /^(kill|stop|restart)$/.test(fault.kind)) {
     await Promise.race([context.traffic.read(), sleep(clock, lastReadMsMax, context.ending)]);
   }
   const began = clock.wallNow();
-  context.faults.own(nameOf(fault));
-  const { hasBegun, faults, problems } = await context.deps.inject(spec);
-  if (!hasBegun) return context.abort(problems.join(" "));
-  const processes = faults.flatMap((begun) => begun.processes);
-  const others = processes.filter((name) => name !== fault.target);
+  const onService = onInstances && context.deployment?.inject(onInstances);
+  if (onCluster !== undefined) context.faults.own(nameOf(onCluster));
+  const { hasBegun = true, faults = [], problems = [] } = (onCluster && await context.deps.inject(onCluster)) ?? {};
+  const injectedAt = clock.wallNow();
+  if (!hasBegun) {
+    context.abort(problems.join(" "));
+    return onService?.end(context.ending);
+  }
+  const [processes, instances = []] = [faults.flatMap((begun) => begun.processes), onService?.instances];
+  const others = [...processes, ...instances].filter((name) => name !== fault.target);
   context.emitNote(`${description}${others.length === 0 ? "" : ` (${others.join(", ")})`}.`);
   for (const problem of problems) context.addNote(problem);
   await sleep(clock, forMs - (clock.wallNow() - began), context.ending);
+  await onService?.end(context.ending);
   const ended = clock.wallNow();
   // A sync fails at the next write, whenever that comes.
   const until = fault.kind === "failed-sync" && forMs === 0 ? Infinity : ended + faultSlackMs;
-  context.faults.add({ fault: description, spec: fault, processes, began, ended, until, isOptional, action });
+  context.faults.add({
+    fault: description, spec: fault, processes, instances, began, injectedAt, ended, until, isOptional, action,
+  });
+}
+
+/** The fault lasts until its command has exited, its time is up, and `undo` has exited. */
+async function runCommandStep(context: StepContext, spec: CommandFault, { isOptional = false }: DrillStep) {
+  const { deps: { clock }, startCommand: start, ending } = context;
+  if (start === undefined) return context.abort("Commands run only in `azimuth drill run`.");
+  const { command, undo, forMs = 0 } = spec;
+  const run = async (text: string, until: Ending): Promise<void> => {
+    const { exitCode, output } = await runToEnd({ clock, start, ending: until }, text, commandMsMax);
+    if (exitCode === 0 || until.isOver) return;
+    context.abort(`The command \`${text}\` failed with exit code ${exitCode}${output === "" ? "." : `: ${output}`}`);
+  };
+  const began = clock.wallNow();
+  const description = `${describeStepFault(spec)}${forMs === 0 ? "" : ` for ${durationText(forMs)}`}`;
+  context.emitNote(`${description}.`);
+  await run(command, ending);
+  await sleep(clock, forMs - (clock.wallNow() - began), ending);
+  if (undo !== undefined) await run(undo, new Ending());
+  const ended = clock.wallNow();
+  context.faults.add({ fault: description, spec, processes: [], began, ended, until: ended, isOptional });
 }
 
 /** Seeds a probabilistic fault, unless it has a seed. `position` is the fault's index in the drill. */
-export function withSeed(fault: FaultSpec, seed: number, position: number): FaultSpec {
+export function withSeed<Fault extends StepFault>(fault: Fault, seed: number, position: number): Fault {
   const isRandom = (fault.kind === "answers" || fault.kind === "endpoint") && fault.seed === undefined &&
     (fault.percent !== undefined || rampOf(fault) !== undefined);
   return isRandom ? { ...fault, seed: (seed + position * randomSeeds) % (seedMax + 1) } : fault;

@@ -2,8 +2,7 @@
 // inject, the steady state, the recovery phase and the assertions stay as they are, because the application's own
 // timeouts and backoff do not scale either.
 import { durationMsMax } from "@azimuth/faults/catalog.ts";
-import type { FaultSpec } from "@azimuth/faults/fault.ts";
-import type { Drill } from "./drill.ts";
+import type { Drill, StepFault } from "./drill.ts";
 
 const scheduleMembers: ReadonlySet<string> = new Set(["forMs", "rampUpMs", "rampDownMs"]);
 
@@ -11,10 +10,10 @@ const scheduleMembers: ReadonlySet<string> = new Set(["forMs", "rampUpMs", "ramp
 export function scaleTime(drill: Drill, factor: number): Drill {
   const scale = (ms: number): number => Math.min(durationMsMax, Math.round(ms * factor));
   // Ramps are rounded down, so that together they still fit into the duration.
-  const scaleFault = (fault: FaultSpec): FaultSpec => Object.fromEntries(Object.entries(fault).map(([name, value]) => {
+  const scaleFault = (fault: StepFault): StepFault => Object.fromEntries(Object.entries(fault).map(([name, value]) => {
     if (!scheduleMembers.has(name) || typeof value !== "number") return [name, value];
     return [name, name === "forMs" ? scale(value) : Math.floor(value * factor)];
-  })) as FaultSpec;
+  })) as StepFault;
   return {
     ...drill,
     steps: drill.steps.map((step) =>

@@ -32,7 +32,8 @@ for (const file of readdirSync(legacyFolder)) {
     assert.deepEqual(old.assertions.at(-1), { kind: "findings", max: 0 });
     if (old.name === "my-drill") return;
     const current = parse(readFileSync(join(builtInFolder, `${builtInDrillAliases.get(old.name) ?? old.name}.yaml`), "utf8"));
-    assert.deepEqual(old, { ...current, name: old.name, description: old.description });
+    const { serviceAssertions: _withService, ...withoutService } = current;
+    assert.deepEqual(old, { ...withoutService, name: old.name, description: old.description });
   });
 }
 

@@ -130,3 +130,9 @@ test("the verdict says that a restarted agent has forgotten an injected fault", 
   const { notes } = await run({ down: ["node-2"], from: 4_000, to: 6_000, drill: { steps } });
   assert.match(notes.join(), /The fault "az-2 is cut off .*" ended early on node-2, whose host agent restarted/);
 });
+
+test("a fault period whose calls were mostly unchecked gives no verdict", async () => {
+  const { results, outcome, why } = await run({ down: ["router-2"], from: 3_000, to: 9_000 });
+  assert.deepEqual([results, outcome], [["passed", "passed"], "none"]);
+  assert.match(why ?? "", /^Untested: only \d of the \d\d calls during the faults were checked/);
+});

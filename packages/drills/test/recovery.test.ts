@@ -73,3 +73,20 @@ test("traffic that returns late recovers late, and an application that calls rar
   assert.equal(statsOf((at) => (at === 3_000 ? 5_000 : 100)).recoveryMs, 4_000);
   assert.deepEqual(statsOf(() => 3_900).trafficLosses, []);
 });
+
+test("latency that stays raised is no recovery, even if the steady state had calls that were as slow", () => {
+  const recoveryWith = (slowUntil: number) => computeCallStats(callsOf(Array.from({ length: 280 }, (_, number) => {
+    const at = number * 50;
+    const ms = at === 0 ? 1_500 : at >= 2_000 && at < slowUntil ? 5_400 : 300;
+    return request(at, "GetItem", key(), { ended: start + at + ms });
+  })), times).recoveryMs;
+  assert.deepEqual([0, 6_000, Infinity].map(recoveryWith), [0, 7_350, null]);
+});
+
+test("a call ends with its last attempt, although a frozen router ends an earlier one much later", () => {
+  const [call] = callsOf([
+    request(0, "GetItem", key(), { ended: start + 18_000, status: 0 }),
+    request(4_000, "GetItem", key(), { invocation: "call-0", attempt: 2, ended: start + 4_400 }),
+  ]);
+  assert.deepEqual([call?.outcome, (call?.ended ?? 0) - (call?.began ?? 0)], ["completed", 4_400]);
+});

@@ -12,6 +12,7 @@ import type { ProgramExit } from "@azimuth/harness/programs/program.ts";
 import { depsOfConsole } from "../src/cluster-deps.ts";
 import type { Drill } from "../src/drill.ts";
 import type { DrillDeps } from "../src/drill-deps.ts";
+import { verdictText } from "../src/report/report-text.ts";
 import { startDrill, type DrillOptions } from "../src/run-drill.ts";
 import { withSeed } from "../src/run-steps.ts";
 import { key, request, start } from "./fixtures.ts";
@@ -46,6 +47,7 @@ interface MockOptions {
   /** From this time on, the client is gone before its response. */
   readonly cutOffAt?: number;
   readonly startApplication?: DrillDeps["startApplication"];
+  readonly runCommand?: DrillDeps["runCommand"];
   readonly error?: string | null;
   readonly injectionError?: string;
   /** Whether the checker's own requests fail at this time. */
@@ -65,7 +67,7 @@ interface MockOptions {
 function cluster({
   isUsed = true, error = null, injectionError = "", failsAt = () => false, isMuteAt = () => false,
   isGoneAt = () => false, runAt = () => "1", diesAt = Infinity, startApplication, cutOffAt = Infinity, alarmAt = () => "OK",
-  watched = metric("SystemErrors"),
+  watched = metric("SystemErrors"), runCommand,
 }: MockOptions = {}) {
   const clock = new ManualClock();
   const actions: string[] = [];
@@ -85,7 +87,7 @@ function cluster({
     return { kind: "reply", status: 200, body: operation === "DescribeAlarms" ? { MetricAlarms } : replies[operation] ?? {} };
   };
   const deps: DrillDeps = {
-    clock, fetchJson, random: createRealRandom(), runCommand: undefined,
+    clock, fetchJson, random: createRealRandom(), runCommand,
     service, startApplication,
     async inject({ forMs: _for, ...fault }) {
       if (fault.target === "az-9") return { hasBegun: false, faults: [], problems: [injectionError] };
@@ -171,11 +173,41 @@ test("a rejected fault is distinguished from a partly injected one", async () =>
   assert.equal((await inject({ faults: [{ id: "x" }], problems: ["Half."] })).hasBegun, true);
 });
 
+test("a steady state that is already failing ends the drill within seconds, without a fault or a verdict", async () => {
+  const { actions, clock, run } = cluster({ error: "InternalServerError" });
+  const { outcome, why } = await run({ ...drillOf({ atMs: 0, fault: kill("az-1", 1_000) }), steadyMs: 600_000 });
+  assert.deepEqual([outcome, actions.filter((action) => !action.endsWith("heal")), clock.now() < 6_000], ["none", [], true]);
+  assert.match(why ?? "", /^The machine is overloaded: \d+ of \d+ calls failed before the first fault/);
+});
+
+test("a command assertion runs beside the application, and again after its end only if it fails", async () => {
+  const runWith = async (passesWhile: "running" | "stopped", when?: "running" | "stopped") => {
+    const { promise: exit, resolve } = Promise.withResolvers<ProgramExit>();
+    const states: string[] = [];
+    let state = "running";
+    const check = (): number => (states.push(state), state === passesWhile ? 0 : 7);
+    const signal = (): void => ((state = "stopped"), resolve({ code: null, signal: "SIGTERM", stdout: "", output: "" }));
+    const { run } = cluster({
+      startApplication: (command) => (command === "app" ? { exit, signal }
+        : { exit: Promise.resolve({ code: check(), signal: null, stdout: "", output: "" }), signal() {} }),
+      runCommand: async () => ({ exitCode: check(), output: "" }),
+    });
+    const { outcome } = await run({ ...drillOf(), run: "app", assertions: [{ kind: "command", command: "curl", ...(when && { when }) }] });
+    return `${outcome} ${states.join()}`;
+  };
+  assert.deepEqual([await runWith("running"), await runWith("stopped"), await runWith("stopped", "running"),
+    await runWith("running", "stopped")],
+    ["passed running", "passed running,stopped", "failed running", "failed stopped"]);
+});
+
+test("the verdict of a drill without a service begins by saying that it measured only DynamoDB calls", async () => {
+  assert.match(verdictText(await cluster().run(drillOf()), { colour: false }), /^\nOnly DynamoDB calls were measured/);
+});
+
 test("calls that fail fail the assertion that none does", async () => {
-  const verdict = await cluster({ error: "InternalServerError" }).run(drillOf());
+  const verdict = await cluster({ error: "InternalServerError" }).run({ ...drillOf(), steadyMs: 0 });
   assert.equal(verdict.outcome, "failed");
   assert.deepEqual(verdict.assertions.map(({ result, actual }) => [result, actual]), [["failed", "100%"]]);
-  assert.match(verdict.notes.join(), /^The machine was overloaded, so the result is unreliable: \d+ of \d+ calls failed before the first/);
 });
 
 test("without a request there is no verdict", async () => {

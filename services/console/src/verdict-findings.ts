@@ -4,6 +4,7 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import { groupFindings } from "@azimuth/drills/findings/group-findings.ts";
 import { discardsHeadline, discardText, recoveryLines } from "@azimuth/drills/regions/report/regions-wording.ts";
 import { recoveryText, timesText } from "@azimuth/drills/report/report-wording.ts";
+import { summaryLines } from "@azimuth/drills/users/report/users-wording.ts";
 import { resilienceText } from "@azimuth/drills/resilience/resilience.ts";
 
 /** One sentence of the summary. */
@@ -23,7 +24,9 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
   const { why, stats, findings, warnings, guarantees, assertions, times } = verdict;
   const { calls, failed, retried, outages, recoveryMs, before, during, after } = stats;
   const finding = (tone: Finding["tone"], sentence: string): Finding => ({ tone, sentence });
-  const reason = why === null ? [] : [finding("plain", why)];
+  const users = summaryLines(verdict).map(({ label, text, tone }) =>
+    finding(tone === "good" || tone === "bad" ? tone : "plain", `${label}: ${text}`));
+  const reason = [...(why === null ? [] : [finding("plain", why)]), ...users];
   if (calls === 0) return [...reason, finding("plain", "No application sent requests during the drill.")];
   const longestMs = Math.max(...[before, during, after].map((each) => each.longestMs ?? 0));
   const groups = [findings, warnings].flatMap(groupFindings);

@@ -6,6 +6,7 @@ import { env, reset, start, stop } from "./cluster.ts";
 import { whereFlags } from "./common.ts";
 import { completionCommand } from "./completion.ts";
 import { drill, drillCompare, drillList, drillNew, drillObserve, drillRun } from "./drill.ts";
+import { drillLimit } from "./drill-limit.ts";
 import { exercise, exerciseCommands } from "./exercise.ts";
 import { explain } from "./explain.ts";
 import { explore } from "./explore.ts";
@@ -22,8 +23,9 @@ const commands = [
   withSettings(start), stop, reset, env, status, logs, explain, capacity, cost, resume, heal, faults,
   ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,
   split, addNode, drain, removeNode, encrypt, scrub, recover, exportTable, importTable, replicate,
-  explainAccess, trail, certificate, replaceRootKey, drillList, withSettings(drillRun), drillCompare, drillObserve,
-  drillNew, init, withSettings(serve), withSettings(run), completionCommand((): CommandSet => commandSet),
+  explainAccess, trail, certificate, replaceRootKey, drillList, withSettings(drillRun), withSettings(drillLimit),
+  drillCompare, drillObserve, drillNew, init, withSettings(serve), withSettings(run),
+  completionCommand((): CommandSet => commandSet),
   ...exerciseCommands,
   withSettings(explore),
 ] as const;

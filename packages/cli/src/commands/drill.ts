@@ -2,9 +2,10 @@
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { parametersIn } from "@azimuth/operator/options/template-parameters.ts";
 import { UsageError } from "../command-error.ts";
-import { defineCommand, type FlagValues, type ParentCommand } from "../parser/definition.ts";
+import { defineCommand, type Argument, type FlagValues, type ParentCommand } from "../parser/definition.ts";
 import { jsonFlag, parseDurationFlag, parseProgram, parseWhere, parseWholeNumber, whereFlags } from "./common.ts";
 import { parseProgramFlags, programFlags } from "./program-flags.ts";
+import { parseServiceFlags, serviceFlags } from "./service-flags.ts";
 
 export const drill: ParentCommand = {
   name: "drill",
@@ -22,7 +23,13 @@ export const drillFlags = {
   consistency: { value: "MODE", description: "The mode of the drill's global tables: eventual (default) or strong" },
   skip: { value: "NAME", repeatable: true, description: "Leave out this action or alarm of an FIS template" },
   reports: { value: "DIR", description: "The folder for the HTML, JSON and JUnit reports (default: drill-reports)" },
+  ...serviceFlags,
 } as const;
+
+export const drillArgument: Argument = {
+  name: "DRILL", description: "A drill file, an AWS FIS template, or the name of a built-in drill",
+  complete: async () => (await import("../drills/drill-files.ts")).builtInDrills().map(({ name }) => name),
+};
 
 export const drillList = defineCommand({
   name: "drill list",
@@ -36,24 +43,24 @@ export const drillList = defineCommand({
 export const drillRun = defineCommand({
   name: "drill run",
   summary: "Run a drill against a running cluster",
-  details: "PROGRAM, your application, replaces the drill's workload. Ctrl-C ends the drill and heals its faults. " +
+  details: "With --service, your HTTP service runs in each zone, and its users decide the verdict. With PROGRAM, " +
+    "only your application's DynamoDB calls are measured. Ctrl-C ends the drill and heals its faults. " +
     "A drill with `variants` or `repeat` starts a temporary cluster for each run, and compares the runs.\n\n" +
     "Exit codes: 0 passed, 1 failed, 2 no verdict.",
-  arguments: [{
-    name: "DRILL", description: "A drill file, an AWS FIS template, or the name of a built-in drill",
-    complete: async () => (await import("../drills/drill-files.ts")).builtInDrills().map(({ name }) => name),
-  }],
+  arguments: [drillArgument],
   program: "optional",
   flags: {
     ...drillFlags,
     port: { value: "PORT", description: "Also serve the endpoint on this port of localhost during the drill" },
     parameter: { value: "NAME=VALUE", repeatable: true, description: "A value for an FIS template in CloudFormation" },
     env: programFlags.env,
+    "allow-aws": { isSectionOnly: true, description: "Let a service read your AWS profiles and connect to AWS" },
     isolate: { description: "Keep the application away from your AWS profiles and from AWS, as `run` does" },
     ...whereFlags,
   },
   examples: [
     ["azimuth drill run zone-loses-power", "Run a built-in drill"],
+    ["azimuth drill run zone-loses-power --service-from shop.yaml", "Run it with the service and traffic of a file"],
     ["azimuth drill run zone-loses-power --setup ./create-tables.sh -- python app.py", "Run it with your application"],
   ],
   errorExitCode: 2,
@@ -134,6 +141,7 @@ export function parseDrillFlags(flags: FlagValues<typeof drillFlags>) {
     seed: flags.seed === undefined ? undefined : parseWholeNumber("seed", flags.seed, 0, seedMax),
     ...(flags["time-scale"] === undefined ? {} : { timeScale: parseTimeScale(flags["time-scale"]) }),
     ...(flags["global-table"] === undefined ? {} : { globalTables: flags["global-table"] }),
+    ...parseServiceFlags(flags),
     ...(flags.skip === undefined ? {} : { skip: flags.skip }),
     ...(flags.consistency === undefined ? {} : { consistency: parseConsistency(flags.consistency) }),
   };

@@ -43,8 +43,8 @@ export const run = defineCommand({
   flags: {
     ...launchFlags({ port: "0", console: "0" }),
     ...programFlags,
-    drill: { section: "Drills", value: "DRILL", description: "Run this drill file or built-in drill with PROGRAM" },
-    ...Object.fromEntries(Object.entries(drillFlags).map(([name, flag]) => [name, { ...flag, section: "Drills" }])),
+    drill: { section: "Drills", value: "DRILL", description: "Run this drill, with PROGRAM if one is given" },
+    ...Object.fromEntries(Object.entries(drillFlags).map(([name, flag]) => [name, { section: "Drills", ...flag }])),
   },
   examples: [
     ["azimuth run -- go test ./...", "Run a test suite"],
@@ -67,7 +67,7 @@ export const run = defineCommand({
 });
 
 /** Returns the flags of `start`, with the defaults that differ here. */
-function launchFlags(defaults: { readonly port: string; readonly console: string }) {
+export function launchFlags(defaults: { readonly port: string; readonly console: string }) {
   const port = (what: string, byDefault: string): Flag =>
     ({ value: "PORT", description: `Port of the ${what}; 0 is any free port (default: ${byDefault})` });
   const reads = optionFlags["reads"] as Flag;
@@ -83,7 +83,7 @@ function launchFlags(defaults: { readonly port: string; readonly console: string
 }
 
 /** Omits a port of 0, so that the cluster chooses a free one. */
-function parseLaunch(flags: FlagValues): LaunchRequest {
+export function parseLaunch(flags: FlagValues): LaunchRequest {
   const single = ["single-process", "in-memory"].find((name) => name in flags);
   const singleProcess = !("multi-process" in flags);
   if (!singleProcess && single !== undefined) throw new UsageError(`Give --multi-process or --${single}, not both`);

@@ -11,6 +11,7 @@ import { TemplateError as DocumentError } from "@azimuth/harness/templates/docum
 import { root } from "@azimuth/local-cluster/installation.ts";
 import { encodingOf } from "@azimuth/transfer/decode-text.ts";
 import { CommandError } from "../command-error.ts";
+import type { ServiceOptions } from "../commands/service-flags.ts";
 import { jsonText, type CommandContext } from "../context.ts";
 
 const extension = ".yaml";
@@ -30,20 +31,47 @@ export function builtInDrills(): readonly { readonly name: string; readonly dril
     .map((file) => ({ name: basename(file, extension), drill: parseAt(join(builtInFolder, file), file) }));
 }
 
+export interface DrillFileOptions extends TemplateOptions, Pick<ServiceOptions, "service" | "serviceFrom"> {
+  /** Changes the text of the drill's file, or of the file with its service, before it is parsed. */
+  readonly edit?: (text: string, role: "drill" | "service") => string;
+}
+
 /** `file` is a path relative to `folder`, or the name of a built-in drill. FILE#ID is a CloudFormation resource. */
-export function findDrill(folder: string, file: string, options: TemplateOptions = {}): Drill {
+export function findDrill(folder: string, file: string, options: DrillFileOptions = {}): Drill {
+  const { serviceFrom, edit = (text) => text } = options;
+  const borrowed = serviceFrom === undefined ? undefined
+    : readService(folder, serviceFrom, (text) => edit(text, "service"));
+  const hasInstances = (options.service ?? borrowed?.service?.run) !== undefined;
+  return { ...findFile(folder, file, { ...options, hasInstances, edit: (text) => edit(text, "drill") }), ...borrowed };
+}
+
+interface ParseOptions extends TemplateOptions {
+  readonly edit?: (text: string) => string;
+}
+
+/** Returns the parts of a drill file that --service-from takes. */
+function readService(folder: string, file: string, edit: (text: string) => string): Partial<Drill> {
+  if (!existsSync(resolve(folder, file))) throw new CommandError(`--service-from: there is no file ${file}.`);
+  const { setup, service, traffic, globalTables } = parseAt(resolve(folder, file), file, { edit });
+  if (service === undefined) throw new CommandError(`--service-from: ${file} has no "service".`);
+  return { service, traffic, ...(setup && { setup }), ...(globalTables && { globalTables }) };
+}
+
+function findFile(folder: string, file: string, options: ParseOptions): Drill {
   const [, path = file, logicalId] = existsSync(resolve(folder, file)) ? [] : /^(.+)#(\w+)$/.exec(file) ?? [];
   const own = resolve(folder, path);
-  const drill = existsSync(own) ? parseAt(own, path, { ...options, logicalId }) : findBuiltInDrill(file);
+  const drill = existsSync(own) ? parseAt(own, path, { ...options, logicalId }) : findBuiltInDrill(file, options);
   if (drill.template !== undefined || (options.skip?.[0] ?? logicalId) === undefined) return drill;
   throw new CommandError(`${path} is no FIS template, so ${logicalId ? `#${logicalId}` : "--skip"} does not apply.`);
 }
 
-function findBuiltInDrill(file: string): Drill {
+function findBuiltInDrill(file: string, options: ParseOptions): Drill {
   const current = builtInDrillAliases.get(file);
-  if (current !== undefined) return { ...parseAt(join(builtInFolder, `${current}${extension}`), file), name: file };
+  if (current !== undefined) {
+    return { ...parseAt(join(builtInFolder, `${current}${extension}`), file, options), name: file };
+  }
   const builtIn = join(builtInFolder, `${file}${extension}`);
-  if (/^[\w-]+$/.test(file) && existsSync(builtIn)) return parseAt(builtIn, file);
+  if (/^[\w-]+$/.test(file) && existsSync(builtIn)) return parseAt(builtIn, file, options);
   const names = builtInDrills().map(({ name }) => name);
   throw new CommandError(`There is no file ${file}, and no such built-in drill; there are ${names.join(", ")}.`);
 }
@@ -73,10 +101,10 @@ export function writeNewDrill(folder: string, name: string): string {
   return file;
 }
 
-function parseAt(path: string, shown: string, options: TemplateOptions = {}): Drill {
+function parseAt(path: string, shown: string, { edit = (text) => text, ...options }: ParseOptions = {}): Drill {
   const bytes = readFileSync(path);
   // Windows PowerShell writes redirected output in UTF-16.
-  const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
+  const text = edit(new TextDecoder(encodingOf(bytes)).decode(bytes));
   const fromTemplate = parseTemplate(text, shown, options);
   if (fromTemplate !== undefined) return fromTemplate;
   const read = readDrillFile(text);
@@ -106,6 +134,10 @@ description: One of three zones loses power, and clients hardly notice.
 load: { shop: 20 }
 # setup: ./create-tables.sh
 # run: python app.py
+
+# For an HTTP service, give "service" and "traffic" instead. It then runs in each zone, and users decide the verdict.
+# service: { run: python app.py, ready: /health }
+# traffic: { rate: 30, requests: [GET /products] }
 
 # The time without faults in which the baseline is measured.
 steady: 5s

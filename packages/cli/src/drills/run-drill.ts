@@ -19,15 +19,19 @@ import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { scaleTime } from "@azimuth/drills/time-scale.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import type { GuardSpec, ProgramOptions } from "@azimuth/harness/guard/guard.ts";
+import { commandText, type CommandLine } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { findDrill, observingDrill } from "./drill-files.ts";
 import { publishDrill, type ConsoleAddress } from "./publish-drill.ts";
 import { exitCodes, fileNameOf, reportsFolder, writeReports } from "./report-files.ts";
+import { withService } from "./service-options.ts";
+import { hostService } from "./host-service.ts";
 import { connect } from "../cluster/cluster-client.ts";
 import { findService, remoteService } from "../find-service.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
 import { CommandError } from "../command-error.ts";
+import type { ServiceOptions } from "../commands/service-flags.ts";
 import { dataDirectory } from "../invocation.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import type { CommandContext, Environment } from "../context.ts";
@@ -35,7 +39,8 @@ import { checkProgram, explainOutcome, withGuard } from "../launcher/guarded-pro
 import type { ClusterFacts } from "../library/keeper.ts";
 import { consoleOf, withConsoleLogin, type Where } from "../where.ts";
 
-export interface RunDrill extends Pick<Drill, "consistency" | "globalTables">, ProgramOptions, TemplateOptions {
+export interface RunDrill
+  extends Pick<Drill, "consistency" | "globalTables">, ProgramOptions, TemplateOptions, ServiceOptions {
   /** A path, or the name of a built-in drill. */
   readonly file: string;
   /** The folder for the reports; undefined for the default. */
@@ -81,7 +86,12 @@ export async function runDrill(context: CommandContext, command: RunDrill): Prom
 
 /** Applies the command line's application, time scale and other flags to a drill. */
 export function withCommandLine(drill: Drill, command: RunDrill): Drill {
-  return withFlags(withTimeScale(drill, command), command);
+  return withService(withFlags(withTimeScale(drill, command), command), command);
+}
+
+/** Returns the commands of a drill that get the cluster's variables. */
+export function programsOf({ setup, run, service }: Drill): readonly CommandLine[] {
+  return [setup, run, service?.run].filter((program) => program !== undefined);
 }
 
 /** Runs a drill, and returns the exit code. `report` replaces the printing and writing of its verdict. */
@@ -89,9 +99,13 @@ export async function runOnce(
   context: CommandContext, drill: Drill, command: RunDrill, report?: Plan["report"],
 ): Promise<number> {
   const { print } = context;
-  const keepsOtherEndpoints = command.temporary === undefined && !command.isolate;
-  const allowAws = command.temporary === undefined ? keepsOtherEndpoints : command.allowAws;
-  const programs = [drill.setup, drill.run].filter((program) => program !== undefined);
+  const isGuarded = command.temporary !== undefined || drill.service !== undefined;
+  const keepsOtherEndpoints = !isGuarded && !command.isolate;
+  const allowAws = isGuarded ? command.allowAws : keepsOtherEndpoints;
+  const programs = programsOf(drill);
+  if (drill.service !== undefined && command.run !== undefined) {
+    context.warn(`The drill has a service, so ${commandText(command.run)} is not run.`);
+  }
   for (const program of programs) checkProgram(context, program, allowAws);
   const opened = await openDeps(context, command);
   const interrupt = (running: RunningDrill): void => {
@@ -99,23 +113,28 @@ export async function runOnce(
     void running.stop();
   };
   const plan = { drill, options: {}, interrupt, reports: command.reports, report };
-  const runWith = (environment: Environment): Promise<number> =>
-    runAndReport(context, { ...opened, deps: withCommands(opened.deps, { ...context, environment }) }, plan);
+  const runWith = (environment: Environment, own?: Pick<DrillDeps, "openDeployment">): Promise<number> => {
+    const deps = { ...withCommands(opened.deps, { ...context, environment }), ...own };
+    return runAndReport(context, { ...opened, deps }, plan);
+  };
   const { env, port, isolate, temporary } = command;
   // If the drill starts no application, the commands of its assertions keep the user's environment.
-  if (programs.length === 0 && (env ?? port ?? isolate) === undefined) return runWith(context.environment);
+  if (programs.length === 0 && (env ?? port ?? isolate ?? drill.service) === undefined) {
+    return runWith(context.environment);
+  }
   const target = temporary ?? await targetOf(opened.deps);
   return withGuard(context, { target, allowAws, keepsOtherEndpoints, env, port }, async (guard) => {
     if (keepsOtherEndpoints) {
       print("The application can reach other AWS services and your AWS profiles; --isolate prevents that.\n");
     }
     const since = opened.deps.clock.wallNow();
-    const code = await runWith(guard.environment);
+    const { openDeployment, takeEvents } = hostService(context, opened.deps, { command, target, guard });
+    const code = await runWith(guard.environment, { openDeployment });
     const { url: controlUrl, login } = opened.console;
     const hasFailed = code !== exitCodes.passed;
     const control = hasFailed ? { controlUrl, login } : undefined;
     const tableFlags = "--setup COMMAND";
-    await explainOutcome(context, { control, since, hasFailed, events: guard.takeEvents(), tableFlags });
+    await explainOutcome(context, { control, since, hasFailed, events: takeEvents(), tableFlags });
     return code;
   });
 }
@@ -144,6 +163,7 @@ export async function observeTraffic(context: CommandContext, command: ObserveTr
 async function runAndReport(context: CommandContext, { deps, console }: OpenedCluster, plan: Plan): Promise<number> {
   const { invocation, print } = context;
   let publishing: Promise<void> | undefined;
+  if (plan.drill.service === undefined) print("This drill measures only DynamoDB calls; --service adds the users.\n");
   const verdict = await watchDrill(context, deps, plan, (running) => {
     publishing = publishDrill(deps, console, plan.drill, running);
   });
@@ -202,7 +222,7 @@ async function watchDrill(
     const erase = isTerminal ? "\r\u001b[K" : "";
     if (event.kind === "phase") return print(`${erase}${time}${event.message}\n`);
     if (event.kind === "note") return print(`${erase}${time}  ${event.message}\n`);
-    const { answered, failed, p99Ms } = event;
+    const { answered, failed, p99Ms } = event.users ?? event;
     const latency = p99Ms === null ? "" : `, p99 ${durationText(p99Ms)}`;
     return isTerminal ? print(`${erase}${time}  ${answered} completed, ${failed} failed${latency}`) : undefined;
   };

@@ -27,10 +27,11 @@ export async function runWithCluster(context: CommandContext, run: RunCommand): 
   await checkPort(launch.options.port);
   // An invalid drill is reported before a cluster is started for it.
   const read = drill && await readDrill(context, drill, launch);
+  const program = command.length === 0 ? undefined : command;
   if (drill !== undefined && read !== undefined && isComparison(read)) {
     const { runComparison } = await import("../drills/run-comparison.ts");
     const where = { console: undefined, data: launch.data };
-    return runComparison(context, read, { ...drill, run: command, where, allowAws, env }, launch.options);
+    return runComparison(context, read, { ...drill, run: program, where, allowAws, env }, launch.options);
   }
   const request = read === undefined ? launch : (await import("./drill-regions.ts")).withRegionsFor(read, launch);
   let interruptedBy: NodeJS.Signals | undefined;
@@ -44,7 +45,7 @@ export async function runWithCluster(context: CommandContext, run: RunCommand): 
     const { runDrill } = await import("../drills/run-drill.ts");
     const where = { console: undefined, data: cluster.directory };
     const { parameters } = request.options;
-    return await runDrill(context, { ...drill, parameters, run: command, where, allowAws, env, temporary: cluster });
+    return await runDrill(context, { ...drill, parameters, run: program, where, allowAws, env, temporary: cluster });
   } finally {
     await cluster?.stop();
     removeHandlers();
@@ -52,11 +53,11 @@ export async function runWithCluster(context: CommandContext, run: RunCommand): 
 }
 
 async function readDrill(
-  { invocation }: CommandContext, { file, skip, consistency, globalTables }: NonNullable<RunCommand["drill"]>,
-  launch: LaunchRequest,
+  { invocation }: CommandContext, command: NonNullable<RunCommand["drill"]>, launch: LaunchRequest,
 ): Promise<Drill> {
+  const { file, consistency, globalTables } = command;
   const { findDrill } = await import("../drills/drill-files.ts");
-  const drill = findDrill(invocation.folder, file, { skip, parameters: launch.options.parameters });
+  const drill = findDrill(invocation.folder, file, { ...command, parameters: launch.options.parameters });
   return { ...drill, ...(consistency && { consistency }), ...(globalTables && { globalTables }) };
 }
 

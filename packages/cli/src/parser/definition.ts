@@ -14,6 +14,8 @@ export interface Flag {
   readonly repeatable?: true;
   /** The heading under which help lists the flag, if not "Options". */
   readonly section?: string;
+  /** Whether the settings file can set it only in a command's section, and not at the top level. */
+  readonly isSectionOnly?: true;
   /** Older names, which are accepted but not documented. */
   readonly aliases?: readonly string[];
 }

@@ -41,7 +41,9 @@ export function parseWords(set: CommandSet, words: readonly string[]): ParsedLin
 
 /** Returns a command's input. It is a separate step, because the settings file may supply flags and the program. */
 export function parseInput(command: CommandDefinition, words: ParsedWords): unknown {
-  if (command.program === "required" && words.program.length === 0) throw misplacedProgram(command);
+  // A drill may have its own load or service.
+  const needsProgram = command.program === "required" && !("drill" in words.flags);
+  if (needsProgram && words.program.length === 0) throw misplacedProgram(command);
   return command.parse(words);
 }
 

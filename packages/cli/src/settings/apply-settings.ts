@@ -37,6 +37,9 @@ function selectSettings({ command, words }: SettingsRequest, all: readonly Setti
     if (command.name === "start") return section !== undefined && words.args.length === 0;
     // The test command must not replace a drill's own workload.
     if (name === "command") return command.program === "required" || section !== undefined;
+    if (command.flags[name]?.isSectionOnly === true) {
+      return section !== undefined && (hasDrill || command.name !== "run");
+    }
     return name in command.flags && (hasDrill || command.flags[name]?.section !== "Drills");
   };
   const candidates = sections.flatMap((section) => all.filter((each) => each.section === section)).filter(applies);

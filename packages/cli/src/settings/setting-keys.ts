@@ -25,10 +25,14 @@ const commandKey: SettingKey = {
 };
 
 export function settingsLayout({ commands }: CommandSet): SettingsLayout {
-  const sections = new Map(commands.filter(readsSettings).map((command) => [sectionOf(command), keysOf(command)]));
+  const sections = new Map<string, SettingKeys>();
+  // Subcommands share a section, which has the keys of the first.
+  for (const command of commands.filter(readsSettings)) {
+    if (!sections.has(sectionOf(command))) sections.set(sectionOf(command), keysOf(command));
+  }
   // Where several commands describe a flag, the description of `run` is shown.
   const entries = [...sections.values(), sections.get("run") ?? []].flatMap((keys) => [...keys]);
-  return { topLevel: new Map(entries), sections };
+  return { topLevel: new Map(entries.filter(([, key]) => key.isSectionOnly !== true)), sections };
 }
 
 /** Returns the name of a command's section, which is "drill" for `drill run`. */

@@ -53,10 +53,11 @@ export function compareVariants({ name, description, variants, why }: Comparison
     (reason === undefined ? ranked.find((one) => ranked.every((other) => one === other || isBetter(one, other)))
       : undefined);
   const winner = best(beats);
+  const hasUsers = runs.some(({ users }) => users !== undefined);
   return {
     version: 1, kind: "comparison", name, description, winner: winner?.name ?? null,
     summary: reason ?? (winner === undefined ? describeTie(ranked) : describeWin(winner, ranked)),
-    measures: measureNames.map((measure) => ({
+    measures: measureNames.filter((measure) => hasUsers || measures[measure].role !== "users").map((measure) => ({
       name: measure, ranges: ranked.map(({ ranges }) => ranges[measure]),
       winner: best((one, other) => advantagesOf(one, other).includes(measure))?.name ?? null,
     })),
@@ -91,12 +92,23 @@ function isBelow(name: MeasureName, one: Ranked, other: Ranked): boolean {
   return isClearlyBelow(measures[name], one.ranges[name], other.ranges[name]);
 }
 
-/** Results decide. Costs do so only between equal results, and not for a variant that did less work. */
+/**
+ * What users saw decides, and between equals the results of the calls. Costs do so only between equal results, and not
+ * for a variant that did less work.
+ */
 function beats(one: Ranked, other: Ranked): boolean {
   const [gains, losses] = [advantagesOf(one, other), advantagesOf(other, one)];
+  // A variant that fails or loses more requests may well be faster with the rest, and make fewer failing calls.
+  for (const isDecisive of [isAboutFailures, (name: MeasureName) => measures[name].role === "users"]) {
+    if ([...gains, ...losses].some(isDecisive)) return !losses.some(isDecisive);
+  }
   const isResult = (name: MeasureName): boolean => measures[name].role === "result";
   if (losses.some(isResult)) return false;
   return gains.some(isResult) || (gains.length > 0 && losses.length === 0 && !isBelow("completedCalls", one, other));
+}
+
+function isAboutFailures(name: MeasureName): boolean {
+  return name === "userFailedPercent" || name === "lostRequests";
 }
 
 function describeWin(winner: Ranked, all: readonly Ranked[]): string {

@@ -27,9 +27,10 @@ export function variantsOf(drill: Drill): readonly Variant[] {
 
 /** Returns the drill of a single run of the variant. */
 export function drillOfVariant({ variants, repeat: _repeat, ...drill }: Drill, variant: Variant): Drill {
-  const { name, env, load, run, steps = drill.steps } = variant;
+  const { name, env, load, run, service, traffic, steps = drill.steps } = variant;
   return {
     ...drill, steps, ...(env && { env }), ...((load ?? run) !== undefined && { load, run }),
+    ...(service && { service }), ...(traffic && { traffic }),
     name: variants === undefined ? drill.name : `${drill.name}: ${name}`,
   };
 }

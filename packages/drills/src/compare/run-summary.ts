@@ -26,7 +26,7 @@ export type Condition = (typeof conditions)[number];
 const latencyCallsMin = 20;
 
 export function summarizeRun(verdict: DrillVerdict): RunSummary {
-  const { seed, outcome, why, notes, times, timeline, stats: { calls, failed, retried } } = verdict;
+  const { seed, outcome, why, notes, times, timeline, users, stats: { calls, failed, retried } } = verdict;
   const failures = [...verdict.assertions, ...verdict.guarantees]
     .filter(({ result }) => result === "failed" || result === "violated").map(({ name }) => name);
   return {
@@ -34,6 +34,9 @@ export function summarizeRun(verdict: DrillVerdict): RunSummary {
     findings: groupFindings(verdict.findings).map(({ title, members }) => ({ title, count: members.length })),
     notes: [...notes, ...sampleNotes(verdict)], times, stats: { calls, failed, retried },
     faults: verdict.faults.map(({ fault, began, ended }) => ({ fault, began, ended })), timeline,
+    ...(users && {
+      users: { requests: users.requests, failed: users.failed, timeline: users.timeline, states: users.states },
+    }),
   };
 }
 
@@ -43,12 +46,17 @@ function sampleNotes({ faults, stats }: DrillVerdict): readonly string[] {
 }
 
 function measure(verdict: DrillVerdict, failedChecks: number): Pick<RunSummary, "values" | "lowerBounds"> {
-  const { stats, times, resilience, capacity } = verdict;
+  const { stats, times, resilience, capacity, users } = verdict;
   const hasFaults = verdict.faults.length > 0;
   const latency = hasFaults ? stats.during : stats.before;
   // An application that has stopped makes no failing calls, and must not look better for it.
   const silentMs = Math.max(0, ...stats.trafficLosses.map(({ since }) => times.ended - since));
+  const userLatency = hasFaults ? users?.during : users?.before;
   const values = {
+    userFailedPercent: users?.requests ? (100 * users.failed) / users.requests : null,
+    lostRequests: users?.verification?.lost, userP50Ms: userLatency?.medianMs, userP99Ms: userLatency?.p99Ms,
+    userOutageMs: users && (users.outage?.ms ?? 0),
+    userRecoveryMs: users && hasFaults ? users.recoveryMs ?? times.ended - times.faultsEnded : null,
     completedCalls: stats.calls - stats.failed,
     failedPercent: stats.calls === 0 ? null : (100 * stats.failed) / stats.calls,
     p50Ms: latency.medianMs, p99Ms: latency.p99Ms,
@@ -62,6 +70,9 @@ function measure(verdict: DrillVerdict, failedChecks: number): Pick<RunSummary, 
   return {
     values: Object.fromEntries(Object.entries(values).filter(([, value]) => typeof value === "number")),
     lowerBounds: [
+      ...(users?.verification?.unverified ? ["lostRequests"] as const : []),
+      ...(users?.outage?.isOngoing ? ["userOutageMs"] as const : []),
+      ...(hasFaults && users?.recoveryMs === null ? ["userRecoveryMs"] as const : []),
       ...(silentMs > 0 ? ["outageMs"] as const : []),
       ...(hasFaults && stats.recoveryMs === null ? ["recoveryMs"] as const : []),
     ],
@@ -73,8 +84,8 @@ function conditionsOf({ drill, faults }: DrillVerdict): RunSummary["conditions"]
   const outside = faults.filter((fault) => fault.outside !== undefined).map(({ fault }) => fault);
   const ignored = (drill.ignore ?? []).map(({ type, table, attribute }) => [type, table, attribute]);
   return {
-    application: canonical({ load, run }), environment: canonical([drill.env ?? []].flat().toSorted()),
-    setup: canonical({ setup }),
+    application: canonical({ load, run, service: drill.service, traffic: drill.traffic }),
+    environment: canonical([drill.env ?? []].flat().toSorted()), setup: canonical({ setup }),
     faults: canonical([steps.map(({ atMs, fault }) => ({ atMs, fault })), outside]),
     phases: canonical({ steadyMs, recoveryMs }), regions: canonical({ regions, consistency, globalTables }),
     assertions: canonical([assertions, ignored]),

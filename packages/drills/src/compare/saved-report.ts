@@ -19,12 +19,20 @@ const isText = (value: unknown): boolean => typeof value === "string";
 const orNull = (test: (value: unknown) => boolean) => (value: unknown): boolean => value === null || test(value);
 const latency = { medianMs: orNull(isNumber), p99Ms: orNull(isNumber) };
 
+const optional = (shape: Shape) => (value: unknown): boolean =>
+  value === undefined || !findMismatch(value, shape, "value");
+const timeline = [{ from: isNumber, answered: isNumber, failed: isNumber, retries: isNumber, ...latency }] as const;
+const users = {
+  requests: isNumber, failed: isNumber, timeline,
+  states: [{ instance: isText, state: isText, began: isNumber, ended: isNumber }],
+} as const;
+
 const common = {
   seed: isNumber, outcome: (value: unknown) => value === "passed" || value === "failed" || value === "none",
   why: orNull(isText), notes: [isText],
   times: { began: isNumber, faultsBegan: isNumber, faultsEnded: isNumber, ended: isNumber },
   faults: [{ fault: isText, began: isNumber, ended: isNumber }],
-  timeline: [{ from: isNumber, answered: isNumber, failed: isNumber, retries: isNumber, ...latency }],
+  timeline, users: optional(users),
   stats: { calls: isNumber, failed: isNumber, retried: isNumber },
 } as const;
 
@@ -35,6 +43,10 @@ const verdictShape: Shape = {
     ...common.stats, before: latency, during: latency, outages: [{ ms: isNumber }],
     trafficLosses: [{ since: isNumber }], recoveryMs: orNull(isNumber),
   },
+  users: optional({
+    ...users, before: latency, during: latency, recoveryMs: orNull(isNumber),
+    outage: orNull(optional({ ms: isNumber })), verification: orNull(optional({ lost: isNumber })),
+  }),
   resilience: { retries: orNull((value) => isJson(value) && isNumber(value["factor"])) },
   findings: [{ type: isText, table: isText, attributes: [isText] }],
   assertions: [{ name: isText }], guarantees: [{ name: isText }],

@@ -3,15 +3,17 @@
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { isSeed, parseFault } from "@azimuth/faults/parse-fault.ts";
 import { LineCounter, parseDocument } from "yaml";
-import { lastEndMs, type Assertion, type Drill, type DrillStep } from "../drill.ts";
+import { lastEndMs, type Assertion, type Drill, type DrillStep, type StepFault } from "../drill.ts";
 import { assertionAliases, drillAliases } from "../legacy-names.ts";
 import { loadNames } from "../load/load-names.ts";
 import type { IgnoreRule } from "../findings/finding.ts";
 import { parseIgnoreRule } from "../findings/group-findings.ts";
 import { readRegionFields } from "../regions/region-fields.ts";
 import { parseDuration } from "@azimuth/harness/duration.ts";
+import { readService } from "./service-fields.ts";
+import { readTraffic } from "./traffic-fields.ts";
 import { readVariantFields } from "./variant-fields.ts";
-import { Fields, DrillFileError, readAmount, readText } from "./yaml-fields.ts";
+import { Fields, DrillFileError, readAmount, readBoolean, readCommandLine, readText } from "./yaml-fields.ts";
 import { excessOfYaml } from "./yaml-limits.ts";
 
 export type DrillFile =
@@ -56,12 +58,15 @@ function readDrill(fields: Fields, lines: LineCounter): Drill {
     ...withoutUndefined(readRegionFields(fields)),
     steadyMs: fields.read("steady", durationExample, parseDuration) ?? steadyMsDefault,
     steps: fields.list("steps").map((node) => readStep(new Fields(node, "a step", lines, fields.line))),
-    ...withoutUndefined(readVariantFields(fields, lines, { readLoad, readRun, readStep })),
+    ...withoutUndefined(readVariantFields(fields, lines, { readLoad, readService, readTraffic, readStep })),
     recoveryMs: fields.read("recovery", durationExample, parseDuration) ?? recoveryMsDefault,
-    assertions: fields.list("assertions").map((node) =>
-      readAssertion(new Fields(node, "an assertion", lines, fields.line).withAliases(assertionAliases))),
+    assertions: readAssertions(fields, "assertions"),
+    ...(fields.node("serviceAssertions") && { serviceAssertions: readAssertions(fields, "serviceAssertions") }),
   };
   fields.end();
+  if (drill.service !== undefined && (drill.load ?? drill.run) !== undefined) {
+    throw fields.error("service", 'a drill with "service" has no "load" or "run": its "traffic" is the load');
+  }
   if (drill.load !== undefined && drill.run !== undefined) {
     throw fields.error("run", 'a drill has "load" or "run", not both: the application replaces the built-in load');
   }
@@ -72,19 +77,15 @@ function readDrill(fields: Fields, lines: LineCounter): Drill {
   return drill;
 }
 
-function readApplication(fields: Fields): Pick<Drill, "setup" | "run" | "mayExit"> {
+function readApplication(fields: Fields): Pick<Drill, "setup" | "run" | "service" | "traffic" | "mayExit"> {
+  const [service, traffic] = [fields.nested("service"), fields.nested("traffic")];
   return withoutUndefined({
     setup: fields.read("setup", "a shell command", readText),
-    run: readRun(fields),
+    run: readCommandLine(fields, "run"),
+    service: service && readService(service),
+    traffic: traffic && readTraffic(traffic),
     mayExit: fields.read("mayExit", "true or false", readBoolean),
   });
-}
-
-function readRun(fields: Fields): Drill["run"] {
-  const readWords = (value: unknown): readonly string[] | undefined =>
-    (Array.isArray(value) && value.length > 0 && value.every((word) => typeof word !== "object")
-      ? value.map(String) : undefined);
-  return fields.read("run", "a shell command, or a list of words", (value) => readText(value) ?? readWords(value));
 }
 
 function readChoices(fields: Fields, lines: LineCounter): Pick<Drill, "seed" | "ignore" | "minTimeScale"> {
@@ -123,7 +124,27 @@ function readLoad(fields: Fields): Drill["load"] {
 function readStep(fields: Fields): DrillStep {
   const atMs = fields.read("at", durationExample, parseDuration);
   const forMs = fields.read("for", durationExample, parseDuration);
+  const needsRegions = fields.read("if", '"regions"', (value) => value === "regions" || undefined);
+  const isOptional = fields.read("optional", "true or false", readBoolean);
+  const fault = fields.names().includes("command") ? readCommandFault(fields, forMs) : readFault(fields, forMs);
+  return { atMs, fault, ...withoutUndefined({ needsRegions, isOptional }) };
+}
+
+/** `- { command: ./drain.sh, for: 20s, undo: ./uncordon.sh }` */
+function readCommandFault(fields: Fields, forMs: number | undefined): StepFault {
+  const command = fields.require("command", "a shell command", readText);
+  const undo = fields.read("undo", "a shell command", readText);
+  fields.end();
+  return { kind: "command", command, ...withoutUndefined({ undo }), ...(forMs !== undefined && { forMs }) };
+}
+
+function readFault(fields: Fields, forMs: number | undefined): StepFault {
   const kind = fields.require("fault", "the kind of a fault, such as kill", readText);
+  if (kind === "shift") {
+    const target = fields.require("target", "a zone, a region or an instance", readText);
+    fields.end();
+    return { kind, target, forMs: fields.require("for", durationExample, parseDuration) };
+  }
   const others = fields.names().filter((name) => !stepFields.includes(name));
   const details = Object.fromEntries(others.map((name) => [name, fields.value(name)]));
   const ramps = withoutUndefined({
@@ -135,20 +156,13 @@ function readStep(fields: Fields): DrillStep {
   if (forMs === undefined && !["restart", "failed-sync", "wipe", "corrupt"].includes(kind)) {
     throw fields.error("fault", `say how long the fault "${kind}" lasts, such as "for: 10s"`);
   }
-  const needsRegions = fields.read("if", '"regions"', (value) => value === "regions" || undefined);
-  const isOptional = fields.read("optional", "true or false", readBoolean);
-  return { atMs, fault: parsed.spec, ...withoutUndefined({ needsRegions, isOptional }) };
+  return parsed.spec;
 }
 
 const assertionReaders: Readonly<Record<string, (fields: Fields) => Assertion>> = {
   errors: (fields) =>
     ({ kind: "errors", percentMax: fields.require("errors", "a percentage like 0.5%", readPercent) }),
-  latency: (fields) => {
-    const [, percentile = "", limit = ""] = /^p(\d{1,2}(?:\.\d+)?) (.+)$/.exec(String(fields.value("latency"))) ?? [];
-    const msMax = parseDuration(limit);
-    if (msMax === undefined) throw fields.error("latency", "latency is a percentile and a limit, such as p99 2s");
-    return { kind: "latency", percentile: Number(percentile), msMax };
-  },
+  latency: (fields) => ({ kind: "latency", ...readLatency(fields, "latency") }),
   outage: (fields) => ({ kind: "outage", msMax: fields.require("outage", durationExample, parseDuration) }),
   recovery: (fields) => ({ kind: "recovery", msMax: fields.require("recovery", durationExample, parseDuration) }),
   amplification: (fields) => ({
@@ -171,8 +185,32 @@ const assertionReaders: Readonly<Record<string, (fields: Fields) => Assertion>> 
     fields.list("rows");
     return { kind: "query", statement, rows: fields.value("rows") as readonly unknown[] };
   },
-  command: (fields) => ({ kind: "command", command: fields.require("command", "a shell command", readText) }),
+  command: (fields) => {
+    const when = fields.read("when", "running or stopped", (value) =>
+      (value === "running" || value === "stopped" ? value : undefined));
+    return { kind: "command", command: fields.require("command", "a shell command", readText), ...(when && { when }) };
+  },
+  "user errors": (fields) =>
+    ({ kind: "userErrors", percentMax: fields.require("user errors", "a percentage like 10%", readPercent) }),
+  "user latency": (fields) => ({ kind: "userLatency", ...readLatency(fields, "user latency") }),
+  "user outage": (fields) =>
+    ({ kind: "userOutage", msMax: fields.require("user outage", durationExample, parseDuration) }),
+  "user recovery": (fields) =>
+    ({ kind: "userRecovery", msMax: fields.require("user recovery", durationExample, parseDuration) }),
+  lost: (fields) => ({ kind: "lost", requestsMax: fields.require("lost", "a number, such as 0", readAmount) }),
 };
+
+function readLatency(fields: Fields, name: string): { readonly percentile: number; readonly msMax: number } {
+  const [, percentile = "", limit = ""] = /^p(\d{1,2}(?:\.\d+)?) (.+)$/.exec(String(fields.value(name))) ?? [];
+  const msMax = parseDuration(limit);
+  if (msMax === undefined) throw fields.error(name, `${name} is a percentile and a limit, such as p99 2s`);
+  return { percentile: Number(percentile), msMax };
+}
+
+function readAssertions(drill: Fields, name: string): readonly Assertion[] {
+  return drill.list(name).map((node) =>
+    readAssertion(drill.member(node, "an assertion").withAliases(assertionAliases)));
+}
 
 function readAssertion(fields: Fields): Assertion {
   const names = fields.names();
@@ -185,10 +223,6 @@ function readAssertion(fields: Fields): Assertion {
   const assertion = read(fields);
   fields.end();
   return assertion;
-}
-
-function readBoolean(value: unknown): boolean | undefined {
-  return typeof value === "boolean" ? value : undefined;
 }
 
 function readPercent(value: unknown): number | undefined {

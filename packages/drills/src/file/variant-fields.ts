@@ -1,14 +1,15 @@
-// Reads `variants` and `repeat` of a drill file. A variant's steps list only what differs from the drill's step at the
-// same position, and are validated as whole steps.
+// Reads `variants` and `repeat` of a drill file. A variant's service, traffic and steps list only what differs from the
+// drill's, a step from that at the same position, and are validated as a whole.
 import { templateProblem } from "@azimuth/harness/environment/variable-templates.ts";
 import { isScalar, YAMLMap, type LineCounter } from "yaml";
 import type { Drill, DrillStep, Variant } from "../drill.ts";
-import { DrillFileError, Fields, readText } from "./yaml-fields.ts";
+import { DrillFileError, Fields, readCommandLine, readText } from "./yaml-fields.ts";
 
 /** The readers of the fields that a variant shares with a drill. */
 export interface SharedReaders {
   readLoad(fields: Fields): Drill["load"];
-  readRun(fields: Fields): Drill["run"];
+  readService(fields: Fields): Drill["service"];
+  readTraffic(fields: Fields): Drill["traffic"];
   readStep(fields: Fields): DrillStep;
 }
 
@@ -28,7 +29,7 @@ export function readVariantFields(
   const variants: Variant[] = [];
   for (const node of nodes) {
     const fields = new Fields(node, "a variant", lines, drill.line);
-    const variant = readVariant(fields, drill.list("steps"), lines, readers);
+    const variant = readVariant(fields, drill, lines, readers);
     if (variants.some(({ name }) => name === variant.name)) {
       throw fields.error("name", `two variants have the name ${JSON.stringify(variant.name)}`);
     }
@@ -37,21 +38,25 @@ export function readVariantFields(
   return { variants, repeat };
 }
 
-function readVariant(fields: Fields, steps: readonly unknown[], lines: LineCounter, readers: SharedReaders): Variant {
-  const nested = (name: string): Fields | undefined =>
-    (fields.node(name) === undefined ? undefined : new Fields(fields.node(name), name, lines, fields.line));
+function readVariant(fields: Fields, drill: Fields, lines: LineCounter, readers: SharedReaders): Variant {
+  const steps = drill.list("steps");
+  const changed = (name: string): Fields | undefined => (fields.node(name) === undefined ? undefined
+    : withChanges((drill.node(name) ?? new YAMLMap()) as YAMLMap, fields.node(name), name, lines));
   const name = fields.require("name", "a string", () => readText(writtenText(fields.node("name"))));
-  const [env, load, run, changes] = [nested("env"), nested("load"), readers.readRun(fields), fields.list("steps")];
+  const [env, load, run] = [fields.nested("env"), fields.nested("load"), readCommandLine(fields, "run")];
+  const [changes, service, traffic] = [fields.list("steps"), changed("service"), changed("traffic")];
   fields.end();
   if (load !== undefined && run !== undefined) throw fields.error("run", 'a variant has "load" or "run", not both');
   if (changes.length > steps.length) {
     throw fields.error("steps", `a variant changes steps by position, but there is no step ${changes.length}`);
   }
   const readChanged = (step: unknown, position: number): DrillStep =>
-    readers.readStep(changedStep(step as YAMLMap, changes[position], lines));
+    readers.readStep(withChanges(step as YAMLMap, changes[position], "a step", lines));
   try {
     return {
       name, ...(env && { env: readVariables(env) }), ...(load && { load: readers.readLoad(load) }), ...(run && { run }),
+      ...(service && { service: readers.readService(service) }),
+      ...(traffic && { traffic: readers.readTraffic(traffic) }),
       ...(changes.length > 0 && { steps: steps.map(readChanged) }),
     };
   } catch (error) {
@@ -66,15 +71,15 @@ function lastLineOf(fields: Fields, lines: LineCounter): number {
   return Math.max(...fields.names().map((name) => lines.linePos((fields.node(name)?.range?.[1] ?? 1) - 1).line));
 }
 
-function changedStep(step: YAMLMap, change: unknown, lines: LineCounter): Fields {
-  if (change === undefined) return new Fields(step, "a step", lines);
-  const changed = new Fields(change, "a step", lines);
+function withChanges(base: YAMLMap, change: unknown, what: string, lines: LineCounter): Fields {
+  if (change === undefined) return new Fields(base, what, lines);
+  const changed = new Fields(change, what, lines);
   const merged = new YAMLMap();
-  merged.items = [...(change as YAMLMap).items, ...step.items.filter(({ key }) => !changed.names().includes(`${key}`))];
-  return new Fields(merged, "a step", lines, changed.line);
+  merged.items = [...(change as YAMLMap).items, ...base.items.filter(({ key }) => !changed.names().includes(`${key}`))];
+  return new Fields(merged, what, lines, changed.line);
 }
 
-function readVariables(fields: Fields): readonly string[] {
+export function readVariables(fields: Fields): readonly string[] {
   return fields.names().map((name) => {
     const value = writtenText(fields.node(name));
     if (!/^[^\s={}\0]+$/.test(name)) throw fields.error(name, `${JSON.stringify(name)} cannot name a variable`);

@@ -1,6 +1,6 @@
 // Reads the fields of a YAML mapping and knows the line of each, so that an error in a drill file can name its line. A
 // field that is never read is an error too, because most such fields are misspelt.
-import { isMap, isScalar, isSeq, type LineCounter, type Node, type Pair, type YAMLMap } from "yaml";
+import { isMap, isScalar, isSeq, visit, type LineCounter, type Node, type Pair, type YAMLMap } from "yaml";
 import type { Aliases } from "../legacy-names.ts";
 
 /** Aborts the parsing of a file. `readDrillFile` catches it. */
@@ -81,6 +81,33 @@ export class Fields {
     return node.items;
   }
 
+  /** Returns the fields of an optional mapping. */
+  nested(name: string): Fields | undefined {
+    const node = this.node(name);
+    return node === undefined ? undefined : this.member(node, name);
+  }
+
+  /** Returns the fields of a mapping within this one, such as a member of a list. */
+  member(node: unknown, what: string): Fields {
+    return new Fields(node, what, this.#lines, this.line);
+  }
+
+  /** Returns the line of a node within this mapping. */
+  lineOf(node: unknown): number {
+    return (node as Node | null)?.range ? lineOf(this.#lines, node as Node) : this.line;
+  }
+
+  /** Returns the key of a mapping within a field that has one key and no colon, such as `{id}`. */
+  findBareKey(name: string): string | undefined {
+    let found: string | undefined;
+    visit(this.node(name) ?? null, {
+      Map(_key, { items: [first, ...others] }) {
+        if (others.length === 0 && first?.value === null) found ??= String(first.key);
+      },
+    });
+    return found;
+  }
+
   error(name: string, message: string): DrillFileError {
     const key = this.#entry(name)?.key;
     return new DrillFileError(key === undefined ? this.line : lineOf(this.#lines, key), message);
@@ -105,6 +132,17 @@ function lineOf(lines: LineCounter, node: Node): number {
 
 export function readText(value: unknown): string | undefined {
   return typeof value === "string" && value.trim() !== "" ? value.trim() : undefined;
+}
+
+export function readBoolean(value: unknown): boolean | undefined {
+  return typeof value === "boolean" ? value : undefined;
+}
+
+export function readCommandLine(fields: Fields, name: string): string | readonly string[] | undefined {
+  const readWords = (value: unknown): readonly string[] | undefined =>
+    (Array.isArray(value) && value.length > 0 && value.every((word) => typeof word !== "object")
+      ? value.map(String) : undefined);
+  return fields.read(name, "a shell command, or a list of words", (value) => readText(value) ?? readWords(value));
 }
 
 export function readAmount(value: unknown): number | undefined {

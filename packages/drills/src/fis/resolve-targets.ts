@@ -3,13 +3,13 @@
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
-import type { Drill, DrillStep } from "../drill.ts";
+import type { Drill, DrillStep, StepFault } from "../drill.ts";
 import type { ServiceClient } from "../load/service-client.ts";
 import type { RegionPlan } from "../regions/region-plan.ts";
 import { actionFaultsMax } from "./translation.ts";
 
 export interface ResolvedStep {
-  readonly faults: readonly FaultSpec[];
+  readonly faults: readonly StepFault[];
   /** A sentence on what differs from the template. */
   readonly note?: string;
   /** Why the drill cannot go on. */
@@ -24,7 +24,7 @@ export async function resolveTargets(
 ): Promise<ResolvedStep> {
   const { fault, preferredRegion } = step;
   if (drill.template === undefined) return { faults: [fault] };
-  if (preferredRegion !== undefined) {
+  if (preferredRegion !== undefined && fault.kind !== "command") {
     const { target = plan.regions[0] } = fault;
     if (target === preferredRegion) return { faults: [fault] };
     if (plan.regions.indexOf(preferredRegion) > 0) return { faults: [{ ...fault, target: preferredRegion }] };
@@ -46,7 +46,7 @@ export async function resolveTargets(
       return { faults: [ofAllCallers], note: `With --no-auth, the errors of the role ${caller} apply to all callers.` };
     }
     const principals = textsAt(response.body, "Principals", "");
-    const hasRole = (each: FaultSpec): boolean => "caller" in each && principals.includes(`role/${each.caller}`);
+    const hasRole = (each: StepFault): boolean => "caller" in each && principals.includes(`role/${each.caller}`);
     if (hasRole(fault)) return { faults: [fault] };
     // A cluster with one of the template's roles tells its callers apart, so the errors must not reach the others.
     if (drill.steps.some((each) => hasRole(each.fault))) {

@@ -1,10 +1,13 @@
 // Turns an experiment template of the AWS Fault Injection Service into a drill. FIS itself checks only alarms, so the
 // drill adds the assertions that any application should meet.
-import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
+import { nameOf } from "@azimuth/faults/fault-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import type { AlarmAssertion } from "../alarm-watch.ts";
-import { lastEndMs, type Drill, type DrillStep, type SkippedAction } from "../drill.ts";
+import {
+  describeStepFault, isCatalogFault, lastEndMs, type Drill, type DrillStep, type SkippedAction,
+} from "../drill.ts";
 import { translateAction } from "./action-faults.ts";
+import { translateForInstances } from "./instance-actions.ts";
 import {
   alarmNameOf, parseFisTemplate, splitList, TemplateError, type FisAction, type FisTemplate,
 } from "./template.ts";
@@ -14,6 +17,8 @@ import { otherRegion, type Translated } from "./translation.ts";
 export interface TemplateOptions extends TemplateFileOptions {
   /** The names of the actions and alarms that the user leaves out. */
   readonly skip?: readonly string[] | undefined;
+  /** Whether the drill starts a service in the zones, on which the actions on machines can act. */
+  readonly hasInstances?: boolean | undefined;
 }
 
 const alarmStates = ["OK", "ALARM", "INSUFFICIENT_DATA"];
@@ -34,8 +39,8 @@ export function readFisTemplate(text: string, fileName: string, options: Templat
   return document && drillOfTemplate(parseFisTemplate(document.members), document.logicalId ?? fileName, options);
 }
 
-function drillOfTemplate(template: FisTemplate, fileName: string, { skip = [] }: TemplateOptions): Drill {
-  const { translated, skipped, untested, differences, alarms } = translateAll(template, skip);
+function drillOfTemplate(template: FisTemplate, fileName: string, options: TemplateOptions): Drill {
+  const { translated, skipped, untested, differences, alarms } = translateAll(template, options);
   if (translated.length === 0) {
     const reasons = [...untested, ...skipped].map(({ name, reason }) => `${name}: ${reason}`).join("; ");
     throw new TemplateError(`no action of the template can be run${reasons === "" ? "" : ` (${reasons})`}`);
@@ -49,11 +54,12 @@ function drillOfTemplate(template: FisTemplate, fileName: string, { skip = [] }:
     ...(pausesReplication && !namesRegion && { regions: 2 }),
     steps: mergeSteps(translated),
     assertions: [{ kind: "recovery", msMax: recoveredWithinMs }, { kind: "findings", max: 0 }, ...alarms],
+    serviceAssertions: [{ kind: "findings", max: 0 }, ...alarms],
     template: { skipped, untested, differences, skipsEmptyTargets: template.skipsEmptyTargets },
   };
 }
 
-function translateAll(template: FisTemplate, skip: readonly string[]) {
+function translateAll(template: FisTemplate, { skip = [], hasInstances = false }: TemplateOptions) {
   const translated: DrillStep[] = [];
   const skipped: SkippedAction[] = [];
   const untested: SkippedAction[] = [];
@@ -65,7 +71,8 @@ function translateAll(template: FisTemplate, skip: readonly string[]) {
       alarms.push(...alarmStateAssertions(action));
       continue;
     }
-    const translation = skip.includes(name) ? { skipped: "--skip names it" } : translateAction(action);
+    const translation = skip.includes(name) ? { skipped: "--skip names it" }
+      : hasInstances ? translateForInstances(action, translateAction(action)) : translateAction(action);
     if ("skipped" in translation) skipped.push({ name, actionId, reason: translation.skipped });
     else if ("untested" in translation) untested.push({ name, actionId, reason: translation.untested });
     else translated.push(...stepsOf(action, translation));
@@ -94,10 +101,12 @@ export function defaultTimeScale({ steps }: Drill): number {
 }
 
 function stepsOf(action: FisAction, translation: Translated): readonly DrillStep[] {
-  const { faults, forMs = action.durationMs, differences: _notes, unknownParameter: _name, ...targets } = translation;
-  if (forMs === 0) throw new TemplateError(`the action "${action.name}" needs the parameter "duration"`);
+  const { differences: _notes, unknownParameter: _name, isInstant = false, ...rest } = translation;
+  const { faults, forMs = action.durationMs, ...targets } = rest;
+  if (forMs === 0 && !isInstant) throw new TemplateError(`the action "${action.name}" needs the parameter "duration"`);
   return faults.map((fault) => {
-    const parsed = parseFault({ ...fault, forMs });
+    if (fault.kind === "shift") return { atMs: action.atMs, fault: { ...fault, forMs }, action: action.name };
+    const parsed = parseFault(isInstant ? fault : { ...fault, forMs });
     if (parsed.kind === "valid") return { atMs: action.atMs, fault: parsed.spec, action: action.name, ...targets };
     throw new TemplateError(`the action "${action.name}" cannot be run: ${parsed.message.replace(/\.$/, "")}`);
   });
@@ -110,24 +119,29 @@ function stepsOf(action: FisAction, translation: Translated): readonly DrillStep
 function mergeSteps(steps: readonly DrillStep[]): readonly DrillStep[] {
   const merged: DrillStep[] = [];
   for (const step of steps) {
-    const position = merged.findLastIndex((earlier) => nameOf(earlier.fault) === nameOf(step.fault) &&
+    const position = merged.findLastIndex((earlier) => idOf(earlier) === idOf(step) &&
       endOf(earlier) > startOf(step) && targetsOf(earlier) === targetsOf(step));
     const earlier = merged[position];
     if (earlier === undefined) {
       merged.push(step);
       continue;
     }
-    if (describeFault(earlier.fault) !== describeFault(step.fault)) {
+    if (describeStepFault(earlier.fault) !== describeStepFault(step.fault)) {
       throw new TemplateError(`two actions overlap, but only one of these can hold at a time: ` +
-        `"${describeFault(earlier.fault)}" and "${describeFault(step.fault)}"`);
+        `"${describeStepFault(earlier.fault)}" and "${describeStepFault(step.fault)}"`);
     }
     const forMs = Math.max(endOf(earlier), endOf(step)) - startOf(earlier);
     merged[position] = { ...earlier, fault: { ...earlier.fault, forMs } };
   }
-  const isPowerless = (step: DrillStep): boolean => merged.some((other) => other !== step &&
+  const isPowerless = (step: DrillStep): boolean =>
+    step.fault.kind !== "shift" && merged.some((other) => other !== step &&
     other.fault.kind === "kill" && other.fault.target === step.fault.target &&
     startOf(other) <= startOf(step) && endOf(other) >= endOf(step));
   return merged.filter((step) => !isPowerless(step));
+}
+
+function idOf({ fault }: DrillStep): string {
+  return isCatalogFault(fault) ? nameOf(fault) : describeStepFault(fault);
 }
 
 function targetsOf({ tableTags, tableNames, tableShare, preferredRegion }: DrillStep): string {

@@ -1,8 +1,7 @@
 // Matches what a drill asks for, its `regions` and `consistency`, with the regions of the cluster. A step may name
 // a region by its position, as in "region 2", so that one drill file suits any cluster.
-import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { strongMembers, type Consistency } from "@azimuth/model/global-table.ts";
-import type { Drill } from "../drill.ts";
+import type { Drill, StepFault } from "../drill.ts";
 
 export interface RegionPlan {
   /** The regions that the drill uses, and in which its global tables have replicas. */
@@ -54,11 +53,11 @@ function demandOf(drill: Drill, countByDefault: number) {
 }
 
 /** Replaces "region 2" in a fault's targets by that region's name. */
-export function withRegionNames(fault: FaultSpec, { regions }: RegionPlan): FaultSpec {
+export function withRegionNames<Fault extends StepFault>(fault: Fault, { regions }: RegionPlan): Fault {
   const resolve = (place: string): string =>
     place.replace(positionPattern, (text, position: string) => regions[Number(position) - 1] ?? text);
   return Object.fromEntries(Object.entries(fault).map(([name, value]) =>
-    [name, (name === "target" || name === "from") && typeof value === "string" ? resolve(value) : value])) as FaultSpec;
+    [name, (name === "target" || name === "from") && typeof value === "string" ? resolve(value) : value])) as Fault;
 }
 
 function highestPosition({ steps }: Drill): number {

@@ -6,11 +6,13 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import { groupFindings, type FindingGroup } from "../findings/group-findings.ts";
 import { resilienceText, resilienceTitle } from "../resilience/resilience.ts";
 import { discardsLinks, regionsHtml, regionsStyle } from "../regions/report/regions-html.ts";
+import { serviceOutputHtml, usersHtml, usersStyle, usersSummaryLines } from "../users/report/users-html.ts";
+import { callsOnlyText } from "../users/report/users-wording.ts";
 import type { Latency } from "../verdict/call-stats.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { findingGroupHtml } from "./finding-html.ts";
 import { htmlPage, listHtml, resultsHtml, type ResultLine } from "@azimuth/harness/report/html-page.ts";
-import { headlineText, recoveryText, timesText, touchedText } from "./report-wording.ts";
+import { headlineText, recoveryText, timesText, touchedText, trafficTitle } from "./report-wording.ts";
 import { timelineHtml, timelineStyle } from "./timeline-html.ts";
 
 /** The number of groups of findings, and of warnings, that are shown. */
@@ -22,9 +24,10 @@ const warningsNote = "<p>These look suspicious, but the traffic does not prove a
 export function reportHtml(verdict: DrillVerdict): string {
   const { drill, seed, outcome, times, notes, regions } = verdict;
   const [findings, warnings] = [groupFindings(verdict.findings), groupFindings(verdict.warnings)];
-  const load = drill.load === undefined ? "the application's own load"
+  const load = drill.traffic !== undefined && "rate" in drill.traffic ? `${drill.traffic.rate} requests/s`
+    : drill.load === undefined ? "the application's own load"
     : `load ${drill.load.name} at ${drill.load.perSecond} actions/s`;
-  const style = regions === undefined ? timelineStyle : `${timelineStyle}${regionsStyle}`;
+  const style = `${timelineStyle}${regions === undefined ? "" : regionsStyle}${verdict.users ? usersStyle : ""}`;
   return htmlPage({ title: `${drill.name}: ${outcomes[outcome].toLowerCase()}`, style }, `<header>
 <h1>${escaped(drill.name)}</h1>
 <p>${escaped(drill.description)}</p>
@@ -33,6 +36,7 @@ ${durationText(times.ended - times.began)}, ${escaped(load)}, seed ${seed}</p>
 </header>
 <main>
 ${summaryPart(verdict, findings, warnings)}
+${usersHtml(verdict)}
 ${findingsPart("<h2>Findings</h2>", "finding", findings)}
 ${regions === undefined ? "" : `${regionsHtml(regions)}\n`}${trafficPart(verdict)}
 ${resiliencePart(verdict)}
@@ -40,7 +44,7 @@ ${findingsPart(`<h2>Warnings</h2>\n${warningsNote}`, "warning", warnings)}
 ${resultsPart("Assertions", assertionLines(verdict))}
 ${resultsPart("Database guarantees", guaranteeLines(verdict, true))}
 ${resultsPart("Faults", faultLines(verdict))}
-${applicationPart(verdict)}
+${applicationPart(verdict)}${serviceOutputHtml(verdict)}
 ${notes.length === 0 ? "" : `<h2 id="notes">Notes</h2>\n${listHtml(notes)}`}
 </main>`);
 }
@@ -57,6 +61,7 @@ function summaryPart(
     }));
   const checks = [...assertionLines(verdict), ...guaranteeLines(verdict, false), ...faultLines(verdict)];
   const lines = [
+    ...usersSummaryLines(verdict),
     ...checks.filter(({ tone }) => tone === "bad"), ...links("finding", "bad", findings),
     ...discardsLinks(verdict.regions),
     // Without a verdict, `why` names what is untested.
@@ -65,7 +70,7 @@ function summaryPart(
   return `<section class="summary ${outcome}">
 <h2><span class="outcome">${outcomes[outcome]}</span></h2>
 <p class="why">${escaped(why ?? `${headlineText(verdict)}.`)}</p>
-${resultsHtml(lines)}
+${verdict.scope === "calls" ? `<p class="quiet">${escaped(callsOnlyText)}</p>\n` : ""}${resultsHtml(lines)}
 ${notes.length === 0 ? "" : '<p>The <a href="#notes">notes</a> state the limits of this result.</p>'}
 </section>`;
 }
@@ -88,10 +93,10 @@ function trafficPart(verdict: DrillVerdict): string {
     ...(verdict.faults.length === 0 ? [] : [[recoveryMs === null ? "–" : durationText(recoveryMs), "to recover"]]),
   ] as const;
   const columns = ["faults", "calls", "p50", "p99", "max"].map((name) => `<th scope="col">${name}</th>`);
-  return `<h2>Application traffic</h2>
+  return `<h2>${trafficTitle(verdict)}</h2>
 <dl class="facts">${facts.map(([value, name]) => `<div><dt>${name}</dt><dd>${value}</dd></div>`).join("")}</dl>
 ${recoveryMs === null ? `<p class="bad">${escaped(recoveryText(verdict).join(" "))}</p>` : ""}
-${timelineHtml(verdict)}
+${verdict.users?.requests ? "" : timelineHtml(verdict)}
 <table><thead><tr>${columns.join("")}</tr></thead>
 <tbody>${(["before", "during", "after"] as const).map((time) => latencyRow(time, stats[time])).join("")}</tbody></table>
 ${listHtml(outages.map(({ table, ms, since }) =>

@@ -3,10 +3,12 @@
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { resilienceText } from "../resilience/resilience.ts";
 import { regionsSections } from "../regions/report/regions-text.ts";
+import { usersSections } from "../users/report/users-text.ts";
+import { summaryLines } from "../users/report/users-wording.ts";
 import { junitXml, type JunitCase } from "@azimuth/harness/report/junit-xml.ts";
 
 export function reportJunit(verdict: DrillVerdict): string {
-  const { drill, seed, assertions, guarantees, faults, outcome, why, times, application, regions } = verdict;
+  const { drill, seed, assertions, guarantees, faults, outcome, why, times, application, regions, users } = verdict;
   const cases: readonly JunitCase[] = [
     ...(outcome === "none" ? [{ name: "verdict", failure: why ?? "The drill has no verdict." }] : []),
     ...assertions.map(({ name, result, actual }): JunitCase => ({
@@ -20,15 +22,21 @@ export function reportJunit(verdict: DrillVerdict): string {
     })),
   ];
   const resilience = resilienceText(verdict.resilience).join(" ");
-  const sections = regionsSections(regions).filter(([, lines]) => lines.length > 0)
+  const summary = summaryLines(verdict).map(({ label, text }) => `${label}: ${text}`);
+  const sections = [["Summary", summary] as const, ...usersSections(verdict), ...regionsSections(regions)]
+    .filter(([, lines]) => lines.length > 0)
     .map(([title, lines]) => [title, ...lines].join("\n  "));
   const figures = Object.entries({
     discardedWrites: regions?.discardedWrites.length,
     recoveryPointMs: regions?.recoveryPointMs, recoveryTimeMs: regions?.recoveryTimeMs,
+    userRequests: users?.requests, userFailures: users?.failed, userP99Ms: users?.p99Ms,
+    userOutageMs: users && (users.outage?.ms ?? 0), userRecoveryMs: users?.recoveryMs,
+    lostRequests: users?.verification?.lost,
   }).flatMap(([name, value]) => (typeof value === "number" ? [[name, Math.round(value)]] : []));
   return junitXml({
     title: "azimuth drills", name: drill.name, began: times.began, durationMs: times.ended - times.began,
     properties: { seed, ...(resilience === "" ? {} : { resilience }), ...Object.fromEntries(figures) }, cases,
-    output: regions === undefined ? application?.output : [...sections, application?.output ?? ""].join("\n\n"),
+    output: (regions ?? users) === undefined ? application?.output
+      : [...sections, application?.output ?? ""].join("\n\n"),
   });
 }

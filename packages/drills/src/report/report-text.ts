@@ -7,8 +7,10 @@ import { groupFindings } from "../findings/group-findings.ts";
 import type { Finding } from "../findings/finding.ts";
 import { resilienceText, resilienceTitle } from "../resilience/resilience.ts";
 import { regionsSections } from "../regions/report/regions-text.ts";
+import { usersSections, usersSummaryText } from "../users/report/users-text.ts";
+import { callsOnlyText } from "../users/report/users-wording.ts";
 import type { Latency } from "../verdict/call-stats.ts";
-import { recoveryText, timesText, touchedText } from "./report-wording.ts";
+import { recoveryText, timesText, touchedText, trafficTitle } from "./report-wording.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import { solutionOf } from "./solutions.ts";
 
@@ -42,8 +44,11 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
     held: paint("held    ", "green"), violated: paint("VIOLATED", "red"), unknown: marks.untested,
   };
   const output = typeof application?.exitedAt === "number" ? lastLines(application.output, outputLines) : "";
+  const summary = verdict.scope === "calls" ? [callsOnlyText] : usersSummaryText(verdict, paint);
   const lines = [
-    ...section("Application traffic", trafficLines(verdict)),
+    ...(summary.length === 0 ? [] : ["", ...summary]),
+    ...usersSections(verdict).flatMap(([title, own]) => section(title, own)),
+    ...section(trafficTitle(verdict), stats.calls === 0 ? [] : trafficLines(verdict)),
     ...section(resilienceTitle, resilienceText(verdict.resilience).map(visible)),
     ...section("Last output of the application", output === "" ? [] : output.split("\n")),
     ...section("Faults", faults.map((each) =>
@@ -59,7 +64,7 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
   const ends = {
     passed: paint("passed", "green"), failed: paint("FAILED", "red"), none: paint("no verdict", "yellow"),
   };
-  const seen = stats.calls === 0 ? [] : lines;
+  const seen = stats.calls === 0 && !verdict.users?.requests ? [] : lines;
   const end = `${drill.name}: ${ends[outcome]}${why === null ? "" : `. ${why}`}`;
   return `${[...seen, "", `Seed: ${seed}`, end].join("\n")}\n`;
 }

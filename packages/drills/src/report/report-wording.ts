@@ -14,6 +14,10 @@ export function recoveryText({ stats, times, faults }: DrillVerdict): readonly s
   return [after.calls === 0 ? "No call came after the last fault." : "Not recovered when the drill ended."];
 }
 
+export function trafficTitle({ users }: DrillVerdict): string {
+  return users === undefined ? "Application traffic" : "DynamoDB calls";
+}
+
 export function touchedText({ touched, outside, began, ended }: InjectedFault): string {
   if (touched === null) return "not checked";
   if (touched === 0) return "affected no request";

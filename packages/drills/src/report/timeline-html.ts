@@ -3,6 +3,7 @@
 // description is text above its bar, where it can wrap.
 import type { DrillVerdict, InjectedFault } from "../drill-verdict.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
+import type { UsersSummary } from "../users/users-summary.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 
 const chartHeight = 120;
@@ -26,6 +27,7 @@ interface Chart {
 export interface Timeline extends Pick<DrillVerdict, "times" | "timeline"> {
   readonly faults: readonly FaultSpan[];
   readonly stats: Pick<DrillVerdict["stats"], "calls" | "failed" | "retried">;
+  readonly users?: Pick<UsersSummary, "requests" | "failed" | "timeline" | "states"> | undefined;
 }
 
 type FaultSpan = Pick<InjectedFault, "fault" | "began" | "ended">;
@@ -36,17 +38,41 @@ export function timelineHtml(verdict: Timeline, shown: readonly Timeline[] = [ve
   const durationMs = Math.max(1, ...shown.map((each) => each.times.ended - each.times.began));
   const x: Scale = (time) => round(100 * Math.min(1, Math.max(0, (time - times.began) / durationMs)));
   const shades = faults.map((fault) => span("shade", fault, x, chartHeight)).join("");
-  const key = (kind: string, name: string): string => `<span class="key ${kind}">${name}</span>`;
+  const calls = verdict.users === undefined ? "Calls" : "DynamoDB calls";
   return `<figure class="timeline">
 ${faults.length === 0 ? "" : `<p class="name"><b>Faults</b></p>\n${faultRows(faults, x)}`}
-<p class="name"><b>Calls per second</b> ${key("answered", "completed")} ${key("retries", "retried")}
+${usersCharts(verdict, x, { shown, shades })}
+<p class="name"><b>${calls} per second</b> ${key("answered", "completed")} ${key("retries", "retried")}
 ${key("failed", "failed after retries")}</p>
 ${chartSvg(callsChart(verdict, x, shown), shades)}
-<p class="name"><b>Latency, logarithmic</b> ${key("median", "p50")} ${key("p99", "p99")}</p>
+<p class="name"><b>${verdict.users === undefined ? "Latency" : "DynamoDB latency"}, logarithmic</b> ${latencyKeys}</p>
 ${chartSvg(latencyChart(verdict, x, shown), shades)}
 ${timeAxis(durationMs)}
 <figcaption>Time since the start of the drill</figcaption>
 </figure>`;
+}
+
+function key(kind: string, name: string): string {
+  return `<span class="key ${kind}">${name}</span>`;
+}
+
+const latencyKeys = `${key("median", "p50")} ${key("p99", "p99")}`;
+
+/** Returns the states of the instances and the charts of the users' requests, for a drill with a service. */
+function usersCharts(verdict: Timeline, x: Scale, { shown, shades }: { shown: readonly Timeline[]; shades: string }) {
+  const ofUsers = ({ users, ...rest }: Timeline): readonly Timeline[] => (users === undefined ? []
+    : [{ ...rest, timeline: users.timeline, stats: { calls: users.requests, failed: users.failed, retried: 0 } }]);
+  const [[own], all] = [ofUsers(verdict), shown.flatMap(ofUsers)];
+  if (own === undefined) return "";
+  const states = (verdict.users?.states ?? []).map(({ instance, state, began, ended }) =>
+    ({ fault: `${instance}: ${state === "unhealthy" ? "failing its health checks" : state}`, began, ended }));
+  const description = `${own.stats.calls} requests of users over time; ${own.stats.failed} failed`;
+  return `${states.length === 0 ? "" : `<p class="name"><b>Instances</b></p>
+<div class="instances">${faultRows(states, x)}</div>`}
+<p class="name"><b>Users' requests per second</b> ${key("answered", "succeeded")} ${key("failed", "failed")}</p>
+${chartSvg({ ...callsChart(own, x, all), description }, shades)}
+<p class="name"><b>Users' latency, logarithmic</b> ${latencyKeys}</p>
+${chartSvg(latencyChart(own, x, all), shades)}`;
 }
 
 function faultRows(faults: readonly FaultSpan[], x: Scale): string {
@@ -164,6 +190,7 @@ export const timelineStyle = `
   .timeline .track { fill: var(--line); opacity: .5; }
   .timeline .shade { fill: var(--shade); }
   .timeline rect.fault, .timeline rect.failed { fill: var(--red); }
+  .timeline .instances rect.fault { fill: var(--amber); }
   .timeline rect.answered { fill: var(--blue); }
   .timeline rect.retries { fill: var(--amber); }
   .timeline .grid { stroke: var(--line); }

@@ -3,8 +3,8 @@
 import { exitText } from "@azimuth/harness/programs/program.ts";
 import type { AlarmAssertion } from "../alarm-watch.ts";
 import type { ApplicationResult } from "../application.ts";
-import type { Assertion } from "../drill.ts";
-import type { DrillDeps } from "../drill-deps.ts";
+import type { Assertion, UserAssertion } from "../drill.ts";
+import type { CommandResult, DrillDeps } from "../drill-deps.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { ServiceClient } from "../load/service-client.ts";
@@ -40,6 +40,8 @@ export interface Evidence {
   readonly unanalysedTables: readonly string[];
   /** Another reason why the detectors may have missed a finding. */
   readonly missingAnalysis?: string | undefined;
+  /** The results of the commands that have already run, while the application was running. */
+  readonly commandResults?: ReadonlyMap<Assertion, CommandResult> | undefined;
   readonly tolerate?: Tolerate;
   readonly regions?: RegionsSummary | undefined;
 }
@@ -60,7 +62,7 @@ export interface Unrecorded {
 const hiddenLoss = "the recorded traffic stopped or collapsed, but a router that does not respond may have served it";
 
 export async function checkAssertion(
-  assertion: Exclude<Assertion, AlarmAssertion>, evidence: Evidence, client: ServiceClient,
+  assertion: Exclude<Assertion, AlarmAssertion | UserAssertion>, evidence: Evidence, client: ServiceClient,
   runCommand: DrillDeps["runCommand"],
 ): Promise<AssertionResult> {
   const { stats, calls, times } = evidence;
@@ -102,7 +104,7 @@ export async function checkAssertion(
     case "command": {
       const name = `\`${assertion.command}\` succeeds`;
       if (runCommand === undefined) return resultOf(name, false, "commands run only in `azimuth drill run`");
-      const { exitCode, output } = await runCommand(assertion.command);
+      const { exitCode, output } = evidence.commandResults?.get(assertion) ?? await runCommand(assertion.command);
       const found = `exit code ${exitCode}${exitCode === 0 || output === "" ? "" : `: ${output}`}`;
       return resultOf(name, exitCode === 0, found);
     }
@@ -142,7 +144,7 @@ function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
 export function checkExit(application: ApplicationResult, mayExit: boolean, times: DrillTimes): AssertionResult {
   const { exitedAt, code } = application;
   const name = mayExit ? "the application does not fail" : "the application runs until the drill ends";
-  if (exitedAt === null) return resultOf(name, true, "it was still running");
+  if (exitedAt === null || exitedAt > times.ended) return resultOf(name, true, "it was still running");
   const found = `it ${exitText(application)}, ${relativeTimeText(exitedAt, times)}`;
   if (code !== 0 || mayExit) return resultOf(name, code === 0, found);
   const hint = "; if it is a job that finishes, add --may-exit";

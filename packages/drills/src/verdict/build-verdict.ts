@@ -24,6 +24,9 @@ import { segmentsOf, tableReplacements, type Silence } from "../traffic/segments
 import { readTraffic, writing, type Traffic } from "../traffic/traffic.ts";
 import { describeWrongChecksums } from "../traffic/wrong-checksums.ts";
 import type { TrafficReader } from "../traffic-reader.ts";
+import { judgeUsers, type UsersJudgment } from "../users/judge-users.ts";
+import type { ServiceRecord } from "../users/measure-users.ts";
+import { isUserAssertion } from "../users/user-assertions.ts";
 import { callsOf, type Call } from "./calls.ts";
 import { checkAssertion, checkExit, type Evidence } from "./assertions.ts";
 import { resultOf, type AssertionResult } from "./assertion-result.ts";
@@ -39,6 +42,7 @@ import { describeOverload } from "./overload.ts";
 import type { DrillTimes } from "./drill-times.ts";
 import { computeCallStats } from "./call-stats.ts";
 import { describeTolerance, Tolerances, type Tolerate } from "./tolerances.ts";
+import { findUncheckedPeriod, narrowGaps } from "./unchecked-calls.ts";
 import { findMissingAnalysis, findUntestedFaults } from "./untested.ts";
 
 export interface DrillRecord {
@@ -64,6 +68,11 @@ export interface DrillRecord {
   /** One untested result for each action of a template that could not be run. */
   readonly untestedActions?: readonly AssertionResult[];
   readonly capacity?: DrillVerdict["capacity"];
+  readonly scope?: DrillVerdict["scope"];
+  readonly limitedBy?: DrillVerdict["limitedBy"];
+  /** Present if the drill has a service. */
+  readonly service?: ServiceRecord | undefined;
+  readonly commandResults?: Evidence["commandResults"];
 }
 
 /** The timeout for reading table definitions and written items from the cluster. */
@@ -102,27 +111,26 @@ export async function buildVerdict(deps: DrillDeps, logged: DrillRecord): Promis
   };
   const stats = unrecorded.hasHiddenLoss ? { ...measured, trafficLosses: [] } : measured;
   const resilience = measureResilience(calls, times, stats);
-  const skipReason = run.why ?? missingTrafficReason(traffic, stats.calls);
+  const skipReason = run.why ?? missingTrafficReason(run, stats.calls);
+  const users = run.service && judgeUsers({
+    drill, record: run.service, faults: run.faults, times, routedCalls: stats.calls, isComplete: run.why === undefined,
+    tolerate,
+  });
   const recorded = { records, client, described, regional, regionOutages, tolerate };
-  const { findings, warnings, guarantees, assertions, touched, notes, regions } = skipReason === undefined
-    ? await examine(deps, run, recorded, { calls, stats, resilience, times, unrecorded })
-    : unexamined;
+  const examination = withUsers(users, skipReason === undefined
+    ? await examine(deps, run, recorded, { calls, stats, resilience, times, unrecorded }) : unexamined);
+  const { findings, warnings, guarantees, assertions, touched, notes, regions } = examination;
   const faults = run.faults.map((each, at): InjectedFault => {
     const { fault, processes, began, ended } = each;
     const outside = effectsOf(each, { faults: run.faults, calls, times, unserved: traffic.unserved });
     return { fault, processes, began, ended, touched: touched[at] ?? null, ...(outside && { outside }) };
   });
   const hasFailedAssertion = assertions.some(({ result }) => result === "failed");
-  const hasFailed = hasFailedAssertion || guarantees.some(({ result }) => result === "violated");
-  const untestedFaults = findUntestedFaults(run.faults, touched, tolerate);
-  const needsFault = run.needsFault || (drill.template && faults.length > 0 && untestedFaults.length === 0);
-  const lacksFault = needsFault && faults.every((fault) => fault.touched === 0);
-  const why = skipReason ?? (hasFailed ? undefined
-    : lacksFault ? "No fault occurred while requests arrived." : untestedText(run, untestedFaults, assertions));
-  // Overload can explain a failed assertion, but never a violated guarantee.
+  const decision = decide(run, { examination, users, skipReason, tolerate });
   const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
   return {
-    version: 1, drill, seed, outcome: why !== undefined ? "none" : hasFailed ? "failed" : "passed", why: why ?? null,
+    version: 1, drill, seed, ...decision, ...(run.scope && { scope: run.scope }),
+    ...(users && { users: users.summary }),
     times, faults, stats, resilience, findings, warnings, guarantees, assertions, application, events,
     // A router that restarts counts from zero again.
     ...(run.capacity && traffic.gaps.length === 0 && { capacity: run.capacity }),
@@ -134,6 +142,38 @@ export async function buildVerdict(deps: DrillDeps, logged: DrillRecord): Promis
       ...(overload === undefined ? [] : [overload]),
     ],
   };
+}
+
+/** Puts the users' assertions first. A fault has affected users' requests, or calls, or both. */
+function withUsers(users: UsersJudgment | undefined, calls: Examination): Examination {
+  if (users === undefined) return calls;
+  const isChecked = calls !== unexamined || users.assertions.length > 0;
+  return {
+    ...calls, assertions: [...users.assertions, ...calls.assertions], notes: [...users.notes, ...calls.notes],
+    touched: isChecked ? users.touched.map((count, at) => Math.max(count, calls.touched[at] ?? 0)) : [],
+    untested: [...users.untested, ...calls.untested],
+  };
+}
+
+function decide(
+  run: DrillRecord,
+  { examination, users, skipReason, tolerate }:
+    { examination: Examination; users: UsersJudgment | undefined; skipReason: string | undefined; tolerate: Tolerate },
+): Pick<DrillVerdict, "outcome" | "why" | "limitedBy"> {
+  const { assertions, guarantees, touched, untested } = examination;
+  const untestedFaults = findUntestedFaults(run.faults, touched, tolerate);
+  // Overload can explain a failed assertion about users, but never a violated guarantee or a finding.
+  const excused = users?.why === undefined ? [] : users.assertions;
+  const hasFailed = assertions.some((each) => each.result === "failed" && !excused.includes(each)) ||
+    guarantees.some(({ result }) => result === "violated");
+  if (hasFailed) return { outcome: "failed", why: null };
+  const needsFault = run.needsFault || (run.drill.template && run.faults.length > 0 && untestedFaults.length === 0);
+  const lacksFault = needsFault && touched.every((count) => count === 0);
+  const why = users?.why ?? skipReason ?? (lacksFault ? "No fault occurred while requests arrived."
+    : untestedText(run, [...untestedFaults, ...untested], assertions));
+  if (why === undefined) return { outcome: "passed", why: null };
+  const limitedBy = users?.why === undefined ? run.limitedBy : "machine";
+  return { outcome: "none", why, ...(limitedBy && { limitedBy }) };
 }
 
 function applicationCalls(
@@ -153,6 +193,8 @@ function applicationCalls(
 interface Examination extends Pick<DrillVerdict, "findings" | "warnings" | "guarantees" | "assertions" | "notes"> {
   /** For each fault, how many requests it affected. */
   readonly touched: readonly number[];
+  /** A clause for each further thing that was not tested. */
+  readonly untested: readonly string[];
   readonly regions?: DrillVerdict["regions"] | undefined;
 }
 
@@ -166,10 +208,12 @@ interface Recorded {
   readonly tolerate: Tolerate;
 }
 
-const unexamined: Examination = { findings: [], warnings: [], guarantees: [], assertions: [], touched: [], notes: [] };
+const unexamined: Examination =
+  { findings: [], warnings: [], guarantees: [], assertions: [], touched: [], untested: [], notes: [] };
 
 async function examine(
-  deps: DrillDeps, { drill, traffic, faults, audit, application, alarms = [], untestedActions = [] }: DrillRecord,
+  deps: DrillDeps,
+  { drill, traffic, faults, audit, application, alarms = [], untestedActions = [], commandResults }: DrillRecord,
   { records, client, described, regional, regionOutages, tolerate }: Recorded,
   seen: Pick<Evidence, "calls" | "stats" | "resilience" | "times" | "unrecorded">,
 ): Promise<Examination> {
@@ -180,7 +224,7 @@ async function examine(
   });
   const split = (some: readonly RequestRecord[], watchedUntil?: number): readonly Traffic[] =>
     regions?.segmentsOf(some, watchedUntil) ??
-    segmentsOf(some, [...traffic.gaps, ...traffic.openGaps, ...tableReplacements(records)])
+    segmentsOf(some, [...narrowGaps(traffic.gaps, faults), ...traffic.openGaps, ...tableReplacements(records)])
       .map((segment) => readTraffic(segment, tables, watchedUntil));
   const watched = split(records, seen.times.ended);
   const all = [...regions?.findings ?? [], ...runDetectors(watched, tolerate)];
@@ -191,6 +235,7 @@ async function examine(
   const replicaGuarantees = await regions?.checkGuarantees(client) ?? [];
   const evidence: Evidence = {
     ...seen, hasFaults: faults.some((fault) => !isEnvironment(fault, seen.times)), regions: regions?.summary,
+    commandResults,
     lastOutsideFault: faults.find(({ outside, ended }) => outside && ended === seen.times.faultsEnded),
     findings: kept.filter(({ level }) => level === "error"),
     warnings: kept.filter(({ level }) => level === "warning"),
@@ -201,7 +246,7 @@ async function examine(
   };
   const assertions = application === null ? [] : [checkExit(application, drill.mayExit === true, seen.times)];
   for (const assertion of drill.assertions) {
-    if (isAlarmAssertion(assertion)) continue;
+    if (isAlarmAssertion(assertion) || isUserAssertion(assertion)) continue;
     assertions.push(await checkAssertion(assertion, evidence, client, deps.runCommand));
   }
   assertions.push(...alarms, ...untestedActions);
@@ -220,6 +265,7 @@ async function examine(
     findings: withExamples(evidence.findings), warnings: withExamples(evidence.warnings), assertions,
     guarantees: [...checkGuarantees(segments, traffic.clockErrorMs), ...replicaGuarantees], regions: regions?.summary,
     touched: faults.map((fault) => countTouched(fault, effects)),
+    untested: [findUncheckedPeriod(seen.calls, watched, seen.times) ?? []].flat(),
     notes: [
       ...undescribed, ...unread, ...describeUntracked(segments), ...describeOmittedPages(watched),
       ...(ignored === 0 ? [] : [`The drill's rules ignored ${ignored} ${ignored === 1 ? "finding" : "findings"}.`]),
@@ -249,11 +295,13 @@ function untestedText(
   return untested.length === 0 ? undefined : `Untested: ${untested.join("; ")}.${hint}`;
 }
 
-function missingTrafficReason({ hasResponded, requests }: TrafficReader, calls: number): string | undefined {
+function missingTrafficReason({ traffic, service }: DrillRecord, calls: number): string | undefined {
+  const { hasResponded, requests } = traffic;
   if (!hasResponded) return "No router returned its request log.";
   if (calls > 0) {
     return requests.some(({ input }) => input !== undefined) ? undefined : "The routers recorded no request bodies.";
   }
+  if (service !== undefined) return "The service made no DynamoDB call during the drill: send requests that need one.";
   return "No request arrived during the drill: run your application, or give the drill a load.";
 }
 

@@ -6,6 +6,7 @@ import type { Silence } from "../traffic/segments.ts";
 import type { DrillTimes } from "./drill-times.ts";
 import type { Tolerate } from "./tolerances.ts";
 import { percentileOf } from "./percentile.ts";
+import { findRaisedLatency } from "./raised-latency.ts";
 import { findReturn, findTrafficLosses, type TrafficLoss } from "./traffic-loss.ts";
 
 export interface Latency {
@@ -145,8 +146,10 @@ function recoveryOf(
   for (const call of later.filter((each) => isDegraded(each) && each.ended > (last?.ended ?? 0))) {
     tolerate?.(isContended(call) ? "write-conflict" : "brief-stall", call.operation);
   }
-  if (last === undefined) return 0;
-  return last.ended + quietMs > times.ended ? null : last.ended - times.faultsEnded;
+  const raised = findRaisedLatency(calls.filter((call) => !isContended(call)), times);
+  if (last === undefined && raised === undefined) return 0;
+  const ended = Math.max(last?.ended ?? 0, raised?.last.ended ?? 0);
+  return ended + quietMs > times.ended ? null : ended - times.faultsEnded;
 }
 
 /**

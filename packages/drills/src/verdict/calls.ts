@@ -38,7 +38,8 @@ function callOf(requests: readonly RequestRecord[]): Call {
   return {
     client, operation, tables, keys, attempts,
     began: Math.min(...attempts.map(({ began }) => began)),
-    ended: Math.max(...attempts.map(({ ended }) => ended)),
+    // A router that was frozen ends an earlier attempt long after the SDK has given it up.
+    ended: isFailure(last) ? Math.max(...attempts.map(({ ended }) => ended)) : last.ended,
     outcome: isFailure(last) ? "failed" : "completed",
   };
 }

@@ -5,6 +5,8 @@ import { matchesKey, namesKeys, type KeyFilter } from "@azimuth/faults/key-filte
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { isRegionName } from "@azimuth/regions/region-names.ts";
+import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
+import { isCatalogFault } from "../drill.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import { injectedEffect } from "../legacy-names.ts";
 import { tableKey } from "../traffic/table-definitions.ts";
@@ -21,7 +23,13 @@ export interface EffectEvidence {
 const beforeRouterMs = 2_000;
 const reading = /^(GetItem|BatchGetItem|Query|Scan|ExecuteStatement|BatchExecuteStatement)$/;
 
-export function countTouched({ spec, processes, began, until }: LoggedFault, evidence: EffectEvidence): number {
+export function countTouched(fault: LoggedFault, evidence: EffectEvidence): number {
+  const { spec, processes, instances = [], began, until } = fault;
+  if (!isCatalogFault(spec)) {
+    const isAffected = (request: RequestRecord): boolean => request.ended >= began && request.began <= until;
+    return spec.kind === "command" ? evidence.requests.filter(isAffected).length : 0;
+  }
+  if (instances.length > 0 && isInstanceName(spec.target)) return 0;
   const stopsRouter = /^(kill|stop|restart|pause)$/.test(spec.kind) &&
     processes.some((name) => /(^|\/)router/.test(name));
   const from = stopsRouter ? began - beforeRouterMs : began;

@@ -1,6 +1,7 @@
 // Detects that the machine was too overloaded for a drill to prove anything: the routers shed load, or calls failed or
 // were slow before the first fault. Injected errors and a table's own capacity limits do not count.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { NoVerdict } from "../drill-verdict.ts";
 import { injectedEffect } from "../legacy-names.ts";
 import { isFailure, isThrottled, type Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
@@ -15,24 +16,38 @@ const callsMin = 5;
 
 /** Returns a note, or undefined if the machine was not overloaded. `faultsBegan` is the start of the first fault. */
 export function describeOverload(calls: readonly Call[], faultsBegan: number): string | undefined {
+  const reason = findOverload(calls, faultsBegan);
+  return reason && `The machine was overloaded, so the result is unreliable: ${reason}.`;
+}
+
+/** Returns the reason if the calls of the steady state show that no fault could prove anything. */
+export function findUnsteadyCalls(calls: readonly Call[], hasFaults: boolean): NoVerdict | undefined {
+  // A fault that is already active explains errors and latency.
+  if (hasFaults) return undefined;
+  const overload = findOverload(calls, Infinity);
+  if (overload !== undefined) return { limitedBy: "machine", message: `The machine is overloaded: ${overload}.` };
+  const failed = calls.filter(({ outcome }) => outcome === "failed");
+  if (calls.length < callsMin || !isShare(failed.length, calls.length, failedPercentMin)) return undefined;
+  const message = `The steady state is already failing: ${failed.length} of ${calls.length} calls failed before the ` +
+    `first fault, such as ${failed[0]?.operation} with ${failed[0]?.attempts.at(-1)?.error ?? "no response"}.`;
+  return { limitedBy: "application", message };
+}
+
+function findOverload(calls: readonly Call[], faultsBegan: number): string | undefined {
   const attempts = calls.flatMap((call) => call.attempts);
   const shed = attempts.filter(wasShed).length;
   if (attempts.length >= callsMin && isShare(shed, attempts.length, shedPercentMin)) {
-    return overloadNote(`its routers shed ${shed} of ${attempts.length} requests because too many were waiting`);
+    return `its routers shed ${shed} of ${attempts.length} requests because too many were waiting`;
   }
   const before = calls.filter(({ ended }) => ended < faultsBegan);
   if (before.length < callsMin) return undefined;
   const failed = before.filter(({ attempts: own }) => isOwnFailure(own.at(-1) as RequestRecord)).length;
   if (isShare(failed, before.length, failedPercentMin)) {
-    return overloadNote(`${failed} of ${before.length} calls failed before the first fault`);
+    return `${failed} of ${before.length} calls failed before the first fault`;
   }
   const ms = percentileOf(before.map(({ began, ended }) => ended - began), slowPercentile) as number;
   if (ms < slowMs) return undefined;
-  return overloadNote(`a quarter of the calls took ${Math.round(ms)} ms or more before the first fault`);
-}
-
-function overloadNote(reason: string): string {
-  return `The machine was overloaded, so the result is unreliable: ${reason}.`;
+  return `a quarter of the calls took ${Math.round(ms)} ms or more before the first fault`;
 }
 
 function isShare(part: number, whole: number, percentMin: number): boolean {

@@ -20,12 +20,15 @@ export interface TimeBucket {
 const bucketsWanted = 240;
 const bucketMsMin = 250;
 
-export function computeTimeline(calls: readonly Call[], { began, ended }: DrillTimes): readonly TimeBucket[] {
+export function computeTimeline(
+  calls: readonly Pick<Call, "began" | "ended" | "outcome" | "attempts">[], { began, ended }: DrillTimes,
+  countedAt: "began" | "ended" = "ended",
+): readonly TimeBucket[] {
   const bucketMs = Math.max(bucketMsMin, Math.ceil((ended - began) / bucketsWanted));
   const count = Math.max(1, Math.ceil((ended - began) / bucketMs));
   const indexOf = (time: number): number => Math.min(count - 1, Math.floor((time - began) / bucketMs));
   const inside = calls.filter((call) => call.ended >= began && call.began <= ended);
-  const byBucket = Map.groupBy(inside, (call) => indexOf(call.ended));
+  const byBucket = Map.groupBy(inside, (call) => indexOf(call[countedAt]));
   const retries = new Map<number, number>();
   for (const attempt of inside.flatMap(({ attempts }) => attempts.slice(0, -1).filter(isFailure))) {
     const at = indexOf(Math.max(began, attempt.ended));

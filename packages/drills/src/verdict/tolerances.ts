@@ -9,6 +9,7 @@ const descriptionByName = {
   "inferred-retry": "a request without an invocation id was taken for the retry of an identical one that had failed",
   "stopped-call": "a call that was in progress when the drill stopped the application did not count as failed",
   "brief-stall": "less than a second of slow calls after the recovery was not attributed to the faults",
+  "single-failure": "one failed request among successful ones did not delay the users' recovery",
   "write-conflict": "a call that met a ReplicatedWriteConflictException did not delay the recovery",
   "timeout-margin": "a wait exceeded the limit of the timeout assertion by less than half a second",
   "optional-fault": "a fault affected no request, but it is optional, or another fault of its action did",

@@ -2,7 +2,7 @@
 // the lab (the simulator in a browser). The simulated world applies process, network, clock and sync faults. Any other
 // is delivered to the simulated process, which injects it with the same code as a real one. The tables of a drill's
 // load do not exist here, so the leader of an unknown table is the node that leads most partitions.
-import type { DrillStep } from "@azimuth/drills/drill.ts";
+import { isCatalogFault, type DrillStep } from "@azimuth/drills/drill.ts";
 import { atTime, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { isEligible, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
@@ -46,7 +46,8 @@ export class DrillFaults {
     let before = 0;
     for (const { atMs = before, fault } of steps) {
       before = atMs + (fault.kind === "restart" ? restartMs + catchUpMs : fault.forMs ?? 0);
-      this.#world.time.after(atMs, () => this.inject(fault));
+      // The simulator has no service and runs no commands.
+      if (isCatalogFault(fault)) this.#world.time.after(atMs, () => this.inject(fault));
     }
   }
 

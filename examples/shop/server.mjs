@@ -1,0 +1,72 @@
+// A small shop over HTTP that passes the drills. SHOP_FLAW switches on one of five common flaws, and each fails one
+// drill. docs/guides/services.md goes from each failure to its fix.
+//
+//   GET /products      the catalog, from a cache that is refreshed every second
+//   PUT /orders/ID     stores an order, such as {"item": "tea"}
+//   GET /orders/ID     returns it
+//   GET /health        the load balancer's health check
+import { createServer } from "node:http";
+import { json } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { createBreaker, createWorker } from "./limits.mjs";
+import { createStore } from "./store.mjs";
+
+const flaws = ["write-behind", "no-spare-capacity", "stuck-breaker", "deep-health-check", "retry-storm"];
+const { PORT = "3000", SHOP_FLAW: flaw = "", SHOP_CAPACITY = flaw === "no-spare-capacity" ? "11" : "40" } = process.env;
+if (flaw !== "" && !flaws.includes(flaw)) {
+  process.stderr.write(`SHOP_FLAW must be one of ${flaws.join(", ")}, not ${flaw}.\n`);
+  process.exit(2);
+}
+
+// Each instance serves this many requests per second. When a zone is lost, the other two need half as much again.
+const work = createWorker(Number(SHOP_CAPACITY));
+// A correct breaker lets a call through after half a second, to see whether DynamoDB is back.
+const store = createStore(createBreaker({ failuresMax: 8, retryAfterMs: flaw === "stuck-breaker" ? Infinity : 500 }));
+
+let products = await store.listProducts();
+// While DynamoDB fails, the shop keeps showing the last catalog.
+setInterval(() => store.listProducts().then((latest) => (products = latest), () => {}), 1000).unref();
+
+async function placeOrder(id, order) {
+  if (typeof order?.item !== "string") return [400, { error: "An order needs an item." }];
+  // The flaw responds first, and stores the order three seconds later. Until then only this process has it.
+  if (flaw === "write-behind") sleep(3000).then(() => store.putOrder(id, order)).catch(() => {});
+  else await store.putOrder(id, order);
+  return [201, { id, item: order.item }];
+}
+
+async function serve(method, path, order) {
+  await work();
+  const [, id] = /^\/orders\/([\w-]{1,100})$/.exec(path) ?? [];
+  if (method === "GET" && path === "/products") return [200, products];
+  if (method === "PUT" && id !== undefined) return placeOrder(id, order);
+  const found = method === "GET" && id !== undefined ? await store.getOrder(id) : undefined;
+  return found === undefined ? [404, { error: "Not found." }] : [200, found];
+}
+
+/** The flaw starts again whenever an attempt is slow. The abandoned attempts stay in the queue, and slow the next. */
+async function serveWithRetries(...request) {
+  for (let attempt = 1; attempt <= 8; attempt++) {
+    const result = await Promise.race([serve(...request), sleep(200)]);
+    if (result !== undefined) return result;
+  }
+  throw new Error("All attempts timed out.");
+}
+
+async function respond(request) {
+  const { method, url } = request;
+  if (url === "/health") {
+    // The flaw makes every instance unhealthy at once, although each could still show the catalog.
+    if (flaw === "deep-health-check") await store.listProducts();
+    return [200, { zone: process.env.AZIMUTH_ZONE }];
+  }
+  const order = method === "PUT" ? await json(request).catch(() => undefined) : undefined;
+  return (flaw === "retry-storm" ? serveWithRetries : serve)(method, url, order);
+}
+
+const server = createServer(async (request, response) => {
+  const [status, body] = await respond(request).catch((error) => [503, { error: error.message }]);
+  response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+}).listen(Number(PORT));
+
+process.once("SIGTERM", () => server.close(() => process.exit(0)));

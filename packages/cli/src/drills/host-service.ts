@@ -1,0 +1,48 @@
+// Lets a drill run the user's service on this machine. Each instance has an AWS guard of its own, whose endpoint is the
+// instance's relay.
+import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
+import type { Guard, GuardEvents, GuardSpec, ProgramOptions } from "@azimuth/harness/guard/guard.ts";
+import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
+import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
+import type { ServiceOptions } from "../commands/service-flags.ts";
+import type { CommandContext } from "../context.ts";
+
+export interface ServiceHost {
+  readonly openDeployment: OpenDeployment;
+  /** Returns what the drill's guard and those of its instances have seen. */
+  takeEvents(): GuardEvents;
+}
+
+export interface ServiceHostSpec {
+  readonly command: ProgramOptions & ServiceOptions;
+  readonly target: GuardSpec["target"];
+  /** The guard of the drill's other commands. */
+  readonly guard: Guard;
+}
+
+export function hostService(
+  { invocation: { folder }, environment }: CommandContext, { clock, random }: DrillDeps,
+  { command: { allowAws, allowRemote = false, env = [] }, target, guard }: ServiceHostSpec,
+): ServiceHost {
+  const events: GuardEvents[] = [];
+  const openOwnGuard = async (spec: Pick<GuardSpec, "target" | "env">): Promise<Guard> => {
+    const own = await openGuard({ ...spec, environment, allowAws, env: [...spec.env ?? [], ...env] });
+    return { ...own, close: () => (events.push(own.takeEvents()), own.close()) };
+  };
+  return {
+    async openDeployment(request) {
+      const { openRealDeployment } = await import("@azimuth/zonal-service/real-deployment.ts");
+      return openRealDeployment({
+        clock, random, folder, environment, commandEnvironment: guard.environment, target, openGuard: openOwnGuard,
+        allowsRemote: allowRemote,
+      }, request);
+    },
+    takeEvents() {
+      const all = [guard.takeEvents(), ...events.splice(0)];
+      return {
+        refusedHosts: [...new Set(all.flatMap(({ refusedHosts }) => refusedHosts))],
+        closedPorts: [...new Set(all.flatMap(({ closedPorts }) => closedPorts))],
+      };
+    },
+  };
+}

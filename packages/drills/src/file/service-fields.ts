@@ -1,0 +1,65 @@
+// Reads `service` of a drill file (docs/reference/services.md).
+import { parseDuration } from "@azimuth/harness/duration.ts";
+import {
+  balancerDefaults, startupMsDefault, type BalancerSpec, type ServiceSpec,
+} from "@azimuth/zonal-service/spec.ts";
+import { readVariables } from "./variant-fields.ts";
+import { DrillFileError, readBoolean, readCommandLine, readText, type Fields } from "./yaml-fields.ts";
+
+const durationExample = "a duration like 500ms or 2s";
+const intervalMsMin = 100;
+const thresholdMax = 100;
+
+export function readService(fields: Fields): ServiceSpec {
+  const [env, balancer] = [fields.nested("env"), fields.nested("balancer")];
+  const service = {
+    run: readCommandLine(fields, "run"),
+    url: fields.read("url", "an http or https URL without a login or a query", readServiceUrl),
+    ready: fields.read("ready", "a path, such as /health", readPath),
+    startupMs: fields.read("startup", durationExample, readPositiveDuration) ?? startupMsDefault,
+    env: env === undefined ? [] : readVariables(env),
+    balancer: balancer === undefined ? balancerDefaults : readBalancer(balancer),
+  };
+  fields.end();
+  if ((service.run === undefined) === (service.url === undefined)) {
+    throw new DrillFileError(fields.line, 'a service has either "run", the command of one instance, or "url"');
+  }
+  if (service.url !== undefined && env !== undefined) throw fields.error("env", 'a service with "url" has no "env"');
+  return service;
+}
+
+function readBalancer(fields: Fields): BalancerSpec {
+  const whole = (name: string, min: number, max: number): number | undefined =>
+    fields.read(name, `a whole number from ${min} to ${max}`, (value) =>
+      (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max ? value : undefined));
+  const given = {
+    intervalMs: fields.read("interval", `a duration of at least ${intervalMsMin}ms`, (value) =>
+      ((parseDuration(value) ?? 0) >= intervalMsMin ? parseDuration(value) : undefined)),
+    timeoutMs: fields.read("timeout", durationExample, readPositiveDuration),
+    unhealthyThreshold: whole("unhealthyThreshold", 1, thresholdMax),
+    healthyThreshold: whole("healthyThreshold", 1, thresholdMax),
+    idleTimeoutMs: fields.read("idleTimeout", durationExample, readPositiveDuration),
+    failOpen: fields.read("failOpen", "true or false", readBoolean),
+    regions: fields.read("regions", "failover or spread", (value) =>
+      ["failover", "spread"].find((name) => name === value)),
+    port: whole("port", 0, 65_535),
+  };
+  fields.end();
+  const stated = Object.entries(given).filter(([, value]) => value !== undefined);
+  return { ...balancerDefaults, ...Object.fromEntries(stated) };
+}
+
+export function readServiceUrl(value: unknown): string | undefined {
+  const text = readText(value) ?? "";
+  if (!URL.canParse(text)) return undefined;
+  const { protocol, username, password, search, hash } = new URL(text);
+  return /^https?:$/.test(protocol) && `${username}${password}${search}${hash}` === "" ? text : undefined;
+}
+
+export function readPath(value: unknown): string | undefined {
+  return /^\/[!-~]*$/.exec(readText(value) ?? "")?.[0];
+}
+
+export function readPositiveDuration(value: unknown): number | undefined {
+  return parseDuration(value) || undefined;
+}

@@ -1,0 +1,77 @@
+// Completes and checks a drill that has, or lacks, a service. It runs after the command line has been applied, because
+// any drill can be given a service there.
+import { durationText } from "@azimuth/harness/duration.ts";
+import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
+import { instanceFaultKinds } from "@azimuth/zonal-service/instances/conditions.ts";
+import { isGenerated, userRequestsMax } from "@azimuth/zonal-service/spec.ts";
+import { lastEndMs, type Assertion, type Drill, type DrillStep } from "../drill.ts";
+import { isUserAssertion } from "../users/user-assertions.ts";
+
+/** The defaults leave room for the load balancer, which needs up to three seconds to remove a dead instance. */
+const outageMsDefault = 5_000;
+const recoveryMsDefault = 10_000;
+const zoneOrInstance = /(^|\/)(az|instance)-(\d+)$/;
+
+/** Returns the drill with the assertions that apply to it. */
+export function withServiceAssertions({ serviceAssertions, ...drill }: Drill): Drill {
+  if (drill.service === undefined) return drill;
+  const verifies = hasVerification(drill);
+  // A drill that is written for any service cannot know whether its traffic can be verified.
+  const chosen = serviceAssertions?.filter(({ kind }) => kind !== "lost" || verifies) ?? drill.assertions;
+  const concernsUsers = chosen.some((each) => isUserAssertion(each) && each.kind !== "lost");
+  const lacksLost = verifies && chosen.every(({ kind }) => kind !== "lost");
+  const lost: readonly Assertion[] = lacksLost ? [{ kind: "lost", requestsMax: 0 }] : [];
+  return { ...drill, assertions: [...(concernsUsers ? [] : defaultAssertions(drill)), ...lost, ...chosen] };
+}
+
+/** Users must recover from any fault, and must hardly notice the loss of one zone. */
+function defaultAssertions({ steps, recoveryMs }: Drill): readonly Assertion[] {
+  if (steps.length === 0) return [{ kind: "userErrors", percentMax: 0 }];
+  const zones = new Set(steps.map(({ fault }) => zoneOrInstance.exec(fault.target ?? "")?.[3]));
+  const recovery = { kind: "userRecovery", msMax: Math.min(recoveryMsDefault, recoveryMs) } as const;
+  return zones.size === 1 && !zones.has(undefined) ? [{ kind: "userOutage", msMax: outageMsDefault }, recovery]
+    : [recovery];
+}
+
+export function hasVerification({ traffic }: Pick<Drill, "traffic">): boolean {
+  return traffic !== undefined && isGenerated(traffic) && traffic.requests.some(({ verify }) => verify !== undefined);
+}
+
+/** Returns a sentence if the drill cannot run as it is. Call it after `withServiceAssertions`. */
+export function findServiceProblem(drill: Drill): string | undefined {
+  const { service, traffic, steps, assertions } = drill;
+  const step = steps.map((each) => findStepProblem(drill, each)).find(Boolean);
+  if (step !== undefined) return step;
+  if (service === undefined) {
+    if (traffic !== undefined) return 'The drill has traffic, but no service: give "service" or --service.';
+    return assertions.some(isUserAssertion) ? 'An assertion about users needs a service: give "service" or --service.'
+      : undefined;
+  }
+  if (traffic === undefined) return `The service has no traffic: give "traffic", or --request 'GET /path'.`;
+  if (assertions.some(({ kind }) => kind === "lost") && !hasVerification(drill)) {
+    return 'The assertion "lost" needs a request with "verify".';
+  }
+  const totalMs = drill.steadyMs + lastEndMs(steps) + drill.recoveryMs;
+  return isGenerated(traffic) && (traffic.rate * totalMs) / 1_000 > userRequestsMax
+    ? `${traffic.rate} requests/s for ${durationText(totalMs)} exceed the limit of ${userRequestsMax} requests.`
+    : undefined;
+}
+
+function findStepProblem({ service }: Drill, { fault }: DrillStep): string | undefined {
+  const isInstance = isInstanceName(fault.target);
+  if ((fault.kind === "shift" || isInstance) && service?.run === undefined) {
+    const subject = isInstance ? `The target ${fault.target}` : "The fault shift";
+    return `${subject} needs a service that the drill starts: give "service.run" or --service.`;
+  }
+  const isOnCalls = fault.kind === "answers" || fault.kind === "endpoint";
+  if (isInstance && !isOnCalls && !instanceFaultKinds.includes(fault.kind)) {
+    return `The fault ${fault.kind} applies to the database, and not to ${fault.target}.`;
+  }
+  if (isOnCalls && service?.run !== undefined && zoneOrInstance.test(fault.target ?? "") &&
+    fault.caller !== undefined) {
+    return `A fault on the calls of ${fault.target} cannot also have a "caller".`;
+  }
+  const from = "from" in fault ? fault.from : undefined;
+  return from !== undefined && (isInstance || isInstanceName(from))
+    ? 'A network fault of an instance affects all its links, so it has no "from".' : undefined;
+}

@@ -1,0 +1,207 @@
+// The service of a running drill and its traffic, from their start to the verification of acknowledged requests.
+// run-drill.ts calls it in each phase, and users/judge-users.ts receives its record.
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
+import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
+import type { Deployment, OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
+import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
+import type { InjectedFault } from "@azimuth/zonal-service/instances/fleet.ts";
+import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
+import { MachineWatch } from "@azimuth/zonal-service/machine-load.ts";
+import { isGenerated, ServiceError, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
+import { Generator } from "@azimuth/zonal-service/traffic/generator.ts";
+import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { Verifier, type Verification } from "@azimuth/zonal-service/traffic/verifier.ts";
+import { isCatalogFault, type Assertion } from "../drill.ts";
+import type { NoVerdict } from "../drill-verdict.ts";
+import type { LoggedFault } from "../fault-log.ts";
+import type { ServiceRecord } from "../users/measure-users.ts";
+import { findSteadyProblem, isWarm } from "../users/steady-users.ts";
+import { TrafficProgram } from "./program-traffic.ts";
+
+export interface ServiceRunSpec {
+  readonly clock: Clock;
+  readonly service: ServiceSpec;
+  readonly traffic: TrafficSpec;
+  readonly assertions: readonly Assertion[];
+  readonly placements: readonly Placement[];
+  readonly seed: number;
+  readonly ending: Ending;
+  /** Reports progress. */
+  report(message: string): void;
+}
+
+/** What is known when the traffic has ended. */
+type TrafficResult = Pick<ServiceRecord, "machine" | "gaps" | "trafficOutput" | "periods">;
+
+const pollMs = 100;
+const warmUpMsMin = 1_000;
+const warmUpMsMax = 6_000;
+/** The verification gets the drill's own length, but at least this. */
+const verifyMsMin = 60_000;
+
+export class ServiceRun {
+  readonly deployment: Deployment;
+  readonly evidence: ServiceEvidence;
+  readonly #spec: ServiceRunSpec;
+  readonly #secrets: Secrets;
+  readonly #program: TrafficProgram | undefined;
+  readonly #generator: Generator | undefined;
+  readonly #verifier: Verifier | undefined;
+  readonly #followedByKey = new Map<string, InjectedFault>();
+  #machine: MachineWatch;
+  #steadyAt = Infinity;
+  /** The result of the verification of the first acknowledged requests, which runs during the steady state. */
+  #control: Promise<string | undefined> | undefined;
+  #stopped: Promise<TrafficResult> | undefined;
+  #verification: Verification | null = null;
+
+  /** Throws a ServiceError. After it has returned, `close` must be called. */
+  static async open(open: OpenDeployment, spec: ServiceRunSpec): Promise<ServiceRun> {
+    const { clock, service, traffic, placements, report } = spec;
+    const deps = { clock, evidence: new ServiceEvidence(clock), secrets: new Secrets() };
+    const program = isGenerated(traffic) ? undefined : new TrafficProgram(deps, traffic);
+    const onRequest = (headers: Readonly<Record<string, string>>) => {
+      deps.secrets.addHeaders(headers);
+      return program?.begin() ?? (() => {});
+    };
+    const deployment = await open({ service, placements, evidence: deps.evidence, report, onRequest });
+    return new ServiceRun(spec, { ...deps, deployment, program });
+  }
+
+  private constructor(spec: ServiceRunSpec, parts: {
+    evidence: ServiceEvidence; secrets: Secrets; deployment: Deployment; program: TrafficProgram | undefined;
+  }) {
+    const { clock, traffic, seed, ending } = spec;
+    const { evidence, secrets, deployment: { send, environment, readCpu } } = parts;
+    ({ evidence: this.evidence, secrets: this.#secrets, deployment: this.deployment, program: this.#program } = parts);
+    this.#spec = spec;
+    this.#machine = new MachineWatch(clock, readCpu);
+    if (!isGenerated(traffic)) return;
+    this.#generator = new Generator({ clock, evidence, send, secrets, environment }, traffic, seed);
+    if (traffic.requests.every(({ verify }) => verify === undefined)) return;
+    const { saved } = this.#generator;
+    this.#verifier = new Verifier({ clock, send, secrets, saved, timeoutMs: traffic.timeoutMs, ending });
+  }
+
+  /** Starts the traffic, and resolves when the service is warm. Throws a ServiceError. */
+  async startTraffic(): Promise<void> {
+    const { clock, service, traffic, placements, ending } = this.#spec;
+    if (this.#generator !== undefined) {
+      await this.#generator.prepare();
+      await this.#verifier?.requireFailure(this.#generator.firstArrivals());
+      this.#generator.start();
+    } else if (!isGenerated(traffic)) {
+      this.#program?.start(this.deployment.startProgram(traffic.run));
+      await this.#untilFirstArrival();
+    }
+    const began = clock.now();
+    const serving = placements.filter(({ region }) =>
+      service.balancer.regions === "spread" || region === placements[0]?.region);
+    await sleep(clock, warmUpMsMin, ending);
+    while (!isWarm(this.evidence.requests, serving.length) && clock.now() - began < warmUpMsMax && !ending.isOver) {
+      await sleep(clock, pollMs, ending);
+    }
+  }
+
+  beginSteadyState(): void {
+    this.#steadyAt = this.evidence.now();
+    this.#restartMachineWatch();
+    this.#control = this.#verifySamples();
+  }
+
+  /** Returns the reason if no fault can prove anything. `isComplete` says whether the steady state is over. */
+  async findProblem(isComplete: boolean): Promise<NoVerdict | undefined> {
+    const exit = this.#program?.exitText;
+    if (exit !== undefined) return { message: `The traffic ended: ${exit}${exit.includes("\n") ? "" : "."}` };
+    const requests = this.evidence.requests.filter(({ began }) => began >= this.#steadyAt);
+    const { assertions } = this.#spec;
+    const problem = findSteadyProblem({ requests, assertions, machine: this.#machine.read(), isComplete });
+    if (problem !== undefined || !isComplete) return problem;
+    const pending = this.#program?.pending ?? 0;
+    if (requests.length === 0 && pending > 0) {
+      return {
+        message: `No response ended during the steady state, and ${pending} are in progress: a drill cannot measure ` +
+          "a response that streams without end.",
+      };
+    }
+    const unusable = await this.#control;
+    this.#restartMachineWatch();
+    return unusable === undefined ? undefined : { message: unusable };
+  }
+
+  /** Applies to the instances the faults that someone else has injected, as from the console, and ends the others. */
+  followFaults(faults: readonly LoggedFault[]): void {
+    const active = new Map(faults.map(({ fault, began, spec }) => [`${began} ${fault}`, spec]));
+    for (const [key, injected] of this.#followedByKey) {
+      if (!active.has(key) && this.#followedByKey.delete(key)) void injected.end();
+    }
+    for (const [key, spec] of active) {
+      if (!this.#followedByKey.has(key) && isCatalogFault(spec)) {
+        this.#followedByKey.set(key, this.deployment.inject(spec));
+      }
+    }
+  }
+
+  /** Resolves when the last request has ended. */
+  stopTraffic(): Promise<TrafficResult> {
+    return (this.#stopped ??= this.#stopTraffic());
+  }
+
+  async verify(): Promise<void> {
+    const { acknowledged = [] } = this.#generator ?? {};
+    if (this.#verifier === undefined) return;
+    this.#spec.report(`Verifying ${acknowledged.length} acknowledged requests.`);
+    const msMax = Math.max(verifyMsMin, this.evidence.now() - this.#steadyAt);
+    this.#verification = await this.#verifier.verify(acknowledged, msMax);
+  }
+
+  /** Stops the service, and returns all that was recorded. */
+  async close(): Promise<ServiceRecord> {
+    const result = await this.stopTraffic();
+    const instances = (await this.deployment.close())
+      .map((instance) => ({ ...instance, output: this.#secrets.removeFrom(instance.output) }));
+    const { requests, calls } = this.evidence;
+    return { ...result, requests, calls, instances, verification: this.#verification };
+  }
+
+  async #stopTraffic(): Promise<TrafficResult> {
+    const { service, ending } = this.#spec;
+    const exit = this.#program?.exitText;
+    const [machine, periods] = [this.#machine.read(), this.evidence.periods.map((period) => ({ ...period }))];
+    this.#machine.stop();
+    await this.#generator?.stop();
+    const trafficOutput = await this.#program?.stop(service.balancer.idleTimeoutMs + 1_000, ending) ?? null;
+    const { missed } = this.evidence;
+    const gaps = [
+      ...(exit === undefined ? [] : [`the traffic ended, because ${exit}`]),
+      ...(missed === 0 ? [] : [`${missed} requests and calls of the service exceeded the recording limit`]),
+    ];
+    return { machine, gaps, trafficOutput, periods };
+  }
+
+  async #untilFirstArrival(): Promise<void> {
+    const { clock, service: { startupMs }, ending } = this.#spec;
+    const giveUpAt = clock.now() + startupMs;
+    while (this.#program?.arrivals === 0 && !ending.isOver) {
+      const exit = this.#program.exitText;
+      if (exit !== undefined) throw new ServiceError(`The traffic sent no request: ${exit}`);
+      if (clock.now() >= giveUpAt) {
+        throw new ServiceError(`The traffic sent no request within ${durationText(startupMs)}. Its program must ` +
+          "send them to the URL in AZIMUTH_SERVICE_URL.");
+      }
+      await sleep(clock, pollMs, ending);
+    }
+  }
+
+  /** Verifies the first acknowledged request of each kind. */
+  async #verifySamples(): Promise<string | undefined> {
+    const byRequest = Map.groupBy(this.#generator?.acknowledged ?? [], ({ request }) => request);
+    return this.#verifier?.findUnusable([...byRequest.values()].flatMap((own) => own.slice(0, 1)));
+  }
+
+  #restartMachineWatch(): void {
+    this.#machine.stop();
+    this.#machine = new MachineWatch(this.#spec.clock, this.deployment.readCpu);
+  }
+}

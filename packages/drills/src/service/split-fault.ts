@@ -1,0 +1,33 @@
+// Divides the fault of a step between the cluster and the instances of the drill's service. Both get a zone's.
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { isRegionName } from "@azimuth/regions/region-names.ts";
+import { affects, type InstanceFault } from "@azimuth/zonal-service/instances/conditions.ts";
+import { instancesIn, isInstanceName, type Placement } from "@azimuth/zonal-service/instances/placement.ts";
+
+export interface SplitFault {
+  readonly onCluster?: FaultSpec;
+  readonly onInstances?: InstanceFault;
+  /** A sentence on a part of the target that the fault cannot reach. */
+  readonly note?: string;
+  /** Why the fault cannot be injected. */
+  readonly error?: string;
+}
+
+export function splitFault(fault: InstanceFault, placements: readonly Placement[]): SplitFault {
+  const named = instancesIn(placements, fault.target);
+  const isOnlyOfInstances = fault.kind === "shift" || isInstanceName(fault.target);
+  if (isOnlyOfInstances && named.length === 0) {
+    const names = placements.flatMap(({ name, zone }) => (isInstanceName(fault.target) ? name : zone));
+    return { error: `The service has no instance in ${fault.target}; there are ${names.join(", ")}.` };
+  }
+  const [instance] = isRegionName(fault.target ?? "") ? [] : named;
+  if ((fault.kind === "answers" || fault.kind === "endpoint") && instance !== undefined) {
+    // A router knows an instance as a caller.
+    const { target: _zone, ...everywhere } = fault;
+    return { onCluster: { ...everywhere, caller: instance.name } };
+  }
+  if (fault.kind === "shift" || isOnlyOfInstances) return { onInstances: fault };
+  if (placements.some((each) => affects(fault, each))) return { onCluster: fault, onInstances: fault };
+  const isOfMachine = instance !== undefined && /disk|sync|clock/.test(fault.kind);
+  return { onCluster: fault, ...(isOfMachine && { note: `The fault ${fault.kind} does not reach ${instance.name}.` }) };
+}

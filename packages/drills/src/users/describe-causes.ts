@@ -1,0 +1,185 @@
+// Puts the evidence for each group of failed requests (find-causes.ts) into a sentence, with its numbers.
+import { durationText } from "@azimuth/harness/duration.ts";
+import type { InstancePeriod, InstanceState, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
+import { listText } from "../compare/comparison.ts";
+import { percentileOf } from "../verdict/percentile.ts";
+import { durationOf, type Timed } from "../verdict/raised-latency.ts";
+import { downStates, exitSlackMs, type CauseEvidence, type CauseGroup, type Causes } from "./find-causes.ts";
+import { isFailedCall, type InstanceActivity } from "./instance-activity.ts";
+import type { Cause, FailureGroup } from "./users-summary.ts";
+
+/** One group with the evidence about its instances. */
+interface Subject extends Pick<Causes, "steady"> {
+  readonly group: CauseGroup;
+  readonly evidence: CauseEvidence;
+  /** The instances as the subject of a sentence. */
+  readonly names: string;
+  readonly instances: readonly string[];
+  readonly activities: readonly InstanceActivity[];
+  /** From the first arrival to the last response. */
+  readonly span: Timed;
+}
+
+const groupsMax = 10;
+/** Slow requests without a failure are reported from this share of all requests. */
+const slowShareMin = 0.05;
+/** A load is mentioned from this multiple of the steady state's. */
+const raisedLoadFactor = 1.2;
+
+const describers: Readonly<Record<Cause, (subject: Subject) => string>> = {
+  "dead instance": describeDeadInstance,
+  "crash"(subject) {
+    const crashes = periodsOf(subject, ["crashed"]);
+    return `${subject.names} ${crashes[0]?.detail}${crashes.length > 1 ? ` (${crashes.length} crashes)` : ""}, ` +
+      "although no fault ended the process.";
+  },
+  "no healthy instance": describeEmptyRotation,
+  "slow network": ({ names }) => `A fault delayed or dropped the packets of ${names}.`,
+  "failed calls"(subject) {
+    const calls = callsOf(subject);
+    const failed = calls.filter(isFailedCall);
+    const error = commonest(failed.map(({ status, error: name }) =>
+      name ?? (status ? `HTTP ${status}` : "no response")));
+    return `The DynamoDB calls of ${subject.names} failed: ${failed.length} of ${calls.length} attempts, most with ` +
+      `${error}.${rotationText(subject)}`;
+  },
+  "slow calls": (subject) => `The DynamoDB calls of ${subject.names} were slow: they took up to ` +
+    `${durationText(percentileOf(callsOf(subject).map(durationOf), 100) ?? 0)}.${rotationText(subject)}`,
+  "retry storm"({ names, activities, span, steady, evidence }) {
+    const factor = sum(activities, ({ calls }) => calls.starts.countIn(span)) /
+      Math.max(1, sum(activities, ({ requests }) => requests.starts.countIn(span)));
+    const outlasts = span.ended > evidence.times.faultsEnded + 1_000 ? ", also after the last fault had ended" : "";
+    return `${names} made ${numberText(factor)} DynamoDB calls for each request, against ` +
+      `${numberText(steady.callsPerRequest)} in the steady state${outlasts}. The calls succeeded, so the service ` +
+      "repeats work whose result it no longer waits for, as in a retry storm.";
+  },
+  "queue"(subject) {
+    const { names, activities, group: { members } } = subject;
+    const most = members.reduce((count, { began }) => Math.max(count,
+      ...activities.map(({ requests }) => requests.countOverlapping({ began, ended: began }))), 0);
+    const end = members.some(({ failure }) => failure !== null) ? "until requests timed out"
+      : `to ${durationText(percentileOf(members.map(durationOf), 100) ?? 0)}`;
+    return `${loadText(subject)}Requests queued at ${names}, up to ${most} at once, and their latency rose ${end}.`;
+  },
+  "no response": (subject) => `${loadText(subject)}${subject.names} did not respond in time, and ` +
+    `${isObserved(subject) ? "no DynamoDB call failed or was slow" : "no more is known"}.`,
+  "broken connection": ({ names }) => `${names} refused or closed connections, and no exit of a process was seen.`,
+  "errors without failed calls"(subject) {
+    const { length } = callsOf(subject);
+    const calls = length === 0 ? "without calling DynamoDB at all, as an open circuit breaker does"
+      : "although no DynamoDB call failed";
+    const load = length === 0 ? "" : loadText(subject);
+    return `${load}${subject.names} responded with errors ${calls}.${rotationText(subject)}`;
+  },
+  "machine": () => "The requests reached no instance: this machine was too busy, or had no connection left.",
+  "unknown": (subject) => (isObserved(subject) ? `The evidence shows no cause at ${subject.names}.`
+    : `The cause is unknown, because the DynamoDB calls of ${subject.names} are not observed.`),
+};
+
+/** Returns the largest groups, those with the most failures first. */
+export function describeCauses(evidence: CauseEvidence, causes: Causes): readonly FailureGroup[] {
+  const counted = causes.groups.map((group) =>
+    ({ group, failed: group.members.filter(({ failure }) => failure !== null).length }));
+  return counted.filter(({ group, failed }) =>
+    failed > 0 || group.members.length >= slowShareMin * evidence.requests.length)
+    .sort((one, other) => other.failed - one.failed || other.group.members.length - one.group.members.length)
+    .slice(0, groupsMax).map(({ group, failed }) => {
+      const { cause, began, ended, members } = group;
+      const instances = [...new Set(members.flatMap(({ instance }) => instance ?? []))].sort();
+      const message = describers[cause]({
+        group, evidence, steady: causes.steady, instances,
+        names: listText(instances).replace(/^service$/, "the service"),
+        activities: instances.flatMap((name) => causes.activityByInstance.get(name) ?? []),
+        span: { began, ended: members.reduce((last, each) => Math.max(last, each.ended), ended) },
+      }).replaceAll(/(^|\. )the service/g, "$1The service");
+      const example = exampleOf(members);
+      return { cause, began, ended, failed, slow: members.length - failed, instances, message, example };
+    });
+}
+
+function describeDeadInstance(subject: Subject): string {
+  const { names, instances, group: { ended, members } } = subject;
+  const [first] = periodsOf(subject, downStates);
+  const [was, its] = instances.length === 1 ? ["was", "its"] : ["were", "their"];
+  const removals = periodsOf(subject, ["unhealthy"]);
+  const isFailingOpen = members.some(({ instance, began }) =>
+    removals.some((period) => period.instance === instance && period.began < began && began < period.ended));
+  const rotation = isFailingOpen ? "kept getting requests, because no instance was healthy"
+    : `stayed in rotation for ${durationText(Math.max(0, ended - (first?.began ?? ended)))}` +
+      `${removals.length > 0 ? `, until ${its} health checks had failed` : ""}`;
+  return `${names} ${was} ${first?.state}, and ${rotation}.`;
+}
+
+function describeEmptyRotation({ evidence: { periods, calls }, span }: Subject): string {
+  const active = periods.filter(({ began, ended }) => began <= span.began && ended >= span.began);
+  const down = new Set(active.filter(({ state }) => state !== "unhealthy" && state !== "slow network")
+    .map(({ instance }) => instance));
+  const running = active.filter(({ state, instance }) => state === "unhealthy" && !down.has(instance));
+  if (running.length === 0) return "No instance was in rotation, because all were down or drained.";
+  const names = running.map(({ instance }) => instance).sort();
+  const hasFailedCalls = calls.some((call) =>
+    names.includes(call.instance) && isFailedCall(call) && overlaps(call, span));
+  const link = hasFailedCalls ? " while DynamoDB calls failed, so the check seems to depend on them" : "";
+  return `No instance was in rotation. ${listText(names)} kept running, but failed the health check ` +
+    `(${running[0]?.detail})${link}.`;
+}
+
+/** Says that the load balancer did not notice an impairment of only some instances. */
+function rotationText(subject: Subject): string {
+  const isPartial = subject.evidence.requests.some(({ instance, failure, began }) => failure === null &&
+    began >= subject.group.began && began <= subject.group.ended && !subject.instances.includes(instance ?? ""));
+  return isPartial && periodsOf(subject, ["unhealthy"]).length === 0 ? " The health checks kept passing." : "";
+}
+
+/** Returns a sentence if the instances took more requests than before the faults, at their peak. */
+function loadText({ names, instances, activities, span, steady }: Subject): string {
+  const windowMs = 2_000;
+  let peak = 0;
+  for (let ended = span.began; ended <= span.ended; ended += windowMs) {
+    const count = sum(activities, ({ requests }) => requests.starts.countIn({ began: ended - windowMs, ended }));
+    peak = Math.max(peak, (1_000 * count) / windowMs / instances.length);
+  }
+  return peak < raisedLoadFactor * steady.requestsPerSecond ? "" : `${names} took up to ${numberText(peak)} ` +
+    `requests/s${instances.length > 1 ? " each" : ""}, against ${numberText(steady.requestsPerSecond)} before. `;
+}
+
+function periodsOf(
+  { evidence, instances, span }: Subject, states: readonly InstanceState[],
+): readonly InstancePeriod[] {
+  return evidence.periods.filter((period) => states.includes(period.state) && instances.includes(period.instance) &&
+    overlaps(period, { began: span.began, ended: span.ended + exitSlackMs }));
+}
+
+function callsOf({ evidence, instances, span }: Subject): CauseEvidence["calls"] {
+  return evidence.calls.filter((call) => instances.includes(call.instance) && overlaps(call, span));
+}
+
+function isObserved({ evidence, instances }: Subject): boolean {
+  return instances.every((name) => evidence.observed.has(name));
+}
+
+/** Describes a request with the commonest result. */
+export function exampleOf(requests: readonly UserRequest[]): string {
+  const failed = requests.filter(({ failure }) => failure !== null);
+  const result = commonest(failed.map(outcomeText));
+  const request = failed.find((each) => outcomeText(each) === result) ?? requests[0] as UserRequest;
+  if (request.failure === null) return `${request.name} took ${durationText(durationOf(request))}`;
+  return `${request.name} got ${result}${request.body ? `: ${request.body}` : ""}`;
+}
+
+function commonest(texts: readonly string[]): string | undefined {
+  return [...Map.groupBy(texts, (text) => text)].sort((one, other) => other[1].length - one[1].length)[0]?.[0];
+}
+
+function overlaps(one: Timed, other: Timed): boolean {
+  return one.began <= other.ended && one.ended >= other.began;
+}
+
+function sum<Each>(all: readonly Each[], valueOf: (each: Each) => number): number {
+  return all.reduce((total, each) => total + valueOf(each), 0);
+}
+
+function numberText(value: number): string {
+  return String(Number(value.toFixed(value < 10 ? 1 : 0)));
+}

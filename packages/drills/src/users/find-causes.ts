@@ -1,0 +1,121 @@
+// Sorts the failed and slow requests of a service's users by what the evidence shows about each: the state of its
+// instance, that instance's DynamoDB calls, and its load. No rule reads a path or a response body.
+import type { InstancePeriod, InstanceState, RelayedCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import type { DrillTimes } from "../verdict/drill-times.ts";
+import { percentileOf } from "../verdict/percentile.ts";
+import { durationOf, type Timed } from "../verdict/raised-latency.ts";
+import { InstanceActivity } from "./instance-activity.ts";
+import type { Cause } from "./users-summary.ts";
+
+export interface CauseEvidence {
+  /** In the order in which they began. */
+  readonly requests: readonly UserRequest[];
+  readonly calls: readonly RelayedCall[];
+  readonly periods: readonly InstancePeriod[];
+  readonly times: DrillTimes;
+  /** The instances whose DynamoDB calls went through their relays. Nothing is known about the calls of others. */
+  readonly observed: ReadonlySet<string>;
+}
+
+/** Requests with one cause that are close in time. */
+export interface CauseGroup extends Timed {
+  readonly cause: Cause;
+  readonly members: readonly UserRequest[];
+}
+
+export interface Causes {
+  readonly groups: readonly CauseGroup[];
+  readonly activityByInstance: ReadonlyMap<string, InstanceActivity>;
+  readonly steady: SteadyState;
+}
+
+/** The averages of one instance before the faults. */
+export interface SteadyState {
+  readonly requestsPerSecond: number;
+  readonly inFlight: number;
+  readonly callsPerRequest: number;
+}
+
+export const downStates: readonly InstanceState[] = ["killed", "cut off", "paused", "stopped"];
+/** The exit of a process is seen this much after its connections have broken. */
+export const exitSlackMs = 500;
+const slowRequestMsMin = 500;
+const slowCallMsMin = 250;
+const slowFactor = 5;
+/** A longer pause separates two groups of one cause. */
+const groupGapMs = 3_000;
+const stormFactor = 2;
+const stormCallsMin = 10;
+/** The time before a request in which its instance's load is counted. */
+const leadMs = 1_000;
+
+export function findCauses({ requests, calls, periods, times, observed }: CauseEvidence): Causes {
+  const isSteady = ({ began, ended }: Timed): boolean => began >= times.began && ended < times.faultsBegan;
+  const limitOf = (all: readonly Timed[], msMin: number): number =>
+    Math.max(msMin, slowFactor * (percentileOf(all.filter(isSteady).map(durationOf), 90) ?? 0));
+  const limits = { slowRequestMs: limitOf(requests, slowRequestMsMin), slowCallMs: limitOf(calls, slowCallMsMin) };
+  const callsByInstance = Map.groupBy(calls, ({ instance }) => instance);
+  const requestsByInstance = Map.groupBy(requests, ({ instance }) => instance);
+  const names = new Set([...requestsByInstance.keys(), ...periods.map(({ instance }) => instance)]);
+  const activityOf = (name: string): InstanceActivity => new InstanceActivity({
+    requests: requestsByInstance.get(name) ?? [], calls: callsByInstance.get(name) ?? [],
+    periods: periods.filter(({ instance }) => instance === name), ...limits,
+  });
+  const activityByInstance = new Map([...names].filter((name) => name !== null)
+    .map((name) => [name, activityOf(name)]));
+  const steady = steadyStateOf(requests.filter(isSteady), calls.filter(isSteady).length, times);
+  const groups: { cause: Cause; began: number; ended: number; members: UserRequest[] }[] = [];
+  const lastByCause = new Map<Cause, (typeof groups)[number]>();
+  for (const request of requests) {
+    if (request.failure === null && durationOf(request) <= limits.slowRequestMs) continue;
+    const { instance, began } = request;
+    const cause = causeOf(request, activityByInstance.get(instance ?? ""), steady, observed.has(instance ?? ""));
+    let group = lastByCause.get(cause);
+    if (group === undefined || began - group.ended > groupGapMs) {
+      groups.push((group = { cause, began, ended: began, members: [] }));
+      lastByCause.set(cause, group);
+    }
+    group.ended = began;
+    group.members.push(request);
+  }
+  return { groups, activityByInstance, steady };
+}
+
+function steadyStateOf(requests: readonly UserRequest[], calls: number, times: DrillTimes): SteadyState {
+  const { size } = new Set(requests.map(({ instance }) => instance));
+  const instanceMs = Math.max(1, (times.faultsBegan - times.began) * size);
+  return {
+    requestsPerSecond: (1_000 * requests.length) / instanceMs,
+    inFlight: requests.reduce((sum, request) => sum + durationOf(request), 0) / instanceMs,
+    callsPerRequest: calls / Math.max(1, requests.length),
+  };
+}
+
+/** The first rule that applies decides. `isObserved` says whether the instance's DynamoDB calls are known. */
+function causeOf(
+  request: UserRequest, activity: InstanceActivity | undefined, steady: SteadyState, isObserved: boolean,
+): Cause {
+  const { began, ended, failure } = request;
+  if (failure === "no instance") return "no healthy instance";
+  if (failure === "not sent" || activity === undefined) return "machine";
+  const isOwnError = failure === "status" || failure === "missing value";
+  const isBroken = failure === "bad gateway" || failure === "broken";
+  // An instance that has responded was alive, although it may have been frozen or cut off before.
+  const hasResponded = isOwnError || failure === null;
+  if (activity.periodIn(hasResponded ? ["cut off", "paused"] : downStates, request)) return "dead instance";
+  if (!hasResponded && activity.periodIn(["crashed"], { began, ended: ended + exitSlackMs })) return "crash";
+  if (isBroken) return "broken connection";
+  if (activity.failedCalls.ends.countIn(request) > 0) return "failed calls";
+  if (activity.periodIn(["slow network"], request)) return "slow network";
+  if (activity.slowCalls.countOverlapping(request) > 0) return "slow calls";
+  const lately = { began: began - leadMs, ended };
+  const [calls, arrivals] = [activity.calls.starts.countIn(lately), activity.requests.starts.countIn(lately)];
+  const usualCalls = steady.callsPerRequest * arrivals;
+  if (usualCalls > 0 && calls >= Math.max(stormCallsMin, stormFactor * usualCalls)) return "retry storm";
+  if (isOwnError) return isObserved ? "errors without failed calls" : "unknown";
+  const isCrowded = activity.requests.countOverlapping({ began, ended: began }) >= 2 * steady.inFlight + 3;
+  const makesProgress = calls + activity.successes.ends.countIn(lately) +
+    activity.slowSuccesses.ends.countUntil(ended) > 0;
+  if (isCrowded && makesProgress) return "queue";
+  return failure === null ? "unknown" : "no response";
+}

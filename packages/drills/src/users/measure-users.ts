@@ -1,0 +1,116 @@
+// Computes what the users of a service saw (users-summary.ts) from the records of the load balancer, the relays and the
+// instances. It is a pure function, and takes O(n log n) time in the number of records.
+import { durationText } from "@azimuth/harness/duration.ts";
+import type { InstancePeriod, RelayedCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import type { InstanceResult } from "@azimuth/zonal-service/instances/instance.ts";
+import type { Verification } from "@azimuth/zonal-service/traffic/verifier.ts";
+import { listText } from "../compare/comparison.ts";
+import type { DrillTimes } from "../verdict/drill-times.ts";
+import { percentileOf } from "../verdict/percentile.ts";
+import { durationOf } from "../verdict/raised-latency.ts";
+import { computeTimeline } from "../verdict/time-buckets.ts";
+import type { Tolerate } from "../verdict/tolerances.ts";
+import { describeCauses } from "./describe-causes.ts";
+import { exitSlackMs, findCauses } from "./find-causes.ts";
+import { isFailedCall } from "./instance-activity.ts";
+import { measureRecovery } from "./user-recovery.ts";
+import type { LostSummary, UserCounts, UsersSummary, ZoneUsers } from "./users-summary.ts";
+
+/** All that a drill has recorded about its service. */
+export interface ServiceRecord extends Pick<UsersSummary, "machine" | "trafficOutput"> {
+  readonly requests: readonly UserRequest[];
+  readonly calls: readonly RelayedCall[];
+  readonly periods: readonly InstancePeriod[];
+  readonly instances: readonly InstanceResult[];
+  readonly verification: Verification | null;
+  /** A clause for each reason why the traffic does not cover the whole drill. */
+  readonly gaps: readonly string[];
+}
+
+const namesMax = 20;
+const statesMax = 200;
+const lostExamplesMax = 20;
+const lostGroupsMax = 3;
+
+/** Returns the requests that count, in the order in which they began. */
+export function countedRequests(
+  { requests }: Pick<ServiceRecord, "requests">, times: DrillTimes,
+): readonly UserRequest[] {
+  return requests.filter(({ began }) => began >= times.began && began <= times.ended)
+    .sort((one, other) => one.began - other.began);
+}
+
+export function measureUsers(
+  record: ServiceRecord, times: DrillTimes, { hasFaults, tolerate }: { hasFaults: boolean; tolerate?: Tolerate },
+): UsersSummary {
+  const { instances, machine, trafficOutput } = record;
+  const requests = countedRequests(record, times);
+  const calls = record.calls.filter(({ began, ended }) => ended >= times.began && began <= times.ended);
+  const periods = record.periods.filter(({ began, ended }) => ended >= times.began && began <= times.ended);
+  const callsByInstance = Map.groupBy(calls, ({ instance }) => instance);
+  const requestsByInstance = Map.groupBy(requests, ({ instance }) => instance);
+  const observed = new Set(record.calls.length === 0 ? [] : instances.map(({ name }) => name));
+  const evidence = { requests, calls, periods, times, observed };
+  const total = countsOf(requests);
+  const byPhase = Object.groupBy(requests, ({ began, ended }) =>
+    (ended < times.faultsBegan || !hasFaults ? "before" : began >= times.faultsEnded ? "after" : "during"));
+  return {
+    ...total, ...measureRecovery(requests, times, tolerate),
+    before: countsOf(byPhase.before), during: countsOf(byPhase.during), after: countsOf(byPhase.after),
+    zones: instances.map((instance) =>
+      measureZone(instance, requestsByInstance.get(instance.name), callsByInstance.get(instance.name), times)),
+    byRequest: [...Map.groupBy(requests, ({ name }) => name)].map(([name, own]) => ({ name, ...countsOf(own) }))
+      .sort((one, other) => other.failed - one.failed || other.requests - one.requests).slice(0, namesMax),
+    causes: describeCauses(evidence, findCauses(evidence)),
+    verification: record.verification && summarizeLoss(record.verification, periods),
+    // A request is drawn at its arrival, as the outage counts it.
+    timeline: computeTimeline(requests.map(({ began, ended, failure }) =>
+      ({ began, ended, attempts: [], outcome: failure === null ? "completed" : "failed" })), times, "began"),
+    states: periods.slice(0, statesMax).map((period) => ({ ...period, ended: Math.min(period.ended, times.ended) })),
+    uncounted: {
+      requests: record.requests.length - total.requests,
+      failed: record.requests.filter(({ failure }) => failure !== null).length - total.failed,
+    },
+    machine, trafficOutput,
+  };
+}
+
+/** The outage of an instance is the span of its failures, because it fails nobody once it has left the rotation. */
+function measureZone(
+  instance: InstanceResult, requests: readonly UserRequest[] = [], calls: readonly RelayedCall[] = [],
+  times: DrillTimes,
+): ZoneUsers {
+  const { outage, recoveryMs } = measureRecovery(requests, times);
+  const last = outage && requests.findLast(({ failure, began }) =>
+    failure !== null && began <= outage.began + outage.ms);
+  return {
+    ...instance, ...countsOf(requests), recoveryMs,
+    outage: outage && { ...outage, ms: (last?.began ?? outage.began) - outage.began },
+    attempts: calls.length, failedAttempts: calls.filter(isFailedCall).length,
+  };
+}
+
+function countsOf(requests: readonly UserRequest[] = []): UserCounts {
+  const durations = requests.filter(({ failure }) => failure === null).map(durationOf);
+  return {
+    requests: requests.length, failed: requests.length - durations.length,
+    medianMs: percentileOf(durations, 50) ?? null, p99Ms: percentileOf(durations, 99) ?? null,
+    longestMs: percentileOf(durations, 100) ?? null,
+  };
+}
+
+function summarizeLoss({ lost, ...counts }: Verification, periods: readonly InstancePeriod[]): LostSummary {
+  const summary = { ...counts, lost: lost.length, examples: lost.slice(0, lostExamplesMax) };
+  const [first] = lost;
+  if (first === undefined) return { ...summary, message: null };
+  const ends = periods.filter(({ state }) => state === "killed" || state === "crashed" || state === "stopped");
+  // A response that was on its way may be recorded just after its instance has ended.
+  const byEnd = Map.groupBy(lost, ({ instance, at }) =>
+    ends.find((end) => end.instance === instance && end.began >= at - exitSlackMs));
+  const clauses = [...byEnd].sort((one, other) => other[1].length - one[1].length).slice(0, lostGroupsMax)
+    .map(([end, own]) => (end === undefined ? `${own.length} by instances that kept running`
+      : `${own.length} by ${end.instance} within ${durationText(Math.max(1, end.began - (own[0]?.at ?? 0)))} before ` +
+        `it ${end.state === "crashed" ? "crashed" : `was ${end.state}`}`));
+  const source = periods.length === 0 ? "" : `${listText(clauses).replace(" by ", " were acknowledged by ")}. `;
+  return { ...summary, message: `${source}For example, ${first.evidence}.` };
+}

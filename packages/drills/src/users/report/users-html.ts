@@ -1,0 +1,93 @@
+// Writes what the users of a service saw as parts of the HTML report. Responses and output are escaped, never markup.
+import { durationText } from "@azimuth/harness/duration.ts";
+import { escaped } from "@azimuth/harness/report/escape.ts";
+import { listHtml, type ResultLine } from "@azimuth/harness/report/html-page.ts";
+import type { DrillVerdict } from "../../drill-verdict.ts";
+import { timelineHtml } from "../../report/timeline-html.ts";
+import type { FailureGroup, UsersSummary } from "../users-summary.ts";
+import {
+  countCells, countColumns, fixByCause, periodText, phaseRows, sizeText, summaryLines, zoneCells, zoneColumns,
+} from "./users-wording.ts";
+
+/** Returns the lines with which the report's summary begins. */
+export function usersSummaryLines(verdict: DrillVerdict): readonly ResultLine[] {
+  return summaryLines(verdict).map(({ label, text, tone }) =>
+    ({ label: label.toLowerCase(), tone, html: escaped(text) }));
+}
+
+export function usersHtml(verdict: DrillVerdict): string {
+  const { users } = verdict;
+  if (users === undefined || users.requests === 0) return "";
+  const zones = users.zones.map((zone) => [zone.zone, ...zoneCells(zone)]);
+  const kinds = users.byRequest.map((each) => [each.name, ...countCells(each)]);
+  const causes = users.causes.map((group) => causeHtml(group, verdict));
+  return `<h2>Users</h2>
+${factsHtml(verdict, users)}
+${timelineHtml(verdict)}
+${causes.length === 0 ? "" : `<h2>Why requests failed or were slow</h2>\n${causes.join("\n")}`}
+${lostHtml(verdict, users)}
+<h2>Users' requests</h2>
+<p class="quiet small">The latency is that of the requests that succeeded.</p>
+${tableHtml("by phase", ["faults", ...countColumns], phaseRows(users))}
+${tableHtml("by zone", ["zone", ...zoneColumns], zones)}
+${tableHtml("by kind", ["request", ...countColumns], kinds)}`;
+}
+
+export function serviceOutputHtml({ users }: DrillVerdict): string {
+  const { zones = [] } = users ?? {};
+  const outputs = [
+    ...zones.map(({ name, starts, output }) => [`${name}${starts > 1 ? `, ${starts} starts` : ""}`, output]),
+    ["the traffic's program", users?.trafficOutput ?? ""],
+  ].filter(([, output]) => output !== "");
+  return outputs.length === 0 ? "" : `<h2>Output of the service</h2>\n${outputs.map(([name = "", output = ""]) =>
+    `<details><summary>${escaped(name)}</summary><pre>${escaped(output)}</pre></details>`).join("\n")}`;
+}
+
+function factsHtml({ faults }: DrillVerdict, users: UsersSummary): string {
+  const { requests, failed, outage, recoveryMs, verification } = users;
+  const facts = [
+    [String(requests), "requests"], [String(failed), "failed"],
+    [outage === null ? "none" : `${outage.isOngoing ? "over " : ""}${durationText(outage.ms)}`, "longest outage"],
+    ...(faults.length === 0 ? [] : [[recoveryMs === null ? "never" : durationText(recoveryMs), "to recover"]]),
+    [verification === null ? "not checked" : String(verification.lost), "acknowledged and lost"],
+  ];
+  const entries = facts.map(([value, name]) => `<div><dt>${name}</dt><dd>${value}</dd></div>`);
+  return `<dl class="facts">${entries.join("")}</dl>`;
+}
+
+function causeHtml(group: FailureGroup, verdict: DrillVerdict): string {
+  const { cause, message, example } = group;
+  const fix = fixByCause[cause];
+  return `<section class="card"><h3>${cause.charAt(0).toUpperCase()}${cause.slice(1)}
+<span class="quiet small">${sizeText(group)}, ${periodText(group, verdict)}</span></h3>
+<p>${escaped(message)}</p>
+<p><code>${escaped(example)}</code></p>
+${fix === undefined ? "" : `<p class="fix">${escaped(fix)}</p>`}</section>`;
+}
+
+function lostHtml({ times }: DrillVerdict, { verification }: UsersSummary): string {
+  if (verification === null || verification.lost === 0) return "";
+  const { lost, acknowledged, message, examples } = verification;
+  const lines = examples.map(({ name, at, instance, evidence }) =>
+    `${name} was acknowledged by ${instance} at ${durationText(Math.max(0, at - times.began))}; ${evidence}`);
+  return `<h2>Lost requests</h2>
+<section class="card"><p>${lost} of ${acknowledged} acknowledged requests failed their verification.
+${escaped(message ?? "")}</p>
+<p class="fix">Respond only after DynamoDB has acknowledged the write.</p>
+<details><summary>The first ${lines.length}</summary>${listHtml(lines)}</details></section>`;
+}
+
+function tableHtml(label: string, columns: readonly string[], rows: readonly (readonly string[])[]): string {
+  if (rows.length === 0) return "";
+  const rowHtml = ([name = "", ...cells]: readonly string[]): string =>
+    `<tr><th scope="row">${escaped(name)}</th>${cells.map((cell) => `<td>${cell}</td>`).join("")}</tr>`;
+  return `<div class="wide" role="region" aria-label="Requests ${label}" tabindex="0"><table>
+<thead><tr>${columns.map((name) => `<th scope="col">${name}</th>`).join("")}</tr></thead>
+<tbody>${rows.map(rowHtml).join("\n")}</tbody></table></div>`;
+}
+
+export const usersStyle = `
+  .wide { overflow-x: auto; }
+  .wide td { white-space: nowrap; }
+  .card h3 .small { margin-left: .5em; }
+`;

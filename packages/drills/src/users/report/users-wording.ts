@@ -1,0 +1,106 @@
+// The sentences about a service's users that the text, HTML and JUnit reports and the console share.
+import { durationText } from "@azimuth/harness/duration.ts";
+import { isGenerated } from "@azimuth/zonal-service/spec.ts";
+import type { DrillVerdict } from "../../drill-verdict.ts";
+import { hasVerification } from "../../service/service-drill.ts";
+import type { Cause, FailureGroup, UserCounts, UsersSummary, ZoneUsers } from "../users-summary.ts";
+
+/** One line of the summary, such as ["Users", "912 requests, none failed"]. */
+export interface SummaryLine {
+  readonly label: "Users" | "Lost" | "Cause";
+  readonly text: string;
+  readonly tone: "good" | "bad" | "open" | "quiet";
+}
+
+export const callsOnlyText = "Only DynamoDB calls were measured. The drill has no service, so its faults spare the " +
+  "application's own processes, and nothing is known about its users.";
+
+/** What to change for each cause. docs/guides/services.md has an example of most. */
+export const fixByCause: Readonly<Record<Cause, string | undefined>> = {
+  "dead instance": "Some of these failures are unavoidable. Quicker health checks, or retries in clients, reduce them.",
+  "crash": "Handle the error that the instance's output shows.",
+  "no healthy instance": "Let the health check test only the instance itself, or let the load balancer fail open.",
+  "slow network": "Shift traffic away from an impaired zone, or raise the timeouts.",
+  "failed calls": "Retry with backoff, serve from a cache, or move traffic away from where the calls fail.",
+  "slow calls": "Give DynamoDB calls a timeout that is shorter than your users', and retry within it.",
+  "retry storm": "Retry in one layer only, with a budget, and cancel the work that nobody waits for.",
+  "queue": "Give each instance half as much capacity again, and reject requests when its queue is long.",
+  "no response": "Look for a lock, a pool or a dependency that the instance waits for without a timeout.",
+  "broken connection": "Look for a worker that dies, or a limit on connections.",
+  "errors without failed calls": "Look for state that outlasts a fault, such as a circuit breaker that never closes.",
+  "machine": "Lower the rate.",
+  "unknown": undefined,
+};
+
+const causesShown = 3;
+
+export function summaryLines(verdict: DrillVerdict): readonly SummaryLine[] {
+  const { users, outcome } = verdict;
+  if (users === undefined || users.requests === 0) return [];
+  const tone = users.failed === 0 ? "good" : outcome === "failed" ? "bad" : "quiet";
+  return [
+    { label: "Users", text: usersText(verdict, users), tone }, ...lostLines(verdict, users),
+    ...users.causes.slice(0, causesShown).map((group): SummaryLine =>
+      ({ label: "Cause", text: `${sizeText(group)}: ${group.message}`, tone: "quiet" })),
+  ];
+}
+
+function usersText({ faults }: DrillVerdict, users: UsersSummary): string {
+  const { requests, failed, before, during, after, recoveryMs } = users;
+  const phases = ([[before, "before"], [during, "during"], [after, "after"]] as const)
+    .filter(([own]) => own.failed > 0);
+  const noun = faults.length === 1 ? "fault" : "faults";
+  const when = faults.length === 0 || failed === 0 ? "" : phases.length === 1 ? `, all ${phases[0]?.[1]} the ${noun}`
+    : `: ${phases.map(([own, name]) => `${own.failed} ${name}`).join(", ")} the ${noun}`;
+  const recovery = faults.length === 0 || after.requests === 0 ? ""
+    : recoveryMs === null ? " Users had not recovered when the drill ended."
+    : recoveryMs === 0 ? "" : ` Users recovered ${durationText(recoveryMs)} after the last fault.`;
+  return `${requests} requests, ${failed === 0 ? "none" : failed} failed${when}.${recovery}`;
+}
+
+function lostLines({ drill }: DrillVerdict, { verification }: UsersSummary): readonly SummaryLine[] {
+  if (verification === null) {
+    const isRead = drill.traffic !== undefined && isGenerated(drill.traffic) &&
+      drill.traffic.requests.every(({ method }) => method === "GET" || method === "HEAD");
+    const reason = isRead ? "the traffic only reads" : "no request has `verify`";
+    return hasVerification(drill) ? [] : [{ label: "Lost", text: `Not checked, because ${reason}.`, tone: "open" }];
+  }
+  const { acknowledged, lost, unverified, message } = verification;
+  const open = unverified === 0 ? "" : ` ${unverified} could not be verified.`;
+  const text =
+    `${lost === 0 ? "None" : lost} of ${acknowledged} acknowledged requests.${open}${message ? ` ${message}` : ""}`;
+  return [{ label: "Lost", text, tone: lost > 0 ? "bad" : unverified > 0 ? "open" : "good" }];
+}
+
+/** For example "27 failed" or "3 failed, 40 slow". */
+export function sizeText({ failed, slow }: FailureGroup): string {
+  return [...(failed > 0 ? [`${failed} failed`] : []), ...(slow > 0 ? [`${slow} slow`] : [])].join(", ");
+}
+
+/** For example "from 5 s to 7.1 s", counted from the start of the drill. */
+export function periodText({ began, ended }: FailureGroup, { times }: DrillVerdict): string {
+  const [from, to] = [began, ended].map((time) => durationText(Math.max(100, time - times.began)));
+  return from === to ? `at ${from}` : `from ${from} to ${to}`;
+}
+
+export const countColumns = ["requests", "failed", "p50", "p99", "max"] as const;
+export const zoneColumns = [...countColumns, "outage", "recovery", "DynamoDB attempts", "failed"] as const;
+
+export function phaseRows(users: UsersSummary): readonly (readonly string[])[] {
+  return (["before", "during", "after"] as const).filter((phase) => users[phase].requests > 0)
+    .map((phase) => [phase, ...countCells(users[phase])]);
+}
+
+export function countCells({ requests, failed, medianMs, p99Ms, longestMs }: UserCounts): readonly string[] {
+  return [String(requests), String(failed), ...[medianMs, p99Ms, longestMs].map(timeCell)];
+}
+
+export function zoneCells(zone: ZoneUsers): readonly string[] {
+  const { outage, recoveryMs, attempts, failedAttempts } = zone;
+  return [...countCells(zone), timeCell(outage?.ms ?? null), timeCell(recoveryMs), String(attempts),
+    String(failedAttempts)];
+}
+
+function timeCell(ms: number | null): string {
+  return ms === null ? "-" : durationText(ms);
+}

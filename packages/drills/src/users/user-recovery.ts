@@ -1,0 +1,74 @@
+// Measures the outage and the recovery that the users of a service saw. Requests count at the time of their arrival: a
+// period is bad if a user who came in it failed, however long the failure took.
+import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { quietMs } from "../verdict/call-stats.ts";
+import type { DrillTimes } from "../verdict/drill-times.ts";
+import { findRaisedLatency, windowsOf } from "../verdict/raised-latency.ts";
+import type { Tolerate } from "../verdict/tolerances.ts";
+import type { UserRecovery } from "./users-summary.ts";
+
+/** It lasts from the arrival of its first failed request to that of the next request after its last. */
+interface FailurePeriod {
+  readonly began: number;
+  ended: number;
+  failed: number;
+  isOngoing: boolean;
+}
+
+/** A period of failures ends after `quietMs` and this many requests without one. */
+const quietCount = 10;
+/** The smallest window whose share of failures is compared with that of the steady state. */
+const windowCountMin = 20;
+
+/** `requests` are in the order in which they began. */
+export function measureRecovery(
+  requests: readonly UserRequest[], times: DrillTimes, tolerate?: Tolerate,
+): UserRecovery {
+  const periods = failurePeriodsOf(requests, times).filter(({ ended }) => ended >= times.faultsBegan);
+  const longest = periods.reduce<FailurePeriod | undefined>((best, each) =>
+    (best === undefined || each.ended - each.began > best.ended - best.began ? each : best), undefined);
+  const outage = longest === undefined ? null
+    : { began: longest.began, ms: longest.ended - longest.began, isOngoing: longest.isOngoing };
+  const later = periods.filter(({ began }) => began > times.faultsEnded);
+  // One failure alone is no evidence of a higher rate than in a steady state of a few seconds.
+  const single = later.length === 1 && later[0]?.failed === 1 ? later[0] : undefined;
+  if (single !== undefined) tolerate?.("single-failure", "after the last fault");
+  const last = periods.findLast((period) => period !== single);
+  const raised = findRaisedLatency(requests.filter(({ failure }) => failure === null), times);
+  const hasArrivals = requests.some(({ began }) => began >= times.faultsEnded);
+  if (!hasArrivals || last?.isOngoing === true || raised?.isOngoing === true) return { outage, recoveryMs: null };
+  return { outage, recoveryMs: Math.max(0, Math.max(last?.ended ?? 0, raised?.last.began ?? 0) - times.faultsEnded) };
+}
+
+function failurePeriodsOf(requests: readonly UserRequest[], times: DrillTimes): readonly FailurePeriod[] {
+  const excess = excessFailuresOf(requests, times);
+  const periods: FailurePeriod[] = [];
+  let goodCount = 0;
+  for (const request of requests) {
+    const last = periods.at(-1);
+    if (excess.has(request)) {
+      if (last?.isOngoing === true) [last.ended, last.failed] = [times.ended, last.failed + 1];
+      else periods.push({ began: request.began, ended: times.ended, failed: 1, isOngoing: true });
+      goodCount = 0;
+    } else if (last?.isOngoing === true) {
+      if (goodCount++ === 0) last.ended = request.began;
+      last.isOngoing = goodCount < quietCount || request.began - last.ended < quietMs;
+    }
+  }
+  const last = periods.at(-1);
+  // Sparse traffic may have too few requests to end a period by their number.
+  const isLongAgo = last !== undefined && goodCount > 0 && last.ended <= (times.faultsEnded + times.ended) / 2;
+  if (isLongAgo) last.isOngoing = false;
+  return periods;
+}
+
+/** Returns the failures in windows that have more of them than chance explains, at the steady state's rate. */
+function excessFailuresOf(requests: readonly UserRequest[], { faultsBegan }: DrillTimes): ReadonlySet<UserRequest> {
+  const hasFailed = ({ failure }: UserRequest): boolean => failure !== null;
+  const before = requests.filter(({ ended }) => ended < faultsBegan);
+  const share = before.filter(hasFailed).length / Math.max(1, before.length);
+  return new Set(windowsOf(requests, windowCountMin).flatMap((own) => {
+    const [failed, expected] = [own.filter(hasFailed), own.length * share];
+    return failed.length > expected + 3 * Math.sqrt(expected) ? failed : [];
+  }));
+}

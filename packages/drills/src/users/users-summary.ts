@@ -1,0 +1,76 @@
+// What the users of a service saw during a drill. It is the member `users` of a verdict, and of the JSON report.
+// measure-users.ts computes it. Times are in milliseconds since 1970.
+import type { InstancePeriod } from "@azimuth/zonal-service/evidence.ts";
+import type { InstanceResult } from "@azimuth/zonal-service/instances/instance.ts";
+import type { MachineLoad } from "@azimuth/zonal-service/machine-load.ts";
+import type { LostRequest, Verification } from "@azimuth/zonal-service/traffic/verifier.ts";
+import type { TimeBucket } from "../verdict/time-buckets.ts";
+
+export interface UsersSummary extends UserCounts, UserRecovery {
+  readonly before: UserCounts;
+  readonly during: UserCounts;
+  readonly after: UserCounts;
+  /** One for each instance; none for a service with `url`. */
+  readonly zones: readonly ZoneUsers[];
+  /** The kinds of request that failed most often, or else were sent most often. */
+  readonly byRequest: readonly (UserCounts & { readonly name: string })[];
+  /** The groups of failed and slow requests, the largest first. */
+  readonly causes: readonly FailureGroup[];
+  /** Null if no request has `verify`, or if the drill ended early. */
+  readonly verification: LostSummary | null;
+  readonly timeline: readonly TimeBucket[];
+  /** The periods in which an instance was not simply running and in rotation. */
+  readonly states: readonly InstancePeriod[];
+  /** The requests of the warm-up, and those after the end. No other figure includes them. */
+  readonly uncounted: Pick<UserCounts, "requests" | "failed">;
+  readonly machine: MachineLoad;
+  /** The last output of the program that sent the traffic; null without one. */
+  readonly trafficOutput: string | null;
+}
+
+/** The latency is that of the requests that succeeded. */
+export interface UserCounts {
+  readonly requests: number;
+  readonly failed: number;
+  readonly medianMs: number | null;
+  readonly p99Ms: number | null;
+  readonly longestMs: number | null;
+}
+
+export interface UserRecovery {
+  /** The longest period in which users failed more often than in the steady state. */
+  readonly outage: { readonly began: number; readonly ms: number; readonly isOngoing: boolean } | null;
+  /** The time from the end of the last fault until errors and latency were as before; null if they never were. */
+  readonly recoveryMs: number | null;
+}
+
+export interface ZoneUsers extends UserCounts, UserRecovery, InstanceResult {
+  /** The attempts of DynamoDB calls that the instance made, and those that failed. */
+  readonly attempts: number;
+  readonly failedAttempts: number;
+}
+
+export type Cause =
+  | "dead instance" | "crash" | "no healthy instance" | "slow network" | "failed calls" | "slow calls" | "retry storm"
+  | "queue" | "no response" | "broken connection" | "errors without failed calls" | "machine" | "unknown";
+
+export interface FailureGroup {
+  readonly cause: Cause;
+  readonly began: number;
+  readonly ended: number;
+  readonly failed: number;
+  /** The requests that succeeded, but slowly. */
+  readonly slow: number;
+  readonly instances: readonly string[];
+  /** What the evidence shows, in a sentence or two. */
+  readonly message: string;
+  /** What most of the users got, for example "GET /products got HTTP 500: out of stock". */
+  readonly example: string;
+}
+
+export interface LostSummary extends Omit<Verification, "lost"> {
+  readonly lost: number;
+  /** When and where the lost requests were acknowledged, as a sentence; null if none was lost. */
+  readonly message: string | null;
+  readonly examples: readonly LostRequest[];
+}

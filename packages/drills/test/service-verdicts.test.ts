@@ -1,0 +1,218 @@
+// Tests on virtual time that a drill passes a correct service, fails each flawed one with its cause, and gives no
+// verdict without evidence.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { compareVariants } from "../src/compare/comparison.ts";
+import { readSavedReport } from "../src/compare/saved-report.ts";
+import { summarizeRun } from "../src/compare/run-summary.ts";
+import { verdictJson } from "../src/legacy-names.ts";
+import { reportHtml } from "../src/report/report-html.ts";
+import { reportJunit } from "../src/report/report-junit.ts";
+import { verdictText } from "../src/report/report-text.ts";
+import { runVirtual, type Handler, type Model, type Process } from "./virtual-service.ts";
+
+const order = "{ send: 'PUT /orders/{id}', verify: 'GET /orders/{id}' }";
+const drill = (step: string, more = "", service = "") =>
+  `name: test\nservice: { run: shop, ready: /health, ${service} }\ntraffic: { requests: [${order}] }\nsteps: [${step}]\n${more}`;
+const killZone = "{ fault: kill, target: az-2, for: 10s }";
+const outage = "{ fault: endpoint, effect: unavailable, for: 3s }";
+
+/** The correct service. `around` replaces how it serves a request other than the health check. */
+const shop = (around?: (serve: Handler, process: Process) => Handler): Model => (process) => {
+  const serve: Handler = async ({ method, path }) => {
+    if (!await process.call()) return 503;
+    if (method === "PUT") process.items.add(path);
+    return process.items.has(path) ? 200 : 404;
+  };
+  const handle = around?.(serve, process) ?? serve;
+  return async (message) => (message.path === "/health" ? 200 : handle(message));
+};
+
+function queue(perSecond: number, { now, sleep }: Process): () => Promise<void> {
+  let freeAt = 0;
+  return () => sleep((freeAt = Math.max(freeAt, now()) + 1_000 / perSecond) - now());
+}
+
+const withCapacity = (perSecond: number): Model => shop((serve, process) => {
+  const work = queue(perSecond, process);
+  return (message) => work().then(() => serve(message));
+});
+
+const stuckBreaker = shop((serve) => {
+  let isOpen = false;
+  return async (message) => (isOpen || (isOpen = await serve(message) === 503) ? [500, "<b>open</b>"] : serve(message));
+});
+
+test("a correct service passes the loss of a zone, whose instance fails users only until its health checks do", async () => {
+  for (const fault of ["kill", "pause", "cut"]) {
+    const { outcome, users, causes } = await runVirtual(drill(`{ fault: ${fault}, target: az-2, for: 10s }`), shop());
+    assert.deepEqual([outcome, causes, users.recoveryMs, users.verification?.lost], ["passed", ["dead instance"], 0, 0], fault);
+    assert.deepEqual(users.zones.map(({ failed, starts }) => [failed > 0, starts]),
+      [[false, 1], [true, fault === "kill" ? 2 : 1], [false, 1]]);
+    assert.ok(users.outage!.ms > 1_800 && users.outage!.ms <= 3_100, `${users.outage?.ms}`);
+  }
+});
+
+test("a shift, a graceful stop and a restart fail nobody", async () => {
+  for (const step of ["shift, for: 5s", "stop, for: 5s", "restart"]) {
+    const { outcome, users } = await runVirtual(drill(`{ target: instance-2, fault: ${step} }`, "assertions: [user errors: 0%]"), shop());
+    assert.deepEqual([outcome, users.zones[1]?.starts], ["passed", step.startsWith("shift") ? 1 : 2], step);
+    if (step.includes("for")) assert.ok(users.zones[1]!.requests < users.zones[0]!.requests - 60, step);
+  }
+});
+
+test("requests that are acknowledged before they are stored are lost with their instance", async () => {
+  const { failures, users } = await runVirtual(drill(killZone), shop((serve, { sleep }) => async (message) =>
+    (message.method === "PUT" ? (void sleep(3_000).then(() => serve(message)), 200) : serve(message))));
+  assert.deepEqual([failures, users.verification?.lost], [["failed: no acknowledged request is lost"], 30]);
+  assert.match(users.verification?.message ?? "",
+    /^30 were acknowledged by instance-2 within (2\.9|3) s before it was killed\. .* got HTTP 404\.$/);
+});
+
+test("a service without spare capacity fails with a queue, and one with half as much again passes", async () => {
+  const { outcome, users, causes } = await runVirtual(drill(killZone), withCapacity(11));
+  assert.deepEqual([outcome, causes?.[0], users.recoveryMs], ["failed", "queue", null]);
+  assert.match(users.causes[0]?.message ?? "", /instance-1 and instance-3 took up to 15 requests\/s each, against 9?\.?\d+ before/);
+  assert.equal((await runVirtual(drill(killZone), withCapacity(16))).outcome, "passed");
+});
+
+test("a circuit breaker that stays open fails the recovery, with errors that no failed call explains", async () => {
+  const verdict = await runVirtual(drill(outage), stuckBreaker);
+  assert.deepEqual([verdict.outcome, verdict.causes?.[0], verdict.users.outage?.isOngoing],
+    ["failed", "errors without failed calls", true]);
+  assert.match(verdictText(verdict, { colour: false }),
+    /^\nUsers +\d+ requests, \d+ failed.*\nLost .*\nCause +\d+ failed: .*without calling DynamoDB/);
+  assert.ok(reportHtml(verdict).includes("HTTP 500: &lt;b&gt;open&lt;/b&gt;"));
+  assert.match(reportJunit(verdict), /name="userFailures" value="\d+"[^]*users recover within[^]*<failure/);
+});
+
+test("a health check that reads the database empties a rotation that fails closed, and not one that fails open", async () => {
+  const deep: Model = (process) => async ({ path }) => (path === "/health" && !await process.call() ? 503 : 200);
+  const text = (balancer: string) => drill("{ fault: endpoint, effect: unavailable, for: 8s }", "assertions: [user errors: 1%]", balancer)
+    .replace(order, "GET /products");
+  const closed = await runVirtual(text("balancer: { failOpen: false }"), deep);
+  assert.deepEqual([closed.outcome, closed.causes], ["failed", ["no healthy instance"]]);
+  assert.match(closed.users.causes[0]?.message ?? "", /kept running, but failed the health check .* while DynamoDB calls failed/);
+  assert.equal((await runVirtual(text(""), deep)).outcome, "passed");
+});
+
+test("retries that outlast their trigger are a retry storm", async () => {
+  const { outcome, causes } = await runVirtual(drill("{ fault: responses, effect: late, ms: 500, for: 3s }"), shop((serve, process) => {
+    const work = queue(40, process);
+    return async (message) => {
+      for (let attempt = 0; attempt < 8; attempt++) {
+        const result = await Promise.race([work().then(() => serve(message)), process.sleep(200)]);
+        if (result !== undefined) return result;
+      }
+      return 503;
+    };
+  }));
+  assert.deepEqual([outcome, causes?.[0]], ["failed", "retry storm"]);
+});
+
+test("a fault on one zone's calls fails only that zone's users, while its health check passes", async () => {
+  const { failures, users } = await runVirtual(drill("{ fault: endpoint, target: az-3, effect: unavailable, for: 8s }"), shop());
+  assert.deepEqual([failures, users.zones.map(({ failed }) => Math.round(failed / 10))],
+    [["failed: users fail for at most 5 s"], [0, 0, 8]]);
+  assert.match(users.causes[0]?.message ?? "", /^The DynamoDB calls of instance-3 failed: .* The health checks kept passing\.$/);
+});
+
+test("an instance that exits unasked is a crash, and is restarted", async () => {
+  const { users, causes, notes } = await runVirtual(drill("{ fault: endpoint, target: instance-1, effect: unavailable, for: 1s }"),
+    shop((serve, { exit }) => async (message) => ((await serve(message)) === 503 ? (exit(3), new Promise(() => {})) : serve(message))));
+  assert.deepEqual([causes, users.zones[0]?.crashes, users.zones[0]?.starts], [["crash"], 1, 2]);
+  assert.match(`${users.causes[0]?.message} ${notes.join()}`, /instance-1 exited with code 3.*instance-1 exited unasked once/);
+});
+
+test("users have not recovered while their latency stays raised, although none fails", async () => {
+  const { users, failures } = await runVirtual(drill("{ fault: shift, target: az-1, for: 1s }"), shop((serve, { now, sleep }) =>
+    (message) => sleep(now() > 7_000 ? 400 : 0).then(() => serve(message))));
+  assert.deepEqual([users.failed, users.recoveryMs, failures], [0, null, ["failed: users recover within 10 s of the last fault"]]);
+});
+
+test("a service that fails before any fault ends the drill within seconds, without a verdict", async () => {
+  const { outcome, why, limitedBy, faults, elapsedMs } = await runVirtual(drill(killZone, "steady: 10min"),
+    shop(() => async () => [500, "no"]));
+  assert.deepEqual([outcome, limitedBy, faults], ["none", "application", []]);
+  assert.match(why ?? "", /^The service is failing before any fault: .* PUT \/orders\/{id} got HTTP 500: no\.$/);
+  assert.ok(elapsedMs < 8_000, `${elapsedMs}`);
+});
+
+test("users who fail because the database is slow without a fault give no verdict", async () => {
+  const { outcome, why, limitedBy } = await runVirtual(drill(killZone),
+    shop(), { callMsAt: (ms) => (ms > 9_000 && ms < 27_000 ? 2_500 : 5) });
+  assert.deepEqual([outcome, limitedBy], ["none", "machine"]);
+  assert.match(why ?? "", /the machine was overloaded: DynamoDB was slow for \d+ of \d+ calls that no fault affected/);
+});
+
+test("a verification that always passes, or never, or not at the end, gives no verdict", async () => {
+  const verifying = (status: (ms: number) => number | undefined) => runVirtual(drill(killZone), shop((serve, { now }) =>
+    async (message) => (message.method === "GET" ? status(now()) : undefined) ?? serve(message)));
+  assert.match((await verifying(() => 200)).why ?? "", /passes before PUT \/orders\/{id} was sent, so it cannot show a loss/);
+  assert.match((await verifying(() => 405)).why ?? "", /does not work: before any fault, GET \/orders\/\S+ got HTTP 405/);
+  for (const status of [500, 401]) {
+    const { outcome, failures } = await verifying((ms) => (ms > 20_000 ? status : undefined));
+    assert.deepEqual([outcome, failures], ["none", ["untested: no acknowledged request is lost"]]);
+  }
+});
+
+test("an error for only some verifications is a loss, as in a service that responds to a missing item with 500", async () => {
+  const { users } = await runVirtual(drill(killZone), shop((serve, { now, name }) => async (message) => {
+    if (message.method === "PUT" && name === "instance-1" && now() > 10_000 && now() < 11_000) return 200;
+    return await serve(message) === 200 ? 200 : 500;
+  }));
+  assert.deepEqual([users.verification?.lost, users.verification?.unverified], [15, 0]);
+});
+
+test("a service that makes no DynamoDB call has no verdict, unless its users fail", async () => {
+  const text = drill(killZone).replace(order, "GET /");
+  assert.match((await runVirtual(text, () => async () => 200)).why ?? "", /^The service made no DynamoDB call/);
+  assert.equal((await runVirtual(text, ({ now }) => async () => (now() > 9_000 ? 500 : 200))).outcome, "failed");
+});
+
+test("a service that exits or never gets ready is named with its output, and no process is left", async () => {
+  const exits = await runVirtual(drill(killZone), ({ name, exit }) => async () => (name === "instance-3" ? (exit(1), 500) : 200));
+  assert.match(exits.why ?? "",
+    /^instance-3 exited with code 1 before it was ready\. Another instance is running.*\noutput of instance-3$/);
+  const never = await runVirtual(drill(killZone, "", "startup: 8s"), () => async () => 404);
+  assert.match(never.why ?? "",
+    /^instance-1 was not ready within 8 s: it got 404\. An instance must listen on the port in the variable PORT/);
+});
+
+test("commands of steps and assertions run beside the service, and `undo` also after Ctrl-C", async () => {
+  const text = drill("{ command: drain, for: 5s, undo: uncordon }", "assertions: [command: curl]");
+  const { outcome, commands } = await runVirtual(text, shop());
+  assert.deepEqual([outcome, commands], ["passed", ["drain 3", "uncordon 3", "curl 3"]]);
+  const stopped = await runVirtual(text, shop(), { stopAt: 8_000 });
+  assert.deepEqual([stopped.why, stopped.commands], ["The drill was stopped early.", ["drain 3", "uncordon 3"]]);
+  assert.equal((await runVirtual(drill("{ command: 'false' }"), shop())).why, "The command `false` failed with exit code 1.");
+});
+
+test("a login's token reaches the later requests, and no report has it or a header's value", async () => {
+  const text = `name: test\nservice: { run: shop, ready: /health }\nsteps: [${outage}]\ntraffic:
+    headers: { X-Key: '{env.TOKEN}' }
+    before: [{ send: POST /login, json: { password: hunter2-hunter2 }, save: { token: data.token } }]
+    requests: [{ send: 'PUT /orders/{id}', headers: { Authorization: 'Bearer {token}' }, verify: 'GET /orders/{id}' }]`;
+  const verdict = await runVirtual(text, shop((serve) => async (message) => {
+    if (message.path === "/login") return [200, '{"data":{"token":"login-token"}}'];
+    if (message.headers["authorization"] !== "Bearer login-token") return 401;
+    return [await serve(message) as number, JSON.stringify(message.headers)];
+  }));
+  assert.equal(verdict.outcome, "passed");
+  const reports = [JSON.stringify(verdictJson(verdict)), reportHtml(verdict), reportJunit(verdict)].join();
+  assert.match(reports, /got HTTP 503: .*\*\*\*/);
+  assert.doesNotMatch(reports, /login-token|s3cr3t-token|hunter2/);
+});
+
+test("the variant whose users do not fail wins, although the other makes fewer failing calls", async () => {
+  const variants = [];
+  for (const [name, model] of [["stuck", stuckBreaker], ["correct", shop()]] as const) {
+    const verdict = await runVirtual(drill(outage), model);
+    const saved = readSavedReport(JSON.stringify(verdictJson(verdict)));
+    assert.deepEqual(saved.kind === "run" && saved.run.values, summarizeRun(verdict).values);
+    variants.push({ name, runs: [0, 1, 2].map(() => summarizeRun(verdict)) });
+  }
+  const { winner, summary } = compareVariants({ name: "test", description: "", variants });
+  assert.equal(winner, "correct");
+  assert.match(summary, /better than stuck in users' failed requests.* worse in .*failed calls/);
+});

@@ -1,0 +1,157 @@
+// Runs a whole drill with a service on a manual clock. The load balancer, the instances' supervision, the links, the
+// generator and the verdict are the real ones. The processes and the cluster are models.
+import assert from "node:assert/strict";
+import { setImmediate as turn } from "node:timers/promises";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import type { ProgramExit, RunningProgram } from "@azimuth/harness/programs/program.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { Deployment, DeploymentRequest } from "@azimuth/zonal-service/deployment.ts";
+import { Fleet } from "@azimuth/zonal-service/instances/fleet.ts";
+import { Channel } from "@azimuth/zonal-service/network/link.ts";
+import type { HttpMessage, HttpOutcome } from "@azimuth/zonal-service/traffic/exchange.ts";
+import type { DrillDeps } from "../src/drill-deps.ts";
+import { readDrillFile } from "../src/file/drill-file.ts";
+import { startDrill } from "../src/run-drill.ts";
+import { findServiceProblem, withServiceAssertions } from "../src/service/service-drill.ts";
+import { key, request, start } from "./fixtures.ts";
+
+export interface Process {
+  readonly name: string;
+  /** The data of the database. */
+  readonly items: Set<string>;
+  now(): number;
+  /** Never resolves once the process has ended. */
+  sleep(ms: number): Promise<void>;
+  /** Makes a DynamoDB call, and returns whether it succeeded. */
+  call(): Promise<boolean>;
+  exit(code: number): void;
+}
+
+export type Handler = (message: HttpMessage) => Promise<number | readonly [number, string]>;
+export type Model = (process: Process) => Handler;
+
+export interface Options {
+  /** The latency of a DynamoDB call that no fault affects. */
+  readonly callMsAt?: (ms: number) => number;
+  readonly stopAt?: number;
+}
+
+const table = {
+  Table: { TableName: "Things", AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
+    KeySchema: [{ AttributeName: "id", KeyType: "HASH" }] },
+  TimeToLiveDescription: {},
+};
+
+export async function runVirtual(text: string, model: Model, { callMsAt = () => 5, stopAt }: Options = {}) {
+  const file = readDrillFile(text);
+  const drill = withServiceAssertions(file.kind === "drill" ? file.drill : assert.fail(file.message));
+  assert.equal(findServiceProblem(drill), undefined);
+  const world: World = { clock: new ManualClock(), model, callMsAt, items: new Set(), records: [], faults: [],
+    alive: new Map(), commands: [] };
+  const { clock, records } = world;
+  const deps: DrillDeps = {
+    clock, random: createSeededRandom(1), runCommand: async () => assert.fail("a command ran after the service had stopped"),
+    fetchJson: async () => ({ kind: "reply", status: 200, body: table }),
+    service: { endpoint: "http://cluster", region: "us-east-1", credentials: { accessKeyId: "a", secretAccessKey: "b" } },
+    async inject(spec) {
+      world.faults.push({ spec, until: clock.now() + (spec.forMs ?? 0) });
+      return { hasBegun: true, faults: [], problems: [] };
+    },
+    heal: async () => [], listFaults: async () => [], keepRequests: async () => [],
+    readRequests: async ({ "router-1": after = 0 }) =>
+      [{ router: "router-1", run: "1", detail: "full", now: start + clock.now(), missed: 0, requests: records.slice(after) }],
+    openDeployment: async (own) => deploy(world, own),
+  };
+  const running = startDrill(deps, drill);
+  let isOver = false;
+  void running.verdict.finally(() => (isOver = true));
+  while (!isOver) {
+    await turn();
+    clock.advance(5);
+    if (clock.now() === stopAt) void running.stop();
+  }
+  assert.equal(world.alive.size, 0, "a process was left");
+  const verdict = await running.verdict;
+  const failures = verdict.assertions.filter(({ result }) => result !== "passed").map(({ name, result }) => `${result}: ${name}`);
+  const causes = verdict.users?.causes.map(({ cause }) => cause);
+  return { ...verdict, users: verdict.users!, failures, causes, commands: world.commands, elapsedMs: clock.now() };
+}
+
+interface World extends Required<Pick<Options, "callMsAt">> {
+  readonly clock: ManualClock;
+  readonly model: Model;
+  readonly items: Set<string>;
+  readonly records: RequestRecord[];
+  readonly faults: { readonly spec: FaultSpec; readonly until: number }[];
+  readonly alive: Map<string, { readonly handle: Handler; readonly exit: Promise<ProgramExit> }>;
+  /** Each command of a step or an assertion, with the number of instances that ran at its start. */
+  readonly commands: string[];
+}
+
+function deploy(world: World, { service, placements, evidence, report }: DeploymentRequest): Deployment {
+  const { clock, alive } = world;
+  const exchange = (name: string, message: HttpMessage, timeoutMs: number) => new Promise<HttpOutcome>((resolve) => {
+    const link = fleet.linkOf(placements.find((each) => each.name === name)!, { kind: "users" });
+    const channel = new Channel({ clock, random: createSeededRandom(2), link });
+    const end = (status: number, failure: HttpOutcome["failure"], body = "") => {
+      channel.close();
+      resolve({ instance: name, status, failure, body, headers: {} });
+    };
+    clock.after(timeoutMs, () => end(0, "timeout"));
+    channel.send(async () => {
+      const process = alive.get(name);
+      const result = process && await Promise.race([process.handle(message), process.exit.then(() => undefined)]);
+      const [status, body] = typeof result === "number" ? [result] : result ?? [];
+      channel.send(() => (status === undefined ? end(502, "bad gateway") : end(status, null, body)));
+    });
+  });
+  const fleet: Fleet = new Fleet({
+    clock, evidence, report, launch: async ({ name }) => launch(world, name, evidence),
+    async check(name, timeoutMs) {
+      const { status } = await exchange(name, { method: "GET", path: "/health", headers: {}, body: undefined }, timeoutMs);
+      return status === 200 ? undefined : `it got ${status}`;
+    },
+  }, service, placements);
+  return {
+    url: "http://balancer", environment: { TOKEN: "s3cr3t-token" }, readCpu: () => ({ busyMs: 0, totalMs: 0 }),
+    start: (ending) => fleet.start(ending), inject: (fault) => fleet.inject(fault), close: () => fleet.close(),
+    async send(message, timeoutMs) {
+      const route = fleet.balancer.route();
+      if (route === undefined) return { instance: null, status: 503, failure: "no instance", headers: {}, body: "" };
+      return exchange(route.target, message, timeoutMs).finally(route.release);
+    },
+    startProgram(command) {
+      world.commands.push(`${String(command)} ${alive.size}`);
+      return { exit: Promise.resolve({ code: command === "false" ? 1 : 0, signal: null, stdout: "", output: "" }), signal() {} };
+    },
+  };
+}
+
+function launch(world: World, name: string, evidence: DeploymentRequest["evidence"]): RunningProgram {
+  const { clock, alive, records } = world;
+  const { promise: exit, resolve } = Promise.withResolvers<ProgramExit>();
+  let hasEnded = false;
+  const end = (code: number | null): void => {
+    if (!hasEnded) alive.delete(name);
+    hasEnded = true;
+    resolve({ code, signal: code === null ? "SIGKILL" : null, stdout: "", output: `output of ${name}` });
+  };
+  const wait = (ms: number) => sleep(clock, ms).then(() => (hasEnded ? new Promise<void>(() => {}) : undefined));
+  const call = async (): Promise<boolean> => {
+    const [began, at] = [evidence.now(), clock.now()];
+    const fault = world.faults.find(({ spec, until }) =>
+      at < until && (spec.kind === "endpoint" || spec.kind === "answers") && (spec.caller ?? name) === name)?.spec;
+    const [status, effect] = fault?.kind === "endpoint" ? [503, "unavailable"] : [200, fault === undefined ? null : "late"];
+    await wait(fault?.kind === "answers" ? fault.ms ?? 0 : world.callMsAt(at));
+    const number = records.length + 1;
+    const overrides = { number, requestId: `${number}`, invocation: `${number}`, status, disturbance: effect, ended: start + clock.now() };
+    records.push(request(at, "GetItem", key(`${number}`), { ...overrides, error: status === 200 ? null : "ServiceUnavailable" }));
+    evidence.addCall({ instance: name, began, ended: evidence.now(), status, error: null });
+    return status === 200;
+  };
+  alive.set(name, { handle: world.model({ name, items: world.items, now: () => clock.now(), sleep: wait, call, exit: end }), exit });
+  return { exit, signal: (signal) => void (signal === "SIGKILL" || signal === "SIGTERM" ? end(null) : undefined) };
+}

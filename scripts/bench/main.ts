@@ -18,6 +18,8 @@
 //   npm run bench -- --repair 1024                           the time to rebuild so many MB, and the cost of scrubs
 //   npm run bench -- --suite [--rounds 6] [--only in-memory,dyn]   a test suite's costs: start, memory, a test, reset
 //   npm run bench -- --search                                a fault search as a multiple of its test suite
+//   npm run bench -- --service [--rounds 6] [--seconds 3]    a drill's load balancer beside HAProxy
+//   npm run bench -- --long-drill                            the cost of the verdict of a ten times longer drill
 //
 // The systems run side by side and take turns, operation by operation and round by round, so that other load on the
 // machine affects them all. Every other round runs in reverse order. The output has the medians of the rounds and their
@@ -79,6 +81,8 @@ const flagTypes = {
   regions: { type: "boolean", default: false },
   search: { type: "boolean", default: false },
   suite: { type: "boolean", default: false },
+  service: { type: "boolean", default: false },
+  "long-drill": { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text, repair: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
   json: text, profile: text, directory: text, against: text, failover: text, idle: text,
@@ -86,6 +90,7 @@ const flagTypes = {
 /** The flags that replace the comparison of systems with another measurement. */
 const otherModes = [
   "record", "access", "encryption", "tls", "traces", "equal", "start", "regions", "search", "suite", "soak", "repair",
+  "service", "long-drill",
 ] as const;
 const flags = readFlags();
 
@@ -191,6 +196,11 @@ async function bench(): Promise<void> {
   if (flags.failover !== undefined) return reportFailover();
   if (flags.suite) return reportSuite();
   if (flags.search) return (await import("./suite/search-cost.ts")).measureSearchCost(directory);
+  if (flags["long-drill"]) return (await import("./service/long-drill.ts")).measureLongDrill(directory, say);
+  if (flags.service) {
+    const turns = { rounds, seconds: Math.ceil(seconds), isInterrupted: () => interrupted };
+    return (await import("./service/balancers.ts")).measureBalancers({ ...turns, directory, say });
+  }
   if (flags.regions) {
     const length = { seconds: numberOf("seconds", warmUpSeconds) };
     return measureRegions({ directory, say, load: (system) => load(system, "PutItem", length) });

@@ -4,11 +4,14 @@ import { test } from "node:test";
 import { compareVariants } from "@azimuth/drills/compare/comparison.ts";
 import { comparisonHtml } from "@azimuth/drills/compare/comparison-html.ts";
 import { summarizeRun } from "@azimuth/drills/compare/run-summary.ts";
+import { concludeLimit, limitRunOf } from "@azimuth/drills/limit/bisection.ts";
+import { limitHtml } from "@azimuth/drills/limit/limit-html.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import type { ExploreFinding } from "@azimuth/explore/explore-types.ts";
 import { exploreHtml } from "@azimuth/explore/report/explore-html.ts";
 import { lostThenRepeated, put, request, start } from "../../packages/drills/test/fixtures.ts";
 import { add, lostUpdate, verdictOf } from "../../packages/drills/test/sample-verdict.ts";
+import { runVirtual } from "../../packages/drills/test/virtual-service.ts";
 import { assertAccessible } from "../../services/console/test/accessibility.ts";
 import { needsBrowser, openBrowser } from "../../services/console/test/browser.ts";
 
@@ -40,6 +43,21 @@ function comparisonReport(): string {
     name: `${long}${p99Ms}`, runs: [0, 10, 20].map((more) => ({ ...run, faults, values: { ...run.values, p99Ms: p99Ms + more } })),
   }));
   return comparisonHtml(compareVariants({ name: long, description: long, variants }));
+}
+
+/** Returns the reports of a drill with a service that loses requests and then fails, and of a search for its limit. */
+async function serviceReports(): Promise<readonly [string, string]> {
+  const request = JSON.stringify({ send: `PUT /${long}/{id}`, verify: `GET /${long}/{id}` });
+  const verdict = await runVirtual(`name: x\nservice: { run: app }\ntraffic: { requests: [${request}] }
+steps: [{ fault: kill, target: az-2, for: 5s }]`, ({ now, call, items }) => async ({ method, path }) => {
+    if (method !== "PUT") return path === "/health" || items.has(path) ? 200 : 404;
+    if (await call() && now() < 5_000) items.add(path);
+    return now() > 12_000 ? [500, long] : 200;
+  });
+  const runs = [10, 200, 45, 47]
+    .map((value) => ({ ...limitRunOf(value, verdict, long), ...(value < 46 && { result: "passed" as const }) }));
+  const varied = { name: long, path: [], low: 10, high: 200, unit: "number", step: 1 } as const;
+  return [reportHtml(verdict), limitHtml(concludeLimit({ name: long, varied, seed: 1, runs }, true))];
 }
 
 function searchReport(): string {
@@ -77,7 +95,11 @@ const findOverlaps = `(() => {
 test("the reports are accessible, escape users' text, load nothing, and no label overprints another", needsBrowser, async (context) => {
   const browser = await openBrowser();
   context.after(() => browser.close());
-  const reports = [["drill", drillReport(), 3], ["search", searchReport(), 2], ["comparison", comparisonReport(), 0]] as const;
+  const [service, limit] = await serviceReports();
+  const reports = [
+    ["drill", drillReport(), 3], ["search", searchReport(), 2], ["comparison", comparisonReport(), 0], ["service", service, 0],
+    ["limit", limit, 0],
+  ] as const;
   for (const [name, html, cards] of reports) {
     const page = await browser.newPage();
     const requested: string[] = [];

@@ -155,6 +155,10 @@ class DrillRun {
       await this.#watchOutsideRecovery(times.began);
     } catch (error) {
       why = describeError(error, this.#drill);
+      if (why === undefined) {
+        await this.#service?.close();
+        throw error;
+      }
     } finally {
       await this.#heal();
     }
@@ -245,10 +249,11 @@ class DrillRun {
   async #watchSteadyState(began: number): Promise<void> {
     const { clock } = this.#deps;
     const { steadyMs } = this.#drill;
+    if (steadyMs === 0 && this.#service === undefined) return sleep(clock, 0, this.ending);
     const until = clock.now() + steadyMs;
     this.#service?.beginSteadyState();
     let problem: NoVerdict | undefined;
-    for (let check = 1, isComplete = steadyMs === 0; problem === undefined && !isComplete; check++) {
+    for (let check = 1, isComplete = false; problem === undefined && !isComplete; check++) {
       isComplete = until - clock.now() <= steadyCheckEveryMs;
       await sleep(clock, isComplete ? until - clock.now() : steadyCheckEveryMs, this.ending);
       if (this.ending.isOver) return;
@@ -399,10 +404,10 @@ function describeStart({ service, run, load }: Drill, placements: readonly Place
   return load === undefined ? "Watching your application's traffic." : `Starting the load ${load.name}.`;
 }
 
-/** Returns the reason for an expected error, and throws any other. */
-function describeError(error: unknown, { run, service }: Drill): string {
+/** Returns undefined for an unexpected error. */
+function describeError(error: unknown, { run, service }: Drill): string | undefined {
   if (error instanceof RegionsError || error instanceof ServiceError) return error.message;
-  if (!(error instanceof LoadError)) throw error;
+  if (!(error instanceof LoadError)) return undefined;
   const subject = service !== undefined ? "The service" : run === undefined ? "The load" : "The application";
   return `${subject} could not be prepared: ${error.message}${error.message.includes("\n") ? "" : "."}`;
 }

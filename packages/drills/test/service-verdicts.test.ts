@@ -156,6 +156,13 @@ test("a verification that always passes, or never, or not at the end, gives no v
   }
 });
 
+test("a rare request whose verification has never passed is unverified, not lost", async () => {
+  const rare = "{ send: 'PUT /rare/{id}', weight: 0.01, verify: 'GET /typo/{id}' }";
+  const { outcome, users } = await runVirtual(drill(killZone, "seed: 1").replace(order, `${order}, ${rare}`), shop());
+  assert.deepEqual([outcome, users.verification?.lost], ["none", 0]);
+  assert.match(users.verification?.problem ?? "", /^GET \/typo\/\S+ got HTTP 404$/);
+});
+
 test("an error for only some verifications is a loss, as in a service that responds to a missing item with 500", async () => {
   const { users } = await runVirtual(drill(killZone), shop((serve, { now, name }) => async (message) => {
     if (message.method === "PUT" && name === "instance-1" && now() > 10_000 && now() < 11_000) return 200;

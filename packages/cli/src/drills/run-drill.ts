@@ -163,7 +163,7 @@ export async function observeTraffic(context: CommandContext, command: ObserveTr
 async function runAndReport(context: CommandContext, { deps, console }: OpenedCluster, plan: Plan): Promise<number> {
   const { invocation, print } = context;
   let publishing: Promise<void> | undefined;
-  if (plan.drill.service === undefined) print("This drill measures only DynamoDB calls; --service adds the users.\n");
+  if (plan.drill.service === undefined) print("This drill measures only DynamoDB calls, as it has no service.\n");
   const verdict = await watchDrill(context, deps, plan, (running) => {
     publishing = publishDrill(deps, console, plan.drill, running);
   });

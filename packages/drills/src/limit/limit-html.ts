@@ -81,6 +81,7 @@ function valueAxis(limit: Limit): string {
 }
 
 const limitStyle = `
+  .summary h2, figcaption, thead th:first-child { overflow-wrap: anywhere; }
   .timeline .join { stroke: var(--edge); stroke-width: 2; }
   .timeline circle { fill: var(--amber); }
   .timeline circle.passed { fill: var(--blue); }

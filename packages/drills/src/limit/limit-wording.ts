@@ -56,7 +56,7 @@ export function runCells({ varied }: Pick<Limit, "varied">, run: LimitRun): read
     valueText(varied, value), resultTexts[result],
     failedPercent === null ? "-" : `${Number(failedPercent.toFixed(1))}%`,
     p99Ms === null ? "-" : durationText(p99Ms),
-    recoveryMs !== null ? durationText(recoveryMs) : result === "failed" ? "never" : "-",
+    recoveryMs !== null ? durationText(recoveryMs) : result === "failed" ? "not recovered" : "-",
   ];
 }
 

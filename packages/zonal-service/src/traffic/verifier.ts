@@ -4,7 +4,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
-import { requestName, ServiceError, type VerifySpec } from "../spec.ts";
+import { requestName, ServiceError, type RequestSpec, type VerifySpec } from "../spec.ts";
 import type { Arrival } from "./arrivals.ts";
 import { outcomeText, type SendRequest } from "./exchange.ts";
 import { sampleOf, type Acknowledged } from "./generator.ts";
@@ -59,6 +59,8 @@ const inconclusive = [401, 403, 407, 408, 429];
 
 export class Verifier {
   readonly #deps: VerifierDeps;
+  /** The requests whose verification has passed at least once. That of any other may simply be wrong. */
+  readonly #proven = new Set<RequestSpec>();
 
   constructor(deps: VerifierDeps) {
     this.#deps = deps;
@@ -98,9 +100,12 @@ export class Verifier {
     const controls = errors.length === 0 ? [] : await Promise.all(Array.from({ length: kept.length && controlCount },
       (_, position) => this.#attempt(kept[position % kept.length] as Acknowledged)));
     const isWorking = controls.length > 0 && controls.every(({ result }) => result === "kept");
-    const lost = [...having("absent"), ...(isWorking ? errors : [])].toSorted((one, other) => one.at - other.at);
+    const denied = [...having("absent"), ...(isWorking ? errors : [])];
+    const isProven = ({ request }: Acknowledged): boolean => this.#proven.has(request);
+    const lost = denied.filter(isProven).sort((one, other) => one.at - other.at);
     const unverified = acknowledged.length - kept.length - lost.length;
-    const [open] = [...having("no response"), ...(isWorking ? [] : errors)];
+    const [open] = [...having("no response"), ...(isWorking ? [] : errors),
+      ...denied.filter((each) => !isProven(each))];
     return {
       acknowledged: acknowledged.length, unverified,
       problem: unverified === 0 ? null : (open && attemptByRequest.get(open)?.text) ?? "the time for it was up",
@@ -154,6 +159,7 @@ export class Verifier {
     const isExpected = verify.statuses?.includes(status) ?? (status >= 200 && status < 300);
     const isKept = failure === null && isExpected &&
       (verify.contains === undefined || bodyContains(body, fillJson(verify.contains, values)));
+    if (isKept) this.#proven.add(request);
     if (isKept) return { result: "kept", text: "" };
     const got = failure === null && isExpected ? `a response without the expected content (${sampleOf(body, secrets)})`
       : outcomeText(outcome);

@@ -43,12 +43,14 @@ export function serviceOutputHtml({ users }: DrillVerdict): string {
     `<details><summary>${escaped(name)}</summary><pre>${escaped(output)}</pre></details>`).join("\n")}`;
 }
 
-function factsHtml({ faults }: DrillVerdict, users: UsersSummary): string {
+function factsHtml({ faults, times }: DrillVerdict, users: UsersSummary): string {
   const { requests, failed, outage, recoveryMs, verification } = users;
+  const recovery = recoveryMs === null ? `over ${durationText(times.ended - times.faultsEnded)}`
+    : durationText(recoveryMs);
   const facts = [
     [String(requests), "requests"], [String(failed), "failed"],
     [outage === null ? "none" : `${outage.isOngoing ? "over " : ""}${durationText(outage.ms)}`, "longest outage"],
-    ...(faults.length === 0 ? [] : [[recoveryMs === null ? "never" : durationText(recoveryMs), "to recover"]]),
+    ...(faults.length === 0 ? [] : [[recovery, "to recover"]]),
     [verification === null ? "not checked" : String(verification.lost), "acknowledged and lost"],
   ];
   const entries = facts.map(([value, name]) => `<div><dt>${name}</dt><dd>${value}</dd></div>`);

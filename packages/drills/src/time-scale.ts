@@ -2,7 +2,7 @@
 // inject, the steady state, the recovery phase and the assertions stay as they are, because the application's own
 // timeouts and backoff do not scale either.
 import { durationMsMax } from "@azimuth/faults/catalog.ts";
-import type { Drill, StepFault } from "./drill.ts";
+import type { Assertion, Drill, StepFault } from "./drill.ts";
 
 const scheduleMembers: ReadonlySet<string> = new Set(["forMs", "rampUpMs", "rampDownMs"]);
 
@@ -14,11 +14,13 @@ export function scaleTime(drill: Drill, factor: number): Drill {
     if (!scheduleMembers.has(name) || typeof value !== "number") return [name, value];
     return [name, name === "forMs" ? scale(value) : Math.floor(value * factor)];
   })) as StepFault;
+  const scaleAssertion = (each: Assertion): Assertion =>
+    (each.kind === "alarm-state" ? { ...each, atMs: scale(each.atMs) } : each);
   return {
     ...drill,
     steps: drill.steps.map((step) =>
       ({ ...step, atMs: step.atMs === undefined ? undefined : scale(step.atMs), fault: scaleFault(step.fault) })),
-    assertions: drill.assertions.map((each) =>
-      (each.kind === "alarm-state" ? { ...each, atMs: scale(each.atMs) } : each)),
+    assertions: drill.assertions.map(scaleAssertion),
+    ...(drill.serviceAssertions && { serviceAssertions: drill.serviceAssertions.map(scaleAssertion) }),
   };
 }

@@ -61,6 +61,11 @@ test("a shift, a graceful stop and a restart fail nobody", async () => {
   }
 });
 
+test("a shift away from a zone that is already out of rotation, as in AWS's own scenario, leaves a verdict", async () => {
+  const { outcome } = await runVirtual(drill(`${killZone}, { at: 7s, fault: shift, target: az-2, for: 3s }`), shop());
+  assert.equal(outcome, "passed");
+});
+
 test("requests that are acknowledged before they are stored are lost with their instance", async () => {
   const { failures, users } = await runVirtual(drill(killZone), shop((serve, { sleep }) => async (message) =>
     (message.method === "PUT" ? (void sleep(3_000).then(() => serve(message)), 200) : serve(message))));

@@ -35,7 +35,7 @@ export interface UsersJudgment {
   readonly notes: readonly string[];
 }
 
-/** An instance that is down or drained gets no requests, so those of this time before its fault count as affected. */
+/** An instance that is down gets no requests, so those of this time before its fault count as affected. */
 const beforeFaultMs = 2_000;
 
 export function judgeUsers(input: UsersInput): UsersJudgment {
@@ -56,7 +56,7 @@ export function judgeUsers(input: UsersInput): UsersJudgment {
     summary: users, assertions,
     why: stall && `Users failed, but the machine was overloaded: ${stall}.`,
     touched: faults.map(({ spec, instances = [], began, until }) => requests.filter((request) =>
-      request.began <= until && (spec.kind === "command" ? request.ended >= began
+      request.began <= until && (spec.kind === "command" || spec.kind === "shift" ? request.ended >= began
         : instances.includes(request.instance ?? "") && request.ended >= began - beforeFaultMs)).length),
     untested: [...record.gaps, ...bypass.untested],
     notes: [

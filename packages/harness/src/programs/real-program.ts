@@ -54,6 +54,7 @@ export function startRealProgram(spec: ProgramSpec): RunningProgram {
   });
   return {
     exit,
+    hasMembers: () => tree?.hasMembers() ?? false,
     write: (text) => void child.stdin?.write(text),
     signal(signal) {
       if (isWindows && (signal === "SIGSTOP" || signal === "SIGCONT")) return;

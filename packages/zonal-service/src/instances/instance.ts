@@ -31,6 +31,7 @@ export interface InstanceResult extends Placement {
 export const restartDelayMs = 2_000;
 /** The time between SIGTERM and SIGKILL. */
 const shutdownMs = 10_000;
+const pollMs = 50;
 const outputLines = 100;
 
 export class Instance {
@@ -42,6 +43,7 @@ export class Instance {
   #isEnding = false;
   /** Resolves when no process runs and none is about to start. */
   #supervising: Promise<void> | undefined;
+  #shuttingDown: Promise<void> | undefined;
   #restartWait = new Ending();
   #starts = 0;
   #crashes = 0;
@@ -89,6 +91,7 @@ export class Instance {
       this.#enforce();
       const exit = await program.exit;
       const hasCrashed = !this.#isEnding;
+      await this.#shuttingDown;
       // A shell or a package manager may exit before the server that it has started.
       program.signal("SIGKILL");
       this.#program = undefined;
@@ -108,16 +111,19 @@ export class Instance {
     if (program === undefined || this.#condition === "running") return;
     if (this.#condition === "paused") return program.signal("SIGSTOP");
     if (this.#condition === "killed") program.signal("SIGKILL");
-    else if (!this.#isEnding) void this.#shutDown(program);
+    else if (!this.#isEnding) this.#shuttingDown = this.#shutDown(program);
     this.#isEnding = true;
   }
 
   async #shutDown(program: RunningProgram): Promise<void> {
-    const exited = new Ending();
-    void program.exit.then(() => exited.end());
-    await this.#deps.drain();
+    const { clock, drain } = this.#deps;
+    let hasExited = false;
+    void program.exit.then(() => (hasExited = true));
+    await drain();
     program.signal("SIGTERM");
-    await sleep(this.#deps.clock, shutdownMs, exited);
+    const giveUpAt = clock.now() + shutdownMs;
+    // A server may still be flushing when its shell has exited.
+    while ((!hasExited || program.hasMembers?.() === true) && clock.now() < giveUpAt) await sleep(clock, pollMs);
     program.signal("SIGKILL");
   }
 }

@@ -1,0 +1,51 @@
+// Tests the signals that an instance's process gets, on a manual clock.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setImmediate as turn } from "node:timers/promises";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
+import type { ProgramExit } from "@azimuth/harness/programs/program.ts";
+import { ServiceEvidence } from "../src/evidence.ts";
+import type { ProcessCondition } from "../src/instances/conditions.ts";
+import { Instance } from "../src/instances/instance.ts";
+
+/** The shell of each process exits at SIGTERM, and its server `flushMs` later. Returns the first of each signal. */
+async function signalsOf(conditions: readonly ProcessCondition[], flushMs: number): Promise<readonly string[]> {
+  const clock = new ManualClock();
+  const log: string[] = [];
+  const instance = new Instance({
+    clock, evidence: new ServiceEvidence(clock), drain: async () => {}, onCrash: () => assert.fail("no process crashed"),
+    async launch() {
+      const { promise: exit, resolve } = Promise.withResolvers<ProgramExit>();
+      let goneAt = Infinity;
+      log.push(`${clock.now()} start`);
+      return {
+        exit, hasMembers: () => clock.now() < goneAt,
+        signal(signal) {
+          if (clock.now() >= goneAt) return;
+          log.push(`${clock.now()} ${signal}`);
+          if (signal !== "SIGTERM" && signal !== "SIGKILL") return;
+          goneAt = clock.now() + (signal === "SIGTERM" ? flushMs : 0);
+          resolve({ code: null, signal, stdout: "", output: "" });
+        },
+      };
+    },
+  }, { name: "instance-1", zone: "az-1", region: "us-east-1" });
+  for (let ms = 0; ms < 20_000; ms += 50) {
+    const condition = conditions[ms / 1_000];
+    if (condition !== undefined) instance.set(condition);
+    await turn();
+    clock.advance(50);
+  }
+  return log;
+}
+
+test("a stopped server may flush after its shell has exited, and the next starts only then", async () => {
+  assert.deepEqual(await signalsOf(["running", "stopped", "running"], 3_000), ["0 start", "1000 SIGTERM", "4000 start"]);
+  assert.deepEqual(await signalsOf(["running", "stopped"], 60_000), ["0 start", "1000 SIGTERM", "11000 SIGKILL"]);
+});
+
+test("a killed process gets no chance to run, even if it was frozen or shutting down", async () => {
+  assert.deepEqual(await signalsOf(["running", "paused", "killed"], 0), ["0 start", "1000 SIGSTOP", "2000 SIGKILL"]);
+  assert.deepEqual(await signalsOf(["running", "stopped", "killed"], 5_000), ["0 start", "1000 SIGTERM", "2000 SIGKILL"]);
+  assert.deepEqual(await signalsOf(["running", "paused", "stopped"], 0), ["0 start", "1000 SIGSTOP", "2000 SIGCONT", "2000 SIGTERM"]);
+});

@@ -41,9 +41,10 @@ function trafficNumbers(seconds) {
 }
 
 /** @param {Picture["zones"][number]} zone @param {string} state @param {Picture} picture */
-function zoneBox({ name, accent, members, cutOffFrom }, state, picture) {
+function zoneBox({ name, accent, members, cutOffFrom, catchUp }, state, picture) {
   const possible = possibleActions(members);
-  const power = state === "paused" ? "resume" : possible.has("kill") || !possible.has("restart") ? "kill" : "restart";
+  const isDead = state === "down" || (!possible.has("kill") && possible.has("restart"));
+  const power = state === "paused" ? "resume" : isDead ? "restart" : "kill";
   // A partition of the real network cannot be healed from here.
   const isInjected = members.some(({ isCut }) => isCut) || picture.faults.some(({ fault }) => fault.kind === "cut");
   const kind = `zone ${state.replaceAll(" ", "-")} is-${markOf(state).severity}`;
@@ -58,6 +59,8 @@ function zoneBox({ name, accent, members, cutOffFrom }, state, picture) {
         onclick: () => openTarget(name),
       }, "More")),
     element("div", { class: "members" }, ...members.map((node) => processBox(node, picture))),
+    catchUp === null ? null : element("p", { key: "catch-up", class: "note warn" }, `Catching up: ${catchUp.current} ` +
+      `of ${catchUp.replicas} replicas are current; log entries behind: ${catchUp.entries}`),
     cutOffFrom.length === 0 ? null : element("p", { class: "problem" },
       `Cut off from ${cutOffFrom.join(", ")}${isInjected ? "" : " by a real network partition"}`));
 }

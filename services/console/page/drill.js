@@ -21,8 +21,9 @@ const customers = {
 };
 
 /** @param {ReturnType<typeof import("./picture.js").pictureOf>} picture @param {Offer} offer */
-export function drillPart({ drill, faults, at }, offer) {
-  if (drill === null) return [startForm(offer, "#drill")];
+export function drillPart({ drill, faults, at, isImpaired }, offer) {
+  // A pass says nothing about a cluster that has failed since. The Drills page still has it.
+  if (drill === null || (drill.outcome === "passed" && isImpaired)) return [startForm(offer, "#drill")];
   if (drill.outcome === null) return [running(drill, at, faults.length > 0)];
   const { tone, words } = outcomes[drill.outcome];
   return [

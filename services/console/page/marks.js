@@ -27,6 +27,7 @@ const markByState = {
   running: { icon: "up", severity: "good" },
   degraded: { icon: "warning", severity: "warn" },
   silent: { icon: "warning", severity: "warn" },
+  unknown: { icon: "waiting", severity: "warn" },
   starting: { icon: "waiting", severity: "warn" },
   draining: { icon: "waiting", severity: "warn" },
   paused: { icon: "paused", severity: "warn" },

@@ -1,6 +1,7 @@
 // The view model: all that the page shows about the cluster, derived in one place from one response of /api/now, so
 // that header, zones, ring and partitions cannot contradict each other. Nothing here changes the page.
 import { zoneColour } from "./marks.js";
+import { replicationOf } from "./replication.js";
 import { plural } from "./words.js";
 
 /** @typedef {import("../src/cluster-watch.ts").ClusterNow} ClusterNow */
@@ -36,7 +37,8 @@ export function pictureOf(now, earlier) {
   });
   const first = regions[0]?.picture ?? regionPictureOf(now, earlier);
   const summary = regions.length === 0 ? first.summary : summaryOfRegions(regions, status.links);
-  return { ...first, endpoint: status.endpoint, summary, regions, links: status.links ?? [] };
+  const isImpaired = first.isImpaired || regions.some(({ picture }) => picture.isImpaired);
+  return { ...first, endpoint: status.endpoint, summary, isImpaired, regions, links: status.links ?? [] };
 }
 
 /**
@@ -60,23 +62,30 @@ function regionPictureOf({ status, faults, seenFaults, outsideFaults, events, tr
   /** @param {string | null} node */
   const accentOf = (node) => accentByNode.get(node) ?? noAccent;
   const tables = tablesOf(status.partitions, accentOf);
-  const routers = status.routers.map((one) => withStart(one, status.at));
-  const others = status.others.map((one) => withStart(one, status.at));
+  const gone = outsideFaults.filter(({ ended }) => ended === null).flatMap(({ processes }) => processes);
+  const nodes = status.nodes.map((one) => withSilence(one, status.at, gone));
+  const routers = status.routers.map((one) => withSilence(one, status.at, gone));
+  const others = status.others.map((one) => withSilence(one, status.at, gone));
+  const { underReplicated, catchUpOf } = replicationOf(status, earlier);
   const recent = traffic.slice(-2);
-  const zonesOf = (/** @type {readonly string[]} */ nodes) =>
-    status.zones.filter((zone) => zone.nodes.some((node) => nodes.includes(node))).map(({ name }) => name);
+  const zonesOf = (/** @type {readonly string[]} */ names) =>
+    status.zones.filter((zone) => zone.nodes.some((node) => names.includes(node))).map(({ name }) => name);
   const commits = new Map(earlier?.partitions.map(({ group, commit }) => [group, commit]));
   const written = status.partitions.filter(({ group, commit }) => commit > (commits.get(group) ?? Infinity));
   return {
     at: status.at,
     cluster: status.cluster,
     endpoint: status.endpoint,
-    summary: summaryOf(status),
+    summary: summaryOf({ ...status, nodes }, underReplicated),
+    /** Whether a fault is active, a process is not running, or a zone is cut off. */
+    isImpaired: faults.length > 0 || [...nodes, ...routers].some(({ state }) => state !== "running") ||
+      status.zones.some(({ state }) => state !== "up"),
     problems: status.problems,
     zones: status.zones.map((zone) => ({
       ...zone,
       accent: accents.get(zone.name) ?? noAccent,
-      members: status.nodes.filter((node) => node.zone === zone.name).map((node) => withStart(node, status.at)),
+      members: nodes.filter((node) => node.zone === zone.name),
+      catchUp: catchUpOf(zone.nodes),
     })),
     routers, others, processes: [...routers, ...others],
     partitionCount: status.partitions.length,
@@ -94,21 +103,25 @@ function regionPictureOf({ status, faults, seenFaults, outsideFaults, events, tr
 }
 
 /**
- * Adds `isStarting`: a process that was just started runs before it listens.
+ * Says why a process has not responded. `isStarting`: one that was just started runs before it listens. `isLate`: the
+ * poll timed out, and nothing else is known, as on a busy machine.
  * @template {import("@azimuth/operator/cluster-status.ts").ProcessView} Process
- * @param {Process} one @param {number} at
+ * @param {Process} one @param {number} at @param {readonly string[]} gone the processes that an outside fault has
  */
-function withStart(one, at) {
+function withSilence(one, at, gone) {
   const isYoung = one.since !== null && at - one.since < startMsMax;
-  return { ...one, isStarting: one.state === "silent" && one.problem === "ECONNREFUSED" && isYoung };
+  const isRefused = one.problem === "ECONNREFUSED";
+  const isLate = (one.state === "silent" || one.state === "unreachable") && !isRefused && !gone.includes(one.name);
+  return { ...one, isLate, isStarting: one.state === "silent" && isRefused && isYoung };
 }
 
 /**
  * Returns a one-sentence summary of the cluster and its severity.
- * @param {ClusterStatus} status
+ * @param {Omit<ClusterStatus, "nodes"> & { nodes: readonly (NodeView & { isLate: boolean })[] }} status
+ * @param {number} underReplicated the number of partitions that lack a current replica
  * @returns {{ text: string, severity: Severity }}
  */
-function summaryOf({ nodes, zones, routers, partitions }) {
+function summaryOf({ nodes, zones, routers, partitions }, underReplicated) {
   const down = nodes.filter((node) => node.state !== "running");
   const cut = zones.filter((zone) => zone.state === "cut off").map((zone) => zone.name);
   const apart = cut.length === 0 ? "" : `, ${cut.join(" and ")} ${cut.length === 1 ? "is" : "are"} cut off`;
@@ -118,12 +131,18 @@ function summaryOf({ nodes, zones, routers, partitions }) {
   if (!routers.some((router) => router.state === "running")) {
     return { text: `${running}; no router is, so all requests fail.`, severity: "bad" };
   }
+  if (down.length > 0 && down.every(({ isLate }) => isLate)) {
+    return { text: `${running}; ${down.length} did not respond in time.`, severity: "warn" };
+  }
   if (length === 0) return { text: `${running}; no partition is known yet.`, severity: "warn" };
   if (leaderless > 0) {
     return { text: `${running}; ${leaderless} of ${plural(length, "partition")} have no leader.`, severity: "bad" };
   }
   const all = length === 1 ? "the one partition has" : `all ${length} partitions have`;
-  return { text: `${running}; ${all} a leader.`, severity: down.length + cut.length > 0 ? "warn" : "good" };
+  const lacking = underReplicated === 0 ? ""
+    : `, and ${underReplicated} ${underReplicated === 1 ? "is" : "are"} under-replicated`;
+  const severity = down.length + cut.length + underReplicated > 0 ? "warn" : "good";
+  return { text: `${running}; ${all} a leader${lacking}.`, severity };
 }
 
 /**

@@ -55,12 +55,14 @@ function isAt({ name, zone }, place) {
 
 /**
  * Returns the state to show for a zone. It is more specific than the status: a zone that still reaches some of the
- * cluster is "partly cut off", and one whose nodes are all paused or starting says so.
+ * cluster is "partly cut off", and one whose nodes are all paused or starting says so. The state of a zone whose
+ * nodes are only late with their response is "unknown".
  * @param {Picture["zones"][number]} zone @param {readonly Link[]} links
  */
 export function zoneState({ name, state, members }, links) {
   if (state === "down") {
     if (members.every((node) => node.state === "paused")) return "paused";
+    if (members.some((node) => node.isLate)) return "unknown";
     return members.some((node) => node.isStarting) ? "starting" : "down";
   }
   const own = links.filter((link) => link.state !== "down" && link.ends.some((end) => end.name === name));
@@ -72,8 +74,8 @@ export function zoneState({ name, state, members }, links) {
  * Returns the state to show for a process. One that still reaches another zone is "partly cut off".
  * @param {Process & { isDraining?: boolean }} one @param {Picture["zones"]} zones
  */
-export function processState({ state, zone, cutOffFrom, isDraining, isStarting }, zones) {
-  if (state !== "running") return isStarting ? "starting" : state;
+export function processState({ state, zone, cutOffFrom, isDraining, isStarting, isLate }, zones) {
+  if (state !== "running") return isStarting ? "starting" : isLate ? "unknown" : state;
   if (cutOffFrom.length === 0) return isDraining === true ? "draining" : state;
   const isPartial = zones.some((other) =>
     other.name !== zone && other.state !== "down" && !cutOffFrom.includes(other.name));

@@ -131,7 +131,7 @@ test("a press on Kill kills, the page reports it, and the other buttons follow",
   await page.keyboard.press("Enter");
   await page.waitForSelector(".zone.down");
   assert.equal(states.get("node-2"), "killed");
-  assert.equal(await page.textContent("#summary"), "2 of 3 nodes are running; the one partition has a leader.");
+  assert.equal(await page.textContent("#summary"), "2 of 3 nodes are running; the one partition has a leader, and 1 is under-replicated.");
   await page.waitForSelector('[aria-label="Restart az-2"]:focus');
   assert.equal(await page.textContent(".zone.down .zone-head .status"), "down");
   assert.equal(await page.locator(".link-button.link-down").count(), 3);
@@ -149,7 +149,8 @@ test("a press on Cut off cuts the zone off, and one on Heal joins it again", nee
   assert.equal(await page.textContent(".zone.cut-off > .problem"), "Cut off from az-1, az-3, router-1");
   assert.equal(await page.textContent(".zone.cut-off .process .status"), "cut off");
   assert.equal(await page.locator(".link-button.link-cut").count(), 3);
-  assert.equal(await page.textContent("#summary"), "3 of 3 nodes are running, az-2 is cut off; the one partition has a leader.");
+  assert.equal(await page.textContent("#summary"),
+    "3 of 3 nodes are running, az-2 is cut off; the one partition has a leader, and 1 is under-replicated.");
   assert.equal(await page.locator('[aria-label="Heal az-2"]:focus').count(), 1, "the same button is at hand");
   await page.click('[aria-label="Heal az-2"]');
   await page.waitForSelector(".zone.cut-off", { state: "detached" });
@@ -312,6 +313,17 @@ test("after Start the focus goes to Heal and check, as soon as that is there", n
   await page.waitForSelector('#drill [data-key="stop"]');
   phase = "steady";
   await page.waitForSelector('#drill [data-key="check"]:focus');
+});
+
+test("a pass does not stay beside a zone that is down, and a zone that nothing controls offers no Kill", needsBrowser, async (context) => {
+  const { page, states } = await openPage(context);
+  const drill = { name: "fares", source: "command line", began: 0, outcome: "passed", findings: [] };
+  await changeNow(page, ({ status }) =>
+    ({ drill, status: { ...status, nodes: status.nodes.map((node) => ({ ...node, controllable: false })) } }));
+  await page.waitForSelector("#drill .verdict.good");
+  states.set("node-2", "killed");
+  await page.waitForSelector(".zone.down");
+  assert.deepEqual([await page.locator("#drill .verdict").count(), await page.locator('[aria-label="Kill az-2"]').count()], [0, 0]);
 });
 
 test("the verdict of a drill from the command line is collapsed, and a long key in it wraps", needsBrowser, async (context) => {

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Fault } from "@azimuth/faults/fault.ts";
-import type { ClusterStatus, NodeState, PartitionView } from "@azimuth/operator/cluster-status.ts";
+import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
+import type { ClusterStatus, NodeState, PartitionView, ReplicaView } from "@azimuth/operator/cluster-status.ts";
 import { filterTables, pictureOf } from "../page/picture.js";
 import { linksOf, zoneState } from "../page/topology.js";
 
@@ -53,7 +54,8 @@ test("header, groups and ring agree when two of three zones are down", () => {
 
 test("the header warns while a node is down, although all partitions are led", () => {
   const { summary } = pictureOf(now(shop.slice(0, 1), ["running", "killed", "running"]));
-  assert.deepEqual(summary, { text: "2 of 3 nodes are running; the one partition has a leader.", severity: "warn" });
+  const text = "2 of 3 nodes are running; the one partition has a leader, and 1 is under-replicated.";
+  assert.deepEqual(summary, { text, severity: "warn" });
 });
 
 test("a filter keeps tables by name, and of the others the partitions by index, leader or number", () => {
@@ -67,6 +69,28 @@ test("a filter keeps tables by name, and of the others the partitions by index, 
   assert.deepEqual(found("4"), ["Carts:4 in part"]);
   assert.deepEqual(found("none"), ["Lost:5 in part"]);
   assert.deepEqual(found("nothing like it"), []);
+});
+
+test("a zone that returns is catching up until it has what was committed at the previous poll", () => {
+  const withApplied = (commit: number, ...applied: readonly number[]): PartitionView => ({
+    ...partition(1, "Orders", "node-1"), commit,
+    replicas: applied.map((index, at) => ({ node: `node-${at + 1}`, role: "follower", applied: index }) as ReplicaView),
+  });
+  const earlier = now([withApplied(100, 100, 100)]).status;
+  const pictureWith = (applied: number) => pictureOf(now([withApplied(130, 130, 120, applied)]), earlier);
+  assert.deepEqual(pictureWith(40).zones.map(({ catchUp }) => catchUp), [null, null, { current: 0, replicas: 1, entries: 90 }]);
+  assert.match(pictureWith(40).summary.text, /1 is under-replicated\.$/);
+  assert.deepEqual([pictureWith(100).zones[2]?.catchUp, pictureWith(100).summary.severity], [null, "good"]);
+});
+
+test("a zone that is late with its response is unknown, until a refusal or an outside fault shows that it is down", () => {
+  const { status, ...rest } = now(shop, ["running", "unreachable", "running"]);
+  const stateWith = (problem: string, outsideFaults: readonly OutsideFault[] = []) => {
+    const picture = pictureOf({ ...rest, outsideFaults, status: { ...status, nodes: status.nodes.map((node) => ({ ...node, problem })) } });
+    return zoneState(picture.zones[1]!, linksOf(picture));
+  };
+  const fault = { id: "1", cause: "no-response", processes: ["node-2"], sentence: "", since: 0, ended: null, hasRestarted: false } as const;
+  assert.deepEqual([stateWith("timeout"), stateWith("ECONNREFUSED"), stateWith("timeout", [fault])], ["unknown", "down", "down"]);
 });
 
 test("a process that runs and does not listen yet is starting, for a minute", () => {

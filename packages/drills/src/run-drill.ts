@@ -292,6 +292,7 @@ class DrillRun {
 
   /** Resolves when the last fault has ended. */
   async #injectAll(): Promise<void> {
+    if (this.#injectionError !== undefined) return;
     const steps = this.#drill.steps.map((step) => (this.#hasRegions ? step : inOneRegion(step)));
     const { length: count } = steps.filter((step) => step !== undefined);
     if (count > 0) this.#enter("faults", `Injecting ${count} ${count === 1 ? "fault" : "faults"}.`);

@@ -229,5 +229,8 @@ test("retrying without backoff is a warning, and exponential backoff is not", ()
   assertWarning(traffic(tries(() => 2)), "no back-off", /PutItem on Things \(id a\) was sent 12 times in a row/);
   const workers = tries(() => 2).flatMap((each) => [each, { ...each, requestId: `${each.requestId}-b`, began: each.began + 1 }]);
   const unread = tries(() => 2).map((each) => ({ ...each, tables: [], keys: [] }));
+  const jittered = [0, 40, 110, 150, 180, 120, 550, 160, 190, 2_900, 7_000, 4_100];
+  assertWarning(traffic(tries(() => 100)), "no back-off", /each time 0\.1 s after/);
+  acquitted(traffic(tries((number) => jittered[number]!)));
   acquitted(traffic(tries((number) => 25 * 2 ** number)), traffic(workers), traffic(unread));
 });

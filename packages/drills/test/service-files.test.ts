@@ -56,6 +56,7 @@ test("a drill with a service always asserts something about its users, and about
   assert.equal(kindsOf(reading), "userErrors");
   assert.equal(kindsOf(`${reading}steps: [${kill("az-1")}]\nassertions: [findings: 0]`), "userOutage,userRecovery,findings");
   assert.equal(kindsOf(`${writing}steps: [${kill("az-1")}, ${kill("az-2")}]`), "userRecovery,lost");
+  assert.equal(kindsOf(`${reading}steps: [{ fault: pause, target: az-3, for: 1s }, ${kill("az-2")}]`), "userOutage,userRecovery");
   assert.equal(kindsOf(`${writing}assertions: [user errors: 1%, lost: 3]`), "userErrors,lost");
   const both = "assertions: [errors: 0%]\nserviceAssertions: [user errors: 1%, lost: 0]";
   assert.deepEqual([both, `${reading}${both}`, `${writing}${both}`].map(kindsOf), ["errors", "userErrors", "userErrors,lost"]);

@@ -69,9 +69,24 @@ test("a shift away from a zone that is already out of rotation, as in AWS's own 
 test("requests that are acknowledged before they are stored are lost with their instance", async () => {
   const { failures, users } = await runVirtual(drill(killZone), shop((serve, { sleep }) => async (message) =>
     (message.method === "PUT" ? (void sleep(3_000).then(() => serve(message)), 200) : serve(message))));
-  assert.deepEqual([failures, users.verification?.lost], [["failed: no acknowledged request is lost"], 30]);
+  assert.deepEqual([failures, users.verification?.lost], [["failed: no acknowledged request is lost"], 40]);
   assert.match(users.verification?.message ?? "",
-    /^30 were acknowledged by instance-2 within (2\.9|3) s before it was killed\. .* got HTTP 404\.$/);
+    /^40 were acknowledged by instance-2 within (3\.9|4) s before it was killed\. .* got HTTP 404\.$/);
+});
+
+test("a service that responds without waiting for its write loses a second of them, or those whose calls fail", async () => {
+  const hasty = shop((serve) => async (message) => (message.method === "PUT" ? (void serve(message), 200) : serve(message)));
+  assert.equal((await runVirtual(drill(killZone), hasty)).users.verification?.lost, 10);
+  assert.match((await runVirtual(drill(outage), hasty)).users.verification?.message ?? "",
+    /^(89|90) were acknowledged by instances whose next DynamoDB calls got errors\./);
+});
+
+test("a retry that meets its own write is a rejected call, and a pass says if no assertion limits that", async () => {
+  const verdict = await runVirtual(drill(outage), shop((serve, { reject }) => (message) =>
+    serve(message).then((status) => (status === 503 ? (reject(), 409) : status))));
+  assert.deepEqual(verdict.causes, ["rejected calls"]);
+  assert.match(verdictText(verdict, { colour: false }),
+    /No assertion limits the failures during a fault\.\n.*\n.*most with ConditionalCheckFailedException\. \d+ other attempts failed/);
 });
 
 test("a service without spare capacity fails with a queue, and one with half as much again passes", async () => {

@@ -10,7 +10,7 @@ import { sleep } from "@azimuth/harness/sleep.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { Deployment, DeploymentRequest } from "@azimuth/zonal-service/deployment.ts";
 import { Fleet } from "@azimuth/zonal-service/instances/fleet.ts";
-import { Channel } from "@azimuth/zonal-service/network/link.ts";
+import { Channel, type Link } from "@azimuth/zonal-service/network/link.ts";
 import type { HttpMessage, HttpOutcome } from "@azimuth/zonal-service/traffic/exchange.ts";
 import type { DrillDeps } from "../src/drill-deps.ts";
 import { readDrillFile } from "../src/file/drill-file.ts";
@@ -27,6 +27,8 @@ export interface Process {
   sleep(ms: number): Promise<void>;
   /** Makes a DynamoDB call, and returns whether it succeeded. */
   call(): Promise<boolean>;
+  /** Records a call whose condition has failed. */
+  reject(): void;
   exit(code: number): void;
 }
 
@@ -109,7 +111,8 @@ function deploy(world: World, { service, placements, evidence, report }: Deploym
     });
   });
   const fleet: Fleet = new Fleet({
-    clock, evidence, report, launch: async ({ name }) => launch(world, name, evidence),
+    clock, evidence, report, launch: async (own) =>
+      launch(world, own.name, evidence, fleet.linkOf(own, { kind: "database", region: own.region })),
     async check(name, timeoutMs) {
       const { status } = await exchange(name, { method: "GET", path: "/health", headers: {}, body: undefined }, timeoutMs);
       return status === 200 ? undefined : `it got ${status}`;
@@ -130,7 +133,7 @@ function deploy(world: World, { service, placements, evidence, report }: Deploym
   };
 }
 
-function launch(world: World, name: string, evidence: DeploymentRequest["evidence"]): RunningProgram {
+function launch(world: World, name: string, evidence: DeploymentRequest["evidence"], link: Link): RunningProgram {
   const { clock, alive, records } = world;
   const { promise: exit, resolve } = Promise.withResolvers<ProgramExit>();
   let hasEnded = false;
@@ -145,6 +148,7 @@ function launch(world: World, name: string, evidence: DeploymentRequest["evidenc
     const fault = world.faults.find(({ spec, until }) =>
       at < until && (spec.kind === "endpoint" || spec.kind === "answers") && (spec.caller ?? name) === name)?.spec;
     const [status, effect] = fault?.kind === "endpoint" ? [503, "unavailable"] : [200, fault === undefined ? null : "late"];
+    await new Promise<void>((arrive) => new Channel({ clock, random: createSeededRandom(3), link }).send(arrive));
     await wait(fault?.kind === "answers" ? fault.ms ?? 0 : world.callMsAt(at));
     const number = records.length + 1;
     const overrides = { number, requestId: `${number}`, invocation: `${number}`, status, disturbance: effect, ended: start + clock.now() };
@@ -152,6 +156,9 @@ function launch(world: World, name: string, evidence: DeploymentRequest["evidenc
     evidence.addCall({ instance: name, began, ended: evidence.now(), status, error: null });
     return status === 200;
   };
-  alive.set(name, { handle: world.model({ name, items: world.items, now: () => clock.now(), sleep: wait, call, exit: end }), exit });
+  const reject = (): void => evidence.addCall(
+    { instance: name, began: evidence.now(), ended: evidence.now(), status: 400, error: "ConditionalCheckFailedException" });
+  const process = { name, items: world.items, now: () => clock.now(), sleep: wait, call, reject, exit: end };
+  alive.set(name, { handle: world.model(process), exit });
   return { exit, signal: (signal) => void (signal === "SIGKILL" || signal === "SIGTERM" ? end(null) : undefined) };
 }

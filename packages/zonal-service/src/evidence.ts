@@ -44,7 +44,7 @@ export interface RelayedCall {
 }
 
 export type InstanceState =
-  | "killed" | "stopped" | "paused" | "cut off" | "crashed" | "slow network" | "shifted" | "unhealthy";
+  | "losing power" | "killed" | "stopped" | "paused" | "cut off" | "crashed" | "slow network" | "shifted" | "unhealthy";
 
 /** An instance that was killed or stopped, or has crashed, stays in that state until it is ready again. */
 export interface InstancePeriod {

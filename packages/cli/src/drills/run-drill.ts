@@ -133,7 +133,7 @@ export async function runOnce(
     const { url: controlUrl, login } = opened.console;
     const hasFailed = code !== exitCodes.passed;
     const control = hasFailed ? { controlUrl, login } : undefined;
-    const tableFlags = "--setup COMMAND";
+    const tableFlags = `${temporary === undefined ? "" : "--tables FILE or "}--setup COMMAND`;
     await explainOutcome(context, { control, since, hasFailed, events: takeEvents(), tableFlags });
     return code;
   });

@@ -15,6 +15,8 @@ const attemptsMin = 8;
 const pauseMsMax = 25;
 /** The same limit for a program's own loop, which can be this slow on a busy machine but does not slow down. */
 const flatPauseMsMax = 200;
+/** Pauses that have grown by this factor are a backoff. */
+const growthFactorMin = 3;
 const requestsShown = 6;
 
 export function findMissingBackOff({ calls }: Traffic): readonly Finding[] {
@@ -55,7 +57,10 @@ function detect(same: readonly RequestRecord[]): Finding | undefined {
 function isFlatLoop(storm: readonly RequestRecord[], pauses: readonly number[]): boolean {
   const last = pauses.slice(Math.floor(pauses.length / 2));
   const isOwnLoop = storm.every(({ attempt, inferred }) => attempt === 1 || inferred !== undefined);
-  return isOwnLoop && (percentileOf(last, 25) as number) <= flatPauseMsMax;
+  // An SDK without an attempt number looks like a loop, and its jitter makes some late pauses short.
+  const grows = (percentileOf(last, 75) as number) > flatPauseMsMax &&
+    (percentileOf(last, 75) as number) > growthFactorMin * (percentileOf(pauses.slice(0, -last.length), 50) as number);
+  return isOwnLoop && !grows && (percentileOf(last, 25) as number) <= flatPauseMsMax;
 }
 
 /** Returns the longest run of attempts in which each follows a failure. */

@@ -3,7 +3,13 @@ import type { DrillVerdict, InjectedFault } from "../drill-verdict.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { lossText } from "../verdict/assertions.ts";
 
-export function recoveryText({ stats, times, faults }: DrillVerdict): readonly string[] {
+export function recoveryText(verdict: DrillVerdict): readonly string[] {
+  // The users' recovery is reported too, and may differ.
+  return callRecoveryText(verdict).map((text) => (verdict.users === undefined ? text
+    : text.replace(/^Recovered/, "The calls recovered").replace(/^Not recovered/, "The calls had not recovered")));
+}
+
+function callRecoveryText({ stats, times, faults }: DrillVerdict): readonly string[] {
   const { trafficLosses, recoveryMs, after } = stats;
   if (trafficLosses.length > 0) return trafficLosses.map((loss) => `Not recovered: ${lossText(loss, times)}.`);
   if (faults.every(({ touched }) => touched === 0)) return [];
@@ -18,10 +24,12 @@ export function trafficTitle({ users }: DrillVerdict): string {
   return users === undefined ? "Application traffic" : "DynamoDB calls";
 }
 
-export function touchedText({ touched, outside, began, ended }: InjectedFault): string {
+export function touchedText({ touched, isCommand, outside, began, ended }: InjectedFault): string {
   if (touched === null) return "not checked";
   if (touched === 0) return "affected no request";
-  const affected = `affected ${touched} ${touched === 1 ? "request" : "requests"}`;
+  const requests = `${touched} ${touched === 1 ? "request" : "requests"}`;
+  if (isCommand) return `lasted for ${requests}; Azimuth cannot see whether it had an effect`;
+  const affected = `affected ${requests}`;
   if (outside === undefined) return affected;
   const { hasEnded, hasRestarted, failed, retried, outageMs, recoveryMs } = outside;
   const end = !hasEnded ? "had not ended" : hasRestarted ? "ended with a restart" : "ended without a restart";

@@ -24,13 +24,23 @@ export function withServiceAssertions({ serviceAssertions, ...drill }: Drill): D
   return { ...drill, assertions: [...(concernsUsers ? [] : defaultAssertions(drill)), ...lost, ...chosen] };
 }
 
-/** Users must recover from any fault, and must hardly notice the loss of one zone. */
+/** Users must recover from any fault, and must hardly notice the loss of one zone at a time. */
 function defaultAssertions({ steps, recoveryMs }: Drill): readonly Assertion[] {
   if (steps.length === 0) return [{ kind: "userErrors", percentMax: 0 }];
-  const zones = new Set(steps.map(({ fault }) => zoneOrInstance.exec(fault.target ?? "")?.[3]));
   const recovery = { kind: "userRecovery", msMax: Math.min(recoveryMsDefault, recoveryMs) } as const;
-  return zones.size === 1 && !zones.has(undefined) ? [{ kind: "userOutage", msMax: outageMsDefault }, recovery]
-    : [recovery];
+  return losesOneZoneAtATime(steps) ? [{ kind: "userOutage", msMax: outageMsDefault }, recovery] : [recovery];
+}
+
+function losesOneZoneAtATime(steps: readonly DrillStep[]): boolean {
+  let before = 0;
+  const losses = steps.map(({ atMs = before, fault: { kind, target = "", forMs = 0 } }) => {
+    before = atMs + forMs;
+    // A zone whose processes have ended needs time to return.
+    const returnMs = /^(kill|wipe|stop|restart)$/.test(kind) ? outageMsDefault : 0;
+    return { zone: zoneOrInstance.exec(target)?.[3], began: atMs, ended: before + returnMs };
+  });
+  return losses.every((one) => one.zone !== undefined &&
+    losses.every((other) => one.zone === other.zone || one.ended <= other.began || other.ended <= one.began));
 }
 
 export function hasVerification({ traffic }: Pick<Drill, "traffic">): boolean {

@@ -6,11 +6,11 @@ import { listText } from "../compare/comparison.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
 import { downStates, exitSlackMs, type CauseEvidence, type CauseGroup, type Causes } from "./find-causes.ts";
-import { isFailedCall, type InstanceActivity } from "./instance-activity.ts";
+import { isFailedCall, isRejectedCall, unreachableStates, type InstanceActivity } from "./instance-activity.ts";
 import type { Cause, FailureGroup } from "./users-summary.ts";
 
 /** One group with the evidence about its instances. */
-interface Subject extends Pick<Causes, "steady"> {
+interface Subject extends Pick<Causes, "steady" | "activityByInstance"> {
   readonly group: CauseGroup;
   readonly evidence: CauseEvidence;
   /** The instances as the subject of a sentence. */
@@ -44,8 +44,20 @@ const describers: Readonly<Record<Cause, (subject: Subject) => string>> = {
     return `The DynamoDB calls of ${subject.names} failed: ${failed.length} of ${calls.length} attempts, most with ` +
       `${error}.${rotationText(subject)}`;
   },
-  "slow calls": (subject) => `The DynamoDB calls of ${subject.names} were slow: they took up to ` +
-    `${durationText(percentileOf(callsOf(subject).map(durationOf), 100) ?? 0)}.${rotationText(subject)}`,
+  "rejected calls"(subject) {
+    const calls = callsOf(subject);
+    const rejected = calls.filter(isRejectedCall);
+    const failed = calls.filter(isFailedCall).length;
+    return `DynamoDB rejected ${rejected.length} of ${calls.length} attempts of ${subject.names}, most with ` +
+      `${commonest(rejected.map(({ status, error }) => error ?? `HTTP ${status}`))}.` +
+      `${failed === 0 ? "" : ` ${failed} other attempts failed, and may have been applied before their retry.`}`;
+  },
+  "slow calls"(subject) {
+    const calls = callsOf(subject).filter((call) =>
+      subject.activityByInstance.get(call.instance)?.periodIn(unreachableStates, call) === undefined);
+    return `The DynamoDB calls of ${subject.names} were slow: they took up to ` +
+      `${durationText(percentileOf(calls.map(durationOf), 100) ?? 0)}.${rotationText(subject)}`;
+  },
   "retry storm"({ names, activities, span, steady, evidence }) {
     const factor = sum(activities, ({ calls }) => calls.starts.countIn(span)) /
       Math.max(1, sum(activities, ({ requests }) => requests.starts.countIn(span)));
@@ -68,7 +80,7 @@ const describers: Readonly<Record<Cause, (subject: Subject) => string>> = {
   "errors without failed calls"(subject) {
     const { length } = callsOf(subject);
     const calls = length === 0 ? "without calling DynamoDB at all, as an open circuit breaker does"
-      : "although no DynamoDB call failed";
+      : "although no DynamoDB call failed during those requests";
     const load = length === 0 ? "" : loadText(subject);
     return `${load}${subject.names} responded with errors ${calls}.${rotationText(subject)}`;
   },
@@ -88,7 +100,7 @@ export function describeCauses(evidence: CauseEvidence, causes: Causes): readonl
       const { cause, began, ended, members } = group;
       const instances = [...new Set(members.flatMap(({ instance }) => instance ?? []))].sort();
       const message = describers[cause]({
-        group, evidence, steady: causes.steady, instances,
+        ...causes, group, evidence, instances,
         names: listText(instances).replace(/^service$/, "the service"),
         activities: instances.flatMap((name) => causes.activityByInstance.get(name) ?? []),
         span: { began, ended: members.reduce((last, each) => Math.max(last, each.ended), ended) },
@@ -108,7 +120,7 @@ function describeDeadInstance(subject: Subject): string {
   const rotation = isFailingOpen ? "kept getting requests, because no instance was healthy"
     : `stayed in rotation for ${durationText(Math.max(0, ended - (first?.began ?? ended)))}` +
       `${removals.length > 0 ? `, until ${its} health checks had failed` : ""}`;
-  return `${names} ${was} ${first?.state}, and ${rotation}.`;
+  return `${names} ${was} ${first?.state === "losing power" ? "killed" : first?.state}, and ${rotation}.`;
 }
 
 function describeEmptyRotation({ evidence: { periods, calls }, span }: Subject): string {

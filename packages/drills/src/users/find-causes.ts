@@ -4,7 +4,7 @@ import type { InstancePeriod, InstanceState, RelayedCall, UserRequest } from "@a
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
-import { InstanceActivity } from "./instance-activity.ts";
+import { InstanceActivity, unreachableStates } from "./instance-activity.ts";
 import type { Cause } from "./users-summary.ts";
 
 export interface CauseEvidence {
@@ -36,7 +36,7 @@ export interface SteadyState {
   readonly callsPerRequest: number;
 }
 
-export const downStates: readonly InstanceState[] = ["killed", "cut off", "paused", "stopped"];
+export const downStates: readonly InstanceState[] = ["killed", "stopped", ...unreachableStates];
 /** The exit of a process is seen this much after its connections have broken. */
 export const exitSlackMs = 500;
 const slowRequestMsMin = 500;
@@ -102,10 +102,15 @@ function causeOf(
   const isBroken = failure === "bad gateway" || failure === "broken";
   // An instance that has responded was alive, although it may have been frozen or cut off before.
   const hasResponded = isOwnError || failure === null;
-  if (activity.periodIn(hasResponded ? ["cut off", "paused"] : downStates, request)) return "dead instance";
+  if (activity.periodIn(hasResponded ? unreachableStates : downStates, request)) return "dead instance";
   if (!hasResponded && activity.periodIn(["crashed"], { began, ended: ended + exitSlackMs })) return "crash";
   if (isBroken) return "broken connection";
-  if (activity.failedCalls.ends.countIn(request) > 0) return "failed calls";
+  const hasFailedCall = activity.failedCalls.ends.countIn(request) > 0;
+  // A 4xx response follows from a rejected call, also when that was the retry of a failed one.
+  if (isOwnError && activity.rejectedCalls.ends.countIn(request) > 0 && (request.status < 500 || !hasFailedCall)) {
+    return "rejected calls";
+  }
+  if (hasFailedCall) return "failed calls";
   if (activity.periodIn(["slow network"], request)) return "slow network";
   if (activity.slowCalls.countOverlapping(request) > 0) return "slow calls";
   const lately = { began: began - leadMs, ended };

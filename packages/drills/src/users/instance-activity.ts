@@ -4,6 +4,9 @@ import type { InstancePeriod, InstanceState, RelayedCall, UserRequest } from "@a
 import { isThrottled } from "../verdict/calls.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
 
+/** The states in which an instance's process exists, but its DynamoDB calls cannot end. */
+export const unreachableStates: readonly InstanceState[] = ["losing power", "cut off", "paused"];
+
 /** A sorted list of times. */
 export class Times {
   readonly #times: Float64Array;
@@ -57,6 +60,7 @@ export class InstanceActivity {
   readonly slowSuccesses: Spans;
   readonly calls: Spans;
   readonly failedCalls: Spans;
+  readonly rejectedCalls: Spans;
   readonly slowCalls: Spans;
   readonly #periodsByState: ReadonlyMap<InstanceState, { readonly list: readonly InstancePeriod[]; starts: Times }>;
 
@@ -67,9 +71,11 @@ export class InstanceActivity {
     this.slowSuccesses = new Spans(successes.filter((request) => durationOf(request) > slowRequestMs));
     this.calls = new Spans(calls);
     this.failedCalls = new Spans(calls.filter(isFailedCall));
-    this.slowCalls = new Spans(calls.filter((call) => durationOf(call) > slowCallMs));
+    this.rejectedCalls = new Spans(calls.filter(isRejectedCall));
     this.#periodsByState = new Map([...Map.groupBy(periods, ({ state }) => state)]
       .map(([state, list]) => [state, { list, starts: new Times(list.map(({ began }) => began)) }]));
+    this.slowCalls = new Spans(calls.filter((call) =>
+      durationOf(call) > slowCallMs && this.periodIn(unreachableStates, call) === undefined));
   }
 
   /** Returns the last period in one of these states that overlaps the span. */
@@ -79,6 +85,11 @@ export class InstanceActivity {
       return starts && list?.[starts.countUntil(ended) - 1];
     }).find((period) => period !== undefined && period.ended >= began);
   }
+}
+
+/** Whether DynamoDB has refused the call for a reason that a retry does not change, such as a failed condition. */
+export function isRejectedCall(call: RelayedCall): boolean {
+  return call.status >= 400 && !isFailedCall(call);
 }
 
 /** Whether an SDK would retry after this result. */

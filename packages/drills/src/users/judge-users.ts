@@ -7,7 +7,7 @@ import type { DrillTimes } from "../verdict/drill-times.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
 import { countedRequests, measureUsers, type ServiceRecord } from "./measure-users.ts";
 import { describeSlowDatabase } from "./slow-database.ts";
-import { busyPercentMax, describeStalls } from "./steady-users.ts";
+import { busyPercentMax, describeStalls, describeUnsent } from "./steady-users.ts";
 import { checkUserAssertion, isUserAssertion } from "./user-assertions.ts";
 import type { UsersSummary } from "./users-summary.ts";
 
@@ -50,6 +50,7 @@ export function judgeUsers(input: UsersInput): UsersJudgment {
   const dependsOnTime = failedKinds.length > 0 && !failedKinds.includes("lost");
   const stall = !dependsOnTime ? undefined
     : describeStalls(users.machine, requests) ?? describeSlowDatabase(record, faults, times);
+  const unsent = failedKinds.length === 0 ? describeUnsent(requests) : undefined;
   const { busyPercent } = users.machine;
   const bypass = findBypass(input);
   return {
@@ -58,7 +59,7 @@ export function judgeUsers(input: UsersInput): UsersJudgment {
     touched: faults.map(({ spec, instances = [], began, until }) => requests.filter((request) =>
       request.began <= until && (spec.kind === "command" || spec.kind === "shift" ? request.ended >= began
         : instances.includes(request.instance ?? "") && request.ended >= began - beforeFaultMs)).length),
-    untested: [...record.gaps, ...bypass.untested],
+    untested: [...record.gaps, ...bypass.untested, ...(unsent === undefined ? [] : [unsent])],
     notes: [
       ...bypass.notes, ...describeLimits(drill, users, record),
       ...(dependsOnTime && busyPercent !== null && busyPercent >= busyPercentMax
@@ -87,7 +88,7 @@ function describeLimits({ service }: Drill, users: UsersSummary, { periods }: Se
     ...(uncounted.failed === 0 ? [] : [`${uncounted.failed} of ${uncounted.requests} requests failed during the ` +
       "warm-up or after the end, and are not counted."]),
     ...zones.filter(({ crashes }) => crashes > 0).map(({ name, crashes }) =>
-      `${name} exited unasked ${crashes === 1 ? "once" : `${crashes} times`}, and was restarted.`),
+      `${name} exited unasked ${crashes === 1 ? "once" : `${crashes} times`}.`),
     ...[...new Set(absent.map(({ instance }) => instance))]
       .map((name) => `${name} was not ready again when the drill ended.`),
   ];

@@ -12,7 +12,7 @@ import { computeTimeline } from "../verdict/time-buckets.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
 import { describeCauses } from "./describe-causes.ts";
 import { exitSlackMs, findCauses } from "./find-causes.ts";
-import { isFailedCall } from "./instance-activity.ts";
+import { isFailedCall, Spans } from "./instance-activity.ts";
 import { measureRecovery } from "./user-recovery.ts";
 import type { LostSummary, UserCounts, UsersSummary, ZoneUsers } from "./users-summary.ts";
 
@@ -31,6 +31,8 @@ const namesMax = 20;
 const statesMax = 200;
 const lostExamplesMax = 20;
 const lostGroupsMax = 3;
+/** A call that begins within this time after a response may be its write. */
+const lateWriteMs = 1_000;
 
 /** Returns the requests that count, in the order in which they began. */
 export function countedRequests(
@@ -62,7 +64,7 @@ export function measureUsers(
     byRequest: [...Map.groupBy(requests, ({ name }) => name)].map(([name, own]) => ({ name, ...countsOf(own) }))
       .sort((one, other) => other.failed - one.failed || other.requests - one.requests).slice(0, namesMax),
     causes: describeCauses(evidence, findCauses(evidence)),
-    verification: record.verification && summarizeLoss(record.verification, periods),
+    verification: record.verification && summarizeLoss(record.verification, periods, calls),
     // A request is drawn at its arrival, as the outage counts it.
     timeline: computeTimeline(requests.map(({ began, ended, failure }) =>
       ({ began, ended, attempts: [], outcome: failure === null ? "completed" : "failed" })), times, "began"),
@@ -99,18 +101,27 @@ function countsOf(requests: readonly UserRequest[] = []): UserCounts {
   };
 }
 
-function summarizeLoss({ lost, ...counts }: Verification, periods: readonly InstancePeriod[]): LostSummary {
+function summarizeLoss(
+  { lost, ...counts }: Verification, periods: readonly InstancePeriod[], calls: readonly RelayedCall[],
+): LostSummary {
   const summary = { ...counts, lost: lost.length, examples: lost.slice(0, lostExamplesMax) };
   const [first] = lost;
   if (first === undefined) return { ...summary, message: null };
   const ends = periods.filter(({ state }) => state === "killed" || state === "crashed" || state === "stopped");
-  // A response that was on its way may be recorded just after its instance has ended.
-  const byEnd = Map.groupBy(lost, ({ instance, at }) =>
-    ends.find((end) => end.instance === instance && end.began >= at - exitSlackMs));
+  const errors = Map.groupBy(calls.filter(({ status }) => status >= 400), ({ instance }) => instance);
+  const errorsByInstance = new Map([...errors].map(([name, own]) => [name, new Spans(own)]));
+  const byEnd = Map.groupBy(lost, ({ instance, at }) => {
+    // A response that was on its way may be recorded just after its instance has ended.
+    const end = ends.find((each) => each.instance === instance && each.began >= at - exitSlackMs);
+    const hasErrors = errorsByInstance.get(instance ?? "")?.countOverlapping({ began: at, ended: at + lateWriteMs });
+    return hasErrors && (end?.began ?? Infinity) > at + lateWriteMs ? "errors" : end;
+  });
   const clauses = [...byEnd].sort((one, other) => other[1].length - one[1].length).slice(0, lostGroupsMax)
     .map(([end, own]) => (end === undefined ? `${own.length} by instances that kept running`
+      : end === "errors" ? `${own.length} by instances whose next DynamoDB calls got errors`
       : `${own.length} by ${end.instance} within ${durationText(Math.max(1, end.began - (own[0]?.at ?? 0)))} before ` +
         `it ${end.state === "crashed" ? "crashed" : `was ${end.state}`}`));
-  const source = periods.length === 0 ? "" : `${listText(clauses).replace(" by ", " were acknowledged by ")}. `;
+  const source = periods.length === 0 && !byEnd.has("errors") ? ""
+    : `${listText(clauses).replace(" by ", " were acknowledged by ")}. `;
   return { ...summary, message: `${source}For example, ${first.evidence}.` };
 }

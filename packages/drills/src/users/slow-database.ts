@@ -5,7 +5,7 @@ import type { LoggedFault } from "../fault-log.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
-import { Spans } from "./instance-activity.ts";
+import { Spans, unreachableStates } from "./instance-activity.ts";
 
 /** The time in which partitions fail over, or a node that has returned catches up. */
 const settleMs = 3_000;
@@ -20,7 +20,7 @@ export function describeSlowDatabase(
   faults: readonly LoggedFault[], times: DrillTimes,
 ): string | undefined {
   const explained = new Spans(faults.flatMap((fault) => explainedSpansOf(fault, faults)));
-  const impaired = periods.filter(({ state }) => state === "cut off" || state === "paused" || state === "killed");
+  const impaired = periods.filter(({ state }) => state === "killed" || unreachableStates.includes(state));
   const others = calls.filter((call) => call.began >= times.began && call.began <= times.ended &&
     explained.countOverlapping(call) === 0 &&
     !impaired.some(({ instance, began, ended }) =>

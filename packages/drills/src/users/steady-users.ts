@@ -20,6 +20,7 @@ export interface SteadyUsers {
 const failedPercentMax = 5;
 const clearFailuresMin = 10;
 const stalledPercentMax = 20;
+const unsentPercentMax = 1;
 const stallMsMax = 1_500;
 /** From this share of the CPU time, the instances, the cluster and the generator compete for it. */
 export const busyPercentMax = 90;
@@ -63,9 +64,18 @@ export function describeStalls(
   { stalledPercent, longestStallMs }: MachineLoad, requests: readonly UserRequest[],
 ): string | undefined {
   if (requests.some(({ failure }) => failure === "not sent")) return "it ran out of ports or file descriptors";
+  const unsent = describeUnsent(requests);
+  if (unsent !== undefined) return unsent;
   if (longestStallMs > stallMsMax) return `the load balancer was stalled for ${durationText(longestStallMs)}`;
   return stalledPercent > stalledPercentMax
     ? `the load balancer was stalled for ${Math.round(stalledPercent)}% of the time` : undefined;
+}
+
+/** Returns a clause if many requests timed out before the load balancer had time to accept them. */
+export function describeUnsent(requests: readonly UserRequest[]): string | undefined {
+  const { length } = requests.filter(({ instance, failure }) => instance === null && failure === "timeout");
+  return length >= clearFailuresMin && 100 * length > unsentPercentMax * requests.length
+    ? `the load balancer was too busy to accept ${length} of ${requests.length} requests` : undefined;
 }
 
 function describeLatency(requests: readonly UserRequest[], assertions: readonly Assertion[]): string | undefined {

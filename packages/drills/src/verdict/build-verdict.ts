@@ -123,7 +123,8 @@ export async function buildVerdict(deps: DrillDeps, logged: DrillRecord): Promis
   const faults = run.faults.map((each, at): InjectedFault => {
     const { fault, processes, began, ended } = each;
     const outside = effectsOf(each, { faults: run.faults, calls, times, unserved: traffic.unserved });
-    return { fault, processes, began, ended, touched: touched[at] ?? null, ...(outside && { outside }) };
+    const command = each.spec.kind === "command" && { isCommand: true as const };
+    return { fault, processes, began, ended, touched: touched[at] ?? null, ...command, ...(outside && { outside }) };
   });
   const hasFailedAssertion = assertions.some(({ result }) => result === "failed");
   const decision = decide(run, { examination, users, skipReason, tolerate });

@@ -18,6 +18,8 @@ export interface ActiveFault {
   readonly fault: InstanceFault;
   /** Milliseconds since 1970. */
   readonly since: number;
+  /** Set while a kill has cut the instance off from DynamoDB, but has not yet ended its process (`powerLossMs`). */
+  readonly isPending?: boolean;
 }
 
 export type ProcessCondition = "running" | "paused" | "stopped" | "killed";
@@ -29,6 +31,12 @@ export type Peer = { readonly kind: "users" } | { readonly kind: "database"; rea
 export const instanceFaultKinds: readonly string[] =
   ["kill", "wipe", "stop", "restart", "pause", "cut", "delay", "loss", "shift"];
 
+/**
+ * A killed instance loses DynamoDB this long before its process and its users. A service that responds before its write
+ * is stored then loses a second of writes, and not only the one that may be in flight at the moment of the kill.
+ */
+export const powerLossMs = 1_000;
+
 /** Whether a fault acts on the instance. A fault between a zone and one other zone or node leaves it alone. */
 export function affects(fault: InstanceFault, instance: Placement): boolean {
   const isNamed = instanceFaultKinds.includes(fault.kind) && instancesIn([instance], fault.target).length > 0;
@@ -39,7 +47,7 @@ export function affects(fault: InstanceFault, instance: Placement): boolean {
 }
 
 export function processCondition(faults: readonly ActiveFault[], instance: Placement): ProcessCondition {
-  const has = (...kinds: readonly string[]): boolean => hasFault(faults, instance, kinds);
+  const has = (...kinds: readonly string[]): boolean => hasFault(withoutPending(faults), instance, kinds);
   if (has("kill", "wipe")) return "killed";
   if (has("stop", "restart")) return "stopped";
   return has("pause") ? "paused" : "running";
@@ -49,11 +57,15 @@ export function hasFault(faults: readonly ActiveFault[], instance: Placement, ki
   return faults.some(({ fault }) => kinds.includes(fault.kind) && affects(fault, instance));
 }
 
+function withoutPending(faults: readonly ActiveFault[]): readonly ActiveFault[] {
+  return faults.filter(({ isPending }) => isPending !== true);
+}
+
 /** A machine that is frozen or has no power sends nothing, not even the reset of a connection. */
 export function linkCondition(
   faults: readonly ActiveFault[], instance: Placement, peer: Peer, now: number,
 ): LinkCondition {
-  let isSilent = hasFault(faults, instance, ["kill", "wipe", "pause"]);
+  let isSilent = hasFault(peer.kind === "users" ? withoutPending(faults) : faults, instance, ["kill", "wipe", "pause"]);
   let [delayMs, jitterMs, deliveredShare] = [0, 0, 1];
   for (const { fault, since } of faults) {
     if (!separates(fault, instance, peer)) continue;

@@ -9,7 +9,7 @@ import type { ServiceEvidence } from "../evidence.ts";
 import type { Link } from "../network/link.ts";
 import { ServiceError, type ServiceSpec } from "../spec.ts";
 import {
-  affects, hasFault, linkCondition, processCondition, type ActiveFault, type InstanceFault, type Peer,
+  affects, hasFault, linkCondition, powerLossMs, processCondition, type ActiveFault, type InstanceFault, type Peer,
 } from "./conditions.ts";
 import { Instance, type InstanceResult } from "./instance.ts";
 import type { Placement } from "./placement.ts";
@@ -98,13 +98,22 @@ export class Fleet {
   }
 
   inject(fault: InstanceFault): InjectedFault {
-    const active = { fault, since: this.#deps.clock.wallNow() };
+    const { clock } = this.#deps;
+    const active = { fault, since: clock.wallNow(), isPending: fault.kind === "kill" || fault.kind === "wipe" };
     const instances = [...this.#instanceByName.values()].filter(({ placement }) => affects(fault, placement));
     this.#faults.add(active);
     this.#apply();
+    const complete = (): void => {
+      timer?.cancel();
+      active.isPending = false;
+      this.#apply();
+    };
+    const pendingMs = Math.min(powerLossMs, (fault.forMs ?? Infinity) / 2);
+    const timer = active.isPending ? clock.after(pendingMs, complete) : undefined;
     return {
       instances: instances.map(({ placement }) => placement.name),
       end: async (ending) => {
+        complete();
         // What a killed process has just sent must not get through, and a stopped one must be gone before the next.
         await Promise.all(instances.filter(({ isAlive }) => !isAlive && /^(kill|wipe|stop|restart)$/.test(fault.kind))
           .map((instance) => instance.untilExited()));
@@ -144,6 +153,7 @@ export class Fleet {
       // An orchestrator deregisters an instance before it stops it, and registers the next as a new target.
       if (condition === "stopped") this.balancer.register(name);
       this.balancer.setDrained(name, isShifted || condition === "stopped");
+      evidence.setState(name, "losing power", condition !== "killed" && hasFault(faults, placement, ["kill", "wipe"]));
       evidence.setState(name, "paused", condition === "paused");
       evidence.setState(name, "shifted", isShifted);
       evidence.setState(name, "cut off", isCutOff);
@@ -156,6 +166,7 @@ export class Fleet {
   async #check(name: string, timeoutMs: number): Promise<string | undefined> {
     const instance = this.#instanceByName.get(name) as Instance;
     const problem = await this.#deps.check(name, timeoutMs);
+    if (hasFault([...this.#faults], instance.placement, ["kill", "wipe"])) return problem ?? "it is losing power";
     if (problem !== undefined || !instance.isAlive) return problem ?? "it is shutting down";
     this.#ready.add(name);
     for (const state of downStates) this.#deps.evidence.setState(name, state, false);

@@ -77,8 +77,8 @@ export class Verifier {
       const { result } = await this.#attempt({ request, values: new Map(invented) });
       if (result !== "kept") continue;
       throw new ServiceError(`The verification ${requestName(request.verify)} passes before ${requestName(request)} ` +
-        "was sent, so it cannot show a loss. Give it `contains`, or choose another seed if an earlier run has " +
-        "written the same ids.");
+        "was sent, so it cannot show a loss. Give it `contains` in a drill file, or choose another seed if an " +
+        "earlier run has written the same ids.");
     }
   }
 

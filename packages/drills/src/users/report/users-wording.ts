@@ -22,6 +22,7 @@ export const fixByCause: Readonly<Record<Cause, string | undefined>> = {
   "no healthy instance": "Let the health check test only the instance itself, or let the load balancer fail open.",
   "slow network": "Shift traffic away from an impaired zone, or raise the timeouts.",
   "failed calls": "Retry with backoff, serve from a cache, or move traffic away from where the calls fail.",
+  "rejected calls": "Handle that error. If the retry of an applied write causes it, make the write idempotent.",
   "slow calls": "Give DynamoDB calls a timeout that is shorter than your users', and retry within it.",
   "retry storm": "Retry in one layer only, with a budget, and cancel the work that nobody waits for.",
   "queue": "Give each instance half as much capacity again, and reject requests when its queue is long.",
@@ -45,7 +46,7 @@ export function summaryLines(verdict: DrillVerdict): readonly SummaryLine[] {
   ];
 }
 
-function usersText({ faults }: DrillVerdict, users: UsersSummary): string {
+function usersText({ drill, faults }: DrillVerdict, users: UsersSummary): string {
   const { requests, failed, before, during, after, recoveryMs } = users;
   const phases = ([[before, "before"], [during, "during"], [after, "after"]] as const)
     .filter(([own]) => own.failed > 0);
@@ -55,14 +56,17 @@ function usersText({ faults }: DrillVerdict, users: UsersSummary): string {
   const recovery = faults.length === 0 || after.requests === 0 ? ""
     : recoveryMs === null ? " Users had not recovered when the drill ended."
     : recoveryMs === 0 ? "" : ` Users recovered ${durationText(recoveryMs)} after the last fault.`;
-  return `${requests} requests, ${failed === 0 ? "none" : failed} failed${when}.${recovery}`;
+  const isLimited = drill.assertions.some(({ kind }) => kind === "userErrors" || kind === "userOutage");
+  const limit = during.failed === 0 || isLimited ? "" : " No assertion limits the failures during a fault.";
+  return `${requests} requests, ${failed === 0 ? "none" : failed} failed${when}.${recovery}${limit}`;
 }
 
 function lostLines({ drill }: DrillVerdict, { verification }: UsersSummary): readonly SummaryLine[] {
   if (verification === null) {
-    const isRead = drill.traffic !== undefined && isGenerated(drill.traffic) &&
-      drill.traffic.requests.every(({ method }) => method === "GET" || method === "HEAD");
-    const reason = isRead ? "the traffic only reads" : "no request has `verify`";
+    const requests = drill.traffic !== undefined && isGenerated(drill.traffic) ? drill.traffic.requests : undefined;
+    const isRead = requests?.every(({ method }) => method === "GET" || method === "HEAD");
+    const reason = requests === undefined ? "the requests of a program cannot be verified"
+      : isRead ? "the traffic only reads" : "no request has `verify`";
     return hasVerification(drill) ? [] : [{ label: "Lost", text: `Not checked, because ${reason}.`, tone: "open" }];
   }
   const { acknowledged, lost, unverified, message } = verification;
@@ -77,7 +81,7 @@ export function sizeText({ failed, slow }: FailureGroup): string {
   return [...(failed > 0 ? [`${failed} failed`] : []), ...(slow > 0 ? [`${slow} slow`] : [])].join(", ");
 }
 
-/** For example "from 5 s to 7.1 s", counted from the start of the drill. */
+/** For example "from 5 s to 7.1 s", counted from the start of the steady state. */
 export function periodText({ began, ended }: FailureGroup, { times }: DrillVerdict): string {
   const [from, to] = [began, ended].map((time) => durationText(Math.max(100, time - times.began)));
   return from === to ? `at ${from}` : `from ${from} to ${to}`;

@@ -116,8 +116,8 @@ test("a health check that reads the database empties a rotation that fails close
   assert.equal((await runVirtual(text(""), deep)).outcome, "passed");
 });
 
-test("retries that outlast their trigger are a retry storm", async () => {
-  const { outcome, causes } = await runVirtual(drill("{ fault: responses, effect: late, ms: 500, for: 3s }"), shop((serve, process) => {
+test("retries that outlast their trigger are a retry storm, also if they make some calls slow", async () => {
+  const storm = shop((serve, process) => {
     const work = queue(40, process);
     return async (message) => {
       for (let attempt = 0; attempt < 8; attempt++) {
@@ -126,8 +126,11 @@ test("retries that outlast their trigger are a retry storm", async () => {
       }
       return 503;
     };
-  }));
-  assert.deepEqual([outcome, causes?.[0]], ["failed", "retry storm"]);
+  });
+  for (const callMsAt of [() => 5, (ms: number) => (ms > 9_000 && ms % 500 < 50 ? 300 : 5)]) {
+    const { outcome, causes } = await runVirtual(drill("{ fault: responses, effect: late, ms: 500, for: 3s }"), storm, { callMsAt });
+    assert.deepEqual([outcome, causes?.[0]], ["failed", "retry storm"]);
+  }
 });
 
 test("a fault on one zone's calls fails only that zone's users, while its health check passes", async () => {

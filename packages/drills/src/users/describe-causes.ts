@@ -63,7 +63,7 @@ const describers: Readonly<Record<Cause, (subject: Subject) => string>> = {
       Math.max(1, sum(activities, ({ requests }) => requests.starts.countIn(span)));
     const outlasts = span.ended > evidence.times.faultsEnded + 1_000 ? ", also after the last fault had ended" : "";
     return `${names} made ${numberText(factor)} DynamoDB calls for each request, against ` +
-      `${numberText(steady.callsPerRequest)} in the steady state${outlasts}. The calls succeeded, so the service ` +
+      `${numberText(steady.callsPerRequest)} in the steady state${outlasts}. Most calls succeeded, so the service ` +
       "repeats work whose result it no longer waits for, as in a retry storm.";
   },
   "queue"(subject) {

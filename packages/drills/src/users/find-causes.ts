@@ -69,7 +69,8 @@ export function findCauses({ requests, calls, periods, times, observed }: CauseE
   for (const request of requests) {
     if (request.failure === null && durationOf(request) <= limits.slowRequestMs) continue;
     const { instance, began } = request;
-    const cause = causeOf(request, activityByInstance.get(instance ?? ""), steady, observed.has(instance ?? ""));
+    const context = { steady, isObserved: observed.has(instance ?? ""), isAfterFaults: began >= times.faultsEnded };
+    const cause = causeOf(request, activityByInstance.get(instance ?? ""), context);
     let group = lastByCause.get(cause);
     if (group === undefined || began - group.ended > groupGapMs) {
       groups.push((group = { cause, began, ended: began, members: [] }));
@@ -93,7 +94,8 @@ function steadyStateOf(requests: readonly UserRequest[], calls: number, times: D
 
 /** The first rule that applies decides. `isObserved` says whether the instance's DynamoDB calls are known. */
 function causeOf(
-  request: UserRequest, activity: InstanceActivity | undefined, steady: SteadyState, isObserved: boolean,
+  request: UserRequest, activity: InstanceActivity | undefined,
+  { steady, isObserved, isAfterFaults }: { steady: SteadyState; isObserved: boolean; isAfterFaults: boolean },
 ): Cause {
   const { began, ended, failure } = request;
   if (failure === "no instance") return "no healthy instance";
@@ -105,6 +107,13 @@ function causeOf(
   if (activity.periodIn(hasResponded ? unreachableStates : downStates, request)) return "dead instance";
   if (!hasResponded && activity.periodIn(["crashed"], { began, ended: ended + exitSlackMs })) return "crash";
   if (isBroken) return "broken connection";
+  const lately = { began: began - leadMs, ended };
+  const calls = activity.calls.starts.countIn(lately);
+  const usualCalls = steady.callsPerRequest * activity.requests.starts.countIn(lately);
+  const isStorm = usualCalls > 0 &&
+    calls - activity.failedCalls.starts.countIn(lately) >= Math.max(stormCallsMin, stormFactor * usualCalls);
+  // Once its trigger is gone, a storm's own load is what makes calls slow.
+  if (isStorm && isAfterFaults) return "retry storm";
   const hasFailedCall = activity.failedCalls.ends.countIn(request) > 0;
   // A 4xx response follows from a rejected call, also when that was the retry of a failed one.
   if (isOwnError && activity.rejectedCalls.ends.countIn(request) > 0 && (request.status < 500 || !hasFailedCall)) {
@@ -113,10 +122,7 @@ function causeOf(
   if (hasFailedCall) return "failed calls";
   if (activity.periodIn(["slow network"], request)) return "slow network";
   if (activity.slowCalls.countOverlapping(request) > 0) return "slow calls";
-  const lately = { began: began - leadMs, ended };
-  const [calls, arrivals] = [activity.calls.starts.countIn(lately), activity.requests.starts.countIn(lately)];
-  const usualCalls = steady.callsPerRequest * arrivals;
-  if (usualCalls > 0 && calls >= Math.max(stormCallsMin, stormFactor * usualCalls)) return "retry storm";
+  if (isStorm) return "retry storm";
   if (isOwnError) return isObserved ? "errors without failed calls" : "unknown";
   const isCrowded = activity.requests.countOverlapping({ began, ended: began }) >= 2 * steady.inFlight + 3;
   const makesProgress = calls + activity.successes.ends.countIn(lately) +

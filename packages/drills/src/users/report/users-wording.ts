@@ -46,7 +46,7 @@ export function summaryLines(verdict: DrillVerdict): readonly SummaryLine[] {
   ];
 }
 
-function usersText({ drill, faults }: DrillVerdict, users: UsersSummary): string {
+function usersText({ drill, faults, outcome }: DrillVerdict, users: UsersSummary): string {
   const { requests, failed, before, during, after, recoveryMs } = users;
   const phases = ([[before, "before"], [during, "during"], [after, "after"]] as const)
     .filter(([own]) => own.failed > 0);
@@ -57,7 +57,8 @@ function usersText({ drill, faults }: DrillVerdict, users: UsersSummary): string
     : recoveryMs === null ? " Users had not recovered when the drill ended."
     : recoveryMs === 0 ? "" : ` Users recovered ${durationText(recoveryMs)} after the last fault.`;
   const isLimited = drill.assertions.some(({ kind }) => kind === "userErrors" || kind === "userOutage");
-  const limit = during.failed === 0 || isLimited ? "" : " No assertion limits the failures during a fault.";
+  const limit = outcome !== "passed" || during.failed === 0 || isLimited ? ""
+    : " No assertion limits the failures during a fault.";
   return `${requests} requests, ${failed === 0 ? "none" : failed} failed${when}.${recovery}${limit}`;
 }
 

@@ -1,5 +1,5 @@
 name: leader-pauses
-description: The leader of the bank's table hangs with its connections open. The others elect a new leader.
+description: The leader of the busiest table hangs with its connections open. The others elect a new leader.
 load: { bank: 10 }
 steady: 5s
 steps:

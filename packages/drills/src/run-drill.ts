@@ -16,6 +16,7 @@ import type { DrillVerdict, NoVerdict } from "./drill-verdict.ts";
 import { FaultLog } from "./fault-log.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { LoadError } from "./load/load.ts";
+import { onBusiestTable } from "./load/replaced-load.ts";
 import { ServiceClient } from "./load/service-client.ts";
 import { startLoad, type RunningLoad } from "./load/run-load.ts";
 import { makeGlobal } from "./regions/make-global.ts";
@@ -293,7 +294,8 @@ class DrillRun {
   /** Resolves when the last fault has ended. */
   async #injectAll(): Promise<void> {
     if (this.#injectionError !== undefined) return;
-    const steps = this.#drill.steps.map((step) => (this.#hasRegions ? step : inOneRegion(step)));
+    const steps = this.#drill.steps.map((step) => onBusiestTable(step, this.#traffic.requests))
+      .map((step) => (this.#hasRegions ? step : inOneRegion(step)));
     const { length: count } = steps.filter((step) => step !== undefined);
     if (count > 0) this.#enter("faults", `Injecting ${count} ${count === 1 ? "fault" : "faults"}.`);
     else if (this.#options.meanwhileMessage !== undefined) this.#enter("faults", this.#options.meanwhileMessage);

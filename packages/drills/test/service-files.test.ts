@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { describeStepFault, type Drill } from "../src/drill.ts";
 import { readDrillFile } from "../src/file/drill-file.ts";
 import { readFisTemplate } from "../src/fis/template-drill.ts";
+import { onBusiestTable } from "../src/load/replaced-load.ts";
 import { findServiceProblem, withServiceAssertions } from "../src/service/service-drill.ts";
 
 const service = "service: { run: app }\n";
@@ -105,4 +106,12 @@ test("FIS actions on machines reach the instances of a service, or are untested"
   }
   assert.equal(translate("aws:network:disrupt-connectivity", { duration, scope: "dynamodb" }, inZone),
     "100 % of the requests at az-2 get no response");
+});
+
+test("a step on the leader of the bank's table follows the application that replaces the bank", () => {
+  const targetOf = (table: string, used: readonly string[]) => onBusiestTable(
+    { atMs: 0, fault: { kind: "pause", target: `leader of ${table}` } }, used.map((name) => ({ tables: [name] }))).fault.target;
+  assert.equal(targetOf("drill-accounts", ["Users", "Orders", "Orders"]), "leader of Orders");
+  assert.equal(targetOf("drill-accounts", ["drill-accounts", "Orders", "Orders"]), "leader of drill-accounts");
+  assert.equal(targetOf("Typo", ["Orders"]), "leader of Typo");
 });

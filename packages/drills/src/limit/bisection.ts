@@ -12,7 +12,7 @@ export interface LimitRun {
   readonly result: "passed" | "failed" | "unsteady" | "overloaded" | "none";
   /** The first failed assertion, or the reason why there is no verdict. */
   readonly reason: string | null;
-  /** The cause of most of the users' failures. */
+  /** The cause of most of the users' failed and slow requests. */
   readonly cause: string | null;
   /** The figures are the users' with a service, and otherwise those of the DynamoDB calls. */
   readonly failedPercent: number | null;
@@ -50,12 +50,14 @@ const busyPercentMin = 90;
 export function limitRunOf(value: number, verdict: DrillVerdict, report: string): LimitRun {
   const { outcome, why, limitedBy, users, stats, assertions, guarantees } = verdict;
   const failure = [
-    ...assertions.filter(({ result }) => result === "failed").map(({ name, actual }) => `${name}: ${actual}`),
+    ...assertions.filter(({ result }) => result === "failed")
+      .map(({ name, actual }) => `expected "${name}"; actual: ${actual}`),
     ...guarantees.filter(({ result }) => result === "violated").map(({ name }) => `${name}: violated`),
   ];
   const [failed, all] = users === undefined ? [stats.failed, stats.calls] : [users.failed, users.requests];
+  const [largest] = (users?.causes ?? []).toSorted((one, other) => other.failed + other.slow - one.failed - one.slow);
   return {
-    value, report, reason: failure[0] ?? why, cause: outcome === "failed" ? users?.causes[0]?.message ?? null : null,
+    value, report, reason: failure[0] ?? why, cause: outcome === "failed" ? largest?.message ?? null : null,
     result: outcome !== "none" ? outcome : limitedBy === "application" ? "unsteady" : limitedBy ? "overloaded" : "none",
     failedPercent: all === 0 ? null : (100 * failed) / all, p99Ms: (users ?? stats.during).p99Ms,
     recoveryMs: outcome === "none" ? null : (users ?? stats).recoveryMs,

@@ -3,7 +3,8 @@
 import { bodyOf, makeTable, transact, type Load } from "./load.ts";
 import type { ServiceClient, ServiceDeps } from "./service-client.ts";
 
-const table = "drill-accounts";
+export const bankTable = "drill-accounts";
+const table = bankTable;
 const accounts = 10;
 const initial = 1_000;
 const amountMax = 50;

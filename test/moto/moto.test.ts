@@ -13,6 +13,7 @@ import { root } from "../../scripts/source-files.ts";
 
 const probe = spawnSync("python3", ["-c", "import moto, flask_cors, freezegun, xdist"]);
 const skip = probe.status !== 0 && "it needs python3 with moto, flask-cors, freezegun and pytest-xdist";
+const skipImport = skip || (spawnSync("python3", ["-c", "import py_partiql_parser"]).status !== 0 && "it needs py-partiql-parser");
 const guide = readFileSync(join(root, "docs/guides/existing-project.md"), "utf8");
 const suite = Object.fromEntries(["test_bridge.py", "count_visit.py"].map((name) => [name, readFileSync(join(import.meta.dirname, name))]));
 
@@ -74,7 +75,7 @@ test("the recipe for moto runs a suite unchanged", { skip }, (t) => {
   assert.match(azimuth(t, { ...suite, "azimuth.yaml": recipe("moto") }, ["run"]), /\d+ passed/);
 });
 
-test("under moto nothing expires, and exports and imports use the mock's buckets", { skip }, (t) => {
+test("under moto nothing expires, and exports and imports use the mock's buckets", { skip: skipImport }, (t) => {
   const files = { ...suite, "test_transfers.py": readFileSync(join(import.meta.dirname, "test_transfers.py")) };
   const words = ["run", "--in-memory", "--ttl-sweep-ms", "100", "--", "python3", "-m", "pytest", "test_transfers.py"];
   assert.match(azimuth(t, files, words), /2 passed/);

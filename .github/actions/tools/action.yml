@@ -15,7 +15,7 @@ runs:
         sudo apt-get install -y -qq python3-boto3
         # Ubuntu forbids the user namespaces in which the tests keep programs off the network.
         sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-        pip install --quiet --requirement .ci/python-tools.txt
+        pip install --quiet --requirement .ci/python-tools.txt py-partiql-parser
         # setup-go has put the folder of this command on the PATH.
         go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
         npm ci

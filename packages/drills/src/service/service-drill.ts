@@ -2,7 +2,7 @@
 // any drill can be given a service there.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
-import { instanceFaultKinds } from "@azimuth/zonal-service/instances/conditions.ts";
+import { endsProcess, instanceFaultKinds } from "@azimuth/zonal-service/instances/conditions.ts";
 import { isGenerated, userRequestsMax } from "@azimuth/zonal-service/spec.ts";
 import { lastEndMs, type Assertion, type Drill, type DrillStep } from "../drill.ts";
 import { isUserAssertion } from "../users/user-assertions.ts";
@@ -36,7 +36,7 @@ function losesOneZoneAtATime(steps: readonly DrillStep[]): boolean {
   const losses = steps.map(({ atMs = before, fault: { kind, target = "", forMs = 0 } }) => {
     before = atMs + forMs;
     // A zone whose processes have ended needs time to return.
-    const returnMs = /^(kill|wipe|stop|restart)$/.test(kind) ? outageMsDefault : 0;
+    const returnMs = endsProcess(kind) ? outageMsDefault : 0;
     return { zone: zoneOrInstance.exec(target)?.[3], began: atMs, ended: before + returnMs };
   });
   return losses.every((one) => one.zone !== undefined &&

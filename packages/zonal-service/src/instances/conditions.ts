@@ -31,6 +31,9 @@ export type Peer = { readonly kind: "users" } | { readonly kind: "database"; rea
 export const instanceFaultKinds: readonly string[] =
   ["kill", "wipe", "stop", "restart", "pause", "cut", "delay", "loss", "shift"];
 
+export const killKinds: readonly string[] = ["kill", "wipe"];
+const stopKinds: readonly string[] = ["stop", "restart"];
+
 /**
  * A killed instance loses DynamoDB this long before its process and its users. A service that responds before its write
  * is stored then loses a second of writes, and not only the one that may be in flight at the moment of the kill.
@@ -48,9 +51,13 @@ export function affects(fault: InstanceFault, instance: Placement): boolean {
 
 export function processCondition(faults: readonly ActiveFault[], instance: Placement): ProcessCondition {
   const has = (...kinds: readonly string[]): boolean => hasFault(withoutPending(faults), instance, kinds);
-  if (has("kill", "wipe")) return "killed";
-  if (has("stop", "restart")) return "stopped";
+  if (has(...killKinds)) return "killed";
+  if (has(...stopKinds)) return "stopped";
   return has("pause") ? "paused" : "running";
+}
+
+export function endsProcess(kind: string): boolean {
+  return killKinds.includes(kind) || stopKinds.includes(kind);
 }
 
 export function hasFault(faults: readonly ActiveFault[], instance: Placement, kinds: readonly string[]): boolean {
@@ -65,7 +72,7 @@ function withoutPending(faults: readonly ActiveFault[]): readonly ActiveFault[] 
 export function linkCondition(
   faults: readonly ActiveFault[], instance: Placement, peer: Peer, now: number,
 ): LinkCondition {
-  let isSilent = hasFault(peer.kind === "users" ? withoutPending(faults) : faults, instance, ["kill", "wipe", "pause"]);
+  let isSilent = hasFault(peer.kind === "users" ? withoutPending(faults) : faults, instance, [...killKinds, "pause"]);
   let [delayMs, jitterMs, deliveredShare] = [0, 0, 1];
   for (const { fault, since } of faults) {
     if (!separates(fault, instance, peer)) continue;

@@ -9,7 +9,8 @@ import type { ServiceEvidence } from "../evidence.ts";
 import type { Link } from "../network/link.ts";
 import { ServiceError, type ServiceSpec } from "../spec.ts";
 import {
-  affects, hasFault, linkCondition, powerLossMs, processCondition, type ActiveFault, type InstanceFault, type Peer,
+  affects, endsProcess, hasFault, killKinds, linkCondition, powerLossMs, processCondition, type ActiveFault,
+  type InstanceFault, type Peer,
 } from "./conditions.ts";
 import { Instance, type InstanceResult } from "./instance.ts";
 import type { Placement } from "./placement.ts";
@@ -99,7 +100,7 @@ export class Fleet {
 
   inject(fault: InstanceFault): InjectedFault {
     const { clock } = this.#deps;
-    const active = { fault, since: clock.wallNow(), isPending: fault.kind === "kill" || fault.kind === "wipe" };
+    const active = { fault, since: clock.wallNow(), isPending: killKinds.includes(fault.kind) };
     const instances = [...this.#instanceByName.values()].filter(({ placement }) => affects(fault, placement));
     this.#faults.add(active);
     this.#apply();
@@ -115,7 +116,7 @@ export class Fleet {
       end: async (ending) => {
         complete();
         // What a killed process has just sent must not get through, and a stopped one must be gone before the next.
-        await Promise.all(instances.filter(({ isAlive }) => !isAlive && /^(kill|wipe|stop|restart)$/.test(fault.kind))
+        await Promise.all(instances.filter(({ isAlive }) => !isAlive && endsProcess(fault.kind))
           .map((instance) => instance.untilExited()));
         this.#faults.delete(active);
         this.#apply();
@@ -153,7 +154,7 @@ export class Fleet {
       // An orchestrator deregisters an instance before it stops it, and registers the next as a new target.
       if (condition === "stopped") this.balancer.register(name);
       this.balancer.setDrained(name, isShifted || condition === "stopped");
-      evidence.setState(name, "losing power", condition !== "killed" && hasFault(faults, placement, ["kill", "wipe"]));
+      evidence.setState(name, "losing power", condition !== "killed" && hasFault(faults, placement, killKinds));
       evidence.setState(name, "paused", condition === "paused");
       evidence.setState(name, "shifted", isShifted);
       evidence.setState(name, "cut off", isCutOff);
@@ -166,7 +167,7 @@ export class Fleet {
   async #check(name: string, timeoutMs: number): Promise<string | undefined> {
     const instance = this.#instanceByName.get(name) as Instance;
     const problem = await this.#deps.check(name, timeoutMs);
-    if (hasFault([...this.#faults], instance.placement, ["kill", "wipe"])) return problem ?? "it is losing power";
+    if (hasFault([...this.#faults], instance.placement, killKinds)) return problem ?? "it is losing power";
     if (problem !== undefined || !instance.isAlive) return problem ?? "it is shutting down";
     this.#ready.add(name);
     for (const state of downStates) this.#deps.evidence.setState(name, state, false);

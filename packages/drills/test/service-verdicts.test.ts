@@ -168,6 +168,15 @@ test("users who fail because the database is slow without a fault give no verdic
   assert.match(why ?? "", /the machine was overloaded: DynamoDB was slow for \d+ of \d+ calls that no fault affected/);
 });
 
+test("requests that the load balancer was too busy to accept prevent a pass, and excuse a failure", async () => {
+  for (const limit of ["50%", "1%"]) {
+    const { outcome, why } = await runVirtual(drill(killZone, `assertions: [user errors: ${limit}]`),
+      shop(), { isBusyAt: (ms) => ms > 11_000 && ms < 13_000 });
+    assert.equal(outcome, "none", limit);
+    assert.match(why ?? "", /the load balancer was too busy to accept \d+ of \d+ requests/);
+  }
+});
+
 test("a verification that always passes, or never, or not at the end, gives no verdict", async () => {
   const verifying = (status: (ms: number) => number | undefined) => runVirtual(drill(killZone), shop((serve, { now }) =>
     async (message) => (message.method === "GET" ? status(now()) : undefined) ?? serve(message)));

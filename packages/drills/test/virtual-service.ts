@@ -39,6 +39,8 @@ export interface Options {
   /** The latency of a DynamoDB call that no fault affects. */
   readonly callMsAt?: (ms: number) => number;
   readonly stopAt?: number;
+  /** Whether the load balancer is too busy to accept a request. */
+  readonly isBusyAt?: (ms: number) => boolean;
 }
 
 const table = {
@@ -47,11 +49,11 @@ const table = {
   TimeToLiveDescription: {},
 };
 
-export async function runVirtual(text: string, model: Model, { callMsAt = () => 5, stopAt }: Options = {}) {
+export async function runVirtual(text: string, model: Model, { callMsAt = () => 5, isBusyAt = () => false, stopAt }: Options = {}) {
   const file = readDrillFile(text);
   const drill = withServiceAssertions(file.kind === "drill" ? file.drill : assert.fail(file.message));
   assert.equal(findServiceProblem(drill), undefined);
-  const world: World = { clock: new ManualClock(), model, callMsAt, items: new Set(), records: [], faults: [],
+  const world: World = { clock: new ManualClock(), model, callMsAt, isBusyAt, items: new Set(), records: [], faults: [],
     alive: new Map(), commands: [] };
   const { clock, records } = world;
   const deps: DrillDeps = {
@@ -82,7 +84,7 @@ export async function runVirtual(text: string, model: Model, { callMsAt = () => 
   return { ...verdict, users: verdict.users!, failures, causes, commands: world.commands, elapsedMs: clock.now() };
 }
 
-interface World extends Required<Pick<Options, "callMsAt">> {
+interface World extends Required<Pick<Options, "callMsAt" | "isBusyAt">> {
   readonly clock: ManualClock;
   readonly model: Model;
   readonly items: Set<string>;
@@ -122,6 +124,10 @@ function deploy(world: World, { service, placements, evidence, report }: Deploym
     url: "http://balancer", environment: { TOKEN: "s3cr3t-token" }, readCpu: () => ({ busyMs: 0, totalMs: 0 }),
     start: (ending) => fleet.start(ending), inject: (fault) => fleet.inject(fault), close: () => fleet.close(),
     async send(message, timeoutMs) {
+      if (world.isBusyAt(clock.now())) {
+        await sleep(clock, timeoutMs);
+        return { instance: null, status: 0, failure: "timeout", headers: {}, body: "" };
+      }
       const route = fleet.balancer.route();
       if (route === undefined) return { instance: null, status: 503, failure: "no instance", headers: {}, body: "" };
       return exchange(route.target, message, timeoutMs).finally(route.release);

@@ -5,11 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, test } from "node:test";
 import type { ExploreReport } from "@azimuth/explore/explore-types.ts";
+import { commandText } from "@azimuth/harness/programs/program.ts";
 import { root } from "../../scripts/source-files.ts";
 import type { Measurement } from "./measure.ts";
 import { awsHost, region } from "./mocks.ts";
-import { sdks, type Sdk } from "./sdks.ts";
-import { loopbackOnly, skipWithout, succeed } from "./tools.ts";
+import { programs, sdks, type Sdk } from "./sdks.ts";
+import { azimuth, loopbackOnly, skipWithout, succeed } from "./tools.ts";
 
 const planted = { default: "PLANTEDDEFAULTKEY", production: "PLANTEDPRODUCTIONKEY" };
 const page = readFileSync(join(root, "docs/reference/sdks.md"), "utf8").split("\n");
@@ -47,6 +48,17 @@ describe("each SDK", { concurrency: 3 }, () => {
       });
     });
   }
+});
+
+const needsAll = skipWithout("network namespaces", ...new Set(sdks.flatMap(({ tools }) => tools)));
+
+// The tests above have built the programs. The hook for Go is added at compilation, so its program is another one.
+test("--redirect takes each SDK's call for a port on which nothing listens", { skip: needsAll }, async () => {
+  const built = sdks.filter(({ tools }) => !tools.includes("Go")).map((sdk) => sdk.command(tmpdir()));
+  const commands = [...built, ["go", "run", "go/plain/main.go"]];
+  const script = commands.map((words) => `${commandText([...words, "right", "http://localhost:8000"])} ''`).join(" && ");
+  const flags = ["--redirect", "--in-memory", "--tables", "table.json"];
+  await succeed([...loopbackOnly, ...azimuth, "run", ...flags, "--", "sh", "-c", script], { cwd: programs });
 });
 
 test("the manual lists no SDK that is not measured", () => {

@@ -21,6 +21,7 @@ import {
 } from "@azimuth/local-cluster/local-cluster.ts";
 import { isSingleProcess } from "@azimuth/local-cluster/local-plan.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
+import { leaveRedirect } from "@azimuth/harness/hooks/node/redirect.cjs";
 import type { KeptSearch, SearchRequest } from "./explore/kept-search.ts";
 import { anyKey, clusterFacts } from "./launcher/cluster-facts.ts";
 import type { VerdictOptions } from "./start-cluster.ts";
@@ -41,6 +42,7 @@ let ending: Promise<void> | undefined;
 let watched: Promise<WatchedTraffic> | undefined;
 let search: Promise<KeptSearch> | undefined;
 
+leaveRedirect();
 process.stdout.on("error", () => undefined);
 const input = createInterface({ input: process.stdin });
 input.on("line", (line) => {

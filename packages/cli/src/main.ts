@@ -1,9 +1,11 @@
 // The main program of `azimuth`: runs the command line with the real terminal, environment and clock.
 import { runCommandLine } from "./command-line.ts";
+import { leaveRedirect } from "@azimuth/harness/hooks/node/redirect.cjs";
 import { isCheckout, root } from "@azimuth/local-cluster/installation.ts";
 import { findInvocation } from "./invocation.ts";
 import { styled, supportsColour } from "./terminal/style.ts";
 
+leaveRedirect();
 const { stdin, stdout, stderr, env: environment } = process;
 const prefix = styled("azimuth:", "red", supportsColour(stderr, environment));
 

@@ -2,6 +2,7 @@
 // process, so it is small and has no side effects there. All the work happens in a separate keeper process
 // (keep-cluster.ts), which stops the cluster when the pipe to it closes, however the test exited.
 import type { CurrentFault, FaultInput } from "@azimuth/faults/fault.ts";
+import { exemptFromRedirect } from "@azimuth/harness/hooks/node/redirect.cjs";
 import { controlClient } from "./library/control-client.ts";
 import { activeFault, dataMethods, requestFaultMethods } from "./library/control-methods.ts";
 import type { DataMethods, RequestFaultMethods } from "./library/control-types.ts";
@@ -302,6 +303,7 @@ export interface Cluster extends DataMethods, RequestFaultMethods {
 export async function startCluster(options: StartClusterOptions = {}): Promise<Cluster> {
   const { keeper, facts } = await startKeptCluster(options);
   const { endpoint, region, credentials, controlUrl, directory } = facts;
+  exemptFromRedirect([facts, ...facts.regions ?? []]);
   const call = controlClient(facts);
   const act = (verb: string) => async (target?: string): Promise<void> => void (await keeper.ask(verb, target));
   const fault = async (spec: FaultInput): Promise<void> => void (await keeper.ask("fault", spec));

@@ -25,7 +25,7 @@ test("init finds the command, the port, the tables and the emulator, and says wh
     "test/b.js": 'require("dynamoose");\nfetch("http://localhost:3000/orders");\n',
     "node_modules/x/test.js": "process.env.DYNAMODB_URL",
   });
-  assert.deepEqual(settings, { command: "npm test", port: 8042, "no-auth": true, tables: ["template.yaml"] });
+  assert.deepEqual(settings, { command: "npm test", port: 8042, redirect: true, "no-auth": true, tables: ["template.yaml"] });
   assert.match(out, /test\/a\.js:2 [^]*starts DynamoDB Local.*compose\.yaml:6[^]*npx azimuth run\n/);
   assert.doesNotMatch(out, /8000|7000|3000/);
 });
@@ -58,7 +58,7 @@ test("init reads Maven's profile, execution, endpoint and system property", asyn
     ".github/workflows/ci.yml": "image: localstack/localstack",
   });
   const command = "mvn -Ddynamodb.url=$AWS_ENDPOINT_URL_DYNAMODB test failsafe:integration-test@it failsafe:verify@it -Pslow";
-  assert.deepEqual(settings, { command, port: 8000, "no-auth": true });
+  assert.deepEqual(settings, { command, port: 8000, redirect: true, "no-auth": true });
 });
 
 test("a moto suite that creates its tables gets neither tables nor an endpoint", async (t) => {
@@ -66,7 +66,7 @@ test("a moto suite that creates its tables gets neither tables nor an endpoint",
     "template.yaml": template, ".env": "DYNAMODB_URL=http://localhost:8000",
     "test_a.py": "from moto import mock_aws\nclient.create_table()",
   });
-  assert.deepEqual(Object.keys(settings), ["command", "no-auth"]);
+  assert.deepEqual(Object.keys(settings), ["command", "redirect", "no-auth"]);
   assert.match(out, /test_a\.py:1 uses moto[^]*tests create tables \(test_a\.py:2\)/);
 });
 
@@ -116,16 +116,26 @@ test("init knows DynamoDB Local under its name in AWS's registry", async (t) => 
   const { settings, out } = await init(t, {
     "compose.yaml": "services:\n  db:\n    image: public.ecr.aws/aws-dynamodb-local/aws-dynamodb-local\n    ports:\n      - 8200:8000\n",
   });
-  assert.equal(settings.port, 8200);
+  assert.deepEqual([settings.port, settings.redirect], [8200, true]);
   assert.match(out, /starts DynamoDB Local.*compose\.yaml:3/);
 });
 
-test("init names the lines that start jest-dynalite without its preset", async (t) => {
-  const { out } = await init(t, {
-    "package.json": '{ "devDependencies": { "jest-dynalite": "3" } }',
+test("init leaves jest-dynalite its port and its tables, also without its preset, and redirects its calls", async (t) => {
+  const { out, settings } = await init(t, {
+    "package.json": '{ "scripts": { "test": "jest" }, "devDependencies": { "jest-dynalite": "3" } }',
+    "jest-dynalite-config.js": "module.exports = { tables: [], basePort: 8000 }; // endpoint: localhost:8001",
     "before.js": 'require("jest-dynalite").setup(__dirname);', "a.test.js": 'import "jest-dynalite/withDb";',
   });
-  assert.match(out, /jest-dynalite starts an emulator.*\(a\.test\.js:1, before\.js:1\)/);
+  assert.deepEqual(settings, { command: "npm test", redirect: true, "no-auth": true });
+  assert.match(out, /jest-dynalite starts an emulator.*\(a\.test\.js:1, before\.js:1\)\. That can stay/);
+  assert.doesNotMatch(out, /Before the first run/);
+});
+
+test("the cluster takes the port of @shelf/jest-dynamodb, which then starts nothing and creates the tables", async (t) => {
+  const { settings } = await init(t, {
+    "jest.config.js": 'module.exports = { preset: "@shelf/jest-dynamodb" }', "jest-dynamodb-config.js": "",
+  });
+  assert.deepEqual([settings.port, settings.tables], [8000, undefined]);
 });
 
 test("init chooses the script whose tests use DynamoDB", async (t) => {
@@ -145,7 +155,8 @@ test("init takes the command and the variables from tox", async (t) => {
       "  AWS_ACCESS_KEY_ID = a\ncommands =\n  flake8\n  pytest -x \\\n    {posargs:tests}\n[testenv:docs]\nsetenv = DOCS = 1\n",
     "tests/test_a.py": "from moto import mock_aws # dynamodb",
   });
-  assert.deepEqual(settings, { command: "python3 -m pytest -x tests", env: { TABLE: "Things", STAGE: "dev" }, "no-auth": true });
+  assert.deepEqual(settings,
+    { command: "python3 -m pytest -x tests", env: { TABLE: "Things", STAGE: "dev" }, redirect: true, "no-auth": true });
   assert.match(out, /tox\.ini computes LOG\./);
 });
 
@@ -158,7 +169,8 @@ test("init takes the command and the variables from the job of CI that mentions 
     ".circleci/config.yml": `jobs:\n  db:\n    steps: [checkout, { run: { command: npm run test:db, environment: ${variables} } }]`,
   })) {
     const { settings } = await init(t, { [path]: text, ".github/workflows/bad.yml": "{", "package.json": '{"scripts":{"test":"jest"}}' });
-    assert.deepEqual(settings, { command: "npm run test:db", env: { DDB_URL: "{endpoint}", TABLE: "010" }, "no-auth": true }, path);
+    assert.deepEqual(settings,
+      { command: "npm run test:db", env: { DDB_URL: "{endpoint}", TABLE: "010" }, redirect: true, "no-auth": true }, path);
   }
 });
 

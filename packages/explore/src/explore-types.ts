@@ -31,6 +31,8 @@ export interface ExploreOptions {
   readonly otherServices?: string | undefined;
   /** Accepts, with a note, table definitions that DynamoDB rejects and emulators accept. */
   readonly lenientTables?: boolean | undefined;
+  /** Sends the commands' DynamoDB calls to the cluster, whichever local endpoint they name. */
+  readonly redirect?: boolean | undefined;
   /** Lets the commands read the user's AWS profiles and connect to AWS. */
   readonly allowAws?: boolean | undefined;
   /** A shell command that exits with 0 if the data is correct. */

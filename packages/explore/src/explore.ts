@@ -162,7 +162,7 @@ class Exploration {
     const opening = Sandbox.open(this.#deps, {
       command, service, ready, results: results.map((path) => resolve(folder, path)),
       folder, environment, setup, allowAws, port, env: variables, otherServices,
-      lenientTables: this.#request.lenientTables,
+      lenientTables: this.#request.lenientTables, redirect: this.#request.redirect, check,
       tables: this.#tables, guarded: this.#guarded, stopping: this.#stopping, times: this.#times,
     });
     this.#sandboxes.push(opening);

@@ -54,6 +54,7 @@ export const drillRun = defineCommand({
     port: { value: "PORT", description: "Also serve the endpoint on this port of localhost during the drill" },
     parameter: { value: "NAME=VALUE", repeatable: true, description: "A value for an FIS template in CloudFormation" },
     env: programFlags.env,
+    redirect: programFlags.redirect,
     "allow-aws": { isSectionOnly: true, description: "Let a service read your AWS profiles and connect to AWS" },
     isolate: { description: "Keep the application away from your AWS profiles and from AWS, as `run` does" },
     ...whereFlags,

@@ -79,14 +79,14 @@ export const explore = defineCommand({
     if (flags.suite && flags.script) throw new UsageError("Give --suite or --script, not both");
     const { tables, parameters, otherServices, lenientTables } =
       parseStartOptions(Object.fromEntries(Object.entries(flags).filter(([name]) => clusterFlags.includes(name))));
-    const { allowAws, env: variables } = parseProgramFlags(flags);
+    const { allowAws, redirect, env: variables } = parseProgramFlags(flags);
     const coverage = flags["min-coverage"];
     return {
       kind: "explore", reports: flags.reports,
       files: Object.fromEntries(Object.entries({ html, json, junit, sarif }).filter(([, file]) => file !== undefined)),
       options: {
         command: parseProgram(program), setup, check, replay, accept, acceptedFile: flags.accepted,
-        tables, parameters, otherServices, lenientTables, allowAws, variables,
+        tables, parameters, otherServices, lenientTables, allowAws, redirect, variables,
         port: flags.port === undefined || flags.port === "0" ? undefined : Number(flags.port),
         setupEachRun: flags["setup-each-run"], debug: flags.debug === true,
         budgetMs: parseDurationFlag("budget", flags.budget), timeoutMs: parseDurationFlag("timeout", flags.timeout),

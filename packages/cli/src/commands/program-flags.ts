@@ -9,12 +9,13 @@ export const programFlags = {
     value: "NAME=VALUE", repeatable: true,
     description: "Set a variable for the program; {endpoint}, {host} and {port} stand for the cluster's",
   },
+  redirect: { description: "Send the program's DynamoDB calls to the cluster, whichever local endpoint they name" },
   "allow-aws": { description: "Let the program read your AWS profiles and connect to AWS" },
 } as const;
 
-export function parseProgramFlags(flags: FlagValues<typeof programFlags>): Pick<ProgramOptions, "allowAws" | "env"> {
-  const { env, "allow-aws": allowAws } = flags;
+export function parseProgramFlags(flags: FlagValues<typeof programFlags>): Omit<ProgramOptions, "port"> {
+  const { env, redirect, "allow-aws": allowAws } = flags;
   const problem = env?.map(templateProblem).find(Boolean);
   if (problem !== undefined) throw new UsageError(problem);
-  return { ...(allowAws && { allowAws }), ...(env && { env }) };
+  return { ...(allowAws && { allowAws }), ...(env && { env }), ...(redirect && { redirect }) };
 }

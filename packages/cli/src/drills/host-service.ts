@@ -18,15 +18,18 @@ export interface ServiceHostSpec {
   readonly target: GuardSpec["target"];
   /** The guard of the drill's other commands. */
   readonly guard: Guard;
+  readonly planned: GuardSpec["programs"];
 }
 
 export function hostService(
   { invocation: { folder }, environment }: CommandContext, { clock, random }: DrillDeps,
-  { command: { allowAws, allowRemote = false, env = [] }, target, guard }: ServiceHostSpec,
+  { command: { allowAws, redirect, allowRemote = false, env = [] }, target, guard, planned }: ServiceHostSpec,
 ): ServiceHost {
   const events: GuardEvents[] = [];
   const openOwnGuard = async (spec: Pick<GuardSpec, "target" | "env">): Promise<Guard> => {
-    const own = await openGuard({ ...spec, environment, allowAws, env: [...spec.env ?? [], ...env] });
+    const own = await openGuard({
+      ...spec, environment, allowAws, redirect, programs: planned, env: [...spec.env ?? [], ...env],
+    });
     return { ...own, close: () => (events.push(own.takeEvents()), own.close()) };
   };
   return {

@@ -33,8 +33,9 @@ export class PreparedClusters {
     }
     this.#folder = mkdtempSync(join(tmpdir(), "azimuth-compare-"));
     const { folder } = this.#context.invocation;
+    const programs = { commands: [setup], folder };
     await this.#withCluster(join(this.#folder, "prepared"), (target) =>
-      withGuard(this.#context, { ...program, target }, async ({ environment }) => {
+      withGuard(this.#context, { ...program, target, programs }, async ({ environment }) => {
         if (isInterrupted()) return;
         const running = startRealProgram({ command: setup, folder, environment });
         const removeHandlers = onInterrupt(() => running.signal("SIGKILL"));

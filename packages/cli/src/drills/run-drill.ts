@@ -117,24 +117,26 @@ export async function runOnce(
     const deps = { ...withCommands(opened.deps, { ...context, environment }), ...own };
     return runAndReport(context, { ...opened, deps }, plan);
   };
-  const { env, port, isolate, temporary } = command;
+  const { env, port, redirect, isolate, temporary } = command;
   // If the drill starts no application, the commands of its assertions keep the user's environment.
   if (programs.length === 0 && (env ?? port ?? isolate ?? drill.service) === undefined) {
     return runWith(context.environment);
   }
   const target = temporary ?? await targetOf(opened.deps);
-  return withGuard(context, { target, allowAws, keepsOtherEndpoints, env, port }, async (guard) => {
+  const spec = { target, allowAws, keepsOtherEndpoints, env, port, redirect };
+  const planned = { commands: programs, folder: context.invocation.folder };
+  return withGuard(context, { ...spec, programs: planned }, async (guard) => {
     if (keepsOtherEndpoints) {
       print("The application can reach other AWS services and your AWS profiles; --isolate prevents that.\n");
     }
     const since = opened.deps.clock.wallNow();
-    const { openDeployment, takeEvents } = hostService(context, opened.deps, { command, target, guard });
+    const { openDeployment, takeEvents } = hostService(context, opened.deps, { command, target, guard, planned });
     const code = await runWith(guard.environment, { openDeployment });
     const { url: controlUrl, login } = opened.console;
     const hasFailed = code !== exitCodes.passed;
     const control = hasFailed ? { controlUrl, login } : undefined;
     const tableFlags = `${temporary === undefined ? "" : "--tables FILE or "}--setup COMMAND`;
-    await explainOutcome(context, { control, since, hasFailed, events: takeEvents(), tableFlags });
+    await explainOutcome(context, { control, since, hasFailed, events: takeEvents(), tableFlags, redirect });
     return code;
   });
 }

@@ -53,8 +53,8 @@ export async function runSeries<Result>(
   try {
     if (setup !== undefined) {
       print(`Running the setup ${commandText(setup)}.\n`);
-      const { allowAws, env, port } = command;
-      await clusters.prepare(setup, { allowAws, env, port }, () => isInterrupted);
+      const { allowAws, env, port, redirect } = command;
+      await clusters.prepare(setup, { allowAws, env, port, redirect }, () => isInterrupted);
     }
     return await work(run);
   } finally {

@@ -1,38 +1,47 @@
 // Finds the emulators that a project uses: moto or a mock of the SDK in the test's process, LocalStack, and the steps
 // that start a server.
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { findLines, type LineMatch, type Project } from "./project-files.ts";
 import type { Proposal } from "./proposal.ts";
 
 const localStackPort = 4566;
 const placesShownMax = 3;
 
+interface Starter {
+  readonly pattern: RegExp;
+  /** Whether the emulator may go on running, because `redirect` takes its calls. The text is then no step. */
+  readonly isKept: boolean;
+  readonly text: string;
+}
+
+const jestDynamoDb = /preset\W+@shelf\/jest-dynamodb|@shelf\/jest-dynamodb\/jest-preset/;
+
 /** The ways to start an emulator. A file is reported under the first one that it matches. */
-const starters: readonly { readonly pattern: RegExp; readonly advice: string }[] = [
+const starters: readonly Starter[] = [
   {
     pattern: /(Container|DockerImageName|Image:).*dynamodb-local|testcontainers-go\/modules\/dynamodb/,
-    advice: "Testcontainers starts DynamoDB Local. Use Azimuth's image there, or skip the container when " +
-      "AWS_ENDPOINT_URL_DYNAMODB is set",
+    isKept: true, text: "Testcontainers starts DynamoDB Local",
   },
   {
-    pattern: /DynamoDBEmbedded\.create|ServerRunner\.createServer/,
-    advice: "The tests embed DynamoDB Local. Give them an ordinary client for AWS_ENDPOINT_URL_DYNAMODB instead",
+    pattern: /DynamoDBEmbedded\.create/, isKept: false,
+    text: "The tests call DynamoDB Local without HTTP. Give them a client for AWS_ENDPOINT_URL_DYNAMODB instead",
   },
   {
-    pattern: /preset\W+(@shelf\/jest-dynamodb|jest-dynalite)|(@shelf\/jest-dynamodb|jest-dynalite)\/jest-preset/,
-    advice: "A Jest preset manages an emulator and its tables. Remove the preset",
+    pattern: /ServerRunner\.createServer|dynamo_?db_?local\.(spawn|launch)/i,
+    isKept: true, text: "The tests start DynamoDB Local",
   },
   {
-    pattern: /(require\(|from |import )["']jest-dynalite["']|jest-dynalite\/(withDb|environment)/,
-    advice: "jest-dynalite starts an emulator and replaces the endpoint variable. Remove these imports and their calls",
+    pattern: /(preset\W+|require\(["']|from ["']|import ["'])jest-dynalite|jest-dynalite\/(withDb|environment|jest-)/,
+    isKept: true, text: "jest-dynalite starts an emulator and creates the tables",
   },
   {
-    pattern: new RegExp(String.raw`(amazon/|aws-|image:.*/)dynamodb-local|DynamoDBLocal\.jar|\bdynamodb start\b|` +
-      String.raw`dynamo_?db_?local\.(spawn|launch)`, "i"),
-    advice: "The project starts DynamoDB Local. Skip that step, because Azimuth takes its place",
+    pattern: /(amazon\/|aws-|image:.*\/)dynamodb-local|DynamoDBLocal\.jar|\bdynamodb start\b/i,
+    isKept: false, text: "The project starts DynamoDB Local. Skip that step, because Azimuth takes its place",
   },
   {
-    pattern: /(?<![\w-]|def )dynalite(\(| --)|ThreadedMotoServer\(|\bmoto_server -/,
-    advice: "The project starts dynalite or moto's server. Skip that step, or name the server in `other-services`",
+    pattern: /(?<![\w-]|def )dynalite(\(| --)|ThreadedMotoServer\(|\bmoto_server\b/,
+    isKept: true, text: "The project starts dynalite or moto's server",
   },
 ];
 
@@ -49,14 +58,28 @@ export function findMoto({ files }: Project): LineMatch | undefined {
   return findLines(users, /\bmock_(?:aws|all|dynamodb)\b/)[0];
 }
 
-export function proposeSkippedSteps({ files }: Project): Proposal {
+export interface Emulators extends Proposal {
+  /** Whether the tests start a server of their own, which needs its port. */
+  readonly isOwn: boolean;
+}
+
+export function findEmulators({ folder, files }: Project): Emulators {
   const remaining = new Set(files);
-  const steps: string[] = [];
-  for (const { pattern, advice } of starters) {
+  const [notes, steps]: [string[], string[]] = [[], []];
+  for (const { pattern, isKept, text } of starters) {
     const firstOfEachFile = findLines([...remaining], pattern).filter(({ file }) => remaining.delete(file));
-    if (firstOfEachFile.length > 0) steps.push(`${advice} (${placesText(firstOfEachFile)}).`);
+    if (firstOfEachFile.length === 0) continue;
+    const fact = `${text} (${placesText(firstOfEachFile)}).`;
+    if (isKept) notes.push(`${fact} That can stay, because \`redirect\` sends its DynamoDB calls to Azimuth.`);
+    else steps.push(fact);
   }
-  return { steps };
+  // A dependency may start dynalite for the tests.
+  return { notes, steps, isOwn: notes.length > 0 || existsSync(join(folder, "node_modules", "dynalite")) };
+}
+
+/** Finds the preset that starts DynamoDB Local unless its port already responds. */
+export function findJestDynamoDb({ files }: Project): LineMatch | undefined {
+  return findLines(files, jestDynamoDb)[0];
 }
 
 /** Returns a warning if tests replace the SDK's client, because their calls reach no database. */

@@ -1,5 +1,6 @@
 // Finds the port on which a project expects DynamoDB. A web server's address looks the same in source code, so an
 // address counts only near DynamoDB's name or an SDK's endpoint option, and the port with the most evidence is chosen.
+import { findJestDynamoDb } from "./emulators.ts";
 import { dynamoDbName, findLines, textAround, type LineMatch, type Project } from "./project-files.ts";
 
 export interface FixedPort {
@@ -13,6 +14,7 @@ const publishedPort = /\b(\d{4,5}):8000\b/;
 const otherServer = /(?<![a-z])(s3|sqs|sns|minio|redis|postgres(ql)?|mysql|mongodb|proxy|admin|api)(?![a-z])/i;
 /** The default ports of DynamoDB Local, LocalStack and dynalite. */
 const emulatorPorts = [8000, 4566, 4567];
+const presetPort = 8000;
 
 /** Returns the candidates, the most likely one first. */
 export function findFixedPorts(project: Project): readonly FixedPort[] {
@@ -23,6 +25,8 @@ export function findFixedPorts(project: Project): readonly FixedPort[] {
     ...findLines(files.filter(({ path }) => path.includes("jest-dynamodb-config")), /\bport\W+(\d{4,5})\b/),
     ...findLines(files, publishedPort).filter((match) => /\/(aws-)?dynamodb-local\b/.test(blockAround(match))),
   ].filter(({ value }) => Number(value) <= 65_535);
+  const preset = findJestDynamoDb(project);
+  if (preset !== undefined && matches.length === 0) return [{ port: presetPort, place: preset.place }];
   const testsFirst = matches.toSorted((one, other) => Number(other.file.isTest) - Number(one.file.isTest));
   return [...Map.groupBy(testsFirst, ({ value }) => Number(value))]
     .sort((one, other) => weightOf(...other) - weightOf(...one))

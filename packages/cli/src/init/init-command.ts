@@ -7,7 +7,7 @@ import type { CommandContext } from "../context.ts";
 import type { Invocation } from "../invocation.ts";
 import { settingsFileNames, settingsSchemaPath } from "../settings/settings-flags.ts";
 import { findCiJob } from "./ci-job.ts";
-import { findMoto, proposeLocalStack, proposeSkippedSteps, sdkMockWarning } from "./emulators.ts";
+import { findEmulators, findMoto, proposeLocalStack, sdkMockWarning } from "./emulators.ts";
 import { findEndpointVariables } from "./endpoint-variables.ts";
 import { findFixedPorts } from "./fixed-port.ts";
 import { projectLimits, readProject, type Project } from "./project-files.ts";
@@ -25,6 +25,10 @@ export interface InitCommand {
 
 const anyAccessKey: ProposedSetting = {
   name: "no-auth", value: true, reason: "Tests that were written for an emulator often use made-up access keys.",
+};
+
+const anyEndpoint: ProposedSetting = {
+  name: "redirect", value: true, reason: "DynamoDB calls go to Azimuth, whichever local endpoint they name.",
 };
 
 export async function runInit({ invocation, print, warn }: CommandContext, input: InitCommand): Promise<void> {
@@ -56,12 +60,13 @@ async function inspect(project: Project, { command }: InitCommand): Promise<Requ
   const [tox, ci] = [findToxJob(project), findCiJob(project)];
   const ofCommand: Proposal = command === undefined ? proposeCommand(project, { tox, ci })
     : { settings: [{ name: "command", value: command, reason: "This command was given to `azimuth init`." }] };
+  const emulators = findEmulators(project);
   const parts: readonly Proposal[] = [
     ofCommand,
-    ...proposeConnection(project, [tox, ci].filter((job) => job !== undefined)),
-    { settings: [anyAccessKey], notes: notesOnProject(project) },
+    ...proposeConnection(project, [tox, ci].filter((job) => job !== undefined), emulators.isOwn),
+    { settings: [anyEndpoint, anyAccessKey], notes: notesOnProject(project) },
     await proposeTables(project, ofCommand.settings?.[0]?.value as InitCommand["command"]),
-    proposeSkippedSteps(project),
+    emulators,
   ];
   return {
     settings: parts.flatMap(({ settings = [] }) => settings),
@@ -70,16 +75,18 @@ async function inspect(project: Project, { command }: InitCommand): Promise<Requ
   };
 }
 
-function proposeConnection(project: Project, jobs: readonly TestJob[]): readonly Proposal[] {
-  const [fixed, ...others] = findFixedPorts(project);
-  const settings = [...findEndpointVariables(project)];
+function proposeConnection(project: Project, jobs: readonly TestJob[], hasOwnEmulator: boolean): readonly Proposal[] {
+  // An emulator of the tests' own could not listen on the cluster's port.
+  const [fixed, ...others] = hasOwnEmulator ? [] : findFixedPorts(project);
+  const settings = findEndpointVariables(project)
+    .filter(({ value }) => !hasOwnEmulator || !Object.values(value).includes("{port}"));
   if (fixed !== undefined) settings.unshift({ name: "port", value: fixed.port, reason: `${fixed.place} names it.` });
   const moto = findMoto(project);
   const taken = settings.flatMap(({ name, value }) => (name === "env" ? Object.keys(value) : []));
   const variables = proposeVariables(jobs, taken, moto === undefined);
   if (moto === undefined) {
     const notes = others.map(({ port, place }) => `${place} names port ${port}. Change \`port\` if the tests use it.`);
-    return [{ settings, notes }, variables, proposeLocalStack(project, fixed?.port)];
+    return [{ settings, notes }, variables, hasOwnEmulator ? {} : proposeLocalStack(project, fixed?.port)];
   }
   // An endpoint of the application's own would take its other services away from moto.
   const unused = settings.map((setting) => `Tests without moto may need ${settingLine(setting)}. ${setting.reason}`);

@@ -9,6 +9,9 @@ import { TemplateError } from "@azimuth/harness/templates/document.ts";
 import { findLines, type LineMatch, type Project } from "./project-files.ts";
 import type { Proposal, ProposedSetting } from "./proposal.ts";
 
+/** A use of jest-dynalite or @shelf/jest-dynamodb, and not its version in package.json. */
+const jestPreset = /["'`](jest-dynalite|@shelf\/jest-dynamodb)(\/|["'`](?!\s*:))/;
+
 export async function proposeTables({ folder, files }: Project, command: CommandLine | undefined): Promise<Proposal> {
   const tests = files.filter(({ isTest, isSource }) => isTest && isSource);
   const [creation] = findLines(tests, /create_?table(command|withcontext|async)?\(/i);
@@ -19,6 +22,10 @@ export async function proposeTables({ folder, files }: Project, command: Command
   for (const { path, text } of files) {
     const kind = tableFileKind(path, Buffer.from(text));
     if (kind === undefined) continue;
+    if (kind === "jest" && findLines(files, jestPreset).length > 0) {
+      notes.push(`${path} is not in \`tables\`, because the Jest preset creates its tables.`);
+      continue;
+    }
     if (kind === "jest") {
       settings.push({ name: "tables", value: path, reason: "This file defines the tables of a Jest preset." });
       continue;

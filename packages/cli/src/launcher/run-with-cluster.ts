@@ -12,7 +12,7 @@ import type { RunDrill } from "../drills/run-drill.ts";
 import { checkPort, checkProgram, explainOutcome, withGuard } from "./guarded-program.ts";
 import { launchCluster, type LaunchedCluster, type LaunchRequest } from "./launch-cluster.ts";
 
-export interface RunCommand extends Pick<ProgramOptions, "allowAws" | "env"> {
+export interface RunCommand extends Omit<ProgramOptions, "port"> {
   readonly launch: LaunchRequest;
   readonly command: CommandLine;
   readonly drill: Omit<RunDrill, "run" | "where"> | undefined;
@@ -22,7 +22,7 @@ const signals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 
 /** Returns the exit code. */
 export async function runWithCluster(context: CommandContext, run: RunCommand): Promise<number> {
-  const { launch, command, drill, allowAws, env } = run;
+  const { launch, command, drill, allowAws, env, redirect } = run;
   if (drill === undefined) checkProgram(context, command, allowAws);
   await checkPort(launch.options.port);
   // An invalid drill is reported before a cluster is started for it.
@@ -31,7 +31,7 @@ export async function runWithCluster(context: CommandContext, run: RunCommand): 
   if (drill !== undefined && read !== undefined && isComparison(read)) {
     const { runComparison } = await import("../drills/run-comparison.ts");
     const where = { console: undefined, data: launch.data };
-    return runComparison(context, read, { ...drill, run: program, where, allowAws, env }, launch.options);
+    return runComparison(context, read, { ...drill, run: program, where, allowAws, env, redirect }, launch.options);
   }
   const request = read === undefined ? launch : (await import("./drill-regions.ts")).withRegionsFor(read, launch);
   let interruptedBy: NodeJS.Signals | undefined;
@@ -45,7 +45,8 @@ export async function runWithCluster(context: CommandContext, run: RunCommand): 
     const { runDrill } = await import("../drills/run-drill.ts");
     const where = { console: undefined, data: cluster.directory };
     const { parameters } = request.options;
-    return await runDrill(context, { ...drill, parameters, run: program, where, allowAws, env, temporary: cluster });
+    const options = { allowAws, env, redirect };
+    return await runDrill(context, { ...drill, ...options, parameters, run: program, where, temporary: cluster });
   } finally {
     await cluster?.stop();
     removeHandlers();
@@ -62,10 +63,12 @@ async function readDrill(
 }
 
 function runGuarded(
-  context: CommandContext, { command, allowAws, env, launch }: RunCommand, cluster: LaunchedCluster,
+  context: CommandContext, { command, allowAws, env, redirect, launch }: RunCommand, cluster: LaunchedCluster,
   interruptedBy: () => NodeJS.Signals | undefined,
 ): Promise<number> {
-  return withGuard(context, { target: cluster, allowAws, env }, async ({ environment, takeEvents }) => {
+  const programs = { commands: [command], folder: context.invocation.folder };
+  const spec = { target: cluster, allowAws, env, redirect, programs };
+  return withGuard(context, spec, async ({ environment, takeEvents }) => {
     const signal = interruptedBy();
     if (signal !== undefined) return exitCodeOf(signal);
     const since = Date.now();
@@ -74,7 +77,8 @@ function runGuarded(
     const wasNotStarted = (code === 126 || code === 127) && events.refusedHosts.length === 0;
     const hasFailed = code !== 0 && interruptedBy() === undefined;
     const isLenient = launch.options.lenientTables;
-    if (!wasNotStarted) await explainOutcome(context, { control: cluster, events, hasFailed, since, isLenient });
+    const outcome = { control: cluster, events, hasFailed, since, isLenient, redirect };
+    if (!wasNotStarted) await explainOutcome(context, outcome);
     return code;
   });
 }

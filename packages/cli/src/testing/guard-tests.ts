@@ -5,6 +5,7 @@ import threads from "node:worker_threads";
 import { allowsAws, type Guard } from "@azimuth/harness/guard/guard.ts";
 import { eventReader } from "@azimuth/harness/guard/real-events.ts";
 import { metadataAddresses } from "@azimuth/harness/hooks/node/aws-hosts.cjs";
+import { exemptFromRedirect } from "@azimuth/harness/hooks/node/redirect.cjs";
 import { guardProcess } from "@azimuth/harness/hooks/node/guard.cjs";
 import type { ClusterFacts } from "../library/keeper.ts";
 import type { TestClusterOptions } from "./testing-types.ts";
@@ -22,6 +23,7 @@ const guardsKey = Symbol.for("azimuth-db.guards");
 
 /** Sets the variables and installs the hook. Returns a check that throws if AWS was refused since the last check. */
 export function guardTests(cluster: ClusterFacts, options: TestClusterOptions): () => void {
+  exemptFromRedirect([cluster, ...cluster.regions ?? []]);
   // Jest gives each file new modules and a new environment, but shares Node's own modules within a worker.
   const shared = threads as { [guardsKey]?: WorkerGuards };
   const guards = (shared[guardsKey] ??= { byKey: {}, allowsAwsByDefault: allowsAws({ environment: process.env }) });

@@ -1,13 +1,11 @@
-// What the adapters for compiled languages share: finding the tool behind a command, running it, and giving up with a
+// What the adapters for compiled languages share: finding the tool behind a command, and giving up with a
 // note, so that the search goes on with the suite as one test.
-import { execFile } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { reachedCommands } from "@azimuth/harness/guard/reached-commands.ts";
 import { readScript } from "@azimuth/harness/guard/real-check-command.ts";
 import { programName } from "@azimuth/harness/guard/shell-commands.ts";
 import type { Environment } from "@azimuth/harness/programs/program.ts";
-import { spawnArguments } from "@azimuth/harness/programs/real-executables.ts";
 import type { AdapterContext, RunnerAdapter, TestEvent } from "./protocol.ts";
 
 export interface BuildTool {
@@ -21,7 +19,6 @@ export interface BuildTool {
   install(context: AdapterContext, folder: string): Promise<Environment>;
 }
 
-const toolTimeoutMs = 300_000;
 /** These programs may compute their commands, so a project file is taken as a sign of the tool. */
 const taskRunners = /^(g?make|task|just|mage|mise|(ba|z)?sh|.*\.sh)$/;
 
@@ -44,16 +41,4 @@ export async function openBuildTool(tool: BuildTool, context: AdapterContext): P
   } catch (error) {
     return { poll: (hasExited) => (hasExited ? note((error as Error).message) : []) };
   }
-}
-
-/** Resolves to the standard output. */
-export function runTool(command: readonly string[], cwd: string, env: Environment): Promise<string> {
-  const { file, words, windowsVerbatimArguments } = spawnArguments(command, cwd, env);
-  return new Promise((resolve, reject) => {
-    execFile(file, words, { cwd, env, timeout: toolTimeoutMs, windowsVerbatimArguments }, (error, output, errors) => {
-      if (error === null) return resolve(output);
-      const cause = errors.trim().split(/\r?\n/).slice(0, 2).join(" ") || error.message;
-      reject(new Error(`${command[0]} ${error.code === "ENOENT" ? "was not found" : `failed: ${cause}`}`));
-    });
-  });
 }

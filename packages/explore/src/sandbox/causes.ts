@@ -8,15 +8,16 @@ interface Observed {
   readonly code: number | null;
   readonly calls: readonly Call[];
   readonly events: GuardEvents;
+  readonly redirect?: boolean | undefined;
 }
 
 const commandNotFound = 127;
 
 /** Returns sentences that name each cause and the flag that removes it. */
-export function causesOf({ code, calls, events }: Observed): readonly string[] {
+export function causesOf({ code, calls, events, redirect }: Observed): readonly string[] {
   if (code === commandNotFound) return [];
   return diagnose({
-    hasFailed: code !== 0, events, tableFlags: "--tables FILE or --setup COMMAND",
+    hasFailed: code !== 0, events, redirect, tableFlags: "--tables FILE or --setup COMMAND",
     calls: calls.map(seenCallOf),
   });
 }

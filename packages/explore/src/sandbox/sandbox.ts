@@ -28,6 +28,7 @@ export interface SandboxSettings extends ProgramOptions {
   readonly command: CommandLine;
   readonly results: readonly string[];
   readonly setup: string | undefined;
+  readonly check?: string | undefined;
   readonly service: string | undefined;
   readonly ready: string | undefined;
   readonly tables: readonly TableSetup[];
@@ -58,6 +59,7 @@ export interface Execution extends ProgramExit {
   readonly otherRequests: number;
   readonly tests: TestLog;
   readonly events: GuardEvents;
+  readonly redirect?: boolean | undefined;
   /** How many calls came before the second copy began, and how many copies failed. */
   readonly copies: { readonly firstCalls: number; readonly failed: number };
   readonly hasHung: boolean;
@@ -252,7 +254,9 @@ export class Sandbox {
     tests.update(true);
     const corrections = this.#settings.lenientTables === true ? leniencyWarnings(calls.map(seenCallOf)) : [];
     for (const note of [...tests.notes, ...corrections]) this.#settings.guarded.warnings.add(note);
-    return { program, execution: { ...exit, calls, tests, copies, otherRequests, events, hasHung, durationMs } };
+    const { redirect } = this.#settings;
+    const execution = { ...exit, calls, tests, copies, otherRequests, events, redirect, hasHung, durationMs };
+    return { program, execution };
   }
 
   async #openGuard(): Promise<void> {
@@ -273,9 +277,12 @@ export class Sandbox {
       // Kinesis clients speak HTTP/2, which the proxy does not.
       AWS_ENDPOINT_URL_KINESIS: this.cluster.endpoint,
     };
-    this.#guard = await this.#deps.openGuard({ environment, target, variables, allowAws, env, port });
+    const { setup, check, service, ready, redirect, stopping } = this.#settings;
+    const programs = { commands: [command, setup, check, service].filter((each) => each !== undefined), folder };
+    this.#guard = await this.#deps.openGuard({
+      environment, target, variables, allowAws, env, port, redirect, programs,
+    });
     for (const warning of this.#guard.warnings) guarded.warnings.add(warning);
-    const { service, ready, stopping } = this.#settings;
     if (service === undefined || ready === undefined) return;
     const spec = { command: service, ready, folder, stopping, environment: this.#guard.environment };
     this.#service = new Service(this.#deps, spec);

@@ -5,5 +5,7 @@
 
 const folder = process.env["AZIMUTH_GUARD"];
 if (folder) require("./guard.cjs").guardProcess(folder);
-// The adapters use the syntax of Node 16.
-if (process.env["AZIMUTH_TESTS"] && parseInt(process.versions.node) >= 16) require("./search/install.cjs");
+// The other hooks use the syntax of Node 16.
+const isRecent = parseInt(process.versions.node) >= 16;
+if (process.env["AZIMUTH_REDIRECT_PORT"] && isRecent) require("./redirect.cjs").redirectRequests();
+if (process.env["AZIMUTH_TESTS"] && isRecent) require("./search/install.cjs");

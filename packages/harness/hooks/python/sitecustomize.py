@@ -16,6 +16,8 @@ def _install():
     import azimuth_moto
 
     azimuth_guard.install(os.environ["AZIMUTH_GUARD"])
+    if os.environ.get("AZIMUTH_REDIRECT_PORT"):
+        __import__("azimuth_redirect").install()
     azimuth_moto.install()
 
 

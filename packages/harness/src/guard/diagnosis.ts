@@ -9,6 +9,8 @@ export interface Evidence {
   readonly calls: readonly SeenCall[] | undefined;
   /** The flags with which this command creates tables. */
   readonly tableFlags?: string;
+  /** Whether the program ran with --redirect. */
+  readonly redirect?: boolean | undefined;
 }
 
 export interface SeenCall {
@@ -26,10 +28,11 @@ const keyErrors = new Set(["UnrecognizedClientException", "MissingAuthentication
 const probes = new Set(["DescribeTable", "DeleteTable"]);
 
 /** Returns the messages for the user. Refused hosts and the absence of calls are reported after a success too. */
-export function diagnose({ hasFailed, events, calls, tableFlags = "--tables FILE" }: Evidence): string[] {
+export function diagnose(evidence: Evidence): string[] {
+  const { hasFailed, events, calls, tableFlags = "--tables FILE" } = evidence;
   const { refusedHosts, closedPorts } = events;
   const messages = refusedHosts.length > 0 ? [refusalText(refusedHosts)] : [];
-  if (calls?.length === 0) return [...messages, noRequestText(events, hasFailed)];
+  if (calls?.length === 0) return [...messages, noRequestText(evidence)];
   if (!hasFailed) return messages;
   const correctable = calls?.find(({ problems, error }) => problems !== undefined && error === "ValidationException");
   if (correctable !== undefined) {
@@ -76,13 +79,17 @@ export function refusalText(hosts: readonly string[]): string {
     "AWS_ENDPOINT_URL, or in a variable of its own with --env 'NAME={endpoint}'. --allow-aws permits calls to AWS.";
 }
 
-function noRequestText({ refusedHosts, closedPorts }: GuardEvents, hasFailed: boolean): string {
+function noRequestText({ events: { refusedHosts, closedPorts }, hasFailed, redirect }: Evidence): string {
   const fact = "The cluster received no DynamoDB request.";
-  if (closedPorts.length > 0) return `${fact} ${closedPortText(closedPorts)}`;
+  const emulator = redirect === true
+    ? "--redirect does not reach an emulator that is called without HTTP, or a program without one of its hooks."
+    : "If the program starts an emulator of its own, add --redirect.";
+  if (closedPorts.length > 0) return `${fact} ${closedPortText(closedPorts)} ${emulator}`;
   if (refusedHosts.length > 0) return fact;
   const early = hasFailed ? " The program may have failed before its first call; see its output." : "";
-  return `${fact}${early} If the program has a port in its code, add --port PORT; if it reads a variable of its own, ` +
-    "add --env 'NAME={endpoint}'. If a wrapper removed the environment, the program may have called AWS.";
+  return `${fact}${early} ${emulator} If the program has a port in its code, add --port PORT; if it reads a ` +
+    "variable of its own, add --env 'NAME={endpoint}'. If a wrapper removed the environment, the program may have " +
+    "called AWS.";
 }
 
 function closedPortText(ports: readonly number[]): string {

@@ -2,7 +2,7 @@
 // (docs/reference/aws-guard.md). `run`, fault search, drills and the test helpers all use it. real-guard.ts implements
 // this interface.
 import type { ApplicationTarget } from "../environment/application-environment.ts";
-import type { Environment } from "../programs/program.ts";
+import type { CommandLine, Environment } from "../programs/program.ts";
 
 export type OpenGuard = (spec: GuardSpec) => Promise<Guard>;
 
@@ -14,11 +14,15 @@ export interface ProgramOptions {
   readonly env?: readonly string[] | undefined;
   /** A port of both loopback addresses that leads to the endpoint. */
   readonly port?: number | undefined;
+  /** Whether the DynamoDB calls for every local endpoint go to the cluster (docs/reference/redirect.md). */
+  readonly redirect?: boolean | undefined;
 }
 
 export interface GuardSpec extends ProgramOptions {
   readonly environment: Environment;
   readonly target: ApplicationTarget & { readonly controlUrl?: string | undefined };
+  /** What will run, and where. `redirect` finds from it whether Go or the JVM needs a hook. */
+  readonly programs?: { readonly commands: readonly CommandLine[]; readonly folder: string } | undefined;
   /** The caller's own variables. An undefined value removes one. */
   readonly variables?: Environment;
   /** Whether the services that the cluster lacks keep their endpoints, instead of getting the cluster's. */

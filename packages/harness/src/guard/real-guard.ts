@@ -11,6 +11,8 @@ import type { Environment } from "../programs/program.ts";
 import { withUniformNames } from "../programs/real-executables.ts";
 import { storedGoFlags } from "../programs/real-go-flags.ts";
 import { runnerVariables } from "../programs/runner-settings.ts";
+import { noRedirectVariables } from "../redirect/local-endpoints.ts";
+import { openRedirect } from "../redirect/real-redirect.ts";
 import { allowsAws, type Guard, type GuardSpec, type HookSettings } from "./guard.ts";
 import { proxyNames, proxyVariables, userProxies } from "./proxy-settings.ts";
 import { generatedFiles, otherProviderVariables, writeAwsFiles } from "./real-aws-files.ts";
@@ -23,7 +25,7 @@ import { startGuardProxy } from "./real-proxy.ts";
 export async function openGuard(given: GuardSpec): Promise<Guard> {
   const inherited = withUniformNames(given.environment);
   const restored = beforeOuterGuard(inherited);
-  const spec = { ...given, environment: withVariables(inherited, restored) };
+  let spec = { ...given, environment: withVariables(inherited, restored) };
   const folder = mkdtempSync(resolve(spec.parentFolder ?? tmpdir(), "azimuth-guard-"));
   const listeners: Listener[] = [];
   const close = async (): Promise<void> => {
@@ -32,13 +34,20 @@ export async function openGuard(given: GuardSpec): Promise<Guard> {
   };
   try {
     if (spec.port !== undefined) listeners.push(...await forwardPort(spec.port, spec.target.endpoint));
+    const redirect = spec.redirect === true ? await openRedirect(spec, folder) : undefined;
+    if (redirect !== undefined) listeners.push(redirect.listener);
+    const { toolVariables = {}, variables: hookVariables = noRedirectVariables } = redirect ?? {};
+    const variables = { ...hookVariables, ...spec.variables };
+    const before = spec.environment;
+    spec = { ...spec, variables, environment: withVariables(before, toolVariables) };
     const isolation = allowsAws(spec) ? noIsolation : await isolate(spec, folder);
     if (isolation.proxy !== undefined) listeners.push(isolation.proxy);
-    const settings = hookSettings(spec, folder, isolation);
+    const settings = withTools(hookSettings(spec, folder, isolation), toolVariables, before);
     writeFileSync(join(folder, "settings.json"), JSON.stringify(settings));
     const changes = { ...restored, ...settings.variables };
     const environment = withVariables(inherited, changes);
-    return { environment, changes, warnings: isolation.warnings, takeEvents: eventReader(folder), close };
+    const warnings = [...isolation.warnings, ...redirect?.warnings ?? []];
+    return { environment, changes, warnings, takeEvents: eventReader(folder), close };
   } catch (error) {
     await close();
     throw error;
@@ -52,6 +61,13 @@ function beforeOuterGuard(environment: Environment): Environment {
   const { variables, replaced } = readSettings(folder);
   const unchanged = Object.entries(replaced).filter(([name]) => environment[name] === variables[name]);
   return Object.fromEntries(unchanged.map(([name, value]) => [name, value ?? undefined]));
+}
+
+/** Adds the variables that load the hooks for Go and the JVM. A nested guard starts from their values `before`. */
+function withTools(settings: HookSettings, tools: Environment, before: Environment): HookSettings {
+  const replaced = Object.fromEntries(Object.keys(tools).map((name) => [name, before[name] ?? null]));
+  const variables = { ...tools, ...settings.variables };
+  return { ...settings, variables, replaced: { ...settings.replaced, ...replaced } };
 }
 
 interface Isolation extends Pick<HookSettings, "variables" | "addedProxies">, Pick<Guard, "warnings"> {

@@ -1,5 +1,5 @@
 // Reports and selects tests for fault search. The search merges this file into the standard library's testing.go
-// through a build overlay (explore/src/runners/go-sources.ts), so every name has a prefix.
+// through a build overlay (harness/src/compiled/go-sources.ts), so every name has a prefix.
 //
 // The tests of one process run one at a time. A subtest is reported separately unless its parent has already read or
 // written items, because a fault in the parent could then fail the subtest.

@@ -17,7 +17,7 @@ import java.util.zip.ZipOutputStream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
-/** One source file, which is compiled once in a search, against the project's own version of a library. */
+/** One source file, which is compiled once in a search or run, against the project's own version of a library. */
 final class Adapter {
   final String library;
   private final String source;
@@ -40,14 +40,14 @@ final class Adapter {
     return "azimuth.search." + new File(source).getName();
   }
 
-  /** Returns the path of the JAR file. Several JVMs may build it at the same time. */
-  Path build(Path sources) throws IOException {
+  /** Returns the path of the JAR file in the folder. Several JVMs may build it at the same time. */
+  Path build(Path sources, Path folder) throws IOException {
     String key = libraryClass + System.getProperty("java.home");
-    Path jar = Channel.FOLDER.resolve(UUID.nameUUIDFromBytes(key.getBytes(UTF_8)) + ".jar");
+    Path jar = folder.resolve(UUID.nameUUIDFromBytes(key.getBytes(UTF_8)) + ".jar");
     if (Files.exists(jar)) {
       return jar;
     }
-    Path classes = Files.createTempDirectory(Channel.FOLDER, "classes");
+    Path classes = Files.createTempDirectory(folder, "classes");
     compile(sources.resolve(source + ".java"), classes);
     Path draft = classes.resolve("adapter.jar");
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(draft))) {

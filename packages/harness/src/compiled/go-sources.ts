@@ -1,4 +1,4 @@
-// Merges the Go hooks (harness/hooks/go) into copies of two files of the standard library. The original lines keep
+// Merges the Go hooks (../../hooks/go) into copies of files of the standard library. The original lines keep
 // their numbers. No file is added to a package, because some linters ignore overlays and would not find it.
 
 export interface GoPatch {
@@ -9,7 +9,7 @@ export interface GoPatch {
   readonly statements: Readonly<Record<string, string>>;
 }
 
-export const goPatches: readonly GoPatch[] = [{
+export const searchPatches: readonly GoPatch[] = [{
   file: "testing/testing.go",
   hooks: ["testing/tests.go", "testing/origin.go"],
   statements: {
@@ -26,6 +26,12 @@ export const goPatches: readonly GoPatch[] = [{
   hooks: ["http/transport.go"],
   statements: { "(t *Transport) RoundTrip(": "req = azimuthWithOrigin(req)" },
 }];
+
+export const redirectPatch: GoPatch = {
+  file: "net/http/transport.go",
+  hooks: ["http/redirect.go"],
+  statements: { "(t *Transport) roundTrip(": "req = azimuthRedirect(req)" },
+};
 
 const importBlock = /^import \(([^)]*)\)/m;
 

@@ -3,7 +3,6 @@
 // line is `N passed, N failed`. Uncommitted changes are in the tarball but not in the clone.
 //   node scripts/run.cjs scripts/package/try.ts
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import {
   copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync,
 } from "node:fs";
@@ -15,7 +14,8 @@ import { choosePorts } from "@azimuth/local-cluster/local-ports.ts";
 import { withoutColours } from "@azimuth/harness/programs/program.ts";
 import { hookProjects } from "../../test/runners/hook-projects.ts";
 import { root } from "../source-files.ts";
-import { userEnvironment } from "../user-environment.ts";
+import { TrialSteps } from "../trial-steps.ts";
+import { runAsUser } from "../user-environment.ts";
 
 const oldestNode = "18.20.8";
 const [oldestNpm, newestNpm] = ["9.9.4", "12.2.3"];
@@ -47,8 +47,8 @@ const runners = {
 const runnerPackages = ["vitest@4.1.12", "jest@30.5.2"];
 
 const home = mkdtempSync(join(tmpdir(), "azimuth-package-"));
-const began = performance.now();
-const tally = { passed: 0, failed: 0 };
+const steps = new TrialSteps();
+const check = steps.check.bind(steps);
 
 interface Place {
   readonly folder: string;
@@ -91,44 +91,14 @@ try {
 } finally {
   rmSync(home, { recursive: true, force: true });
 }
-process.stdout.write(`${seconds()} s\n${tally.passed} passed, ${tally.failed} failed\n`);
+steps.finish();
 // Processes left over from a failed step must not keep the script alive.
-process.exit(tally.failed === 0 ? 0 : 1);
-
-function seconds(): string {
-  return ((performance.now() - began) / 1000).toFixed(0);
-}
-
-async function check<Result>(name: string, body: () => Promise<Result>): Promise<Result | undefined> {
-  try {
-    const result = await body();
-    tally.passed++;
-    process.stdout.write(`ok      ${name} (${seconds()} s)\n`);
-    return result;
-  } catch (error) {
-    tally.failed++;
-    process.stdout.write(`FAILED  ${name}\n${String((error as Error).message).replaceAll(/^/gm, "        ")}\n`);
-    return undefined;
-  }
-}
+process.exit();
 
 /** Runs a command in `folder` as a user would, with the given `node` on the path, and returns its output. */
-function run(folder: string, node: string, command: string, ...words: string[]): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const timeout = Math.max(1, Math.round(limitMs - (performance.now() - began)));
-    const child = spawn(command, words, { cwd: folder, env: environmentWith(node), timeout });
-    let output = "";
-    for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += chunk));
-    child.once("error", reject);
-    child.once("close", (code, signal) => {
-      if (code === 0) resolve(output);
-      else reject(new Error(`${command} ${words.join(" ")} ended with ${signal ?? code}:\n${output}`));
-    });
-  });
-}
-
-function environmentWith(node: string): NodeJS.ProcessEnv {
-  return { ...userEnvironment, PATH: [dirname(node), process.env["PATH"]].join(delimiter) };
+async function run(folder: string, node: string, ...command: string[]): Promise<string> {
+  const env = { PATH: [dirname(node), process.env["PATH"]].join(delimiter) };
+  return (await runAsUser(folder, command, { env, timeoutMs: Math.max(1, limitMs - steps.elapsedMs) })).output;
 }
 
 async function installNpm(version: string): Promise<void> {
@@ -262,7 +232,7 @@ async function useLibrary({ folder, node }: Place): Promise<void> {
   await assert.rejects(run(folder, node, "node", "--eval", abandoningTest), /ended with SIGKILL/);
   const directory = readFileSync(join(folder, "directory"), "utf8");
   while (existsSync(directory)) {
-    assert.ok(performance.now() - began < limitMs, `${directory} is still there`);
+    assert.ok(steps.elapsedMs < limitMs, `${directory} is still there`);
     await wait(100);
   }
 }

@@ -7,8 +7,9 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { findOnPath } from "@azimuth/harness/programs/real-executables.ts";
 import { root } from "../source-files.ts";
+import { TrialSteps } from "../trial-steps.ts";
 import { runAsUser, userEnvironment } from "../user-environment.ts";
-import { artifacts } from "./artifacts.ts";
+import { artifacts, type Release } from "./artifacts.ts";
 import { releaseVersion } from "./versions.ts";
 
 const version = versionOrExit();
@@ -19,22 +20,23 @@ const output = join(root, "release");
 rmSync(output, { recursive: true, force: true });
 mkdirSync(output);
 const project = mkdtempSync(join(tmpdir(), "azimuth-release-"));
-let failed = 0;
+const release: Release = {
+  version, output, project,
+  run: async (folder, command, status = 0) => (await runAsUser(folder, command, { status })).stdout,
+};
+const steps = new TrialSteps();
 for (const { name, build, use } of artifacts) {
-  try {
-    const release = { version, output, project, run: runAsUser };
-    const built = build(release);
-    await use(release, built);
-    process.stdout.write(`ok      ${name}: ${built.startsWith(output) ? relative(root, built) : built}\n`);
-  } catch (error) {
-    failed++;
-    process.stdout.write(`FAILED  ${name}\n${(error as Error).message.replaceAll(/^/gm, "        ")}\n`);
-  }
+  const built = await steps.check(name, async () => {
+    const result = await build(release);
+    await use(release, result);
+    return result;
+  });
+  if (built === undefined) continue;
+  process.stdout.write(`        ${built.startsWith(output) ? relative(root, built) : built}\n`);
 }
 rmSync(project, { recursive: true, force: true });
-if (failed === 0) writeFileSync(join(output, "SHA256SUMS"), readdirSync(output).map(checksumLine).join(""));
-process.stdout.write(`${artifacts.length - failed} passed, ${failed} failed\n`);
-process.exitCode = failed === 0 ? 0 : 1;
+if (steps.failed === 0) writeFileSync(join(output, "SHA256SUMS"), readdirSync(output).map(checksumLine).join(""));
+steps.finish();
 
 function checksumLine(name: string): string {
   return `${createHash("sha256").update(readFileSync(join(output, name))).digest("hex")}  ${name}\n`;

@@ -8,7 +8,7 @@ export const importPattern = /\b(?:from|import)\s*\(?\s*"([^"]+)"/g;
 /** Returns each cycle once, as the paths of its files in the order in which they were visited. */
 export function findCycles(files: readonly SourceFile[]): readonly (readonly string[])[] {
   const imports = new Map(files.map(({ path, text }) =>
-    [path, Array.from(text.matchAll(importPattern), ([, target = ""]) => resolved(path, target))]));
+    [path, Array.from(text.matchAll(importPattern), ([, target = ""]) => resolveImport(path, target))]));
   // In Tarjan's algorithm, the files of a strongly connected component remain on the stack together.
   const numbers = new Map<string, number>();
   const lowest = new Map<string, number>();
@@ -34,7 +34,8 @@ export function findCycles(files: readonly SourceFile[]): readonly (readonly str
   return cycles;
 }
 
-function resolved(from: string, target: string): string {
+/** Returns the path, relative to the repository, of the file that `from` imports as `target`. */
+export function resolveImport(from: string, target: string): string {
   const [, owner, file] = /^@azimuth\/([^/]+)\/(.+)$/.exec(target) ?? [];
   if (owner === undefined) return posix.join(posix.dirname(from), target);
   const isService = ["request-router", "storage-node", "console", "host-agent"].includes(owner);

@@ -5,20 +5,26 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { unexpectedErrorsVariable } from "@azimuth/foundation/errors/real-error-counter.ts";
+import { findChangedPaths } from "./run-tests/changes.ts";
 import { expectedSkips } from "./run-tests/expected-skips.ts";
 import { Progress } from "./run-tests/progress.ts";
 import { TestRun } from "./run-tests/run-files.ts";
-import { findChangedPaths, listTestFiles, parts, selectFiles, type Selection } from "./run-tests/selection.ts";
+import { listTestFiles, parts, selectFiles, type Selection } from "./run-tests/selection.ts";
+import { defaultTiers, needsByTier, tiers, type Tier } from "./run-tests/tiers.ts";
 
 const help = `Usage: npm test -- [options] [WORD...]
 
 Runs the test files whose path contains one of the words. Without words it runs
-all files except the long ones, and lists those.
+the tiers ${defaultTiers.join(" and ")}, and says what it leaves out.
+
+Tiers, and what their tests need:
+${tiers.map((tier) => `  ${tier.padEnd(10)} ${needsByTier[tier]}`).join("\n")}
 
 Options:
-  --quick    run only the unit tests of the packages with uncommitted changes
-             (or of the last commit), and the changed test files
-  --all      also run the long files, as .ci/run does
+  --quick    run only the tests of the packages with uncommitted changes (or
+             of the last commit), and the tests that import a changed file
+  --all      run every tier
+  --tier T   run this tier; the option may be repeated
   --part P   run only the files that need no real clock (cpu-bound), those
              that need other languages' SDKs (sdks), or the rest (real-time)
   --no-skip  count a test that is skipped for lack of a program as failed
@@ -29,13 +35,14 @@ Options:
 
 Examples:
   npm test -- --quick
+  npm test -- --tier simulation
   npm test -- raft put-item
 `;
 
 const flag = { type: "boolean", default: false } as const;
 const options = {
   quick: flag, all: flag, part: { type: "string" }, list: flag, times: flag, verbose: flag,
-  "no-skip": flag, help: { ...flag, short: "h" },
+  tier: { type: "string", multiple: true }, "no-skip": flag, help: { ...flag, short: "h" },
 } as const;
 const { values, positionals: words } = orExit(() => parseArgs({ options, allowPositionals: true }),
   (error) => `${error.message.split(". ")[0]}; \`npm test -- --help\` lists the options.`);
@@ -46,25 +53,45 @@ if (values.help) {
   const changedPaths = values.quick ? orExit(findChangedPaths, () => "--quick needs git and a checkout.") : undefined;
   const part = parts.find((name) => name === values.part);
   if (part !== values.part) exit(`--part must be one of ${parts.join(", ")}.`, 2);
-  const selection = selectFiles(listTestFiles(), { words, all: values.all, changedPaths, part });
+  const selection = selectFiles(listTestFiles(), { words, tiers: chosenTiers(), changedPaths, part });
   const files = [...selection.parallel, ...selection.serial];
-  if (files.length === 0 && values.quick) process.stdout.write("No package with tests has changed.\n");
-  else if (files.length === 0) exit(`no test file's path contains ${words.join(" or ")}.`, 1);
+  if (files.length === 0 && values.quick) {
+    process.stdout.write(`${["No selected test depends on the changes.", ...describeOmitted(selection)].join("\n")}\n`);
+  } else if (files.length === 0) exit(explainEmptySelection(), 1);
   else if (values.list) process.stdout.write(`${files.join("\n")}\n`);
   else await runSelection(selection, files.length);
 }
 
-async function runSelection({ parallel, serial, omitted }: Selection, fileCount: number): Promise<void> {
+function chosenTiers(): readonly Tier[] | undefined {
+  const named = values.tier?.map((name) =>
+    tiers.find((tier) => tier === name) ?? exit(`--tier must be one of ${tiers.join(", ")}.`, 2));
+  // The default tiers have no file of the part sdks.
+  return named ?? (values.all || values.part === "sdks" ? tiers : undefined);
+}
+
+function explainEmptySelection(): string {
+  if (values.tier !== undefined || values.part !== undefined) return "no test file matches all of the options.";
+  return `no test file's path contains ${words.join(" or ")}.`;
+}
+
+function describeOmitted({ omittedByTier }: Selection): readonly string[] {
+  if (omittedByTier.size === 0 || values.tier !== undefined) return [];
+  const rows = tiers.filter((tier) => omittedByTier.has(tier)).map((tier) =>
+    `  ${tier.padEnd(10)} ${String(omittedByTier.get(tier)?.length).padStart(3)} files that need ${needsByTier[tier]}`);
+  return ["This run leaves out these tiers. `npm test -- --tier NAME` runs one, and `--all` runs all.", ...rows];
+}
+
+async function runSelection(selection: Selection, fileCount: number): Promise<void> {
   if (values["no-skip"]) process.env["AZIMUTH_NO_SKIP"] = "1";
-  if (values.all) process.env["AZIMUTH_EXPLORE"] ??= "all";
+  if (values.all || values.tier !== undefined) process.env["AZIMUTH_EXPLORE"] ??= "all";
   // The temporary folder is behind a link on macOS, and may have a short name on Windows. Tests compare paths in it.
   process.env[process.platform === "win32" ? "TEMP" : "TMPDIR"] = realpathSync.native(tmpdir());
   const progress = new Progress(fileCount);
   const isVerbose = values.verbose || fileCount === 1 || process.env["AZIMUTH_FUZZ_MINUTES"] !== undefined;
   const run = new TestRun(progress, isVerbose);
   await countUnexpectedErrors(progress, async () => {
-    await run.runFiles(parallel, Math.max(2, availableParallelism()));
-    await run.runFiles(serial, 1);
+    await run.runFiles(selection.parallel, Math.max(2, availableParallelism()));
+    await run.runFiles(selection.serial, 1);
   });
   progress.stop();
   const isFailure = (reason: string): boolean => values["no-skip"] && !expectedSkips.has(reason);
@@ -75,7 +102,7 @@ async function runSelection({ parallel, serial, omitted }: Selection, fileCount:
     ...slowest.map(([path, seconds]) => `${seconds.toFixed(1).padStart(7)} s  ${path}`),
     ...Array.from(run.skipsByReason, ([reason, count]) =>
       `${isFailure(reason) ? "FAILED to run" : "Skipped"} ${count}: ${reason}`),
-    ...(omitted.length === 0 ? [] : [`These long files run only with --all: ${omitted.join(", ")}`]),
+    ...describeOmitted(selection),
     `${fileCount} files, ${skipped} skipped, ${progress.seconds.toFixed(1)} s`, `${passed} passed, ${failed} failed`,
   ];
   process.stdout.write(`\n${lines.join("\n")}\n`);

@@ -25,7 +25,11 @@ export class TestRun {
     if (files.length === 0) return;
     const stream = run({
       files: files.map((path) => resolve(root, path)), concurrency, timeout: fileTimeoutMs,
-      execArgv: ["--disable-warning=ExperimentalWarning", "--require", resolve(root, "scripts", "find-sources.cjs")],
+      execArgv: [
+        "--disable-warning=ExperimentalWarning", "--require", resolve(root, "scripts", "find-sources.cjs"),
+        // Simulations and property tests allocate quickly, and save a tenth of their time with fewer collections.
+        "--min-semi-space-size=32",
+      ],
     });
     stream.on("test:dequeue", (data) => void (isFile(data) && this.#progress.running.add(pathOf(data.name))));
     stream.on("test:complete", (data) => isFile(data) && this.#completeFile(data));

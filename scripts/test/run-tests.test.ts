@@ -5,39 +5,79 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { listTestFiles, longFiles, parts, selectFiles } from "../run-tests/selection.ts";
+import { ImportGraph } from "../run-tests/import-graph.ts";
+import { listTestFiles, parts, selectFiles, type Filter } from "../run-tests/selection.ts";
+import { defaultTiers, tierOf, tiers } from "../run-tests/tiers.ts";
 import { root } from "../source-files.ts";
 
 const files = listTestFiles();
 const { NODE_TEST_CONTEXT: _context, ...env } = process.env;
 const node = (...words: string[]) => spawnSync(process.execPath, ["--no-warnings", ...words], { cwd: root, encoding: "utf8", env });
 
-test("a plain run omits exactly the long files, and --all or a word selects them", () => {
-  assert.deepEqual(selectFiles(files, { words: [], all: false }).omitted, longFiles.toSorted());
-  const { parallel, serial } = selectFiles(files, { words: [], all: true });
-  assert.deepEqual([...parallel, ...serial].toSorted(), files);
-  assert.deepEqual(selectFiles(files, { words: ["cluster/power-cuts"], all: false }).serial, ["test/cluster/power-cuts.test.ts"]);
+function select(filter: Partial<Filter>): readonly string[] {
+  const { parallel, serial } = selectFiles(files, { words: [], ...filter });
+  return [...parallel, ...serial].toSorted();
+}
+
+test("the tiers contain each test file once, and none is empty", () => {
+  const filesOfTiers = tiers.map((tier) => select({ tiers: [tier] }));
+  assert.deepEqual(filesOfTiers.flat().toSorted(), files);
+  assert.ok(filesOfTiers.every(({ length }) => length > 0));
 });
 
-test("the long files start before the others that run in parallel", () => {
+test("a plain run has the default tiers and names the rest, and a word selects from every tier", () => {
+  const { parallel, serial, omittedByTier } = selectFiles(files, { words: [] });
+  assert.deepEqual([parallel.toSorted(), serial], [select({ tiers: defaultTiers }), []]);
+  assert.deepEqual([...parallel, ...[...omittedByTier.values()].flat()].toSorted(), files);
+  assert.deepEqual(selectFiles(files, { words: ["cluster/power-cuts"] }).serial, ["test/cluster/power-cuts.test.ts"]);
+});
+
+test("a new file gets its tier from its folder and from what it loads", () => {
+  const tierWith = (path: string, text: string) => tierOf(path, new ImportGraph((name) =>
+    ({ [path]: text, "packages/new/src/start.ts": 'import { spawn } from "node:child_process";' })[name] ?? ""));
+  const starts = 'import {\n  start,\n} from "@azimuth/new/start.ts";';
+  const sleeps = 'import { setTimeout } from "node:timers/promises";';
+  const cases = [
+    ["packages/new/test/a.test.ts", sleeps, "unit"],
+    ["packages/new/test/a.test.ts", 'import type { Started } from "../src/start.ts";', "unit"],
+    ["packages/new/test/a.test.ts", 'await import("../src/start.ts");', "processes"],
+    ["packages/new/test/a.test.ts", 'import { chromium } from "playwright-core";', "processes"],
+    ["packages/new/test/a.test.ts", 'import { run } from "@azimuth/simulation/run-simulation.ts";', "simulation"],
+    ["test/new/a.test.ts", "", "unit"],
+    ["test/new/a.test.ts", starts, "timing"],
+    ["test/new/a.test.ts", sleeps, "timing"],
+    ["test/explore/a.test.ts", starts, "processes"],
+    ["test/sdks/a.test.ts", starts, "sdks"],
+  ] as const;
+  for (const [path, text, tier] of cases) assert.equal(tierWith(path, text), tier, `${path}: ${text}`);
+});
+
+test("the files of test/ start before the others that run in parallel", () => {
   const given = ["packages/raft/test/a.test.ts", "test/documents/documents.test.ts"];
-  assert.deepEqual(selectFiles(given, { words: [], all: true }).parallel, given.toReversed());
+  assert.deepEqual(selectFiles(given, { words: [], tiers }).parallel, given.toReversed());
 });
 
-test("--quick selects the tests of changed packages and the changed test files", () => {
-  const changedPaths = ["packages/placement/src/ring.ts", "test/cluster/faults.test.ts", "README.md"];
-  assert.deepEqual(selectFiles(files, { words: [], all: false, changedPaths }), {
-    parallel: files.filter((path) => path.startsWith("packages/placement/")), serial: ["test/cluster/faults.test.ts"], omitted: [],
-  });
+test("--quick selects the tests of a changed package and of its dependents, and the changed test files", () => {
+  const changedPaths = ["packages/harness/src/programs/program.ts", "test/cluster/faults.test.ts", "README.md"];
+  const selected = select({ changedPaths });
+  for (const path of files.filter((file) => file.startsWith("packages/harness/"))) assert.ok(selected.includes(path), path);
+  assert.ok(selected.includes("packages/explore/test/samples.test.ts"));
+  assert.deepEqual(selected.filter((path) => /^(test\/(cluster|explore)|packages\/raft)\//.test(path)), ["test/cluster/faults.test.ts"]);
+  assert.ok(select({ changedPaths, tiers }).length > selected.length);
+  assert.deepEqual(select({ changedPaths: ["README.md"] }), []);
 });
 
-test("the parts contain each file once, and no CPU-bound file depends on real time", () => {
-  const [cpuBound = [], ...others] = parts.map((part) => selectFiles(files, { words: [], all: true, part }))
-    .map(({ parallel, serial }) => [...parallel, ...serial]);
+test("--quick selects the adapters' tests for a changed hook", () => {
+  assert.ok(select({ changedPaths: ["packages/harness/hooks/node/any.cjs"] }).includes("test/adapters/conformance.test.ts"));
+});
+
+test("the parts contain each file once, and no CPU-bound file or simulation depends on real time", () => {
+  const [cpuBound = [], ...others] = parts.map((part) => select({ tiers, part }));
   assert.deepEqual([...cpuBound, ...others.flat()].toSorted(), files);
   assert.ok(cpuBound.includes("test/simulation/corpus.test.ts"));
   const realTimeUse = /\btimeout: \d|setTimeout|real-clock|performance\.now|Date\.now/;
-  assert.deepEqual(cpuBound.filter((path) => realTimeUse.test(readFileSync(join(root, path), "utf8"))), []);
+  const needNoClock = [...cpuBound, ...select({ tiers: ["simulation"] })];
+  assert.deepEqual(needNoClock.filter((path) => realTimeUse.test(readFileSync(join(root, path), "utf8"))), []);
   assert.equal(node("scripts/test.ts", "--part", "fast").stderr, "azimuth: --part must be one of cpu-bound, real-time, sdks.\n");
 });
 
@@ -52,6 +92,7 @@ test("--help prints the usage, and an unknown option is an error", () => {
   assert.match(node("scripts/test.ts", "--help").stdout, /^Usage: npm test/);
   const { status, stderr } = node("scripts/test.ts", "--quik");
   assert.deepEqual([status, stderr], [2, "azimuth: Unknown option '--quik'; `npm test -- --help` lists the options.\n"]);
+  assert.equal(node("scripts/test.ts", "--tier", "fast").stderr, `azimuth: --tier must be one of ${tiers.join(", ")}.\n`);
 });
 
 test("only a file with a failure shows its output, and a file that cannot load is a failure", (t) => {

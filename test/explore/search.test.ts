@@ -1,5 +1,5 @@
 // Fault search on the programs in programs/, through the library: each wrong version is reported with the fault that
-// breaks it, and each right version is not. `npm test` runs the first case, and AZIMUTH_EXPLORE=all runs all of them.
+// breaks it, and each right version is not. Only the first case runs without AZIMUTH_EXPLORE=all, --all or --tier.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

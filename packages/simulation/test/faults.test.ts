@@ -44,7 +44,7 @@ test("the coverage names what was never reached, rare states and faults alike", 
   assert.ok(less.text.endsWith(`never reached: ${state}; pause\n`));
 });
 
-test("each fault of the catalog affects simulated processes, and ends", { timeout: 60_000 }, async () => {
+test("each fault of the catalog affects simulated processes, and ends", async () => {
   const specs: readonly FaultSpec[] = [
     { kind: "kill", target: "az-1" }, { kind: "pause", target: "leader of Orders" }, { kind: "restart", target: "router-1" },
     { kind: "cut", target: "node-2", oneWay: true }, { kind: "delay", target: "az-3", ms: 30, jitterMs: 10 },

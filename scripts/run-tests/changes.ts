@@ -1,0 +1,31 @@
+// Finds what a developer has changed, and the test files that depend on it, for `npm test -- --quick`.
+import { execFileSync } from "node:child_process";
+import { root } from "../source-files.ts";
+import type { ImportGraph } from "./import-graph.ts";
+
+/** Returns the paths with uncommitted changes, or those of the last commit if there are none. */
+export function findChangedPaths(): readonly string[] {
+  const git = (...words: string[]): readonly string[] =>
+    execFileSync("git", words, { cwd: root, encoding: "utf8", stdio: "pipe" }).split("\n").filter(Boolean);
+  const uncommitted = [...git("diff", "--name-only", "HEAD"), ...git("ls-files", "--others", "--exclude-standard")];
+  return uncommitted.length > 0 ? uncommitted : git("show", "--name-only", "--format=");
+}
+
+/**
+ * Returns whether a test file has changed itself, or belongs to changed code. That includes the files that no test
+ * imports, such as transcripts, a service's main program, and the hooks that load inside users' test runners.
+ */
+export function isOwnTest(path: string, changedPaths: readonly string[]): boolean {
+  return changedPaths.some((changed) => changed === path ||
+    (!path.startsWith("test/") && packageOf(changed) === packageOf(path)) ||
+    (path.startsWith("test/adapters/") && changed.startsWith("packages/harness/hooks/")));
+}
+
+export function importsChange(path: string, changedPaths: readonly string[], graph: ImportGraph): boolean {
+  const modules = graph.modulesOf(path);
+  return changedPaths.some((changed) => modules.has(changed));
+}
+
+function packageOf(path: string): string {
+  return /^(?:(?:packages|services)\/)?[^/]+/.exec(path)?.[0] ?? path;
+}

@@ -21,10 +21,12 @@ jobs:
       matrix:
         include:
           - { name: check, run: npm run check -- --no-skip }
-          - { name: CPU-bound tests, run: npm test -- --all --no-skip --part cpu-bound }
-          - { name: real-time tests, run: npm test -- --all --no-skip --part real-time }
+          - { name: unit and smoke tests, run: npm test -- --no-skip }
+          - { name: simulations, run: npm test -- --no-skip --tier simulation }
+          - { name: processes, run: npm test -- --no-skip --tier processes }
+          - { name: timing, run: npm test -- --no-skip --tier timing }
           - name: SDKs
-            run: node scripts/run.cjs test/sdks/build-and-lint.ts && npm test -- --all --no-skip --part sdks
+            run: node scripts/run.cjs test/sdks/build-and-lint.ts && npm test -- --no-skip --tier sdks
           - { name: package, run: node scripts/run.cjs scripts/package/try.ts }
           - { name: containers, run: .ci/containers }
     steps:
@@ -35,15 +37,15 @@ jobs:
   systems:
     name: ${{ matrix.system }}
     runs-on: ${{ matrix.system }}
-    timeout-minutes: 45
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { system: macos-15, tests: npm test }
-          - { system: ubuntu-24.04-arm, tests: npm test }
+          - { system: macos-15, tests: npm test -- --tier unit --tier smoke --tier simulation --tier processes --tier timing }
+          - { system: ubuntu-24.04-arm, tests: npm test -- --tier unit --tier smoke --tier simulation --tier processes --tier timing }
           # The tests of real clusters use POSIX signals and shell scripts.
-          - { system: windows-2025, tests: npm test -- --part cpu-bound }
+          - { system: windows-2025, tests: npm test -- --all --part cpu-bound }
     defaults:
       run: { shell: bash }
     steps:

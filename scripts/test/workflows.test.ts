@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
+import { defaultTiers, tiers } from "../run-tests/tiers.ts";
 import { root } from "../source-files.ts";
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
@@ -16,6 +17,16 @@ test("the workflows install each tool that .ci/run takes from conda-forge and th
   const script = steps.map(({ run }) => run ?? "").join("\n");
   assert.notDeepEqual(lacking, []);
   for (const tool of lacking) assert.match(script, new RegExp(`^[^#\\n]* install .*\\b${tool}\\b`, "m"));
+});
+
+test(".ci/run and the workflow's Linux jobs run a plain npm test, and then each other tier once", () => {
+  const others = tiers.filter((tier) => !defaultTiers.includes(tier)).toSorted();
+  const jobs: readonly { run: string }[] = parse(read(".github/workflows/ci.yml")).jobs.linux.strategy.matrix.include;
+  const scripts = [[read(".ci/run"), /^run_tests default$/m], [jobs.map(({ run }) => run).join("\n"), /^npm test -- --no-skip$/m]] as const;
+  for (const [script, plainRun] of scripts) {
+    assert.match(script, plainRun);
+    assert.deepEqual(Array.from(script.matchAll(/--tier (\w+)/g), ([, tier]) => tier).toSorted(), others);
+  }
 });
 
 test("the example workflow has the permissions that the upload of SARIF needs in a private repository", () => {

@@ -37,6 +37,14 @@ export async function ownerOf(store: ObjectStore, table: string): Promise<string
   return owner && fromUtf8(owner);
 }
 
+/** Lists the tables that have ever had objects in the store. */
+export async function ownedTables(store: ObjectStore): Promise<readonly string[]> {
+  const prefix = ownerKey("");
+  const tables: string[] = [];
+  for await (const { key } of store.list(prefix)) tables.push(key.slice(prefix.length));
+  return tables;
+}
+
 function ownerKey(table: string): string {
   return `owners/${table}`;
 }

@@ -96,7 +96,7 @@ test("an archive without descriptions gains them when its cluster runs again", a
   assert.equal(await restore(next, { BackupArn }), "a");
 });
 
-test("a table whose objects or description cannot be read is named, and the others are recovered", async () => {
+test("a table whose objects, folders or description cannot be read is named, and the others are recovered", async () => {
   const { site, BackupArn } = await withOrders(new Site("unreadable"));
   const { archive } = site.world;
   const [uuid] = (await keysOf(archive, /items/))[0]!.split("/");
@@ -114,6 +114,16 @@ test("a table whose objects or description cannot be read is named, and the othe
     assert.equal(await restore(next, { BackupArn: otherArn }), "c");
     assert.doesNotMatch(JSON.stringify(await next.within(next.call("ListBackups", {}))), /CREATING|orders/);
   }
+  archive.get = get;
+  for (const folder of [`${uuid}/`, `${uuid}/items/`]) {
+    archive.list = async function* (prefix) {
+      if (folder.startsWith(prefix) || prefix.startsWith(folder)) throw new StoreProblem("AccessDenied", "permission denied");
+      yield* list(prefix);
+    };
+    assert.match((await next.within(next.recover())).Problems.join(), new RegExp(`${uuid}/\\S* cannot be read: permission denied`));
+    assert.equal(await restore(next, { BackupArn: otherArn }), "c");
+  }
+  archive.list = list;
   archive.get = () => {
     archive.list = () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new StoreProblem("Unavailable", "down")) }) });
     return Promise.reject(problem);

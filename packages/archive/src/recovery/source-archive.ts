@@ -4,7 +4,7 @@ import { isSealed, unseal } from "@azimuth/storage/encryption/envelope.ts";
 import { decodeDescription } from "../archive-format.ts";
 import { listArchive, tableOfKey, type TableArchive } from "../archive-names.ts";
 import { ArchiveDamage, readWhole, StoreProblem, type ObjectStore } from "../object-store.ts";
-import { ownerOf } from "../owners.ts";
+import { ownedTables, ownerOf } from "../owners.ts";
 import { listDescriptions } from "./descriptions.ts";
 
 export interface SourceLocation {
@@ -34,11 +34,8 @@ export class SourceArchive {
   }
 
   async tables(): Promise<readonly SourceTable[]> {
-    const uuids = new Set<string | undefined>();
-    for await (const { key } of this.#store.list("")) uuids.add(tableOfKey(key));
     const tables: SourceTable[] = [];
-    for (const uuid of uuids) {
-      if (uuid === undefined) continue;
+    for (const uuid of await this.#uuids()) {
       try {
         const description = await this.description(uuid);
         tables.push({ uuid, clusterId: description.clusterId, description });
@@ -52,9 +49,10 @@ export class SourceArchive {
   }
 
   async description(table: string): Promise<ArchiveDescription> {
-    const name = (await listDescriptions(this.#store, table)).at(-1);
+    const folder = `${table}/descriptions/`;
+    const name = (await this.#ofPart(folder, () => listDescriptions(this.#store, table))).at(-1);
     if (name === undefined) {
-      throw new ArchiveDamage("Unavailable", `the archive lacks ${table}/descriptions/, which was deleted, or never ` +
+      throw new ArchiveDamage("Unavailable", `the archive lacks ${folder}, which was deleted, or never ` +
         "written because its cluster ran an earlier version of Azimuth");
     }
     const description = decodeDescription(name, await this.read(name, { isEncrypted: false }));
@@ -62,13 +60,14 @@ export class SourceArchive {
     return description.isEncrypted ? decodeDescription(name, await this.read(name, description)) : description;
   }
 
+  /** Throws ArchiveDamage if the table's folder cannot be listed. */
   objects(table: string): Promise<TableArchive> {
-    return listArchive(this.#store, table);
+    return this.#ofPart(`${table}/`, () => listArchive(this.#store, table));
   }
 
   /** Returns the decrypted content of an object, or throws ArchiveDamage. */
   async read(name: string, { isEncrypted }: Pick<ArchiveDescription, "isEncrypted">): Promise<Uint8Array> {
-    const stored = await this.#readStored(name);
+    const stored = await this.#ofPart(name, () => readWhole(this.#store, name));
     if (stored === undefined) throw new ArchiveDamage("Unavailable", `the archive lacks ${name}`);
     if (!isSealed(stored)) {
       if (!isEncrypted) return stored;
@@ -83,16 +82,40 @@ export class SourceArchive {
     throw new ArchiveDamage("AccessDenied", `${name} is damaged, or its key is not this cluster's --key-file`);
   }
 
-  /**
-   * A store that still lists objects has a problem with this one only: it may be in S3 Glacier, under a disabled KMS
-   * key, or a file without read permission. Otherwise the listing throws the problem of the whole store.
-   */
-  async #readStored(name: string): Promise<Uint8Array | undefined> {
+  /** A folder that cannot be listed ends the listing of the whole store. The records of owners then name the tables. */
+  async #uuids(): Promise<ReadonlySet<string>> {
+    const uuids = new Set<string>();
     try {
-      return await readWhole(this.#store, name);
+      for await (const { key } of this.#store.list("")) uuids.add(tableOfKey(key) ?? "");
     } catch (error) {
       if (!(error instanceof StoreProblem)) throw error;
-      for await (const _listed of this.#store.list(name)) break;
+      const owned = await ownedTables(this.#store);
+      if (owned.length === 0) throw error;
+      for (const uuid of owned) {
+        // The record of an owner outlives the table's objects.
+        const isEmpty = await this.#isEmpty(`${uuid}/`).catch(ignoreStoreProblem);
+        if (isEmpty !== true) uuids.add(uuid);
+      }
+    }
+    uuids.delete("");
+    return uuids;
+  }
+
+  async #isEmpty(prefix: string): Promise<boolean> {
+    for await (const _listed of this.#store.list(prefix)) return false;
+    return true;
+  }
+
+  /**
+   * Reads one object or folder. A store that still lists its owners has a problem with this part only: it may be in S3
+   * Glacier, under a disabled KMS key, or without read permission. Otherwise that listing throws the store's problem.
+   */
+  async #ofPart<Result>(name: string, read: () => Promise<Result>): Promise<Result> {
+    try {
+      return await read();
+    } catch (error) {
+      if (!(error instanceof StoreProblem)) throw error;
+      await ownedTables(this.#store);
       throw new ArchiveDamage(error.code, `${name} cannot be read: ${error.message.replace(/\.$/, "")}`);
     }
   }

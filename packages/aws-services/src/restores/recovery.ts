@@ -58,8 +58,16 @@ export async function beginRecovery(
   const problems = new Set<string>();
   const described: DescribedArchive[] = [];
   for (const table of tablesOfCluster(foreign, cluster)) {
-    if ("problem" in table) problems.add(`A table's description cannot be read: ${table.problem}.`);
-    else described.push({ description: table.description, archive: await source.objects(table.uuid) });
+    if ("problem" in table) {
+      problems.add(`A table's description cannot be read: ${table.problem}.`);
+      continue;
+    }
+    try {
+      described.push({ description: table.description, archive: await source.objects(table.uuid) });
+    } catch (error) {
+      if (!(error instanceof ArchiveDamage)) throw error;
+      problems.add(`The backups of ${nameOf(table)} are not recovered: ${error.message}.`);
+    }
   }
   const plan = planRecovery(described, deps.clock.wallNow());
   const Backups: RecoveredBackup[] = [];

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
 import { StoreProblem, type ObjectStore } from "@azimuth/archive/object-store.ts";
+import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { runSimulation } from "@azimuth/simulation/run-simulation.ts";
 import { creation, TransferCluster, type Export } from "./transfer-cluster.ts";
 
@@ -113,6 +114,15 @@ story("a table that is deleted before its first snapshot is archived still leave
   assert.deepEqual(await shop.restore(BackupSummaries[0]!.BackupArn), textsOf("last"));
 });
 
+story("the backup of a deleted table has no write that began after the response of DeleteTable", async (shop) => {
+  await shop.call("UpdateContinuousBackups", withRecovery);
+  await shop.until("DescribeContinuousBackups", { TableName }, /EarliestRestorableDateTime/);
+  await shop.call("DeleteTable", { TableName });
+  await Promise.allSettled(ids.map((id) => shop.write("late", [id])));
+  const { BackupSummaries } = await shop.call<{ BackupSummaries: { BackupArn: string }[] }>("ListBackups", { BackupType: "SYSTEM" });
+  assert.deepEqual(await shop.restore(BackupSummaries[0]!.BackupArn), textsOf("old"));
+});
+
 story("an export and a restore to the latest time have the items that are deleted right after the response", async (shop) => {
   await shop.call("UpdateContinuousBackups", withRecovery);
   await shop.write("exported");
@@ -127,6 +137,31 @@ story("an export and a restore to the latest time have the items that are delete
   await shop.until("DescribeExport", { ExportArn }, /"COMPLETED"/);
   await shop.imported(await shop.import(`AWSDynamoDB/${ExportArn.split("/").at(-1)}/data`, "imported", { InputCompressionType: "GZIP" }));
   assert.deepEqual(await shop.textsIn("imported"), textsOf("exported"));
+});
+
+test("CreateBackup gives a retriable error and leaves no backup while a partition stays without a leader", async () => {
+  const archive = createMemoryObjectStore();
+  const cluster = new TransferCluster("leaderless", { nodesPerZone: 3, routers: 1, partitionsPerTable: 8, archive });
+  const { world } = cluster;
+  const operator = world.startOperator();
+  await cluster.within((async () => {
+    await world.sleep(2000);
+    await cluster.call("CreateTable", creation(TableName));
+    await cluster.call("DescribeTable", { TableName });
+    await world.sleep(1000);
+    const { control, partitions, nodes, tables } = operator.map();
+    const { tableId } = tables.find(({ name }) => name === TableName)!;
+    const spared = control!.voters.map(nodeOfReplica);
+    const victims = partitions.filter((each) => each.tableId === tableId)
+      .map(({ voters }) => voters.map(nodeOfReplica).filter((node) => !spared.includes(node))).find(({ length }) => length >= 2)!;
+    for (const { name } of nodes.filter(({ number }) => victims.includes(number))) world.crashNode(name);
+    const input = { TableName, BackupName: "failed" };
+    const { status, body } = await world.request([...world.routers.keys()][0]!, "CreateBackup", input, {});
+    assert.deepEqual([status, await cluster.call("ListBackups", {})], [500, { BackupSummaries: [] }], body);
+    assert.match(body, /InternalServerError.*may be repeated/);
+    world.startAll();
+    await cluster.call("CreateBackup", input);
+  })());
 });
 
 const loadMs = 5000;

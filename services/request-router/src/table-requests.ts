@@ -25,6 +25,8 @@ const followUpsMax = 2;
 const deletionWaitMs = 3000;
 const deletionPollMs = 10;
 const backupPollMs = 10;
+/** The part of its deadline that CreateBackup keeps for withdrawing a backup that cannot begin. */
+const withdrawalMs = 1000;
 
 /** Whether the request could miss a change made through another router, such as a new stream or a new KMS key. */
 export function needsCurrentMap(operation: string, input: unknown): boolean {
@@ -78,22 +80,30 @@ async function executeCommand(
     outcome = later.outcome;
   }
   const deleted = command.operation === "DeleteTable" && outcome.refused === undefined ? outcome.table : undefined;
-  if (deleted && deps.deleteWait === true && deps.tableWaitMs > 0) await awaitDeletion(deps, deleted, context);
+  // Until they have closed, the partitions accept writes, which would enter the table's system backup.
+  const isAwaited = deleted?.recovery !== undefined || (deps.deleteWait === true && deps.tableWaitMs > 0);
+  if (deleted && isAwaited) await awaitDeletion(deps, deleted, context);
   return reply(outcome);
 }
 
 /**
  * Waits until no new write can enter the backup. Clients rely on that after the response, so a wait that times out is
- * an error. The backup is still completed later, as any request with an unknown outcome may be.
+ * a 500, which SDKs retry. The backup is then withdrawn: each retry would otherwise leave one of an unknown later time.
  */
 async function awaitFixedBackup(deps: PipelineDeps, { id }: BackupRecord, context: DispatchContext): Promise<void> {
-  while (deps.clock.now() < context.deadline) {
-    const result = await send(deps, { operation: "DescribeBackup", id, untilFixed: true }, context);
+  const { clock, controlClient } = deps;
+  const deadline = context.deadline - Math.min(withdrawalMs, (context.deadline - clock.now()) / 4);
+  while (clock.now() < deadline) {
+    const result = await send(deps, { operation: "DescribeBackup", id, untilFixed: true }, { ...context, deadline });
     if (result.status !== "ok") break;
     if (result.outcome.backup?.awaitedMark === undefined) return;
-    await pause(deps.clock, backupPollMs);
+    await pause(clock, backupPollMs);
   }
-  throw failureOf({ kind: "unknown", reason: "not all partitions of the table have begun the backup" });
+  const options = { trace: context.trace, deadlineMs: Math.max(1, context.deadline - clock.now()), isIdempotent: true };
+  const { status } = await promised<ControlResult>((done) =>
+    controlClient.send({ operation: "ArchiveEvent", event: "backup-expired", backup: id }, options, done));
+  const reason = "not all partitions of the table have begun the backup";
+  throw failureOf({ kind: status === "ok" ? "unavailable" : "unknown", reason });
 }
 
 /** Waits until the table is gone. The deletion has been accepted, so a wait that fails or times out is no error. */

@@ -113,6 +113,10 @@ test("a table file that only emulators accept is rejected with the flag, and acc
   const [files, words] = [{ "pets.json": JSON.stringify(table) }, ["serve", "--in-memory", "--port", "0", "--tables", "pets.json"]];
   assert.match(azimuth(t, files, words, 1), /^--lenient-tables accepts that in Pets the index ById has the ProjectionType INCLUDE/m);
   assert.match(azimuth(t, files, [...words, "--lenient-tables"]), /Pets was accepted by --lenient-tables/);
+  const get = `await fetch(process.env.AWS_ENDPOINT_URL, { method: "POST", body: '{"TableName":"Pets","Key":{"id":{"S":"a"}}}',
+    headers: { "content-type": "application/x-amz-json-1.0", "x-amz-target": "DynamoDB_20120810.GetItem" } });`;
+  const search = ["explore", "--lenient-tables", "--tables", "pets.json", "--jobs", "1", "--faults", "errors", "--", "node", "get.mjs"];
+  assert.match(azimuth(t, { ...files, "get.mjs": get }, search), /Pets was accepted by --lenient-tables/);
 });
 
 test("a reset deletes all files of a start whose tables could not be created", (t) => {

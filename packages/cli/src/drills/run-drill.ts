@@ -134,9 +134,10 @@ export async function runOnce(
     const code = await runWith(guard.environment, { openDeployment });
     const { url: controlUrl, login } = opened.console;
     const hasFailed = code !== exitCodes.passed;
-    const control = hasFailed ? { controlUrl, login } : undefined;
+    // A running cluster may have --lenient-tables, so the requests are read after a success too.
+    const source = { control: { controlUrl, login }, isLenient: true };
     const tableFlags = `${temporary === undefined ? "" : "--tables FILE or "}--setup COMMAND`;
-    await explainOutcome(context, { control, since, hasFailed, events: takeEvents(), tableFlags, redirect });
+    await explainOutcome(context, { ...source, since, hasFailed, events: takeEvents(), tableFlags, redirect });
     return code;
   });
 }

@@ -167,6 +167,7 @@ export class Sandbox {
     const calls = [...await this.#createTables(), ...(setup === undefined ? [] : await this.#runSetupCommand(setup))];
     // The tables that a service creates at its start belong to the setup.
     calls.push(...await this.#startService());
+    this.#warnOfCorrections(calls);
     return { initial: await this.timed(() => readInitialData(this.database)), calls };
   }
 
@@ -252,11 +253,16 @@ export class Sandbox {
     if (session.failure !== undefined) throw session.failure;
     const { log: { calls }, tests, otherRequests } = session;
     tests.update(true);
-    const corrections = this.#settings.lenientTables === true ? leniencyWarnings(calls.map(seenCallOf)) : [];
-    for (const note of [...tests.notes, ...corrections]) this.#settings.guarded.warnings.add(note);
+    for (const note of tests.notes) this.#settings.guarded.warnings.add(note);
+    this.#warnOfCorrections(calls);
     const { redirect } = this.#settings;
     const execution = { ...exit, calls, tests, copies, otherRequests, events, redirect, hasHung, durationMs };
     return { program, execution };
+  }
+
+  #warnOfCorrections(calls: readonly Call[]): void {
+    if (this.#settings.lenientTables !== true) return;
+    for (const warning of leniencyWarnings(calls.map(seenCallOf))) this.#settings.guarded.warnings.add(warning);
   }
 
   async #openGuard(): Promise<void> {

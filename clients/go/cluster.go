@@ -27,6 +27,7 @@ type Cluster struct {
 
 	t         testing.TB
 	variables variables
+	warnings  []string
 }
 
 // Option is a start option of a cluster.
@@ -66,7 +67,7 @@ func New(t testing.TB, options ...Option) *Cluster {
 	if len(flags) == 0 {
 		flags = []string{"--in-memory", "--no-auth"}
 	}
-	server, err := acquireServer(append(flags, tables...))
+	server, err := acquireServer(t, append(flags, tables...))
 	must(t, err)
 	guardProcess(t, server.cluster.variables)
 	return server.cluster.isolate(t, server.release)

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"testing"
 	"time"
 )
 
@@ -35,7 +36,7 @@ var pool struct {
 	servers []*server
 }
 
-func acquireServer(flags []string) (*server, error) {
+func acquireServer(t testing.TB, flags []string) (*server, error) {
 	words, err := findCommand()
 	if err != nil {
 		return nil, err
@@ -51,7 +52,7 @@ func acquireServer(flags []string) (*server, error) {
 	if found := takeIdle(process); found != nil {
 		return found, nil
 	}
-	return startServer(process)
+	return startServer(t, process)
 }
 
 func takeIdle(wanted *exec.Cmd) *server {
@@ -66,7 +67,7 @@ func takeIdle(wanted *exec.Cmd) *server {
 	return nil
 }
 
-func startServer(process *exec.Cmd) (*server, error) {
+func startServer(t testing.TB, process *exec.Cmd) (*server, error) {
 	// `go test` would wait for a process that has inherited its standard error.
 	var messages bytes.Buffer
 	process.Stderr = &messages
@@ -97,6 +98,9 @@ func startServer(process *exec.Cmd) (*server, error) {
 		started.stop()
 		return nil, fmt.Errorf("`%s` %s\n%s", process, problem, bytes.TrimSpace(messages.Bytes()))
 	}
+	for _, warning := range started.cluster.warnings {
+		t.Logf("azimuth: warning: %s", warning)
+	}
 	pool.Lock()
 	defer pool.Unlock()
 	pool.servers = append(pool.servers, started)
@@ -110,10 +114,11 @@ func readCluster(output io.Reader) *Cluster {
 			Cluster
 			Credentials struct{ AccessKeyID, SecretAccessKey string }
 			Environment variables
+			Warnings    []string
 		}
 		if json.Unmarshal(lines.Bytes(), &ready) == nil && ready.ControlURL != "" {
 			ready.AccessKeyID, ready.SecretAccessKey = ready.Credentials.AccessKeyID, ready.Credentials.SecretAccessKey
-			ready.variables = ready.Environment
+			ready.variables, ready.warnings = ready.Environment, ready.Warnings
 			return &ready.Cluster
 		}
 	}

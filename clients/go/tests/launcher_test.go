@@ -44,6 +44,22 @@ func TestAFailedStartNamesItsCause(t *testing.T) {
 	contains(t, failure, "did not start a cluster\nazimuth: ")
 }
 
+type logRecorder struct {
+	testing.TB
+	log string
+}
+
+func (r *logRecorder) Logf(format string, values ...any) { r.log += fmt.Sprintf(format, values...) }
+
+func TestTheWarningsAboutTableFilesAreLogged(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "t.yaml")
+	equal(t, os.WriteFile(file, []byte("Resources:\n  Orders: {Type: 'AWS::Serverless::SimpleTable'}\n"+
+		"  Fn::Transform: {Name: 'AWS::Include', Parameters: {Location: 's3://bucket/more.yaml'}}\n"), 0o600), nil)
+	recorded := &logRecorder{TB: t}
+	azimuthtest.New(recorded, azimuthtest.Tables(file))
+	contains(t, recorded.log, "t.yaml:3")
+}
+
 func TestTheCommandIsFoundWithoutNpx(t *testing.T) {
 	project := filepath.Join(t.TempDir(), "my project")
 	script := func(path string) string {

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from pytest_azimuth import AzimuthError, Cluster
+from pytest_azimuth import AzimuthError, AzimuthWarning, Cluster
 from pytest_azimuth.launcher import find_command, serve, split_words
 
 
@@ -49,6 +49,17 @@ def test_backslashes_stay_on_windows() -> None:
 def test_a_failed_start_gives_the_reason(tmp_path: Path) -> None:
     command = find_command(os.environ["AZIMUTH_COMMAND"], [])
     with pytest.raises(AzimuthError, match=r"(?s)did not start.*\n.*--flood"), serve(command, ["--flood"], tmp_path):
+        pass
+
+
+def test_the_warnings_about_table_files_are_shown(tmp_path: Path) -> None:
+    (tmp_path / "t.yaml").write_text(
+        "Resources:\n  Orders: {Type: 'AWS::Serverless::SimpleTable'}\n"
+        "  Fn::Transform: {Name: 'AWS::Include', Parameters: {Location: 's3://bucket/more.yaml'}}\n"
+    )
+    command = find_command(os.environ["AZIMUTH_COMMAND"], [])
+    options = ["--in-memory", "--tables", "t.yaml"]
+    with pytest.warns(AzimuthWarning, match=r"t\.yaml:3"), serve(command, options, tmp_path):
         pass
 
 

@@ -68,6 +68,8 @@ export interface StartedCluster {
   readonly repaired: readonly string[];
   /** The processes of an earlier start that had lost their agent and were killed. */
   readonly killedOrphans: readonly string[];
+  /** What `notify` was told about the files of --tables. */
+  readonly tableWarnings?: readonly string[];
 }
 
 const pollMs = 15;
@@ -86,7 +88,12 @@ const inheritedFlags = {
 
 export async function startLocalCluster(options: StartOptions): Promise<StartedCluster> {
   const { directory } = options;
-  const tables = await readDeclaredTables(directory, options);
+  const tableWarnings: string[] = [];
+  const warn = (warning: string): void => {
+    tableWarnings.push(warning);
+    options.notify?.(warning);
+  };
+  const tables = await readDeclaredTables(directory, { ...options, notify: warn });
   const started = await startOrRepair(options);
   if (!started.alreadyRan) forgetDeclaredTables(directory);
   const isLenient = started.cluster.options?.lenientTables === true;
@@ -94,8 +101,8 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
     const { cluster, credentials } = started;
     if (tables.length > 0) await createDeclaredTables(directory, tables, cluster, credentials, options.notify);
     rmSync(startingFile(directory), { force: true });
-    if (isLenient) for (const warning of lenientTableWarnings(tables)) options.notify?.(warning);
-    return started;
+    if (isLenient) for (const warning of lenientTableWarnings(tables)) warn(warning);
+    return tableWarnings.length === 0 ? started : { ...started, tableWarnings };
   } catch (error) {
     // The caller stops a cluster that runs in its own process.
     if (!started.alreadyRan && options.embed === undefined) await stopLocalCluster(directory);

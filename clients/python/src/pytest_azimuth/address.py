@@ -31,6 +31,8 @@ class Address:
     """Each region's own endpoint; empty in a cluster of one region."""
     environment: Mapping[str, str | None] = field(default_factory=dict, repr=False)
     """The changes to the environment that `azimuth serve --guard` has printed."""
+    warnings: tuple[str, ...] = ()
+    """What `azimuth serve` has reported about the files of `--tables`."""
 
 
 def address_in(environment: Mapping[str, str]) -> Address:

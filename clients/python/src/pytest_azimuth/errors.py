@@ -12,4 +12,4 @@ class AzimuthError(Exception):
 
 
 class AzimuthWarning(UserWarning):
-    """A verdict has passed, but the traffic looks suspicious."""
+    """A verdict has passed, but the traffic looks suspicious; or a part of a table file was not applied."""

@@ -9,13 +9,14 @@ import shutil
 import subprocess
 import tempfile
 import threading
+import warnings
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
 from .address import Address
 from .child import start_child, stop_child
-from .errors import AzimuthError
+from .errors import AzimuthError, AzimuthWarning
 
 START_SECONDS = 120
 
@@ -59,6 +60,8 @@ def serve(command: Sequence[str], options: Sequence[str], folder: Path) -> Itera
                 messages.seek(0)
                 reason = messages.read().decode(errors="replace").strip() or "It printed no error."
                 raise AzimuthError(f"`{shlex.join(words)}` did not start a cluster.\n{reason}")
+            for warning in address.warnings:
+                warnings.warn(warning, AzimuthWarning, stacklevel=1)
             yield address
         finally:
             stop_child(child)
@@ -82,6 +85,7 @@ def _await_address(child: subprocess.Popen[bytes]) -> Address | None:
                         key["secretAccessKey"],
                         {region["name"]: region["endpoint"] for region in ready.get("regions", ())},
                         ready.get("environment", {}),
+                        tuple(ready.get("warnings", ())),
                     )
                 )
                 return

@@ -9,12 +9,13 @@ import type { ClusterFacts } from "../library/keeper.ts";
 export const anyKey = { accessKeyId: "any", secretAccessKey: "any" };
 
 export function clusterFacts(
-  { cluster, credentials = anyKey, directory }: StartedCluster & { readonly directory: string },
-  environment: Environment,
+  started: StartedCluster & { readonly directory: string }, environment: Environment,
 ): ClusterFacts {
+  const { cluster, credentials = anyKey, directory, tableWarnings: warnings } = started;
   const isWaived = ["1", "true"].includes(environment["AZIMUTH_NO_LOGIN"] ?? "");
   const isGenerated = !isWaived && (cluster.tls?.isStrict === true || cluster.shared === true);
   const login = environment["AZIMUTH_LOGIN"] || (isGenerated ? makeLogin(tlsFolder(directory)) : undefined);
   const { endpoint, console: controlUrl, region, regions } = cluster;
-  return { endpoint, controlUrl, region, credentials, directory, login, ...(regions && { regions }) };
+  const optional = { ...(regions && { regions }), ...(warnings && { warnings }) };
+  return { endpoint, controlUrl, region, credentials, directory, login, ...optional };
 }

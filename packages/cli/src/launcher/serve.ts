@@ -42,7 +42,7 @@ function announce(
   { print, warn, environment }: CommandContext, cluster: LaunchedCluster, launch: LaunchRequest,
   changes: Environment | undefined,
 ): void {
-  const { endpoint, controlUrl, region, regions, credentials, login } = cluster;
+  const { endpoint, controlUrl, region, regions, credentials, login, warnings } = cluster;
   if (launch.options.auth === false) {
     warn("AUTHENTICATION IS OFF: any credentials work, and anyone who reaches the port has full access.");
   }
@@ -51,7 +51,8 @@ function announce(
   }
   const variables = changes && Object.entries(changes).map(([name, value]) => [name, value ?? null]);
   const guarded = variables && { environment: Object.fromEntries(variables) };
-  print(`${JSON.stringify({ endpoint, controlUrl, region, regions, credentials, pid: process.pid, ...guarded })}\n`);
+  const ready = { endpoint, controlUrl, region, regions, credentials, pid: process.pid, warnings, ...guarded };
+  print(`${JSON.stringify(ready)}\n`);
 }
 
 /** Returns a function that stops reading. */

@@ -48,6 +48,10 @@ final class Server implements Cleanup {
       String reason = messages.length() > 0 ? messages.toString().strip() : "It printed no error.";
       throw new AzimuthException("`" + String.join(" ", words) + "` did not start a cluster.\n" + reason);
     }
+    if (announcement.has("warnings")) {
+      announcement.getAsJsonArray("warnings")
+          .forEach(warning -> System.err.println("azimuth: " + warning.getAsString()));
+    }
   }
 
   Cluster cluster() {

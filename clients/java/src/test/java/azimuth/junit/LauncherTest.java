@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.amazonaws.services.dynamodbv2.AmazonDynamoDBClientBuilder;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.NetworkInterface;
 import java.net.URI;
 import java.nio.file.Files;
@@ -44,6 +46,19 @@ class LauncherTest {
   void failedStartNamesItsCause() {
     String failures = failuresOf(execute(MissingTemplate.class)).toString();
     assertTrue(failures.matches("(?s).*did not start a cluster.*absent.yaml.*"), failures);
+  }
+
+  @Test
+  void warningsAboutTableFilesArePrinted() {
+    PrintStream original = System.err;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(printed, true));
+    try {
+      assertEquals(List.of(), failuresOf(execute(PartialTemplate.class)));
+    } finally {
+      System.setErr(original);
+    }
+    assertTrue(printed.toString().contains("partial.yaml:3"), printed.toString());
   }
 
   @Test
@@ -91,6 +106,12 @@ class LauncherTest {
   static class MissingTemplate {
     @Test
     void neverRuns() {}
+  }
+
+  @AzimuthTest(tables = "src/test/resources/partial.yaml")
+  static class PartialTemplate {
+    @Test
+    void runs() {}
   }
 
   @AzimuthTest

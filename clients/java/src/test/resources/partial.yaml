@@ -1,0 +1,3 @@
+Resources:
+  Orders: { Type: 'AWS::Serverless::SimpleTable' }
+  Fn::Transform: { Name: 'AWS::Include', Parameters: { Location: 's3://bucket/more.yaml' } }

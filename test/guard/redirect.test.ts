@@ -47,6 +47,10 @@ testInNamespace("--redirect", import.meta.filename, () => {
         await create(again.client);
         assert.deepEqual(await texts(again.client), []);
 
+        const sockets = () => process.getActiveResourcesInfo().filter((kind) => kind === "TCPSocketWrap").length;
+        const burst = Array.from({ length: 200 }, (_, number) => put(again.client, String(number)).then(sockets));
+        assert.ok(Math.max(...await Promise.all(burst)) < 100, "the SDK's limit of 50 connections applies");
+
         createServer((request, response) => response.writeHead(404).end("other")).listen(4566);
         const post = (target) => fetch("http://localhost:4566", {
           method: "POST", body: "{}", headers: { "x-amz-target": target, "content-type": "application/x-amz-json-1.0" },

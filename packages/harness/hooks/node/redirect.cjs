@@ -38,8 +38,8 @@ function exemptFromRedirect(targets) {
 }
 
 function redirectAgents() {
-  // The program's own agent may speak TLS.
-  const agent = new http.Agent({ keepAlive: true });
+  /** @type {WeakMap<http.Agent, http.Agent>} */
+  const agentByOwn = new WeakMap();
   const addRequest = Reflect.get(http.Agent.prototype, "addRequest");
   /**
    * @this {http.Agent}
@@ -55,6 +55,9 @@ function redirectAgents() {
     }
     // The redirector falls back on the Host header.
     if (!request.headersSent) request.setHeader(endpointHeader, endpoint);
+    // The program's own agent may speak TLS. Its limit keeps a burst of calls from opening thousands of connections.
+    const agent = agentByOwn.get(this) ?? new http.Agent({ keepAlive: true, maxSockets: this.maxSockets });
+    agentByOwn.set(this, agent);
     Object.assign(request, { agent, host });
     return addRequest.call(agent, request, { host, port: Number(port), timeout });
   }

@@ -136,6 +136,11 @@ test("the cluster takes the port of @shelf/jest-dynamodb, which then starts noth
     "jest.config.js": 'module.exports = { preset: "@shelf/jest-dynamodb" }', "jest-dynamodb-config.js": "",
   });
   assert.deepEqual([settings.port, settings.tables], [8000, undefined]);
+  const byPath = await init(t, {
+    "jest.config.js": 'export default { globalSetup: "./node_modules/@shelf/jest-dynamodb/lib/setup.js" }', "jest-dynamodb-config.js": "",
+    "a.test.js": "new DynamoDB({\n  endpoint: { hostname: 'localhost', port: 5001 },\n})",
+  });
+  assert.deepEqual([byPath.settings.port, byPath.settings.tables], [5001, undefined]);
 });
 
 test("init chooses the script whose tests use DynamoDB", async (t) => {

@@ -15,7 +15,8 @@ interface Starter {
   readonly text: string;
 }
 
-const jestDynamoDb = /preset\W+@shelf\/jest-dynamodb|@shelf\/jest-dynamodb\/jest-preset/;
+/** A use as a preset or by the path of one of its files, and not its version in package.json. */
+const jestDynamoDb = /preset\W+@shelf\/jest-dynamodb|@shelf\/jest-dynamodb\//;
 
 /** The ways to start an emulator. A file is reported under the first one that it matches. */
 const starters: readonly Starter[] = [

@@ -9,6 +9,8 @@ export interface FixedPort {
 }
 
 const loopbackAddress = /(?:localhost(?:\.localstack\.cloud)?|127\.0\.0\.1|0\.0\.0\.0|\[::1\]):(\d{4,5})\b/;
+/** An address whose host and port are separate members, as in `{ hostname: "localhost", port: 8000 }`. */
+const loopbackMembers = /["'`](?:localhost|127\.0\.0\.1)["'`],\s*["']?port["']?\s*[:=]\s*["']?(\d{4,5})\b/i;
 const portDefault = /(?:dynamo|ddb)[\w.]{0,20}port\b\W{1,12}(\d{4,5})\b/i;
 const publishedPort = /\b(\d{4,5}):8000\b/;
 const otherServer = /(?<![a-z])(s3|sqs|sns|minio|redis|postgres(ql)?|mysql|mongodb|proxy|admin|api)(?![a-z])/i;
@@ -20,7 +22,7 @@ const presetPort = 8000;
 export function findFixedPorts(project: Project): readonly FixedPort[] {
   const files = project.files.filter(({ mentionsDynamoDb }) => mentionsDynamoDb);
   const matches = [
-    ...findLines(files, loopbackAddress).filter(isDynamoDbAddress),
+    ...[loopbackAddress, loopbackMembers].flatMap((pattern) => findLines(files, pattern)).filter(isDynamoDbAddress),
     ...findLines(files, portDefault),
     ...findLines(files.filter(({ path }) => path.includes("jest-dynamodb-config")), /\bport\W+(\d{4,5})\b/),
     ...findLines(files, publishedPort).filter((match) => /\/(aws-)?dynamodb-local\b/.test(blockAround(match))),

@@ -10,7 +10,7 @@ import { findLines, type LineMatch, type Project } from "./project-files.ts";
 import type { Proposal, ProposedSetting } from "./proposal.ts";
 
 /** A use of jest-dynalite or @shelf/jest-dynamodb, and not its version in package.json. */
-const jestPreset = /["'`](jest-dynalite|@shelf\/jest-dynamodb)(\/|["'`](?!\s*:))/;
+const jestPreset = /["'`/](jest-dynalite|@shelf\/jest-dynamodb)(\/|["'`](?!\s*:))/;
 
 export async function proposeTables({ folder, files }: Project, command: CommandLine | undefined): Promise<Proposal> {
   const tests = files.filter(({ isTest, isSource }) => isTest && isSource);

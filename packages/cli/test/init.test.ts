@@ -8,6 +8,8 @@ import { temporaryProject } from "./temporary-project.ts";
 
 const template = "Resources:\n  Orders:\n    Type: AWS::Serverless::SimpleTable\n    Properties: { TableName: orders }\n";
 
+const always = { redirect: true, "no-auth": true, "lenient-tables": true };
+
 async function init(t: TestContext, files: Readonly<Record<string, string | Buffer>>) {
   const { folder, run } = temporaryProject(t, files);
   const { code, out, warnings } = await run("init");
@@ -25,7 +27,7 @@ test("init finds the command, the port, the tables and the emulator, and says wh
     "test/b.js": 'require("dynamoose");\nfetch("http://localhost:3000/orders");\n',
     "node_modules/x/test.js": "process.env.DYNAMODB_URL",
   });
-  assert.deepEqual(settings, { command: "npm test", port: 8042, redirect: true, "no-auth": true, tables: ["template.yaml"] });
+  assert.deepEqual(settings, { command: "npm test", port: 8042, ...always, tables: ["template.yaml"] });
   assert.match(out, /test\/a\.js:2 [^]*starts DynamoDB Local.*compose\.yaml:6[^]*npx azimuth run\n/);
   assert.doesNotMatch(out, /8000|7000|3000/);
 });
@@ -58,7 +60,7 @@ test("init reads Maven's profile, execution, endpoint and system property", asyn
     ".github/workflows/ci.yml": "image: localstack/localstack",
   });
   const command = "mvn -Ddynamodb.url=$AWS_ENDPOINT_URL_DYNAMODB test failsafe:integration-test@it failsafe:verify@it -Pslow";
-  assert.deepEqual(settings, { command, port: 8000, redirect: true, "no-auth": true });
+  assert.deepEqual(settings, { command, port: 8000, ...always });
 });
 
 test("a moto suite that creates its tables gets neither tables nor an endpoint", async (t) => {
@@ -66,7 +68,7 @@ test("a moto suite that creates its tables gets neither tables nor an endpoint",
     "template.yaml": template, ".env": "DYNAMODB_URL=http://localhost:8000",
     "test_a.py": "from moto import mock_aws\nclient.create_table()",
   });
-  assert.deepEqual(Object.keys(settings), ["command", "redirect", "no-auth"]);
+  assert.deepEqual(Object.keys(settings), ["command", ...Object.keys(always)]);
   assert.match(out, /test_a\.py:1 uses moto[^]*tests create tables \(test_a\.py:2\)/);
 });
 
@@ -126,7 +128,7 @@ test("init leaves jest-dynalite its port and its tables, also without its preset
     "jest-dynalite-config.js": "module.exports = { tables: [], basePort: 8000 }; // endpoint: localhost:8001",
     "before.js": 'require("jest-dynalite").setup(__dirname);', "a.test.js": 'import "jest-dynalite/withDb";',
   });
-  assert.deepEqual(settings, { command: "npm test", redirect: true, "no-auth": true });
+  assert.deepEqual(settings, { command: "npm test", ...always });
   assert.match(out, /jest-dynalite starts an emulator.*\(a\.test\.js:1, before\.js:1\)\. That can stay/);
   assert.doesNotMatch(out, /Before the first run/);
 });
@@ -161,7 +163,7 @@ test("init takes the command and the variables from tox", async (t) => {
     "tests/test_a.py": "from moto import mock_aws # dynamodb",
   });
   assert.deepEqual(settings,
-    { command: "python3 -m pytest -x tests", env: { TABLE: "Things", STAGE: "dev" }, redirect: true, "no-auth": true });
+    { command: "python3 -m pytest -x tests", env: { TABLE: "Things", STAGE: "dev" }, ...always });
   assert.match(out, /tox\.ini computes LOG\./);
 });
 
@@ -175,7 +177,7 @@ test("init takes the command and the variables from the job of CI that mentions 
   })) {
     const { settings } = await init(t, { [path]: text, ".github/workflows/bad.yml": "{", "package.json": '{"scripts":{"test":"jest"}}' });
     assert.deepEqual(settings,
-      { command: "npm run test:db", env: { DDB_URL: "{endpoint}", TABLE: "010" }, redirect: true, "no-auth": true }, path);
+      { command: "npm run test:db", env: { DDB_URL: "{endpoint}", TABLE: "010" }, ...always }, path);
   }
 });
 

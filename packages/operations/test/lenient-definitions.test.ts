@@ -49,6 +49,17 @@ for (const [problem, [request, definition]] of Object.entries(cases)) {
   });
 }
 
+test("encryption settings that only emulators accept are corrected", () => {
+  const kms = { Enabled: true, KMSMasterKeyId: "alias/orders" };
+  for (const [SSESpecification, expected] of [
+    [{ Enabled: true, SSEType: "AES256" }, undefined], [{ Enabled: false, SSEType: "KMS" }, undefined], [kms, { ...kms, SSEType: "KMS" }],
+  ]) {
+    const request = { ...table, SSESpecification };
+    assert.throws(() => parse(request, false), { type: "ValidationException" });
+    assert.deepEqual(correctDefinition("CreateTable", request)?.input, { ...table, ...(expected && { SSESpecification: expected }) });
+  }
+});
+
 test("valid and malformed definitions are left alone", () => {
   const malformed = { ...table, KeySchema: [null], AttributeDefinitions: 1, GlobalSecondaryIndexes: [null, { Projection: [] }] };
   for (const request of [table, projecting("INCLUDE", ["a"]), { ...table, ...provisioned }, malformed, null, []]) {

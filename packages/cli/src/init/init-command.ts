@@ -31,6 +31,11 @@ const anyEndpoint: ProposedSetting = {
   name: "redirect", value: true, reason: "DynamoDB calls go to Azimuth, whichever local endpoint they name.",
 };
 
+const anyDefinition: ProposedSetting = {
+  name: "lenient-tables", value: true,
+  reason: "Table definitions that only emulators accept get a warning, not an error.",
+};
+
 export async function runInit({ invocation, print, warn }: CommandContext, input: InitCommand): Promise<void> {
   const { folder } = invocation;
   const existing = settingsFileNames.find((name) => lstatSync(join(folder, name), { throwIfNoEntry: false }));
@@ -64,7 +69,7 @@ async function inspect(project: Project, { command }: InitCommand): Promise<Requ
   const parts: readonly Proposal[] = [
     ofCommand,
     ...proposeConnection(project, [tox, ci].filter((job) => job !== undefined), emulators.isOwn),
-    { settings: [anyEndpoint, anyAccessKey], notes: notesOnProject(project) },
+    { settings: [anyEndpoint, anyAccessKey, anyDefinition], notes: notesOnProject(project) },
     await proposeTables(project, ofCommand.settings?.[0]?.value as InitCommand["command"]),
     emulators,
   ];

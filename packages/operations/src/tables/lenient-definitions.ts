@@ -63,6 +63,19 @@ function correctTable(table: Members, problems: string[]): void {
     problems.push("a stream that is not enabled has a StreamViewType");
     delete stream["StreamViewType"];
   }
+  correctEncryption(table, problems);
+}
+
+function correctEncryption(table: Members, problems: string[]): void {
+  const settings = copyObject(table, "SSESpecification") ?? {};
+  const { Enabled: isEnabled, SSEType: type, KMSMasterKeyId: key } = settings;
+  if (type === "AES256" || (isEnabled === false && !isAbsent(type ?? key))) {
+    problems.push(type === "AES256" ? "the SSEType is AES256" : "encryption that is not enabled has a type or a key");
+    delete table["SSESpecification"];
+  } else if (isAbsent(type) && !isAbsent(key)) {
+    problems.push("the KMSMasterKeyId has no SSEType");
+    settings["SSEType"] = "KMS";
+  }
 }
 
 /** `mode` is undefined for a local index, and where the table is unknown. */

@@ -63,6 +63,7 @@ testInNamespace("--redirect", import.meta.filename, () => {
 
   const counter = {
     "main.mjs": `import { create, start } from "./emulators.mjs";
+      if ((await fetch(process.env.AWS_ENDPOINT_URL)).status !== 400) process.exit(1);
       const { client } = await start(0);
       await create(client);
       await client.updateItem({
@@ -72,11 +73,11 @@ testInNamespace("--redirect", import.meta.filename, () => {
   };
 
   test("a run without requests names --redirect", (t) => {
-    assert.match(azimuth(t, counter, "run --in-memory -- node main.mjs"), /no DynamoDB request.*add --redirect/);
+    assert.match(azimuth(t, counter, "run --in-memory --reject-get -- node main.mjs"), /no DynamoDB request.*add --redirect/);
   });
 
   test("a search injects its faults into redirected calls, and finds their lines", (t) => {
-    assert.match(azimuth(t, counter, "explore --redirect --jobs 1 --faults lost-response -- node main.mjs", 3), /main\.mjs:4/);
+    assert.match(azimuth(t, counter, "explore --redirect --reject-get --jobs 1 --faults lost-response -- node main.mjs", 3), /main\.mjs:5/);
   });
 
   test("boto3 is redirected, and its other services are not", needs("boto3", "python3 -c 'import boto3'"), (t) => {

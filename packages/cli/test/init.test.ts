@@ -137,7 +137,7 @@ test("the cluster takes the port of @shelf/jest-dynamodb, which then starts noth
   const { settings } = await init(t, {
     "jest.config.js": 'module.exports = { preset: "@shelf/jest-dynamodb" }', "jest-dynamodb-config.js": "",
   });
-  assert.deepEqual([settings.port, settings.tables], [8000, undefined]);
+  assert.deepEqual([settings.port, settings["reject-get"], settings.tables], [8000, true, undefined]);
   const byPath = await init(t, {
     "jest.config.js": 'export default { globalSetup: "./node_modules/@shelf/jest-dynamodb/lib/setup.js" }', "jest-dynamodb-config.js": "",
     "a.test.js": "new DynamoDB({\n  endpoint: { hostname: 'localhost', port: 5001 },\n})",

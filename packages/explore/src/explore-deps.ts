@@ -55,7 +55,9 @@ export interface ExploreDeps {
   readTables(
     paths: readonly string[], parameters: ExploreOptions["parameters"], notify: (warning: string) => void,
   ): Promise<readonly TableSetup[]>;
-  startCluster(options: Pick<ExploreOptions, "otherServices" | "lenientTables">): Promise<TemporaryCluster>;
+  startCluster(
+    options: Pick<ExploreOptions, "otherServices" | "lenientTables" | "rejectGet">,
+  ): Promise<TemporaryCluster>;
   startProxy(upstream: string, handle: (request: HttpRequest) => Promise<Reply>): Promise<Proxy>;
   /** Returns the HTTP status of a GET, or undefined if nothing accepts the connection. */
   statusOf(url: string): Promise<number | undefined>;

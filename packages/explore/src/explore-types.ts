@@ -31,6 +31,8 @@ export interface ExploreOptions {
   readonly otherServices?: string | undefined;
   /** Accepts, with a note, table definitions that DynamoDB rejects and emulators accept. */
   readonly lenientTables?: boolean | undefined;
+  /** Responds to GET / with status 400, which health checks for DynamoDB Local expect. */
+  readonly rejectGet?: boolean | undefined;
   /** Sends the commands' DynamoDB calls to the cluster, whichever local endpoint they name. */
   readonly redirect?: boolean | undefined;
   /** Lets the commands read the user's AWS profiles and connect to AWS. */

@@ -162,7 +162,8 @@ class Exploration {
     const opening = Sandbox.open(this.#deps, {
       command, service, ready, results: results.map((path) => resolve(folder, path)),
       folder, environment, setup, allowAws, port, env: variables, otherServices,
-      lenientTables: this.#request.lenientTables, redirect: this.#request.redirect, check,
+      lenientTables: this.#request.lenientTables, rejectGet: this.#request.rejectGet,
+      redirect: this.#request.redirect, check,
       tables: this.#tables, guarded: this.#guarded, stopping: this.#stopping, times: this.#times,
     });
     this.#sandboxes.push(opening);

@@ -10,7 +10,7 @@ import { parseProgramFlags, programFlags } from "./program-flags.ts";
 const findings = "Findings";
 const comparison = "Comparison";
 const reports = "Reports";
-const clusterFlags = ["tables", "parameter", "other-services", "lenient-tables"];
+const clusterFlags = ["tables", "parameter", "other-services", "lenient-tables", "reject-get"];
 
 export const explore = defineCommand({
   name: "explore",
@@ -77,7 +77,7 @@ export const explore = defineCommand({
     const { setup, check, replay, accept, html, json, junit, sarif, service, ready } = flags;
     if (flags.debug && replay === undefined) throw new UsageError("--debug needs --replay ID");
     if (flags.suite && flags.script) throw new UsageError("Give --suite or --script, not both");
-    const { tables, parameters, otherServices, lenientTables } =
+    const { tables, parameters, otherServices, lenientTables, rejectGet } =
       parseStartOptions(Object.fromEntries(Object.entries(flags).filter(([name]) => clusterFlags.includes(name))));
     const { allowAws, redirect, env: variables } = parseProgramFlags(flags);
     const coverage = flags["min-coverage"];
@@ -86,7 +86,7 @@ export const explore = defineCommand({
       files: Object.fromEntries(Object.entries({ html, json, junit, sarif }).filter(([, file]) => file !== undefined)),
       options: {
         command: parseProgram(program), setup, check, replay, accept, acceptedFile: flags.accepted,
-        tables, parameters, otherServices, lenientTables, allowAws, redirect, variables,
+        tables, parameters, otherServices, lenientTables, rejectGet, allowAws, redirect, variables,
         port: flags.port === undefined || flags.port === "0" ? undefined : Number(flags.port),
         setupEachRun: flags["setup-each-run"], debug: flags.debug === true,
         budgetMs: parseDurationFlag("budget", flags.budget), timeoutMs: parseDurationFlag("timeout", flags.timeout),

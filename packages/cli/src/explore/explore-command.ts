@@ -110,6 +110,7 @@ export function replayCommand({ line, defaultData, shell }: Invocation, options:
     ...each("--port", options.port), ...each("--env", options.variables),
     ...each("--other-services", options.otherServices), ...(options.allowAws === true ? ["--allow-aws"] : []),
     ...(options.lenientTables === true ? ["--lenient-tables"] : []),
+    ...(options.rejectGet === true ? ["--reject-get"] : []),
     ...(options.redirect === true ? ["--redirect"] : []),
     ...(setupEachRun === true ? ["--setup-each-run"] : []),
     ...(timeoutMs === undefined ? [] : ["--timeout", `${timeoutMs}ms`]),

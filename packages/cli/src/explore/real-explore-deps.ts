@@ -24,9 +24,10 @@ export function realExploreDeps(environment: Environment): ExploreDeps {
     startProxy: startRealProxy,
     openGuard, checkCommand, openTestChannel, statusOf,
     readTables: (paths, parameters, notify) => readTableFiles(paths, { parameters, region, environment, notify }),
-    startCluster: ({ otherServices, lenientTables }) => startCluster({
+    startCluster: ({ otherServices, lenientTables, rejectGet }) => startCluster({
       inMemory: true, auth: false, record: false, reads: "latest", ttlSweepMs: dayMs, region,
       ...(otherServices !== undefined && { otherServices }), ...(lenientTables === true && { lenientTables }),
+      ...(rejectGet === true && { rejectGet }),
     }).catch((error: Error) => {
       throw new ExploreError(`The temporary cluster did not start: ${error.message}`);
     }),

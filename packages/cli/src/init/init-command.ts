@@ -7,7 +7,7 @@ import type { CommandContext } from "../context.ts";
 import type { Invocation } from "../invocation.ts";
 import { settingsFileNames, settingsSchemaPath } from "../settings/settings-flags.ts";
 import { findCiJob } from "./ci-job.ts";
-import { findEmulators, findMoto, proposeLocalStack, sdkMockWarning } from "./emulators.ts";
+import { findEmulators, findJestDynamoDb, findMoto, proposeLocalStack, sdkMockWarning } from "./emulators.ts";
 import { findEndpointVariables } from "./endpoint-variables.ts";
 import { findFixedPorts } from "./fixed-port.ts";
 import { projectLimits, readProject, type Project } from "./project-files.ts";
@@ -86,6 +86,11 @@ function proposeConnection(project: Project, jobs: readonly TestJob[], hasOwnEmu
   const settings = findEndpointVariables(project)
     .filter(({ value }) => !hasOwnEmulator || !Object.values(value).includes("{port}"));
   if (fixed !== undefined) settings.unshift({ name: "port", value: fixed.port, reason: `${fixed.place} names it.` });
+  const preset = fixed && findJestDynamoDb(project);
+  if (preset !== undefined) {
+    const reason = `The Jest preset of ${preset.place} waits for status 400, and then starts no DynamoDB Local.`;
+    settings.unshift({ name: "reject-get", value: true, reason });
+  }
   const moto = findMoto(project);
   const taken = settings.flatMap(({ name, value }) => (name === "env" ? Object.keys(value) : []));
   const variables = proposeVariables(jobs, taken, moto === undefined);

@@ -34,6 +34,7 @@ export interface SandboxSettings extends ProgramOptions {
   readonly tables: readonly TableSetup[];
   readonly otherServices: string | undefined;
   readonly lenientTables?: boolean | undefined;
+  readonly rejectGet?: boolean | undefined;
   /** The sandbox adds the guard's warnings and the hosts that it has refused here. */
   readonly guarded: { readonly warnings: Set<string>; readonly refusedHosts: Set<string> };
   /** Ends when the search is stopped. */
@@ -88,8 +89,8 @@ export class Sandbox {
   #resets = 0;
 
   static async open(deps: ExploreDeps, settings: SandboxSettings): Promise<Sandbox> {
-    const { otherServices, lenientTables } = settings;
-    const cluster = await deps.startCluster({ otherServices, lenientTables });
+    const { otherServices, lenientTables, rejectGet } = settings;
+    const cluster = await deps.startCluster({ otherServices, lenientTables, rejectGet });
     let sandbox: Sandbox | undefined;
     try {
       const proxy: Proxy = await deps.startProxy(cluster.endpoint, (request) =>

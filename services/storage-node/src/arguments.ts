@@ -13,7 +13,7 @@ import type { LogLevel } from "@azimuth/foundation/winston-logger.ts";
 import { tlsFlags, type TlsSettings, tlsSettingsIn } from "@azimuth/foundation/tls/tls-flags.ts";
 import type { FlagInput } from "@azimuth/operator/options/parse-options.ts";
 import { optionFlags, processOptionsIn } from "@azimuth/operator/options/process-options.ts";
-import { rootKeyIn } from "@azimuth/operator/options/root-key-variables.ts";
+import { initialKeyIn, rootKeyIn } from "@azimuth/operator/options/root-key-variables.ts";
 import { namesIn, networkOf } from "@azimuth/rpc/network-route.ts";
 import { keyFlags, keySettingsIn, type KeySettings } from "@azimuth/storage/encryption/key-flags.ts";
 import type { StorageNodeConfig } from "./storage-node.ts";
@@ -96,6 +96,7 @@ export function parseNodeArguments(
       advertise,
       members: parseMembers(flags.members),
       rootKey: rootKeyIn(environment),
+      initialKey: initialKeyIn(environment),
       nodeDeadAfterMs: maybeNumber("node-dead-after-ms", flags["node-dead-after-ms"], 1, timerMsMax),
       partitionBytesMax: (options.partitionMb || Infinity) * 2 ** 20,
       partitionUnits: partitionUnitsIn(options.partitionUnits),

@@ -122,6 +122,8 @@ export interface StorageNodeConfig extends HousekeepingPeriods, ScrubConfig {
   readonly accountId: string;
   /** The root access key that the operator has configured. */
   readonly rootKey?: RootKey | undefined;
+  /** The root access key of a new cluster, if there is no `rootKey`. An existing cluster keeps its own. */
+  readonly initialKey?: RootKey | undefined;
   /** Replication timing and control-plane settings; the defaults where absent. */
   readonly replication?: Partial<ReplicationLimits> | undefined;
   readonly nodeDeadAfterMs?: number | undefined;
@@ -460,7 +462,7 @@ class NodeProcess implements StorageNode {
         colocatesLeaders: this.#config.colocatesLeaders === true,
         hasArchive: this.#archives !== undefined,
         isEncrypted: this.#config.isEncrypted === true,
-        rootKey: this.#config.rootKey,
+        rootKey: this.#config.rootKey ?? this.#config.initialKey,
         founders: this.#names.founders.map((number) => replicaIdOf(0, number)),
         foundingNodes: members.map((_, position) => position + 1),
       },

@@ -2,11 +2,19 @@
 // command line. No message quotes a value.
 import { FlagError } from "@azimuth/foundation/flags.ts";
 
-const idVariable = "AZIMUTH_ROOT_ACCESS_KEY_ID";
-const secretVariable = "AZIMUTH_ROOT_SECRET_ACCESS_KEY";
+type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns undefined if neither variable is set. Throws a FlagError if they are not a usable pair. */
-export function rootKeyIn(environment: Readonly<Record<string, string | undefined>>) {
+export function rootKeyIn(environment: Environment) {
+  return keyIn(environment, ["AZIMUTH_ROOT_ACCESS_KEY_ID", "AZIMUTH_ROOT_SECRET_ACCESS_KEY"]);
+}
+
+/** Returns the root key for a new cluster. Unlike that of `rootKeyIn`, it never replaces an existing key. */
+export function initialKeyIn(environment: Environment) {
+  return keyIn(environment, ["AZIMUTH_INITIAL_ACCESS_KEY_ID", "AZIMUTH_INITIAL_SECRET_ACCESS_KEY"]);
+}
+
+function keyIn(environment: Environment, [idVariable, secretVariable]: readonly [string, string]) {
   const { [idVariable]: accessKeyId = "", [secretVariable]: secretAccessKey = "" } = environment;
   if (accessKeyId === "" && secretAccessKey === "") return undefined;
   if (accessKeyId === "") throw new FlagError(`${secretVariable} is set without ${idVariable}`);

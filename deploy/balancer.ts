@@ -155,12 +155,15 @@ export function parseBalancerArguments(words: readonly string[]) {
   return { ...parseListen("listen", listen), targets: to.split(",").map(parseTarget) };
 }
 
-function main(): void {
-  const { host, port, targets } = parseBalancerArguments(process.argv.slice(2));
+export function startBalancer({ host, port, targets }: ReturnType<typeof parseBalancerArguments>): void {
   const { server, checkHealth } = createBalancer({ targets, connectLimitMs, holdTimeoutMs, isHealthy: askHealth });
   server.listen(port, host);
   const checkForEver = (): void => void checkHealth().then(() => setTimeout(checkForEver, checkEveryMs));
   checkForEver();
+}
+
+function main(): void {
+  startBalancer(parseBalancerArguments(process.argv.slice(2)));
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, () => process.exit(0));
 }
 

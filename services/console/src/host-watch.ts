@@ -109,7 +109,7 @@ export class HostWatch {
     // The first poll may show that there is nothing to watch, and then the agent must not wait for another.
     const headers: Record<string, string> = agent.run === undefined ? {} : { [watcherHeader]: "1" };
     const url = `http://${agent.address}/processes`;
-    const result = await this.#deps.fetchJson(url, { timeoutMs: this.#timeoutMs, headers });
+    const result = await this.#deps.fetchJson(url, { timeoutMs: this.#timeoutMs, headers, keepAlive: true });
     if (result.kind === "unreachable") return this.#fail(agent, result.reason);
     const [name, run] = [stringAt(result.body, "agent"), stringAt(result.body, "run")];
     if (name !== agent.name && this.#agents.some((other) => other.name === name) && agent.name !== undefined) {

@@ -37,6 +37,8 @@ export interface OutsideEffects {
   /** If false, the fault's `ended` is the time at which it was last seen. */
   readonly hasEnded: boolean;
   readonly hasRestarted: boolean;
+  /** The zone, if it lost all its processes. */
+  readonly zone?: string;
   /** The calls that failed after retries. */
   readonly failed: number;
   readonly retried: number;

@@ -4,7 +4,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
-import type { OutsideCause, OutsideFault } from "@azimuth/faults/outside-fault.ts";
+import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import type { StepFault } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
 import { estimateClockOffset } from "./traffic/router-clock.ts";
@@ -30,7 +30,7 @@ export interface LoggedFault {
   /** The name of the template's action that the fault comes from. */
   readonly action?: string | undefined;
   /** Present if Azimuth did not inject the fault. */
-  readonly outside?: { readonly cause: OutsideCause; readonly hasEnded: boolean; readonly hasRestarted: boolean };
+  readonly outside?: Pick<OutsideFault, "cause" | "hasRestarted" | "zone"> & { readonly hasEnded: boolean };
 }
 
 type FaultLogDeps = Pick<DrillDeps, "listFaults" | "listOutsideFaults">;
@@ -119,11 +119,11 @@ export class FaultLog {
 
 /** `now` is the console's time, which is `aheadMs` ahead of this process's. */
 function loggedOutside(fault: OutsideFault, now: number, aheadMs: number): LoggedFault {
-  const { sentence, cause, processes, since, ended, hasRestarted } = fault;
+  const { sentence, cause, processes, since, ended, hasRestarted, zone } = fault;
   return {
     fault: sentence, spec: { kind: "kill", target: processes.join() }, processes, isOptional: true,
     began: since - aheadMs, ended: (ended ?? now) - aheadMs, until: (ended ?? Infinity) - aheadMs,
-    outside: { cause, hasEnded: ended !== null, hasRestarted },
+    outside: { cause, hasEnded: ended !== null, hasRestarted, ...(zone && { zone }) },
   };
 }
 

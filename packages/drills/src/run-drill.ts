@@ -5,7 +5,7 @@
 import { commandText, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { placeInstances, type Placement } from "@azimuth/zonal-service/instances/placement.ts";
-import { ServiceError, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
+import { hasInstances, ServiceError, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
 import { withoutCredentials } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { AlarmWatch } from "./alarm-watch.ts";
 import { Application, runSetup } from "./application.ts";
@@ -24,6 +24,7 @@ import { inOneRegion } from "./regions/one-region.ts";
 import { planRegions, RegionsError, type RegionPlan } from "./regions/region-plan.ts";
 import { runAssertionCommands } from "./run-commands.ts";
 import { randomSeeds, runSteps } from "./run-steps.ts";
+import type { LiveReport } from "./service/live-report.ts";
 import { ServiceRun } from "./service/service-run.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { inferRetries } from "./traffic/inferred-retries.ts";
@@ -43,6 +44,8 @@ export interface RunningDrill {
   readonly events: readonly TimedEvent[];
   /** The times of each step that has begun, by its index. */
   readonly stepTimes: ReadonlyMap<number, StepTimes>;
+  /** Returns the state of the drill's service, while it has traffic. */
+  readonly liveReport?: () => LiveReport | undefined;
   /** Stops the drill early, without a verdict. Resolves when all faults are healed. */
   stop(): Promise<void>;
   /** The verdict. Expected failures are reported in it and do not reject the promise. */
@@ -81,6 +84,7 @@ export function startDrill(deps: DrillDeps, drill: Drill, options: DrillOptions 
     seed: run.seed,
     events: run.events,
     stepTimes: run.stepTimes,
+    liveReport: () => run.liveReport(),
     async stop() {
       run.ending.end();
       await verdict;
@@ -195,6 +199,10 @@ class DrillRun {
     return verdict;
   }
 
+  liveReport(): LiveReport | undefined {
+    return this.#service?.liveReport();
+  }
+
   async #prepare(): Promise<RunningLoad | undefined> {
     const { load, setup, run, globalTables = [] } = this.#drill;
     const { clock, service, startApplication = rejectCommand } = this.#deps;
@@ -215,7 +223,7 @@ class DrillRun {
       this.#enter("preparing", `Replicating ${table} to ${plan.regions.slice(1).join(" and ")}.`);
       await makeGlobal(clock, this.#checker, table, plan);
     }
-    if (this.#drill.service?.run !== undefined) this.#placements = placeInstances(plan.regions, first);
+    if (hasInstances(this.#drill.service)) this.#placements = placeInstances(plan.regions, first);
     this.#enter("preparing", describeStart(this.#drill, this.#placements));
     for (const problem of await this.#keepRequests()) this.#addNote(problem);
     await this.#traffic.begin();
@@ -242,7 +250,7 @@ class DrillRun {
     await run.deployment.start(ending);
     if (ending.isOver) return;
     await this.#keepRequests();
-    this.#enter("preparing", `Warming up the service at ${run.deployment.url}.`);
+    this.#enter("preparing", `Warming up the service${service.compose ? "" : ` at ${run.deployment.url}`}.`);
     await run.startTraffic();
   }
 
@@ -402,6 +410,9 @@ function secondOf<Each extends Timed>(all: readonly Each[], hasFailed: (each: Ea
 
 function describeStart({ service, run, load }: Drill, placements: readonly Placement[]): string {
   if (service?.run !== undefined) return `Starting ${commandText(service.run)} in ${placements.length} zones.`;
+  if (service?.compose !== undefined) {
+    return `Using the containers of ${service.compose} in ${placements.length} zones.`;
+  }
   if (service !== undefined) return `Waiting for ${service.url}.`;
   if (run !== undefined) return `Starting ${commandText(run)}, and waiting for its first request.`;
   return load === undefined ? "Watching your application's traffic." : `Starting the load ${load.name}.`;

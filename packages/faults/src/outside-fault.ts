@@ -12,6 +12,8 @@ export interface OutsideFault {
   readonly cause: OutsideCause;
   /** One process, or several of one zone that failed together. */
   readonly processes: readonly string[];
+  /** The zone, if those are all of its processes. */
+  readonly zone?: string;
   /** A description without a full stop, such as "az-2 stopped responding (not injected)". */
   readonly sentence: string;
   /** The start of the shutdown, or else the last response, in milliseconds since 1970. */

@@ -26,6 +26,8 @@ export interface DeploymentRequest {
    * with any status as a success.
    */
   onRequest(headers: Readonly<Record<string, string>>): (request: UserRequest) => void;
+  /** Is told if another process has taken over the instances' containers. */
+  onLost?(): void;
 }
 
 export interface Deployment {
@@ -41,7 +43,11 @@ export interface Deployment {
   /** Starts a command of the user's with the load balancer's URL in AZIMUTH_SERVICE_URL. */
   startProgram(command: CommandLine): RunningProgram;
   readCpu(): CpuTimes;
-  /** Stops the instances and closes all ports. */
+  /** Returns the other containers that share a zone's fate, such as a cache. */
+  readonly dependencies?: (() => readonly Placement[]) | undefined;
+  /** Returns a clause if faults may not have reached the instances. */
+  readonly findGap?: (() => string | undefined) | undefined;
+  /** Closes all ports, and stops the instances that it has started. */
   close(): Promise<readonly InstanceResult[]>;
 }
 

@@ -44,7 +44,11 @@ export interface RelayedCall {
 }
 
 export type InstanceState =
-  | "losing power" | "killed" | "stopped" | "paused" | "cut off" | "crashed" | "slow network" | "shifted" | "unhealthy";
+  | "losing power" | "killed" | "stopped" | "paused" | "cut off" | "crashed" | "slow network" | "shifted" | "unhealthy"
+  /** An instance that stopped responding together with its zone, without an injected fault. */
+  | "unreachable"
+  /** The only state of a dependency in a zone, such as a cache. Its detail is the zone. */
+  | "down";
 
 /** An instance that was killed or stopped, or has crashed, stays in that state until it is ready again. */
 export interface InstancePeriod {
@@ -89,6 +93,13 @@ export class ServiceEvidence {
   addCall(call: RelayedCall): void {
     if (this.calls.length < callsMax) this.calls.push(call);
     else this.missed++;
+  }
+
+  /** Discards what ended before this time, for a service that runs without end. */
+  forget(before: number): void {
+    for (const list of [this.requests, this.calls, this.periods] as { readonly ended: number }[][]) {
+      list.splice(0, list.length, ...list.filter(({ ended }) => ended >= before));
+    }
   }
 
   /** Begins or ends a period. It does nothing if the instance is already in that state, or already not. */

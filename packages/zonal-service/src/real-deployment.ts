@@ -1,22 +1,34 @@
 // Runs a user's service on this machine (deployment.ts). It joins the load balancer's server to its targets: the
-// instances with their links, relays and guards, or the URL of a service that is already running.
+// instances in processes or containers, or the URL of a service that is already running.
 import { lookup } from "node:dns/promises";
 import { Agent as TlsAgent } from "node:https";
 import { cpus, networkInterfaces } from "node:os";
 import { Agent } from "@azimuth/foundation/real-http.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
+import type { Environment } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { checkHealth } from "./balancer/real-health-check.ts";
 import { openBalancerServer, tagHeader } from "./balancer/real-balancer.ts";
+import { openContainers, type ContainerAccess } from "./containers/real-containers.ts";
 import { externalTarget, type Deployment, type DeploymentRequest } from "./deployment.ts";
-import { idleConnectionMs, openInstances, type HostDeps, type Targets } from "./instances/real-instances.ts";
+import { idleConnectionMs, openInstances, type NetworkDeps, type Targets } from "./instances/real-instances.ts";
+import { hostInProcesses, type ProcessDeps } from "./instances/real-processes.ts";
 import type { CpuTimes } from "./machine-load.ts";
 import { isOwnAddress } from "./network/own-hosts.ts";
 import { ServiceError } from "./spec.ts";
 import { sendHttp } from "./traffic/real-client.ts";
 
-export interface RealDeploymentDeps extends HostDeps {
+export interface CommandDeps {
+  readonly folder: string;
+  /** The user's environment, and that of the drill's other commands. */
+  readonly environment: Environment;
+  readonly commandEnvironment: Environment;
+}
+
+export interface RealDeploymentDeps extends ProcessDeps, CommandDeps {
+  /** The agent of a Compose service's containers, if this process runs beside them. */
+  readonly containers?: ContainerAccess | undefined;
   /** Whether `service.url` may name another machine. */
   readonly allowsRemote: boolean;
 }
@@ -25,8 +37,24 @@ const pollMs = 250;
 const checkMs = 5_000;
 
 export async function openRealDeployment(deps: RealDeploymentDeps, request: DeploymentRequest): Promise<Deployment> {
+  const { service } = request;
+  if (service.url !== undefined) return deploy(deps, await openExternal(deps, request), request);
+  if (service.compose === undefined) {
+    return deploy(deps, await openInstances(deps, hostInProcesses(deps, service), request), request);
+  }
+  if (deps.containers === undefined) throw new ServiceError("A Compose service is drilled from its own project.");
+  return openContainerDeployment(deps, deps.containers, request);
+}
+
+export async function openContainerDeployment(
+  deps: NetworkDeps & CommandDeps, access: ContainerAccess, request: DeploymentRequest,
+): Promise<Deployment> {
+  return deploy(deps, await openContainers(deps, access, request), request);
+}
+
+async function deploy(deps: CommandDeps, targets: Targets, request: DeploymentRequest): Promise<Deployment> {
   const { service, evidence, onRequest } = request;
-  const targets = service.url === undefined ? await openInstances(deps, request) : await openExternal(deps, request);
+  const { inject, dependencies, findGap } = targets;
   const instanceByTag = new Map<string, string | null>();
   const onTagged = (tag: string, target: string): void =>
     void (instanceByTag.has(tag) && instanceByTag.set(tag, target));
@@ -39,7 +67,8 @@ export async function openRealDeployment(deps: RealDeploymentDeps, request: Depl
   const [base, agent] = [new URL(url), new Agent({ keepAlive: true })];
   let count = 0;
   return {
-    url, environment: deps.environment, start: targets.start, inject: targets.inject, readCpu,
+    url, environment: deps.environment, inject, dependencies, findGap, readCpu,
+    start: (ending) => targets.start(ending, server.port),
     async send(message, timeoutMs) {
       const tag = String(++count);
       instanceByTag.set(tag, null);

@@ -3,10 +3,13 @@
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 
 export interface ServiceSpec {
-  /** The command of one instance. A service has either this or `url`. */
+  /** The command of one instance. A service has either this, `url` or `compose`. */
   readonly run?: CommandLine | undefined;
   /** The address of a service that is already running, and that no fault reaches. */
   readonly url?: string | undefined;
+  /** The Compose service whose containers are the instances, and the port on which they listen. */
+  readonly compose?: string | undefined;
+  readonly port?: number | undefined;
   /** The path of the health check. Without one, any response to GET / below 500 counts as healthy. */
   readonly ready?: string | undefined;
   /** More variables for the instances, each as NAME=VALUE. */
@@ -94,6 +97,11 @@ export interface VerifySpec extends MessageSpec {
 /** The service or its traffic cannot be run. The message is one or more sentences for the user. */
 export class ServiceError extends Error {
   override readonly name = "ServiceError";
+}
+
+/** Whether the service has an instance in each zone, which faults reach. */
+export function hasInstances(service: ServiceSpec | undefined): boolean {
+  return service !== undefined && service.url === undefined;
 }
 
 export function isGenerated(traffic: TrafficSpec): traffic is GeneratedTraffic {

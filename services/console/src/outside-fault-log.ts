@@ -35,7 +35,8 @@ export class OutsideFaultLog {
     return this.#entries.map((entry) => {
       const { id, cause, since, ended, hasRestarted } = entry;
       const processes = [...entry.processes].toSorted();
-      return { id, cause, processes, sentence: this.#describe(entry, processes), since, ended, hasRestarted };
+      const zone = this.#isWholeZone(entry) && entry.zone !== null && { zone: entry.zone };
+      return { id, cause, processes, ...zone, sentence: this.#describe(entry, processes), since, ended, hasRestarted };
     });
   }
 
@@ -71,9 +72,14 @@ export class OutsideFaultLog {
     if (entry !== undefined && ![...this.#activeByProcess.values()].includes(entry)) entry.ended = at;
   }
 
-  #describe({ cause, zone }: Entry, processes: readonly string[]): string {
+  #isWholeZone({ zone, processes }: Entry): boolean {
+    return processes.size === this.#members.filter((member) => member.zone === zone).length;
+  }
+
+  #describe(entry: Entry, processes: readonly string[]): string {
+    const { cause, zone } = entry;
     const [singular, plural] = predicates[cause];
-    const isZone = processes.length === this.#members.filter((member) => member.zone === zone).length;
+    const isZone = this.#isWholeZone(entry);
     const text = processes.length === 1 ? `${processes[0]} ${singular}`
       : isZone ? `${zone} ${singular}` : `${processes.slice(0, -1).join(", ")} and ${processes.at(-1)} ${plural}`;
     return `${text} (not injected)`;

@@ -15,16 +15,24 @@ export function readService(fields: Fields): ServiceSpec {
   const service = {
     run: readCommandLine(fields, "run"),
     url: fields.read("url", "an http or https URL without a login or a query", readServiceUrl),
+    ...(fields.node("compose") && { compose: fields.read("compose", "the name of a Compose service", readText) }),
+    ...(fields.node("port") && { port: fields.read("port", "a port number", readPort) }),
     ready: fields.read("ready", "a path, such as /health", readPath),
     startupMs: fields.read("startup", durationExample, readPositiveDuration) ?? startupMsDefault,
     env: env === undefined ? [] : readVariables(env),
     balancer: balancer === undefined ? balancerDefaults : readBalancer(balancer),
   };
   fields.end();
-  if ((service.run === undefined) === (service.url === undefined)) {
-    throw new DrillFileError(fields.line, 'a service has either "run", the command of one instance, or "url"');
+  if ([service.run, service.url, service.compose].filter((each) => each !== undefined).length !== 1) {
+    throw new DrillFileError(fields.line,
+      'a service has either "run", the command of one instance, or "url", or "compose"');
   }
-  if (service.url !== undefined && env !== undefined) throw fields.error("env", 'a service with "url" has no "env"');
+  if (service.run === undefined && env !== undefined) {
+    throw fields.error("env", `a service with "${service.url === undefined ? "compose" : "url"}" has no "env"`);
+  }
+  if (service.port !== undefined && service.compose === undefined) {
+    throw fields.error("port", 'only a service with "compose" has a "port"; the others get theirs in PORT');
+  }
   return service;
 }
 
@@ -54,6 +62,10 @@ export function readServiceUrl(value: unknown): string | undefined {
   if (!URL.canParse(text)) return undefined;
   const { protocol, username, password, search, hash } = new URL(text);
   return /^https?:$/.test(protocol) && `${username}${password}${search}${hash}` === "" ? text : undefined;
+}
+
+function readPort(value: unknown): number | undefined {
+  return /^[1-9]\d{0,4}$/.test(String(value)) && Number(value) <= 65_535 ? Number(value) : undefined;
 }
 
 export function readPath(value: unknown): string | undefined {

@@ -3,7 +3,7 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
 import { endsProcess, instanceFaultKinds } from "@azimuth/zonal-service/instances/conditions.ts";
-import { isGenerated, userRequestsMax } from "@azimuth/zonal-service/spec.ts";
+import { hasInstances, isGenerated, userRequestsMax } from "@azimuth/zonal-service/spec.ts";
 import { lastEndMs, type Assertion, type Drill, type DrillStep } from "../drill.ts";
 import { isUserAssertion } from "../users/user-assertions.ts";
 
@@ -69,7 +69,7 @@ export function findServiceProblem(drill: Drill): string | undefined {
 
 function findStepProblem({ service }: Drill, { fault }: DrillStep): string | undefined {
   const isInstance = isInstanceName(fault.target);
-  if ((fault.kind === "shift" || isInstance) && service?.run === undefined) {
+  if ((fault.kind === "shift" || isInstance) && !hasInstances(service)) {
     const subject = isInstance ? `The target ${fault.target}` : "The fault shift";
     return `${subject} needs a service that the drill starts: give "service.run" or --service.`;
   }
@@ -77,7 +77,7 @@ function findStepProblem({ service }: Drill, { fault }: DrillStep): string | und
   if (isInstance && !isOnCalls && !instanceFaultKinds.includes(fault.kind)) {
     return `The fault ${fault.kind} applies to the database, and not to ${fault.target}.`;
   }
-  if (isOnCalls && service?.run !== undefined && zoneOrInstance.test(fault.target ?? "") &&
+  if (isOnCalls && hasInstances(service) && zoneOrInstance.test(fault.target ?? "") &&
     fault.caller !== undefined) {
     return `A fault on the calls of ${fault.target} cannot also have a "caller".`;
   }

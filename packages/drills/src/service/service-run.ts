@@ -5,7 +5,7 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import type { Deployment, OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
-import type { InjectedFault } from "@azimuth/zonal-service/instances/fleet.ts";
+import { FollowedFaults } from "@azimuth/zonal-service/instances/followed-faults.ts";
 import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import { MachineWatch } from "@azimuth/zonal-service/machine-load.ts";
 import { isGenerated, ServiceError, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
@@ -17,6 +17,7 @@ import type { NoVerdict } from "../drill-verdict.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import type { ServiceRecord } from "../users/measure-users.ts";
 import { findSteadyProblem, isWarm } from "../users/steady-users.ts";
+import { liveReportOf, type LiveReport } from "./live-report.ts";
 import { TrafficProgram } from "./program-traffic.ts";
 
 export interface ServiceRunSpec {
@@ -48,7 +49,7 @@ export class ServiceRun {
   readonly #program: TrafficProgram | undefined;
   readonly #generator: Generator | undefined;
   readonly #verifier: Verifier | undefined;
-  readonly #followedByKey = new Map<string, InjectedFault>();
+  readonly #followed: FollowedFaults;
   #machine: MachineWatch;
   #steadyAt = Infinity;
   /** The result of the verification of the first acknowledged requests, which runs during the steady state. */
@@ -76,6 +77,7 @@ export class ServiceRun {
     const { evidence, secrets, deployment: { send, environment, readCpu } } = parts;
     ({ evidence: this.evidence, secrets: this.#secrets, deployment: this.deployment, program: this.#program } = parts);
     this.#spec = spec;
+    this.#followed = new FollowedFaults(this.deployment);
     this.#machine = new MachineWatch(clock, readCpu);
     if (!isGenerated(traffic)) return;
     this.#generator = new Generator({ clock, evidence, send, secrets, environment }, traffic, seed);
@@ -132,15 +134,15 @@ export class ServiceRun {
 
   /** Applies to the instances the faults that someone else has injected, as from the console, and ends the others. */
   followFaults(faults: readonly LoggedFault[]): void {
-    const active = new Map(faults.map(({ fault, began, spec }) => [`${began} ${fault}`, spec]));
-    for (const [key, injected] of this.#followedByKey) {
-      if (!active.has(key) && this.#followedByKey.delete(key)) void injected.end();
-    }
-    for (const [key, spec] of active) {
-      if (!this.#followedByKey.has(key) && isCatalogFault(spec)) {
-        this.#followedByKey.set(key, this.deployment.inject(spec));
-      }
-    }
+    this.#followed.follow(new Map(faults.flatMap(({ fault, began, spec }) =>
+      (isCatalogFault(spec) ? [[`${began} ${fault}`, spec] as const] : []))));
+  }
+
+  /** Returns undefined once the traffic has ended. */
+  liveReport(): LiveReport | undefined {
+    const members = [...this.#spec.placements, ...this.deployment.dependencies?.() ?? []];
+    return this.#stopped === undefined
+      ? liveReportOf(this.evidence, members, this.evidence.requests.length === 0) : undefined;
   }
 
   /** Resolves when the last request has ended. */
@@ -176,6 +178,7 @@ export class ServiceRun {
     const gaps = [
       ...(exit === undefined ? [] : [`the traffic ended, because ${exit}`]),
       ...(missed === 0 ? [] : [`${missed} requests and calls of the service exceeded the recording limit`]),
+      ...[this.deployment.findGap?.() ?? []].flat(),
     ];
     return { machine, gaps, trafficOutput, periods };
   }

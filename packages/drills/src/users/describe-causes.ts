@@ -5,7 +5,9 @@ import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { listText } from "../compare/comparison.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
-import { downStates, exitSlackMs, type CauseEvidence, type CauseGroup, type Causes } from "./find-causes.ts";
+import {
+  dependencyOutagesIn, downStates, exitSlackMs, type CauseEvidence, type CauseGroup, type Causes,
+} from "./find-causes.ts";
 import { isFailedCall, isRejectedCall, unreachableStates, type InstanceActivity } from "./instance-activity.ts";
 import type { Cause, FailureGroup } from "./users-summary.ts";
 
@@ -29,6 +31,8 @@ const raisedLoadFactor = 1.2;
 
 const describers: Readonly<Record<Cause, (subject: Subject) => string>> = {
   "dead instance": describeDeadInstance,
+  "dead dependency": (subject) => `${downDependenciesText(subject)}, and no DynamoDB call of those requests to ` +
+    `${subject.names} failed or was slow.`,
   "crash"(subject) {
     const crashes = periodsOf(subject, ["crashed"]);
     return `${subject.names} ${crashes[0]?.detail}${crashes.length > 1 ? ` (${crashes.length} crashes)` : ""}, ` +
@@ -123,7 +127,15 @@ function describeDeadInstance(subject: Subject): string {
   return `${names} ${was} ${first?.state === "losing power" ? "killed" : first?.state}, and ${rotation}.`;
 }
 
-function describeEmptyRotation({ evidence: { periods, calls }, span }: Subject): string {
+/** Returns a clause such as "cache in az-2 was down", or "" if no dependency was. */
+function downDependenciesText({ evidence, span }: Subject): string {
+  const names = [...new Set(dependencyOutagesIn(evidence.periods).filter((period) => overlaps(period, span))
+    .map(({ instance, detail }) => `${instance} in ${detail}`))];
+  return names.length === 0 ? "" : `${listText(names)} ${names.length === 1 ? "was" : "were"} down`;
+}
+
+function describeEmptyRotation(subject: Subject): string {
+  const { evidence: { periods, calls }, span } = subject;
   const active = periods.filter(({ began, ended }) => began <= span.began && ended >= span.began);
   const down = new Set(active.filter(({ state }) => state !== "unhealthy" && state !== "slow network")
     .map(({ instance }) => instance));
@@ -132,7 +144,9 @@ function describeEmptyRotation({ evidence: { periods, calls }, span }: Subject):
   const names = running.map(({ instance }) => instance).sort();
   const hasFailedCalls = calls.some((call) =>
     names.includes(call.instance) && isFailedCall(call) && overlaps(call, span));
-  const link = hasFailedCalls ? " while DynamoDB calls failed, so the check seems to depend on them" : "";
+  const dependencies = downDependenciesText(subject);
+  const link = dependencies !== "" ? ` while ${dependencies}`
+    : hasFailedCalls ? " while DynamoDB calls failed, so the check seems to depend on them" : "";
   return `No instance was in rotation. ${listText(names)} kept running, but failed the health check ` +
     `(${running[0]?.detail})${link}.`;
 }

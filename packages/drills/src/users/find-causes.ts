@@ -4,7 +4,7 @@ import type { InstancePeriod, InstanceState, RelayedCall, UserRequest } from "@a
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
-import { InstanceActivity, unreachableStates } from "./instance-activity.ts";
+import { InstanceActivity, Spans, unreachableStates } from "./instance-activity.ts";
 import type { Cause } from "./users-summary.ts";
 
 export interface CauseEvidence {
@@ -39,6 +39,8 @@ export interface SteadyState {
 export const downStates: readonly InstanceState[] = ["killed", "stopped", ...unreachableStates];
 /** The exit of a process is seen this much after its connections have broken. */
 export const exitSlackMs = 500;
+/** A dependency that runs again needs this long until its clients have connected. */
+const reconnectMs = 5_000;
 const slowRequestMsMin = 500;
 const slowCallMsMin = 250;
 const slowFactor = 5;
@@ -64,12 +66,16 @@ export function findCauses({ requests, calls, periods, times, observed }: CauseE
   const activityByInstance = new Map([...names].filter((name) => name !== null)
     .map((name) => [name, activityOf(name)]));
   const steady = steadyStateOf(requests.filter(isSteady), calls.filter(isSteady).length, times);
+  const outages = new Spans(dependencyOutagesIn(periods));
   const groups: { cause: Cause; began: number; ended: number; members: UserRequest[] }[] = [];
   const lastByCause = new Map<Cause, (typeof groups)[number]>();
   for (const request of requests) {
     if (request.failure === null && durationOf(request) <= limits.slowRequestMs) continue;
     const { instance, began } = request;
-    const context = { steady, isObserved: observed.has(instance ?? ""), isAfterFaults: began >= times.faultsEnded };
+    const context = {
+      steady, isObserved: observed.has(instance ?? ""), isAfterFaults: began >= times.faultsEnded,
+      lacksDependency: outages.countOverlapping(request) > 0,
+    };
     const cause = causeOf(request, activityByInstance.get(instance ?? ""), context);
     let group = lastByCause.get(cause);
     if (group === undefined || began - group.ended > groupGapMs) {
@@ -80,6 +86,11 @@ export function findCauses({ requests, calls, periods, times, observed }: CauseE
     group.members.push(request);
   }
   return { groups, activityByInstance, steady };
+}
+
+/** Returns the periods in which a dependency in a zone was down, or had only just returned. */
+export function dependencyOutagesIn(periods: readonly InstancePeriod[]): readonly InstancePeriod[] {
+  return periods.filter(({ state }) => state === "down").map((each) => ({ ...each, ended: each.ended + reconnectMs }));
 }
 
 function steadyStateOf(requests: readonly UserRequest[], calls: number, times: DrillTimes): SteadyState {
@@ -95,7 +106,8 @@ function steadyStateOf(requests: readonly UserRequest[], calls: number, times: D
 /** The first rule that applies decides. `isObserved` says whether the instance's DynamoDB calls are known. */
 function causeOf(
   request: UserRequest, activity: InstanceActivity | undefined,
-  { steady, isObserved, isAfterFaults }: { steady: SteadyState; isObserved: boolean; isAfterFaults: boolean },
+  { steady, isObserved, isAfterFaults, lacksDependency }:
+    { steady: SteadyState; isObserved: boolean; isAfterFaults: boolean; lacksDependency: boolean },
 ): Cause {
   const { began, ended, failure } = request;
   if (failure === "no instance") return "no healthy instance";
@@ -120,6 +132,7 @@ function causeOf(
     return "rejected calls";
   }
   if (hasFailedCall) return "failed calls";
+  if (lacksDependency && activity.slowCalls.countOverlapping(request) === 0) return "dead dependency";
   if (activity.periodIn(["slow network"], request)) return "slow network";
   if (activity.slowCalls.countOverlapping(request) > 0) return "slow calls";
   if (isStorm) return "retry storm";

@@ -5,7 +5,7 @@ import { isThrottled } from "../verdict/calls.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
 
 /** The states in which an instance's process exists, but its DynamoDB calls cannot end. */
-export const unreachableStates: readonly InstanceState[] = ["losing power", "cut off", "paused"];
+export const unreachableStates: readonly InstanceState[] = ["losing power", "cut off", "paused", "unreachable"];
 
 /** A sorted list of times. */
 export class Times {

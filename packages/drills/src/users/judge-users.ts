@@ -6,6 +6,7 @@ import type { AssertionResult } from "../verdict/assertion-result.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
 import { countedRequests, measureUsers, type ServiceRecord } from "./measure-users.ts";
+import { withOutsidePeriods } from "./outside-periods.ts";
 import { describeSlowDatabase } from "./slow-database.ts";
 import { busyPercentMax, describeStalls, describeUnsent } from "./steady-users.ts";
 import { checkUserAssertion, isUserAssertion } from "./user-assertions.ts";
@@ -38,7 +39,8 @@ export interface UsersJudgment {
 /** An instance that is down gets no requests, so those of this time before its fault count as affected. */
 const beforeFaultMs = 2_000;
 
-export function judgeUsers(input: UsersInput): UsersJudgment {
+export function judgeUsers(given: UsersInput): UsersJudgment {
+  const input = { ...given, ...withOutsidePeriods(given.record, given.faults) };
   const { drill, record, faults, times, isComplete, tolerate } = input;
   const users = measureUsers(record, times, { hasFaults: faults.length > 0, tolerate });
   const requests = countedRequests(record, times);
@@ -69,9 +71,13 @@ export function judgeUsers(input: UsersInput): UsersJudgment {
 }
 
 /** A service with a fixed endpoint reaches the cluster directly, where faults on an instance's link cannot act. */
-function findBypass({ record, faults, routedCalls }: UsersInput): Pick<UsersJudgment, "untested" | "notes"> {
+function findBypass(
+  { drill, record, faults, routedCalls }: UsersInput,
+): Pick<UsersJudgment, "untested" | "notes"> {
   if (record.instances.length === 0 || record.calls.length > 0 || routedCalls === 0) return { untested: [], notes: [] };
-  const reason = "the instances did not take their endpoint from AWS_ENDPOINT_URL_DYNAMODB or --env";
+  const reason = drill.service?.compose === undefined
+    ? "the instances did not take their endpoint from AWS_ENDPOINT_URL_DYNAMODB or --env"
+    : "the instances do not reach DynamoDB by a name of their Compose network";
   return {
     untested: faults.filter(({ spec, instances = [] }) => instances.length > 0 && /^(cut|delay|loss)$/.test(spec.kind))
       .map(({ fault }) => `the fault "${fault}" did not reach the DynamoDB calls, because ${reason}`),

@@ -17,7 +17,10 @@ export interface ProgramSpec {
 }
 
 export interface ProgramExit {
-  /** Null if a signal ended the program. A program that could not be started has 127, as in a shell. */
+  /**
+   * Null if a signal ended the program, or if it is unknown. A program that could not be started has 127, as in a
+   * shell.
+   */
   readonly code: number | null;
   readonly signal: string | null;
   readonly stdout: string;
@@ -59,6 +62,7 @@ export function shellWord(word: string): string {
 
 /** For example "exited with code 1" or "was ended by SIGSEGV". */
 export function exitText({ code, signal }: Pick<ProgramExit, "code" | "signal">): string {
+  if (code === null && signal === null) return "exited";
   return code === null ? `was ended by ${signal}` : `exited with code ${code}`;
 }
 

@@ -16,6 +16,8 @@ export interface Upstream {
 
 export interface BalancerServerDeps {
   readonly evidence: Pick<ServiceEvidence, "now">;
+  /** The address on which the server listens; 127.0.0.1 by default. */
+  readonly listenHost?: string;
   route(): Route | undefined;
   upstreamOf(target: string): Upstream;
   /** Is told the target of a request that has the header `tagHeader`. Its sender records such a request itself. */
@@ -38,7 +40,7 @@ const nameLengthMax = 100;
 export async function openBalancerServer(deps: BalancerServerDeps, spec: BalancerSpec): Promise<Listener> {
   const options = { keepAliveTimeout: 0, requestTimeout: 0, noDelay: true };
   const server = createServer(options, (request, response) => serve(deps, spec, request, response));
-  return listen(server, "127.0.0.1", spec.port).catch(({ code }: NodeJS.ErrnoException) => {
+  return listen(server, deps.listenHost ?? "127.0.0.1", spec.port).catch(({ code }: NodeJS.ErrnoException) => {
     throw new ServiceError(`The load balancer cannot listen on port ${spec.port} (${code}).`);
   });
 }

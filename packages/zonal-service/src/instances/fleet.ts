@@ -24,6 +24,8 @@ export interface FleetDeps {
   check(instance: string, timeoutMs: number): Promise<string | undefined>;
   /** Reports progress. */
   report(message: string): void;
+  /** A sentence for a user whose instance does not become ready. */
+  readonly startHint?: string;
 }
 
 export interface InjectedFault {
@@ -175,7 +177,7 @@ export class Fleet {
   }
 
   async #requireReady(instance: Instance, ending: Ending): Promise<void> {
-    const { clock, report } = this.#deps;
+    const { clock, report, startHint = "" } = this.#deps;
     const { name } = instance.placement;
     const began = clock.now();
     let hasReported = false;
@@ -183,13 +185,13 @@ export class Fleet {
       const problem = await this.#check(name, firstCheckMs);
       if (problem === undefined) return this.balancer.noteCheck(name, undefined);
       const exit = this.#exitByName.get(name);
-      if (exit !== undefined) throw new ServiceError(earlyExitText(name, exit, this.#ready.size > 0));
+      if (exit !== undefined) throw new ServiceError(earlyExitText(name, exit, this.#ready.size > 0, startHint));
       if (clock.now() - began >= this.#spec.startupMs) {
         instance.set("killed");
         await instance.untilExited();
         const limit = durationText(this.#spec.startupMs);
-        throw new ServiceError(withOutput(`${name} was not ready within ${limit}: ${problem}. ${readyHint}`,
-          instance.result.output));
+        throw new ServiceError(withOutput(`${name} was not ready within ${limit}: ${problem}. ${startHint} ` +
+          "`service.startup` allows more time.", instance.result.output));
       }
       if (!hasReported && clock.now() - began >= slowStartMs) {
         hasReported = true;
@@ -222,11 +224,9 @@ export class Fleet {
   }
 }
 
-const readyHint = "An instance must listen on the port in the variable PORT, and respond to its `ready` path. " +
-  "`service.startup` allows more time.";
-
-function earlyExitText(name: string, exit: ProgramExit, isAnotherReady: boolean): string {
-  const hint = exit.code === 0 ? " Its command must stay in the foreground."
+function earlyExitText(name: string, exit: ProgramExit, isAnotherReady: boolean, startHint: string): string {
+  const hint = (exit.code ?? exit.signal) === null ? ` ${startHint}`
+    : exit.code === 0 ? " Its command must stay in the foreground."
     : isAnotherReady ? " Another instance is running, so the two may need the same port or file." : "";
   return withOutput(`${name} ${exitText(exit)} before it was ready.${hint}`, exit.output);
 }

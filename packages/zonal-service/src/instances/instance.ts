@@ -9,7 +9,7 @@ import type { Placement } from "./placement.ts";
 
 export interface InstanceDeps {
   readonly clock: Clock;
-  readonly evidence: ServiceEvidence;
+  readonly evidence: Pick<ServiceEvidence, "setState">;
   /** Starts a process of the instance, on a new port. It never rejects. */
   launch(): Promise<RunningProgram>;
   /** Resolves when the instance has no request in progress, or after a bounded time. */

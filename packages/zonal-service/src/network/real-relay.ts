@@ -16,7 +16,7 @@ const http2Preface = "PRI ";
 
 /** `linkPortByRegion` has the port of the instance's link to each region. */
 export function openRelay(
-  evidence: ServiceEvidence, instance: Placement, linkPortByRegion: ReadonlyMap<string, number>,
+  evidence: ServiceEvidence, instance: Placement, linkPortByRegion: ReadonlyMap<string, number>, listenHost: string,
 ): Promise<Listener> {
   const ownPort = linkPortByRegion.get(instance.region) as number;
   const agentBySocket = new WeakMap<Socket, HttpAgent>();
@@ -48,5 +48,5 @@ export function openRelay(
     socket.once("close", () => agent.destroy());
     http.emit("connection", socket);
     socket.resume();
-  })), "127.0.0.1", 0);
+  })), listenHost, 0);
 }

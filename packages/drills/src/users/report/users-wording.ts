@@ -18,6 +18,7 @@ export const callsOnlyText = "Only DynamoDB calls were measured. The drill has n
 /** What to change for each cause. docs/guides/services.md has an example of most. */
 export const fixByCause: Readonly<Record<Cause, string | undefined>> = {
   "dead instance": "Some of these failures are unavoidable. Quicker health checks, or retries in clients, reduce them.",
+  "dead dependency": "Replicate it across the zones, or give its calls a short timeout and serve without it.",
   "crash": "Handle the error that the instance's output shows.",
   "no healthy instance": "Let the health check test only the instance itself, or let the load balancer fail open.",
   "slow network": "Shift traffic away from an impaired zone, or raise the timeouts.",

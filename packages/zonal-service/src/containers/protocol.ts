@@ -1,0 +1,51 @@
+// The messages between the container agent (deploy/compose/agent.ts) and the process that holds its claim: a drill, or
+// else the load balancer that keeps the service running between drills. All are JSON over HTTP.
+//
+//   POST /claim     a Claim, which the holder repeats → 200 with a ContainersReply, or 409 with a Holder
+//   POST /act       an ActRequest                     → the same
+//   POST /release   { id }
+//   POST /holder                                      → the Holder, or {}
+
+export interface Claim {
+  readonly id: string;
+  /** A drill takes the claim from the load balancer. Otherwise the first caller keeps it. */
+  readonly kind: "drill" | "load balancer";
+  /** The caller's ports: that of its load balancer, and by instance that of the relay for DynamoDB calls. */
+  readonly balancerPort: number;
+  readonly relayPorts: Readonly<Record<string, number>>;
+  /** Set in each request after the first. */
+  readonly isRepeated?: boolean;
+}
+
+export interface Holder extends Claim {
+  readonly host: string;
+}
+
+/**
+ * "kill" freezes the container's processes, and "start" then kills them, so that Docker starts the container anew.
+ * "stop" sends SIGTERM, and the next run stays frozen until "start". "start" also ends "pause".
+ */
+export const containerActions = ["start", "pause", "kill", "stop"] as const;
+export type ContainerAction = (typeof containerActions)[number];
+
+export interface ActRequest {
+  readonly id: string;
+  readonly name: string;
+  readonly action: ContainerAction;
+}
+
+export interface ContainerState {
+  readonly name: string;
+  readonly zone: string;
+  /** Identifies the current start of the container; null while it is down. */
+  readonly run: string | null;
+  /** Its last known IP address. */
+  readonly address: string | null;
+}
+
+export interface ContainersReply {
+  readonly containers: readonly ContainerState[];
+}
+
+/** A claim ends if it is not repeated within this time, as when a drill is killed. */
+export const claimMsMax = 5_000;

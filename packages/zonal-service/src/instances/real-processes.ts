@@ -1,0 +1,69 @@
+// Runs the instances of a service as processes of this machine. Each gets a port and an AWS guard of its own.
+import { connect, createServer, type Socket } from "node:net";
+import type { Random } from "@azimuth/foundation/random.ts";
+import { GuardError, type Guard, type GuardSpec } from "@azimuth/harness/guard/guard.ts";
+import { listen } from "@azimuth/harness/guard/real-listeners.ts";
+import type { CommandLine } from "@azimuth/harness/programs/program.ts";
+import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
+import { ServiceError, type ServiceSpec } from "../spec.ts";
+import { localZone } from "./placement.ts";
+import { socketOptions, type InstanceHost, type NetworkDeps } from "./real-instances.ts";
+
+export interface ProcessDeps extends NetworkDeps {
+  readonly folder: string;
+  readonly target: GuardSpec["target"];
+  /** Opens the guard of one instance. `env` has the service's own variables. */
+  openGuard(spec: Pick<GuardSpec, "target" | "env">): Promise<Guard>;
+}
+
+/** These ports lie below those that systems give to outgoing connections, so none is taken while a process starts. */
+const ports = { first: 11_000, count: 8_000 };
+const portAttemptsMax = 100;
+
+export function hostInProcesses(deps: ProcessDeps, service: ServiceSpec): InstanceHost {
+  const portByName = new Map<string, number>();
+  return {
+    listenHost: "127.0.0.1",
+    startHint: "An instance must listen on the port in the variable PORT, and respond to its `ready` path.",
+    async open(instance, relayPort) {
+      const { name, region } = instance;
+      const endpoint = `http://127.0.0.1:${relayPort}`;
+      const regions = deps.target.regions?.map((each) => ({ name: each.name, endpoint }));
+      const guard = await deps.openGuard({ target: { ...deps.target, endpoint, region, regions }, env: service.env })
+        .catch((error: unknown) => {
+          throw error instanceof GuardError ? new ServiceError(error.message) : error;
+        });
+      return {
+        async launch() {
+          const port = await freePort(deps.random, [...portByName.values()]);
+          portByName.set(name, port);
+          const own = { PORT: String(port), AZIMUTH_ZONE: localZone(instance), AZIMUTH_INSTANCE: name };
+          const command = service.run as CommandLine;
+          return startRealProgram({ command, folder: deps.folder, environment: { ...guard.environment, ...own } });
+        },
+        connect: () => connectToLoopback(portByName.get(name) ?? 0),
+        addressText: () => `its PORT, ${portByName.get(name) ?? 0}`,
+        close: guard.close,
+      };
+    },
+  };
+}
+
+/** A server that listens on "localhost" may have either loopback address. */
+function connectToLoopback(port: number): Socket {
+  const addresses = [{ address: "127.0.0.1", family: 4 }, { address: "::1", family: 6 }];
+  return connect({
+    ...socketOptions, host: "localhost", port, autoSelectFamily: true,
+    lookup: (_host, { all }, done) => (all ? done(null, addresses) : done(null, "127.0.0.1", 4)),
+  });
+}
+
+/** Each start gets a new port, because the last one may still be in the state TIME_WAIT. */
+async function freePort(random: Random, taken: readonly number[]): Promise<number> {
+  for (let attempt = 1; ; attempt++) {
+    const port = ports.first + random.integer(ports.count);
+    const listener = taken.includes(port) ? undefined : await listen(createServer(), "127.0.0.1", port).catch(() => {});
+    await listener?.close();
+    if (listener !== undefined || attempt === portAttemptsMax) return port;
+  }
+}

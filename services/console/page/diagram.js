@@ -1,6 +1,7 @@
-// The boxes of the cluster diagram: the clients, the routers, and the zones with their nodes and leaders. The style
-// sheet lays them out, and diagram-links.js then draws the links between them. A box keeps its buttons in the same
-// place in every state, so that the pointer and the focus stay on them.
+// The boxes of the cluster diagram: the users, the clients, and the zones with their instances, routers and nodes. A
+// router without a zone has a box of its own. The style sheet lays them out, and diagram-links.js then draws the links
+// between them. A box keeps its buttons in the same place in every state, so that the pointer and the focus stay on
+// them.
 import { drawLinks } from "./diagram-links.js";
 import { byId, element, patch } from "./dom.js";
 import { icon, stateLabel } from "./icon.js";
@@ -15,12 +16,38 @@ import { msText } from "./words.js";
 export function drawDiagram(picture) {
   const links = linksOf(picture);
   patch(byId("numbers"), ...trafficNumbers(picture.traffic));
-  patch(byId("routers"), ...picture.routers.map((router) => processBox(router, picture)));
+  patch(byId("user-numbers"), ...userNumbers(picture));
+  byId("users").hidden = !picture.hasService;
+  patch(byId("clients-title"), picture.hasService ? "DynamoDB calls" : "Clients");
+  patch(byId("routers"), ...routerBoxes(picture));
   patch(byId("zones"), ...picture.zones.map((zone) => zoneBox(zone, zoneState(zone, links), picture)));
   patch(byId("processes"), ...picture.others.map((one) => processBox(one, picture)));
   byId("others").hidden = picture.others.length === 0;
   byId("heal-all").classList.toggle("solid", picture.faults.length > 0);
   drawLinks(links, picture);
+}
+
+/** @param {Picture} picture */
+function routerBoxes(picture) {
+  const { routers, zones } = picture;
+  const placed = zones.flatMap((zone) => zone.routers);
+  const running = placed.filter(({ state }) => state === "running").length;
+  return [
+    ...routers.filter((router) => !placed.includes(router)).map((router) => processBox(router, picture)),
+    placed.length === 0 ? null : element("p", { key: "placed", class: running < placed.length ? "note warn" : "note" },
+      `${running} of ${placed.length} running`),
+  ];
+}
+
+/**
+ * Builds the figures of the users' requests. The last second may not have been reported yet.
+ * @param {Picture} picture
+ */
+function userNumbers({ users, traffic }) {
+  const byStart = new Map(users.map((second) => [second.from, second]));
+  const none = { answered: 0, failed: 0, retries: 0, p99Ms: null };
+  const seconds = traffic.slice(-61, -1).map((second) => ({ ...second, ...none, ...byStart.get(second.from) }));
+  return trafficNumbers(seconds).slice(0, -1);
 }
 
 /** Builds the figures of the most recent traffic. @param {Picture["traffic"]} seconds */
@@ -41,7 +68,7 @@ function trafficNumbers(seconds) {
 }
 
 /** @param {Picture["zones"][number]} zone @param {string} state @param {Picture} picture */
-function zoneBox({ name, accent, members, cutOffFrom, catchUp }, state, picture) {
+function zoneBox({ name, accent, members, routers, instances, cutOffFrom, catchUp }, state, picture) {
   const possible = possibleActions(members);
   const isDead = state === "down" || (!possible.has("kill") && possible.has("restart"));
   const power = state === "paused" ? "resume" : isDead ? "restart" : "kill";
@@ -58,11 +85,23 @@ function zoneBox({ name, accent, members, cutOffFrom, catchUp }, state, picture)
         type: "button", "aria-label": `More faults for ${name}`, "aria-haspopup": "dialog",
         onclick: () => openTarget(name),
       }, "More")),
+    instances.length + routers.length === 0 ? null : element("div", { key: "front", class: "members" },
+      ...instances.map(instanceBox), ...routers.map((router) => processBox(router, picture))),
     element("div", { class: "members" }, ...members.map((node) => processBox(node, picture))),
     catchUp === null ? null : element("p", { key: "catch-up", class: "note warn" }, `Catching up: ${catchUp.current} ` +
       `of ${catchUp.replicas} replicas are current; log entries behind: ${catchUp.entries}`),
     cutOffFrom.length === 0 ? null : element("p", { class: "problem" },
       `Cut off from ${cutOffFrom.join(", ")}${isInjected ? "" : " by a real network partition"}`));
+}
+
+/**
+ * An instance shares the fate of its zone, and has no buttons.
+ * @param {Picture["zones"][number]["instances"][number]} one
+ */
+function instanceBox({ name, state, isRemoved }) {
+  return element("div", { key: name, class: `process instance is-${markOf(state).severity}` },
+    element("strong", {}, icon("client"), withoutRegion(name)), stateLabel(state),
+    isRemoved ? element("span", { class: "note" }, "out of rotation") : null);
 }
 
 /** @param {any} one a ProcessView, NodeView or RouterView @param {Picture} picture */

@@ -17,10 +17,10 @@ let readAt = -Infinity;
  * Returns what is known from a time on. If older data must be read first, it calls `redraw` when that has arrived.
  * @param {Picture} picture @param {number} from @param {() => void} redraw
  */
-export function historySince({ at, traffic, seenFaults, outsideFaults }, from, redraw) {
+export function historySince({ at, traffic, users, seenFaults, outsideFaults }, from, redraw) {
   const recent = traffic[0]?.from ?? at;
   const faults = [...seenFaults, ...outsideFaults];
-  if (from >= recent) return { seconds: traffic, faults };
+  if (from >= recent) return { seconds: traffic, users, faults };
   if (at - readAt > refreshMs) {
     readAt = at;
     get("history").then((read) => {
@@ -31,6 +31,10 @@ export function historySince({ at, traffic, seenFaults, outsideFaults }, from, r
   const earlier = [...history?.faults ?? [], ...history?.outsideFaults ?? []];
   return {
     seconds: [...history?.traffic.filter((second) => second.from < recent) ?? [], ...traffic],
+    users: [
+      ...history?.users.filter((second) => second.from < recent) ?? [],
+      ...users.filter((second) => second.from >= recent),
+    ],
     faults: [...earlier.filter(({ ended }) => ended !== null && ended < recent), ...faults],
   };
 }

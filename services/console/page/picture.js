@@ -22,6 +22,8 @@ import { plural } from "./words.js";
 const noAccent = "var(--zone-none)";
 /** How long a process counts as starting. Replaying a long log takes a while. */
 const startMsMax = 60_000;
+/** The summary counts the failures of users in this time. */
+const usersRecentMs = 6_000;
 const controlName = "control plane";
 
 /**
@@ -56,7 +58,7 @@ function summaryOfRegions(regions, links) {
 }
 
 /** @param {ClusterNow} now @param {Pick<ClusterStatus, "partitions">} [earlier] */
-function regionPictureOf({ status, faults, seenFaults, outsideFaults, events, traffic, drill }, earlier) {
+function regionPictureOf({ status, faults, seenFaults, outsideFaults, events, traffic, drill, service }, earlier) {
   const accents = new Map(status.zones.map((zone, index) => [zone.name, zoneColour(index)]));
   const accentByNode = new Map(status.nodes.map(({ name, zone }) => [name, accents.get(zone) ?? noAccent]));
   /** @param {string | null} node */
@@ -68,6 +70,10 @@ function regionPictureOf({ status, faults, seenFaults, outsideFaults, events, tr
   const others = status.others.map((one) => withSilence(one, status.at, gone));
   const { underReplicated, catchUpOf } = replicationOf(status, earlier);
   const recent = traffic.slice(-2);
+  const instances = service?.members ?? [];
+  const users = service?.seconds ?? [];
+  const failedUsers = users.filter(({ from }) => from >= status.at - usersRecentMs)
+    .reduce((sum, { failed }) => sum + failed, 0);
   const zonesOf = (/** @type {readonly string[]} */ names) =>
     status.zones.filter((zone) => zone.nodes.some((node) => names.includes(node))).map(({ name }) => name);
   const commits = new Map(earlier?.partitions.map(({ group, commit }) => [group, commit]));
@@ -76,15 +82,18 @@ function regionPictureOf({ status, faults, seenFaults, outsideFaults, events, tr
     at: status.at,
     cluster: status.cluster,
     endpoint: status.endpoint,
-    summary: summaryOf({ ...status, nodes }, underReplicated),
-    /** Whether a fault is active, a process is not running, or a zone is cut off. */
-    isImpaired: faults.length > 0 || [...nodes, ...routers].some(({ state }) => state !== "running") ||
+    summary: withUsers(summaryOf({ ...status, nodes }, underReplicated), failedUsers),
+    /** Whether a fault is active, a process is not running, a zone is cut off, or users fail. */
+    isImpaired: faults.length + failedUsers > 0 || instances.some(({ state }) => state !== "running") ||
+      [...nodes, ...routers].some(({ state }) => state !== "running") ||
       status.zones.some(({ state }) => state !== "up"),
     problems: status.problems,
     zones: status.zones.map((zone) => ({
       ...zone,
       accent: accents.get(zone.name) ?? noAccent,
       members: nodes.filter((node) => node.zone === zone.name),
+      routers: routers.filter((router) => router.zone === zone.name),
+      instances: instances.filter((instance) => instance.zone === zone.name),
       catchUp: catchUpOf(zone.nodes),
     })),
     routers, others, processes: [...routers, ...others],
@@ -97,7 +106,8 @@ function regionPictureOf({ status, faults, seenFaults, outsideFaults, events, tr
     writingZones: zonesOf(written.map(({ leader }) => leader)),
     tables,
     tableNames: status.tables.filter((name) => !name.startsWith("$")),
-    faults, seenFaults, outsideFaults, events, traffic, drill,
+    faults, seenFaults, outsideFaults, events, traffic, drill, users,
+    hasService: instances.length > 0,
     accentOf,
   };
 }
@@ -143,6 +153,12 @@ function summaryOf({ nodes, zones, routers, partitions }, underReplicated) {
     : `, and ${underReplicated} ${underReplicated === 1 ? "is" : "are"} under-replicated`;
   const severity = down.length + cut.length + underReplicated > 0 ? "warn" : "good";
   return { text: `${running}; ${all} a leader${lacking}.`, severity };
+}
+
+/** @param {{ text: string, severity: Severity }} summary @param {number} failed @returns {typeof summary} */
+function withUsers(summary, failed) {
+  return failed === 0 ? summary
+    : { text: `${plural(failed, "request")} of users just failed. ${summary.text}`, severity: "bad" };
 }
 
 /**

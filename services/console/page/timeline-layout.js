@@ -15,20 +15,24 @@ const barWidthMin = 3;
 const barSeconds = [1, 2, 5, 10, 15, 30, 60];
 
 /**
- * @param {{ seconds: readonly Second[], faults: readonly SeenFault[] }} history
+ * @param {{ seconds: readonly Second[], users?: readonly Second[], faults: readonly SeenFault[] }} history
  * @param {Period} period @param {number} width
  */
-export function layoutOf({ seconds, faults }, { from, to }, width) {
+export function layoutOf({ seconds, users = [], faults }, { from, to }, width) {
   const scale = (width - left) / (to - from);
   const x = (/** @type {number} */ time) =>
     Math.round((left + scale * (Math.min(to, Math.max(from, time)) - from)) * 10) / 10;
   const timeAt = (/** @type {number} */ place) => Math.min(to, Math.max(from, from + (place - left) / scale));
   const stepMs = 1000 * (barSeconds.find((count) => count * 1000 * scale >= barWidthMin) ?? 60);
-  const shown = seconds.filter((second) => second.from >= from && second.from < to);
-  const bars = [...Map.groupBy(shown, (second) => Math.floor(second.from / stepMs) * stepMs)]
-    .map(([start, members]) => ({ from: start, to: start + stepMs, ...sumOf(members) }));
+  const [shown = [], shownUsers = []] = [seconds, users].map((all) => all.filter((one) => one.from >= from && one.from < to));
+  const [bars = [], userBars = []] = [shown, shownUsers].map((all) =>
+    [...Map.groupBy(all, (second) => Math.floor(second.from / stepMs) * stepMs)]
+      .map(([start, members]) => ({ from: start, to: start + stepMs, ...sumOf(members) })));
   const within = faults.filter(({ since, ended }) => since < to && (ended ?? to) > from);
-  return { from, to, width, stepMs, x, timeAt, seconds: shown, bars, bands: bandsOf(within, x, width) };
+  return {
+    from, to, width, stepMs, x, timeAt, seconds: shown, users: shownUsers, bars, userBars,
+    bands: bandsOf(within, x, width),
+  };
 }
 
 /**

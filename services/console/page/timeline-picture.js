@@ -1,4 +1,5 @@
-// The shapes of the timeline: the faults, the calls per second and their latency, over one time axis.
+// The shapes of the timeline: the faults, then the requests of a service's users and the DynamoDB calls, each per
+// second and with their latency, over one time axis.
 import { element } from "./dom.js";
 import { laneHeight, left } from "./timeline-layout.js";
 import { clockText, msText, niceAbove } from "./words.js";
@@ -9,14 +10,20 @@ import { clockText, msText, niceAbove } from "./words.js";
 const callsHeight = 50;
 const latencyHeight = 66;
 const gap = 18;
+const titleHeight = 18;
 const marksMs = [1, 10, 100, 1000, 10000, 100000];
 const tickSeconds = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800];
 
 /** @param {Layout} layout @param {Period | undefined} selection */
 export function timelineShapes(layout, selection) {
-  const { bands, x } = layout;
+  const { bands, userBars, x } = layout;
   const top = Math.max(1, ...bands.map(({ lane }) => lane + 1)) * laneHeight;
-  const callsTop = top + 8;
+  const hasUsers = userBars.length > 0;
+  const users = { ...layout, bars: userBars };
+  const usersTop = top + 8 + titleHeight;
+  const callsTop = hasUsers ? usersTop + callsHeight + latencyHeight + 2 * gap + titleHeight : top + 8;
+  const title = (/** @type {string} */ text, /** @type {number} */ y) =>
+    element("text", { class: "chart-title", x: left, y: y - 7 }, text);
   const latencyTop = callsTop + callsHeight + gap;
   const bottom = latencyTop + latencyHeight;
   const isSelected = selection !== undefined && selection.to > layout.from && selection.from < layout.to;
@@ -27,12 +34,15 @@ export function timelineShapes(layout, selection) {
         element("rect", { class: "shade", x: start, y: top, width: end - start, height: bottom - top },
           element("title", {}, fault.sentence)))),
       element("g", {}, ...bands.filter(({ lane }) => lane !== -1).map(faultShapes)),
+      hasUsers ? element("g", { key: "users", class: "users" },
+        title("Users' requests", usersTop), ...callShapes(users, usersTop),
+        ...latencyShapes(users, usersTop + callsHeight + gap), title("DynamoDB calls", callsTop)) : null,
       element("g", {}, ...callShapes(layout, callsTop)),
       element("g", {}, ...latencyShapes(layout, latencyTop)),
       element("g", {}, ...timeShapes(layout, bottom)),
       isSelected ? element("rect", {
         class: "selection", x: x(selection.from), width: Math.max(2, x(selection.to) - x(selection.from)),
-        y: callsTop - 4, height: bottom - callsTop + 4,
+        y: top + 4, height: bottom - top - 4,
       }) : null,
     ],
   };

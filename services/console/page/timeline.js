@@ -129,11 +129,13 @@ export class Timeline {
   }
 
   #describe(/** @type {Period} */ { from, to }) {
-    const { answered, retries, failed, longestMs } =
-      sumOf(this.#layout.seconds.filter((second) => second.from >= from && second.from < to));
+    const [{ answered, retries, failed, longestMs }, users] = [this.#layout.seconds, this.#layout.users]
+      .map((seconds) => sumOf(seconds.filter((second) => second.from >= from && second.from < to)));
+    const requests = users.answered + users.failed;
+    const ofUsers = requests === 0 ? "" : ` ${users.failed} of the users' ${plural(requests, "request")} failed.`;
     const slowest = longestMs === null ? "" : `; the slowest took ${msText(longestMs)}`;
     return `${clockText(from)} to ${clockText(to)}: ${plural(answered, "call")} succeeded, ${retries} retried, ` +
-      `${failed} failed${slowest}.`;
+      `${failed} failed${slowest}.${ofUsers}`;
   }
 
   /** Returns the pointer's position in the units of the layout. @param {any} event */

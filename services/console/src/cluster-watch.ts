@@ -14,9 +14,11 @@ import type { FetchJson } from "@azimuth/operator/http.ts";
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import type { FaultSources } from "@azimuth/operator/send-fault.ts";
+import type { UserSecond } from "@azimuth/drills/service/live-report.ts";
 import type { DrillView } from "./drill-view.ts";
 import { EventLog, type LoggedEvent, type SeenFault } from "./event-log.ts";
 import { FaultHistoryReader, type FaultChanges } from "./fault-history.ts";
+import { ServiceWatch, type ServiceNow } from "./service-watch.ts";
 import { secondsKept, TrafficLine, type TrafficSecond } from "./traffic-line.ts";
 
 export interface ClusterNow {
@@ -32,6 +34,8 @@ export interface ClusterNow {
   readonly traffic: readonly TrafficSecond[];
   /** The running drill (a chaos experiment), or the last one. */
   readonly drill: DrillView | null;
+  /** The user's service, if a drill or Compose runs one in the zones. */
+  readonly service?: ServiceNow | undefined;
 }
 
 /** What the console remembers. Times are in milliseconds since 1970. */
@@ -46,6 +50,8 @@ export interface ClusterHistory {
   readonly outsideFaults: readonly OutsideFault[];
   /** The statistics of each second that had requests, oldest first. */
   readonly traffic: readonly TrafficSecond[];
+  /** The same for the requests of a service's users. */
+  readonly users: readonly UserSecond[];
 }
 
 export interface DescribedFault extends CurrentFault {
@@ -79,6 +85,7 @@ export class ClusterWatch {
   readonly #traffic = new TrafficLine();
   readonly #faults: FaultHistoryReader;
   readonly log = new EventLog();
+  readonly service: ServiceWatch;
   #polling: Promise<ClusterNow> | undefined;
   #readingTraffic: Promise<void> | undefined;
   /** The routers that ran in the last status, so that a poll does not wait for one that is down. */
@@ -98,6 +105,7 @@ export class ClusterWatch {
     const fetchJson: FetchJson = (url, options) => deps.fetchJson(url, { ...options, keepAlive: true });
     this.#deps = { ...deps, fetchJson };
     this.#sources = sources;
+    this.service = new ServiceWatch(deps.clock);
     this.#faults = new FaultHistoryReader(fetchJson, sources);
   }
 
@@ -114,6 +122,7 @@ export class ClusterWatch {
     const { faults, events } = this.log;
     return {
       from, to, faults, events, outsideFaults: this.#deps.outsideFaults(), traffic: this.#traffic.history(from, to),
+      users: this.service.history(from),
     };
   }
 
@@ -159,7 +168,7 @@ export class ClusterWatch {
     const shownSince = traffic[0]?.from ?? 0;
     const isShown = ({ ended }: Pick<SeenFault, "ended">): boolean => ended === null || ended >= shownSince;
     return {
-      status, traffic, drill: this.#deps.drill(),
+      status, traffic, drill: this.#deps.drill(), service: this.service.now(),
       faults: changes.active.map((fault) => ({ ...fault, sentence: describeFault(fault.fault) })),
       seenFaults: this.log.faults.filter(isShown), outsideFaults: this.#deps.outsideFaults().filter(isShown),
       events: this.log.events.slice(0, eventsShown),

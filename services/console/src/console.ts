@@ -15,6 +15,7 @@
 //   POST /api/drills   { name } or { load, perSecond? } → a DrillView;  POST /api/drills/check, /api/drills/stop
 //   GET  /api/drills/runs  the latest drills, { runs: ListedDrill[] };  GET /api/drills/report/ID  the report of one
 //   POST /api/drills/progress, /api/drills/upload  what `azimuth drill run` reports about its drill
+//   POST /api/service  a LiveReport of the user's service; with `wantsFaults` → { faults }, the active ones
 //   POST /api/record   { after: { router: number } } → { records: RecordedRequests[] }, the routers' newer records;
 //                      { forMs } makes them record full requests for that long → { problems };
 //                      { arrivalsAfter } → { arrivals } and { backlogs: true } → { reports }, on global tables
@@ -31,7 +32,7 @@ import { failure, type FetchJson, type HttpHandler, type HttpReply } from "@azim
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { heatMap, heatMinutes } from "@azimuth/operator/heat/heat-map.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
-import type { FaultSources } from "@azimuth/operator/send-fault.ts";
+import { listFaults, type FaultSources } from "@azimuth/operator/send-fault.ts";
 import {
   listCopies, requestNodeAction, type NodeSources, type NodeActionBody,
 } from "@azimuth/operator/node-actions.ts";
@@ -130,6 +131,12 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     "/api/requests": (body) => sendRequest(access, body),
     "/api/heat": (body) => serveHeat(deps, config, body),
     "/api/record": (body) => serveRecords(deps.fetchJson, { routers, timeoutMs: actionTimeoutMs }, body),
+    "/api/service": (body) => {
+      watch.service.take(body);
+      const fetchJson: FetchJson = (url, options) => deps.fetchJson(url, { ...options, keepAlive: true });
+      return (body as { readonly wantsFaults?: unknown } | null)?.wantsFaults === true
+        ? listFaults({ fetchJson }, config) : { status: 200, body: {} };
+    },
     "/api/drills": (body) => drills.start(body),
     "/api/drills/check": () => drills.check(),
     // The former name of /api/drills/check.

@@ -1,0 +1,76 @@
+// Keeps what a drill or the load balancer of a Compose service reports about the user's service (POST /api/service):
+// the states of its instances, and an hour of its users' requests. The console only listens, and calls no service.
+import { shownStates, type LiveMember, type UserSecond } from "@azimuth/drills/service/live-report.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
+import { secondsKept, secondsShown } from "./traffic-line.ts";
+
+export interface ServiceNow {
+  /** Empty when the service no longer runs. */
+  readonly members: readonly ShownMember[];
+  /** The seconds of the last minutes that had requests, oldest first. */
+  readonly seconds: readonly UserSecond[];
+}
+
+export interface ShownMember extends Omit<LiveMember, "state"> {
+  readonly state: LiveMember["state"] | "unknown";
+}
+
+/** Reports come every second. After the first of these times the states are unknown, and then the service is gone. */
+const silenceMs = { late: 4_000, gone: 15_000 } as const;
+const membersMax = 50;
+const nameLengthMax = 64;
+const states = [...shownStates, "running", "starting"] as const;
+
+export class ServiceWatch {
+  readonly #clock: Clock;
+  readonly #secondByStart = new Map<number, UserSecond>();
+  #members: readonly ShownMember[] = [];
+  #reportedAt = -Infinity;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Takes a LiveReport. Its invalid parts are left out. */
+  take(report: unknown): void {
+    const now = this.#clock.wallNow();
+    const oldest = now - secondsKept * 1_000;
+    this.#reportedAt = this.#clock.now();
+    this.#members = listAt(report, "members").slice(0, membersMax).map(parseMember);
+    for (const second of listAt(report, "seconds").map(parseSecond)) {
+      if (second.from > oldest && second.from <= now) this.#secondByStart.set(second.from, second);
+    }
+    for (const from of this.#secondByStart.keys()) if (from <= oldest) this.#secondByStart.delete(from);
+  }
+
+  /** Returns undefined if no service has run in the last minutes. */
+  now(): ServiceNow | undefined {
+    const silentMs = this.#clock.now() - this.#reportedAt;
+    const members = silentMs > silenceMs.gone ? [] : silentMs <= silenceMs.late ? this.#members
+      : this.#members.map((member) => ({ ...member, state: "unknown" as const }));
+    const seconds = this.history(this.#clock.wallNow() - secondsShown * 1_000);
+    return members.length + seconds.length === 0 ? undefined : { members, seconds };
+  }
+
+  history(since: number): readonly UserSecond[] {
+    return [...this.#secondByStart.values()].filter(({ from }) => from >= since)
+      .sort((one, other) => one.from - other.from);
+  }
+}
+
+function parseMember(member: unknown): ShownMember {
+  const text = (name: string): string => (stringAt(member, name) ?? "").slice(0, nameLengthMax);
+  return {
+    name: text("name"), zone: text("zone"), state: states.find((state) => state === text("state")) ?? "unknown",
+    isRemoved: (member as Partial<LiveMember> | null)?.isRemoved === true,
+  };
+}
+
+function parseSecond(second: unknown): UserSecond {
+  const count = (name: string): number => Math.max(0, numberAt(second, name) ?? 0);
+  return {
+    from: Math.floor(count("from") / 1_000) * 1_000, answered: count("answered"), failed: count("failed"), retries: 0,
+    medianMs: count("medianMs"), p99Ms: count("p99Ms"), longestMs: count("longestMs"),
+  };
+}

@@ -1,17 +1,17 @@
-# Three zones of two storage nodes, two routers behind one port, and the console. Works with docker-compose 1.29 and
-# with `docker compose`.
+# Three zones of two storage nodes and a router, one endpoint, and the console. docs/guides/compose.md has the
+# experiments. The cluster also works with docker-compose 1.29.
 #
-#   docker-compose up -d --build                         endpoint http://127.0.0.1:8000, console http://127.0.0.1:8080
-#   docker-compose exec -T router-1 node deploy/credentials.ts
-#   npx azimuth --console http://127.0.0.1:8080 kill az-2
-#   npx azimuth --console http://127.0.0.1:8080 cut az-2 (and heal)
+#   docker compose up -d --build --wait                  endpoint http://127.0.0.1:8000, console http://127.0.0.1:8080
+#   docker compose --profile shop up -d --build --wait   also a shop in each zone, with users: http://127.0.0.1:8081
+#   docker compose run --rm azimuth kill az-2            or any other command, such as `drill run zone-loses-power`
 #   deploy/partition cut az-2                            (and heal) a partition of the Docker network itself
-#   docker-compose --profile monitoring up -d            Prometheus on port 9090, Grafana on port 3000
-#   docker-compose --profile regions up -d               also three regions: endpoint on port 8100, console on port 8180
-#   docker-compose down                                  with -v it also deletes the data
+#   docker compose --profile monitoring up -d            Prometheus on port 9090, Grafana on port 3000
+#   docker compose --profile regions up -d               also three regions: endpoint on port 8100, console on port 8180
+#   docker compose down                                  with -v it also deletes the data
 #
-# AZIMUTH_PORT and AZIMUTH_CONSOLE_PORT move the two ports. The first process makes the cluster's certificate authority
-# in the volume `tls`, and all use it for mutual TLS.
+# AZIMUTH_PORT, AZIMUTH_CONSOLE_PORT and AZIMUTH_SHOP_PORT move the ports. The first process makes the cluster's
+# certificate authority in the volume `tls`, and all use it for mutual TLS. `azimuth compose` copies the services of
+# this file into its override files.
 #
 # The zones are networks. Processes of one zone share the zone's network; zones reach each other over the backbone only,
 # so a zone that leaves the backbone is partitioned from the others and from the clients, which connect through the
@@ -36,6 +36,10 @@ x-node: &node
     AZIMUTH_TLS: &tls /tls/cluster
     AZIMUTH_MEMBERS: &members "node-1=az-1=node-1:7101,node-2=az-2=node-2:7101,node-3=az-3=node-3:7101,\
       node-4=az-1=node-4:7101,node-5=az-2=node-5:7101,node-6=az-3=node-6:7101"
+    AZIMUTH_CONSOLE: &console http://console:8080
+    # The root access key of a new cluster. One on existing volumes keeps its own.
+    AZIMUTH_INITIAL_ACCESS_KEY_ID: "${AZIMUTH_INITIAL_ACCESS_KEY_ID:-AKIAAZIMUTHCOMPOSE00}"
+    AZIMUTH_INITIAL_SECRET_ACCESS_KEY: "${AZIMUTH_INITIAL_SECRET_ACCESS_KEY:-azimuth-compose-secret}"
     AZIMUTH_TTL_SWEEP_MS: "${AZIMUTH_TTL_SWEEP_MS:-60000}"
     AZIMUTH_TTL_UPDATE_INTERVAL_MS: "${AZIMUTH_TTL_UPDATE_INTERVAL_MS:-0}"
     AZIMUTH_PARTITION_MB: "${AZIMUTH_PARTITION_MB:-10240}"
@@ -43,15 +47,14 @@ x-node: &node
     AZIMUTH_ARCHIVE: archive
     AZIMUTH_BUCKET: archive=/archive
     OTEL_EXPORTER_OTLP_ENDPOINT: "${OTEL_EXPORTER_OTLP_ENDPOINT:-}"
-  healthcheck: &node-health
-    # The check uses the shell, because starting Node for each one costs more than the idle cluster.
-    test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/7201; printf 'GET /health HTTP/1.0\\r\\n\\r\\n' >&3;
-      read -r -t 4 line <&3; [[ $$line == *' 200 '* ]]"]
-    interval: 20s
-    timeout: 5s
-    retries: 3
+  healthcheck: &health
+    # The script waits by itself, so a check starts about once a minute.
+    test: [CMD, /azimuth/deploy/compose/health-check, "7201"]
+    interval: 1s
+    timeout: 90s
+    retries: 2
     # `up --wait` fails if a container is unhealthy once. A router is healthy only when a majority of the zones is up.
-    start_period: 120s
+    start_period: 300s
 
 x-router: &router
   <<: *process
@@ -59,17 +62,49 @@ x-router: &router
     AZIMUTH_CLUSTER: *cluster
     AZIMUTH_TLS: *tls
     AZIMUTH_MEMBERS: *members
+    AZIMUTH_CONSOLE: *console
     AZIMUTH_ENDPOINT: "http://127.0.0.1:${AZIMUTH_PORT:-8000}"
     AZIMUTH_CAPACITY: "${AZIMUTH_CAPACITY:-count}"
     AZIMUTH_ARCHIVE: archive
     AZIMUTH_BUCKET: archive=/archive,files=/files
     OTEL_EXPORTER_OTLP_ENDPOINT: "${OTEL_EXPORTER_OTLP_ENDPOINT:-}"
   volumes: ["archive:/archive", "tls:/tls", "files:/files"]
-  healthcheck:
-    <<: *node-health
-    test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/7400; printf 'GET /health HTTP/1.0\\r\\n\\r\\n' >&3;
-      read -r -t 4 line <&3; [[ $$line == *' 200 '* ]]"]
-    interval: 5s
+  healthcheck: {<<: *health, test: [CMD, /azimuth/deploy/compose/health-check, "7400"]}
+
+# The command line and the shop's load balancer share this environment.
+x-client: &client
+  AZIMUTH_COMPOSE_SERVICE: |
+    service: { compose: shop, port: 3000, ready: /health }
+    traffic:
+      rate: 30
+      requests:
+        - GET /products
+        - { send: "PUT /orders/{id}", json: { item: tea }, weight: 2, verify: "GET /orders/{id}" }
+  AZIMUTH_COMPOSE_OPTIONAL: "1"
+  AZIMUTH_CONTAINER_AGENT: container-agent:7500
+  AZIMUTH_COMMAND: docker compose run --rm azimuth
+  AZIMUTH_CONSOLE: *console
+  AZIMUTH_LOGIN: "${AZIMUTH_LOGIN:-}"
+  AWS_ENDPOINT_URL_DYNAMODB: http://balancer:8000
+
+x-shop: &shop
+  image: azimuth-shop
+  pull_policy: never
+  profiles: [shop]
+  environment:
+    SHOP_FLAW: "${SHOP_FLAW:-}"
+    AWS_ENDPOINT_URL_DYNAMODB: http://container-agent:8000
+    AWS_REGION: us-east-1
+    AWS_SHARED_CREDENTIALS_FILE: /credentials/aws
+  volumes: ["credentials:/credentials:ro"]
+
+x-instance: &instance
+  <<: *shop
+  # The agent can signal the processes in its PID namespace, and the restart policy starts a killed instance anew.
+  pid: service:container-agent
+  restart: unless-stopped
+  depends_on:
+    shop-table: {condition: service_completed_successfully}
 
 services:
   node-1:
@@ -139,14 +174,25 @@ services:
       --admin 127.0.0.1:7400 -- node --disable-warning=ExperimentalWarning services/request-router/src/main.ts --name router-2
       --zone az-2 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
     networks: [az-2, backbone]
+  router-3:
+    <<: *router
+    command: >-
+      services/host-agent/src/main.ts --name router-3 --zone az-3 --kind request-router --listen 0.0.0.0:7300
+      --admin 127.0.0.1:7400 -- node --disable-warning=ExperimentalWarning services/request-router/src/main.ts --name router-3
+      --zone az-3 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
+    networks: [az-3, backbone]
 
+  # The endpoint: http://balancer:8000 in the default network. It is healthy when requests succeed.
   balancer:
     <<: *process
-    command: deploy/balancer.ts --listen 0.0.0.0:8000 --to router-1:8000/7400,router-2:8000/7400
+    command: >-
+      deploy/compose/endpoint.ts --listen 0.0.0.0:8000 --to router-1:8000/7400,router-2:8000/7400,router-3:8000/7400
+    environment:
+      AZIMUTH_TLS: *tls
     ports: ["127.0.0.1:${AZIMUTH_PORT:-8000}:8000"]
-    networks: [backbone]
-    # The health check of the image is that of a single-process cluster.
-    healthcheck: &no-health {disable: true}
+    volumes: ["tls:/tls", "credentials:/credentials"]
+    networks: [backbone, default]
+    healthcheck: {<<: *health, test: [CMD, /azimuth/deploy/compose/health-check, ready, "8000"]}
 
   console:
     <<: *process
@@ -156,16 +202,62 @@ services:
       AZIMUTH_TLS: *tls
       AZIMUTH_MEMBERS: "node-1=az-1=node-1:7201,node-2=az-2=node-2:7201,node-3=az-3=node-3:7201,\
         node-4=az-1=node-4:7201,node-5=az-2=node-5:7201,node-6=az-3=node-6:7201"
-      AZIMUTH_ROUTERS: "router-1=az-1=router-1:7400,router-2=az-2=router-2:7400"
+      AZIMUTH_ROUTERS: "router-1=az-1=router-1:7400,router-2=az-2=router-2:7400,router-3=az-3=router-3:7400"
       AZIMUTH_AGENTS: "node-1:7300,node-2:7300,node-3:7300,node-4:7300,node-5:7300,node-6:7300,\
-        router-1:7300,router-2:7300"
+        router-1:7300,router-2:7300,router-3:7300"
       AZIMUTH_LOGIN: "${AZIMUTH_LOGIN:-}"
       # Only because the port is published on loopback. Delete this line if you publish it elsewhere.
       AZIMUTH_NO_LOGIN: "1"
     ports: ["127.0.0.1:${AZIMUTH_CONSOLE_PORT:-8080}:8080"]
     volumes: ["tls:/tls"]
-    healthcheck: *no-health
-    networks: [az-1, az-2, az-3]
+    healthcheck: {<<: *health, test: [CMD, /azimuth/deploy/compose/health-check, "8080"]}
+    networks: [az-1, az-2, az-3, default]
+
+  # The command line, in this folder. It depends on nothing, because `run` would start a zone that you have stopped.
+  azimuth:
+    image: azimuth
+    pull_policy: never
+    profiles: [command-line]
+    entrypoint: [azimuth]
+    init: true
+    # The command changes to the owner of the folder.
+    user: "0"
+    working_dir: /work
+    environment: *client
+    volumes: [".:/work", "credentials:/credentials:ro"]
+    healthcheck: {disable: true}
+
+  # The load balancer of the shop, which also sends its users' requests.
+  shop:
+    <<: *process
+    profiles: [shop]
+    command: deploy/compose/load-balancer.ts
+    # It exits if the service does not start, so that `up --wait` fails.
+    restart: "no"
+    environment: *client
+    ports: ["127.0.0.1:${AZIMUTH_SHOP_PORT:-8081}:3000"]
+    depends_on: [shop-1, shop-2, shop-3]
+    healthcheck: &ready {<<: *health, test: [CMD, /azimuth/deploy/compose/health-check, ready]}
+  # The mount tells the agent the zone and the name.
+  shop-1: {<<: *instance, tmpfs: [/.azimuth/az-1/instance-1]}
+  shop-2: {<<: *instance, tmpfs: [/.azimuth/az-2/instance-2]}
+  shop-3: {<<: *instance, tmpfs: [/.azimuth/az-3/instance-3]}
+  shop-table:
+    <<: *shop
+    build: examples/shop
+    command: node create-table.mjs
+    depends_on:
+      balancer: {condition: service_healthy}
+      container-agent: {condition: service_healthy}
+  container-agent:
+    <<: *process
+    profiles: [shop]
+    command: deploy/compose/agent.ts --listen 0.0.0.0:7500 --port 8000 --to balancer:8000
+    # It signals the processes of other users, and needs no other privilege.
+    user: "0"
+    cap_drop: [ALL]
+    cap_add: [KILL, NET_BIND_SERVICE]
+    healthcheck: *ready
 
   # A cluster of its own, with three regions in one container. Ports 8101 to 8103 are the regions' own endpoints.
   regions:
@@ -179,10 +271,7 @@ services:
     ports: ["127.0.0.1:8100-8103:8100-8103", "127.0.0.1:8180:8180"]
     volumes: ["regions:/data"]
     networks: [regions]
-    healthcheck:
-      <<: *node-health
-      test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/8180; printf 'GET /health HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' >&3;
-        read -r -t 4 line <&3; [[ $$line == *' 200 '* ]]"]
+    healthcheck: {<<: *health, test: [CMD, /azimuth/deploy/compose/health-check, "8180"]}
 
   prometheus:
     image: prom/prometheus:v2.55.1
@@ -217,6 +306,7 @@ volumes:
   regions:
   archive:
   files:
+  credentials:
   tls:
   node-1:
   node-2:

@@ -32,12 +32,14 @@ COPY services services
 COPY drills drills
 COPY exercises exercises
 COPY deploy/balancer.ts deploy/credentials.ts deploy/entrypoint deploy/
+COPY deploy/compose deploy/compose
 COPY deploy/kubernetes deploy/kubernetes
 COPY deploy/dynamodb-local deploy/dynamodb-local
 COPY scripts/find-sources.cjs scripts/
-RUN mkdir /data /cache /archive /files /tls && chown node:node /data /cache /archive /files /tls
+COPY docker-compose.yml ./
+RUN install -d -o node -g node /data /cache /archive /files /tls /credentials
 # `docker exec CONTAINER azimuth status` finds the cluster in the default data directory.
-RUN ln -s /data data && ln -s /azimuth/packages/cli/bin/azimuth.js /usr/local/bin/azimuth
+RUN ln -s /data data && ln -s /azimuth/deploy/compose/azimuth /usr/local/bin/azimuth
 # Compose files for DynamoDB Local expect its user, its home and `java`, and their health checks use Bash's syntax.
 RUN useradd --non-unique --uid 1000 --gid node --home-dir /home/dynamodblocal dynamodblocal \
   && groupadd --non-unique --gid 1000 dynamodblocal \
@@ -46,6 +48,9 @@ RUN useradd --non-unique --uid 1000 --gid node --home-dir /home/dynamodblocal dy
 USER node
 # packages/local-cluster/src/installation.ts explains these settings.
 ENV NODE_COMPILE_CACHE=/cache NODE_OPTIONS=--max-semi-space-size=16 MALLOC_ARENA_MAX=2
+# Without a filled cache, each container would load the TypeScript compiler and keep it in memory.
+RUN azimuth run -- true && for program in services/{host-agent,storage-node,request-router,console}/src/main.ts \
+  deploy/compose/{endpoint,agent,load-balancer}.ts; do node "$program" --unknown 2>/dev/null || true; done
 # The check uses the shell, because starting Node for each one costs more than the idle cluster.
 HEALTHCHECK --interval=2s --timeout=5s --start-period=60s --retries=15 CMD ["bash", "-c", \
   "read -r port 2>/dev/null </dev/shm/azimuth-port; exec 3<>/dev/tcp/127.0.0.1/${port:-8000}; \

@@ -13,11 +13,12 @@ scrape_configs:
     static_configs:
       - { targets: ["router-1:7400"], labels: { zone: az-1 } }
       - { targets: ["router-2:7400"], labels: { zone: az-2 } }
+      - { targets: ["router-3:7400"], labels: { zone: az-3 } }
   - job_name: host-agent
     static_configs:
       - { targets: ["node-1:7300", "node-4:7300", "router-1:7300"], labels: { zone: az-1 } }
       - { targets: ["node-2:7300", "node-5:7300", "router-2:7300"], labels: { zone: az-2 } }
-      - { targets: ["node-3:7300", "node-6:7300"], labels: { zone: az-3 } }
+      - { targets: ["node-3:7300", "node-6:7300", "router-3:7300"], labels: { zone: az-3 } }
   - job_name: console
     static_configs:
       - { targets: ["console:8080"] }

@@ -5,9 +5,11 @@ import { authorityFile } from "@azimuth/foundation/tls/real-tls-folder.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import { allNodesOf } from "@azimuth/operator/regions/region-sources.ts";
-import { clientEnvironment, clientVariables, powerShellEnvironment } from "./client-environment.ts";
+import { clientEnvironment, clientVariables, powerShellEnvironment, type ClientCluster } from "./client-environment.ts";
 import { CommandError } from "./command-error.ts";
 import { jsonText, type CommandContext } from "./context.ts";
+import { connect } from "./cluster/cluster-client.ts";
+import { remoteService } from "./find-service.ts";
 import { evaluationLine, type Shell } from "./shell.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
 import { keyFileOf } from "@azimuth/local-cluster/local-key.ts";
@@ -52,6 +54,7 @@ export async function runClusterCommand(context: CommandContext, command: Cluste
 }
 
 async function runIn(directory: string, context: CommandContext, command: ClusterCommand): Promise<number> {
+  if (context.environment["AZIMUTH_COMMAND"] && command.data === undefined) return runInCompose(context, command);
   if (command.kind === "start-cluster") return start(context, directory, command);
   if (command.kind === "reset-cluster") return reset(context, directory, command.yes);
   if (command.kind === "environment") return environment(context, directory, command);
@@ -61,14 +64,29 @@ async function runIn(directory: string, context: CommandContext, command: Cluste
   return 0;
 }
 
+/** The service `azimuth` of a Compose project has no local cluster, and Docker starts and stops the project's. */
+async function runInCompose(context: CommandContext, command: ClusterCommand): Promise<number> {
+  if (command.kind !== "environment") {
+    const words = { "start-cluster": "up -d --wait", "stop-cluster": "stop", "reset-cluster": "down -v" }[command.kind];
+    throw new CommandError(`Compose runs this cluster: use \`docker compose ${words}\`.`);
+  }
+  const { endpoint } = await connect(context, { console: undefined, data: undefined }).status();
+  const service = remoteService(context.environment);
+  return printEnvironment(context, { ...service, endpoint: endpoint ?? service.endpoint }, command);
+}
+
 /** Prints only what a shell should evaluate. The cluster need not be running. */
-function environment({ invocation, print }: CommandContext, directory: string, command: EnvCommand): number {
+function environment(context: CommandContext, directory: string, command: EnvCommand): number {
+  const { invocation } = context;
   const cluster = readLocalCluster(directory);
   const credentials = readCredentials(directory);
   if (cluster === undefined || (cluster.auth && credentials === undefined)) {
     throw new CommandError(`No cluster was started here; \`${invocation.line("start", directory)}\` starts one.`);
   }
-  const client = { ...cluster, credentials: cluster.auth ? credentials : undefined };
+  return printEnvironment(context, { ...cluster, credentials: cluster.auth ? credentials : undefined }, command);
+}
+
+function printEnvironment({ invocation, print }: CommandContext, client: ClientCluster, command: EnvCommand): number {
   const script = (command.shell ?? invocation.shell) === "sh" ? clientEnvironment : powerShellEnvironment;
   print(command.json ? jsonText(clientVariables(client, command)) : script(client, command));
   return 0;

@@ -42,7 +42,8 @@ export function findInvocation(place: Place): Invocation {
   const defaultData = join(isCheckout ? root : folder, "data");
   const isInside = isCheckout && !relative(root, folder).startsWith("..") && !isAbsolute(relative(root, folder));
   const shell = detectShell(place.platform ?? process.platform, environment);
-  const command = isCheckout ? (isInside ? "npx azimuth" : byPath(root, shell)) : packagedCommand(place, folder, shell);
+  const command = environment["AZIMUTH_COMMAND"] ||
+    (isCheckout ? (isInside ? "npx azimuth" : byPath(root, shell)) : packagedCommand(place, folder, shell));
   const shown = (path: string): string => {
     const short = relative(folder, path);
     return quoteWord(shell, short.startsWith("..") || short === "" ? path : short);

@@ -5,6 +5,7 @@ import { certificate, explainAccess, replaceRootKey, trail } from "./access.ts";
 import { env, reset, start, stop } from "./cluster.ts";
 import { whereFlags } from "./common.ts";
 import { completionCommand } from "./completion.ts";
+import { compose } from "./compose.ts";
 import { drill, drillCompare, drillList, drillNew, drillObserve, drillRun } from "./drill.ts";
 import { drillLimit } from "./drill-limit.ts";
 import { exercise, exerciseCommands } from "./exercise.ts";
@@ -24,7 +25,7 @@ const commands = [
   ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,
   split, addNode, drain, removeNode, encrypt, scrub, recover, exportTable, importTable, replicate,
   explainAccess, trail, certificate, replaceRootKey, drillList, withSettings(drillRun), withSettings(drillLimit),
-  drillCompare, drillObserve, drillNew, init, withSettings(serve), withSettings(run),
+  drillCompare, drillObserve, drillNew, init, compose, withSettings(serve), withSettings(run),
   completionCommand((): CommandSet => commandSet),
   ...exerciseCommands,
   withSettings(explore),
@@ -44,7 +45,7 @@ export const commandSet: CommandSet = {
     "Run a cluster": ["start", "stop", "reset", "env", "completion"],
     "Inspect": ["status", "logs", "explain", "capacity", "cost"],
     "Inject faults": ["kill", "restart", "pause", "resume", "cut", "fault", "faults", "heal"],
-    "Test an application": ["init", "explore", "drill", "run", "serve", "exercise"],
+    "Test an application": ["init", "explore", "drill", "compose", "run", "serve", "exercise"],
     "Move data": ["import", "export", "replicate"],
     "Operate": ["split", "add-node", "drain", "remove-node", "encrypt", "scrub", "recover"],
     "Control access": ["explain-access", "trail", "certificate", "replace-root-key"],

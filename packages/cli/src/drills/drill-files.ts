@@ -12,10 +12,16 @@ import { root } from "@azimuth/local-cluster/installation.ts";
 import { encodingOf } from "@azimuth/transfer/decode-text.ts";
 import { CommandError } from "../command-error.ts";
 import type { ServiceOptions } from "../commands/service-flags.ts";
+import { withComposeService } from "../compose/compose-service.ts";
 import { jsonText, type CommandContext } from "../context.ts";
+import type { ContainerOptions } from "./host-service.ts";
 
 const extension = ".yaml";
 const observedAssertions = ["errors: 0%", "outage: 5s", "findings: 0"];
+const observedUserAssertions =
+  ["user errors: 10%", "user latency: p90 1s", "user outage: 5s", "user recovery: 5s", "findings: 0"];
+/** Users need time to show that they have recovered. */
+const observedRecoveryMs = { calls: 3_000, users: 10_000 };
 const builtInFolder = join(root, "drills");
 
 export function listDrills({ print }: CommandContext, json: boolean): void {
@@ -31,18 +37,20 @@ export function builtInDrills(): readonly { readonly name: string; readonly dril
     .map((file) => ({ name: basename(file, extension), drill: parseAt(join(builtInFolder, file), file) }));
 }
 
-export interface DrillFileOptions extends TemplateOptions, Pick<ServiceOptions, "service" | "serviceFrom"> {
+export interface DrillFileOptions
+  extends TemplateOptions, ContainerOptions, Pick<ServiceOptions, "service" | "serviceFrom"> {
   /** Changes the text of the drill's file, or of the file with its service, before it is parsed. */
   readonly edit?: (text: string, role: "drill" | "service") => string;
 }
 
 /** `file` is a path relative to `folder`, or the name of a built-in drill. FILE#ID is a CloudFormation resource. */
 export function findDrill(folder: string, file: string, options: DrillFileOptions = {}): Drill {
-  const { serviceFrom, edit = (text) => text } = options;
+  const { serviceFrom, composed, edit = (text) => text } = options;
   const borrowed = serviceFrom === undefined ? undefined
     : readService(folder, serviceFrom, (text) => edit(text, "service"));
-  const hasInstances = (options.service ?? borrowed?.service?.run) !== undefined;
-  return { ...findFile(folder, file, { ...options, hasInstances, edit: (text) => edit(text, "drill") }), ...borrowed };
+  const hasInstances = (options.service ?? borrowed?.service?.run ?? composed) !== undefined;
+  const drill = findFile(folder, file, { ...options, hasInstances, edit: (text) => edit(text, "drill") });
+  return withComposeService({ ...drill, ...borrowed }, composed);
 }
 
 interface ParseOptions extends TemplateOptions {
@@ -77,17 +85,19 @@ function findBuiltInDrill(file: string, options: ParseOptions): Drill {
 }
 
 /** Returns the drill of `azimuth drill observe`. A given assertion replaces the default of its kind. */
-export function observingDrill(texts: readonly string[]): Drill {
+export function observingDrill(texts: readonly string[], hasService = false): Drill {
   const read = (text: string): Drill["assertions"] => {
     const file = readDrillFile(`name: observe\nassertions:\n  - ${text.replaceAll("\n", "\n    ")}`);
     if (file.kind === "drill") return file.drill.assertions;
     throw new CommandError(`--assert ${JSON.stringify(text)}: ${file.message}.`);
   };
   const given = texts.flatMap(read);
-  const defaults = observedAssertions.flatMap(read).filter(({ kind }) => !given.some((own) => own.kind === kind));
+  const defaults = (hasService ? observedUserAssertions : observedAssertions).flatMap(read)
+    .filter(({ kind }) => !given.some((own) => own.kind === kind));
   return {
     name: "observe", description: "The application's traffic was observed, and the drill injected no fault.",
-    load: undefined, steadyMs: 3_000, steps: [], recoveryMs: 3_000, assertions: [...defaults, ...given],
+    load: undefined, steadyMs: 3_000, steps: [], assertions: [...defaults, ...given],
+    recoveryMs: observedRecoveryMs[hasService ? "users" : "calls"],
   };
 }
 

@@ -1,10 +1,11 @@
-// Lets a drill run the user's service on this machine. Each instance has an AWS guard of its own, whose endpoint is the
-// instance's relay.
+// Lets a drill run the user's service on this machine, or use its containers. Each local instance has an AWS guard of
+// its own, whose endpoint is the instance's relay.
 import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
 import type { Guard, GuardEvents, GuardSpec, ProgramOptions } from "@azimuth/harness/guard/guard.ts";
 import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
 import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import type { ServiceOptions } from "../commands/service-flags.ts";
+import type { ComposeService } from "../compose/compose-service.ts";
 import type { CommandContext } from "../context.ts";
 
 export interface ServiceHost {
@@ -13,8 +14,15 @@ export interface ServiceHost {
   takeEvents(): GuardEvents;
 }
 
+export interface ContainerOptions {
+  /** The service of the Compose project in which this command runs. */
+  readonly composed?: ComposeService | undefined;
+  /** Whether its instances start anew, as for each run of a series. */
+  readonly restartsInstances?: boolean;
+}
+
 export interface ServiceHostSpec {
-  readonly command: ProgramOptions & ServiceOptions;
+  readonly command: ProgramOptions & ServiceOptions & ContainerOptions;
   readonly target: GuardSpec["target"];
   /** The guard of the drill's other commands. */
   readonly guard: Guard;
@@ -23,8 +31,9 @@ export interface ServiceHostSpec {
 
 export function hostService(
   { invocation: { folder }, environment }: CommandContext, { clock, random }: DrillDeps,
-  { command: { allowAws, redirect, allowRemote = false, env = [] }, target, guard, planned }: ServiceHostSpec,
+  { command, target, guard, planned }: ServiceHostSpec,
 ): ServiceHost {
+  const { allowAws, redirect, allowRemote = false, env = [], composed, restartsInstances: restarts = false } = command;
   const events: GuardEvents[] = [];
   const openOwnGuard = async (spec: Pick<GuardSpec, "target" | "env">): Promise<Guard> => {
     const own = await openGuard({
@@ -37,7 +46,7 @@ export function hostService(
       const { openRealDeployment } = await import("@azimuth/zonal-service/real-deployment.ts");
       return openRealDeployment({
         clock, random, folder, environment, commandEnvironment: guard.environment, target, openGuard: openOwnGuard,
-        allowsRemote: allowRemote,
+        allowsRemote: allowRemote, containers: composed && { call: composed.call, kind: "drill", restarts },
       }, request);
     },
     takeEvents() {

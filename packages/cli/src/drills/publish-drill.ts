@@ -1,6 +1,6 @@
 // Sends the progress and the report of a drill (a chaos experiment) to the cluster's web console, whose Drills page
-// shows them. The drill does not depend on this: if the console is down or refuses, the terminal and the report files
-// still have everything.
+// shows them, and the state of its service for the first page. The drill does not depend on this: if the console is
+// down or refuses, the terminal and the report files still have everything.
 import { viewOf } from "@azimuth/console/drill-view.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
@@ -28,14 +28,17 @@ export async function publishDrill(
   const id = `cli-${clock.wallNow()}-${random.integer(1_000_000)}`;
   const headers = loginHeaders(login);
   const post = async (path: string, body: object): Promise<boolean> => {
-    const reply = await fetchJson(`${url}/api/drills/${path}`, { method: "POST", body, headers, timeoutMs });
+    const reply = await fetchJson(`${url}/api/${path}`, { method: "POST", body, headers, timeoutMs });
     return reply.kind === "reply" && reply.status === 200;
   };
-  const sendProgress = (verdict?: DrillVerdict): Promise<boolean> => post("progress",
+  const sendProgress = (verdict?: DrillVerdict): Promise<boolean> => post("drills/progress",
     viewOf({ id, source: "command line", isByHand: false, drill, progress: running, verdict }, clock.wallNow()));
   // One request at a time, so that an old state cannot overtake a newer one.
   let sending: Promise<unknown> | undefined;
-  const tick = (): void => void (sending ??= sendProgress().finally(() => (sending = undefined)));
+  const sendService = (report = running.liveReport?.()): Promise<boolean> | undefined =>
+    report && post("service", report);
+  const tick = (): void =>
+    void (sending ??= Promise.all([sendProgress(), sendService()]).finally(() => (sending = undefined)));
   tick();
   const ticking = clock.every(progressEveryMs, tick);
   const verdict = await running.verdict.catch(() => undefined);
@@ -45,6 +48,6 @@ export async function publishDrill(
   const report = reportHtml(verdict);
   for (let offset = 0; offset < report.length; offset += partLength) {
     const text = report.slice(offset, offset + partLength);
-    if (!await post("upload", { id, offset, text, length: report.length })) return;
+    if (!await post("drills/upload", { id, offset, text, length: report.length })) return;
   }
 }

@@ -18,7 +18,7 @@ import { withRegionsFor } from "../launcher/drill-regions.ts";
 import { comparisonText } from "./comparison-text.ts";
 import { findDrill } from "./drill-files.ts";
 import { exitCodes, fileNameOf, reportsFolder, writeComparison, writeFiles, writeReports } from "./report-files.ts";
-import { runOnce, withCommandLine, type RunDrill } from "./run-drill.ts";
+import { inComposeProject, runOnce, withCommandLine, type RunDrill } from "./run-drill.ts";
 import { removeEarlierRuns, runSeries, type RunNext } from "./run-series.ts";
 
 interface VariantPlan {
@@ -33,7 +33,8 @@ interface VariantPlan {
 const folderNameLengthMax = 40;
 
 /** Runs `azimuth drill run`, for a drill with or without variants. Returns the exit code. */
-export function runDrillFile(context: CommandContext, command: RunDrill): Promise<number> {
+export async function runDrillFile(context: CommandContext, given: RunDrill): Promise<number> {
+  const command = await inComposeProject(context, given);
   const drill = findDrill(context.invocation.folder, command.file, command);
   return isComparison(drill) ? runComparison(context, drill, command, { singleProcess: true })
     : runOnce(context, withCommandLine(drill, command), command);
@@ -81,6 +82,10 @@ function planVariant(drill: Drill, variant: Variant, position: number, command: 
   if ((own.load ?? own.run ?? own.service) === undefined) {
     throw new CommandError(`${subject} has no traffic for its temporary cluster: give "load", "run" or -- PROGRAM.`);
   }
+  if (own.service?.compose !== undefined && env?.length) {
+    throw new CommandError(`${subject} has "env", but a drill cannot change the variables of containers. Run the ` +
+      "drill once for each setting of the compose file, and use `drill compare` on the reports.");
+  }
   if (own.load !== undefined && env?.length && own.assertions.every(({ kind }) => kind !== "command")) {
     throw new CommandError(`${subject} has "env", which a built-in load ignores: give "run" or -- PROGRAM.`);
   }
@@ -91,7 +96,10 @@ function planVariant(drill: Drill, variant: Variant, position: number, command: 
 function planText(planned: readonly PlannedRun[], variants: readonly VariantPlan[]): string {
   const totalMs = planned.map(({ variant }) => (variants[variant] as VariantPlan).drill)
     .reduce((sum, { steadyMs, steps, recoveryMs }) => sum + steadyMs + lastEndMs(steps) + recoveryMs, 0);
-  const runs = planned.length === 1 ? "1 run on a temporary cluster" : `${planned.length} runs on temporary clusters`;
+  const isSingle = planned.length === 1;
+  const place = variants.some(({ drill }) => drill.service?.compose !== undefined) ? "the Compose cluster"
+    : isSingle ? "a temporary cluster" : "temporary clusters";
+  const runs = `${planned.length} ${isSingle ? "run" : "runs"} on ${place}`;
   return `${runs}, for at least ${durationText(totalMs)}.`;
 }
 

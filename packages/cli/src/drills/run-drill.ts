@@ -25,8 +25,9 @@ import { findDrill, observingDrill } from "./drill-files.ts";
 import { publishDrill, type ConsoleAddress } from "./publish-drill.ts";
 import { exitCodes, fileNameOf, reportsFolder, writeReports } from "./report-files.ts";
 import { withService } from "./service-options.ts";
-import { hostService } from "./host-service.ts";
+import { hostService, type ContainerOptions } from "./host-service.ts";
 import { connect } from "../cluster/cluster-client.ts";
+import { findComposeService, withComposeService } from "../compose/compose-service.ts";
 import { findService, remoteService } from "../find-service.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
@@ -40,7 +41,8 @@ import type { ClusterFacts } from "../library/keeper.ts";
 import { consoleOf, withConsoleLogin, type Where } from "../where.ts";
 
 export interface RunDrill
-  extends Pick<Drill, "consistency" | "globalTables">, ProgramOptions, TemplateOptions, ServiceOptions {
+  extends Pick<Drill, "consistency" | "globalTables">, ProgramOptions, TemplateOptions, ServiceOptions,
+  ContainerOptions {
   /** A path, or the name of a built-in drill. */
   readonly file: string;
   /** The folder for the reports; undefined for the default. */
@@ -84,6 +86,15 @@ export async function runDrill(context: CommandContext, command: RunDrill): Prom
   return runOnce(context, withCommandLine(drill, command), command);
 }
 
+/** Adds the service of the Compose project, unless the command line names an application or another cluster. */
+export async function inComposeProject<Command extends RunDrill>(
+  { environment }: CommandContext, command: Command,
+): Promise<Command> {
+  const { run, service, serviceUrl, where } = command;
+  const isElsewhere = (run ?? service ?? serviceUrl ?? where.console ?? where.data) !== undefined;
+  return isElsewhere ? command : { ...command, composed: await findComposeService(environment) };
+}
+
 /** Applies the command line's application, time scale and other flags to a drill. */
 export function withCommandLine(drill: Drill, command: RunDrill): Drill {
   return withService(withFlags(withTimeScale(drill, command), command), command);
@@ -94,11 +105,15 @@ export function programsOf({ setup, run, service }: Drill): readonly CommandLine
   return [setup, run, service?.run].filter((program) => program !== undefined);
 }
 
-/** Runs a drill, and returns the exit code. `report` replaces the printing and writing of its verdict. */
+/** Runs a drill, and returns the exit code. `given.report` replaces the printing and writing of its verdict. */
 export async function runOnce(
-  context: CommandContext, drill: Drill, command: RunDrill, report?: Plan["report"],
+  context: CommandContext, drill: Drill, command: Omit<RunDrill, "file">, given: Partial<Plan> = {},
 ): Promise<number> {
   const { print } = context;
+  if (drill.service?.compose !== undefined && (command.env ?? []).length > 0) {
+    throw new CommandError(`A drill cannot change the variables of ${drill.service.compose}'s containers. Set them ` +
+      "in the compose file, run `docker compose up` again, and use `drill compare` on the reports.");
+  }
   const isGuarded = command.temporary !== undefined || drill.service !== undefined;
   const keepsOtherEndpoints = !isGuarded && !command.isolate;
   const allowAws = isGuarded ? command.allowAws : keepsOtherEndpoints;
@@ -112,7 +127,7 @@ export async function runOnce(
     print("\nEnding the drill and healing its faults.\n");
     void running.stop();
   };
-  const plan = { drill, options: {}, interrupt, reports: command.reports, report };
+  const plan = { drill, options: {}, interrupt, reports: command.reports, ...given };
   const runWith = (environment: Environment, own?: Pick<DrillDeps, "openDeployment">): Promise<number> => {
     const deps = { ...withCommands(opened.deps, { ...context, environment }), ...own };
     return runAndReport(context, { ...opened, deps }, plan);
@@ -149,18 +164,22 @@ async function targetOf(deps: DrillDeps): Promise<GuardSpec["target"]> {
 
 /** Runs a drill without steps, whose verdict comes when its time is over or at Ctrl-C. Returns the exit code. */
 export async function observeTraffic(context: CommandContext, command: ObserveTraffic): Promise<number> {
-  const drill = observingDrill(command.assertions);
+  const { where, reports, assertions } = command;
+  const isElsewhere = (where.console ?? where.data) !== undefined;
+  const composed = isElsewhere ? undefined : await findComposeService(context.environment);
+  const hasUsers = composed?.traffic !== undefined;
+  const observing = observingDrill(assertions, hasUsers);
+  const drill = hasUsers ? withService(withComposeService(observing, composed), {}) : observing;
   const limitMs = drillMsMax - drill.steadyMs - drill.recoveryMs;
-  const { forMs = limitMs, reports } = command;
+  const { forMs = limitMs } = command;
   if (forMs > drillMsMax) throw new CommandError("An observation lasts an hour at most.");
-  const opened = await openDeps(context, command);
-  const deps = withCommands(opened.deps, context);
   const ending = new Ending();
   const options = {
-    meanwhile: () => sleep(deps.clock, Math.min(forMs, limitMs), ending), needsFault: true,
+    meanwhile: () => sleep(createRealClock(), Math.min(forMs, limitMs), ending), needsFault: true,
     meanwhileMessage: `Observing ${command.forMs === undefined ? "" : `for ${durationText(forMs)}, or `}until Ctrl-C.`,
   };
-  return runAndReport(context, { ...opened, deps }, { drill, options, interrupt: () => ending.end(), reports });
+  const unset = { run: undefined, setup: undefined, seed: undefined, mayExit: undefined };
+  return runOnce(context, drill, { ...unset, where, reports, composed }, { options, interrupt: () => ending.end() });
 }
 
 async function runAndReport(context: CommandContext, { deps, console }: OpenedCluster, plan: Plan): Promise<number> {

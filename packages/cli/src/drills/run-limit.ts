@@ -21,7 +21,7 @@ import { withRegionsFor } from "../launcher/drill-regions.ts";
 import { textTable } from "../text-table.ts";
 import { findDrill } from "./drill-files.ts";
 import { fileNameOf, reportsFolder, writeFiles, writeReports } from "./report-files.ts";
-import { withCommandLine, type RunDrill } from "./run-drill.ts";
+import { inComposeProject, withCommandLine, type RunDrill } from "./run-drill.ts";
 import { removeEarlierRuns, runSeries } from "./run-series.ts";
 
 export interface FindLimit extends RunDrill {
@@ -37,7 +37,8 @@ const exitCodes: Readonly<Record<Limit["outcome"], number>> =
   { "found": 0, "all passed": 0, "none passed": 1, "none": 2 };
 
 /** Returns the exit code. */
-export async function findLimit(context: CommandContext, command: FindLimit): Promise<number> {
+export async function findLimit(context: CommandContext, given: FindLimit): Promise<number> {
+  const command = await inComposeProject(context, given);
   const varied = parseVariedNumber(command.vary);
   if (typeof varied === "string") throw new CommandError(`${varied}.`);
   // An end of the range that the file does not accept is reported before the first run.
@@ -50,7 +51,9 @@ export async function findLimit(context: CommandContext, command: FindLimit): Pr
   const name = `${fileNameOf(drill.name)}-limit`;
   const path = join(reportsFolder(context, command.reports), name);
   writeFiles(path, {});
-  context.print(`Varying ${varied.name}, with a temporary cluster for each run. Seed: ${seed}\n`);
+  const place = drill.service?.compose === undefined ? "with a temporary cluster for each run"
+    : "on the Compose cluster";
+  context.print(`Varying ${varied.name}, ${place}. Seed: ${seed}\n`);
   const runs: LimitRun[] = [];
   const { options } = withRegionsFor(drill, { data: undefined, options: command.options });
   const isComplete = await runSeries(context, command, { drills: [drill], options }, async (run) => {

@@ -1,9 +1,12 @@
 // Runs drills one after another, each on a temporary cluster with the same data, for comparisons and for the search of
-// a limit. Ctrl-C ends the current run, and with it the series.
+// a limit. The containers of a Compose service know only their own cluster, so its runs share that cluster and its
+// data. Each of those starts the instances anew, and has a seed of its own, so that it cannot verify the writes of
+// another. Ctrl-C ends the current run, and with it the series.
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
+import { seedMax } from "@azimuth/faults/catalog.ts";
 import { commandText } from "@azimuth/harness/programs/program.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import type { CommandContext } from "../context.ts";
@@ -22,6 +25,9 @@ export interface Series {
 export type RunNext =
   (label: string, drill: Drill, describe: (verdict: DrillVerdict) => string) => Promise<DrillVerdict | undefined>;
 
+/** The seeds of a comparison's repeats are consecutive, and there are fewer than this. */
+const seedStep = 1_000;
+
 /** Runs the setup once, and then `work`. */
 export async function runSeries<Result>(
   given: CommandContext, command: RunDrill, { drills, options }: Series, work: (run: RunNext) => Promise<Result>,
@@ -30,6 +36,10 @@ export async function runSeries<Result>(
   const { print } = context;
   const setup = drills[0]?.setup;
   for (const program of drills.flatMap(programsOf)) checkProgram(context, program, command.allowAws);
+  const isComposed = drills.some(({ service }) => service?.compose !== undefined);
+  const remote = context.environment["AZIMUTH_CONSOLE"];
+  if (remote && !isComposed) context.warn(`These runs have temporary clusters, and do not use the one at ${remote}.`);
+  let count = 0;
   const clusters = new PreparedClusters(context, options);
   let isInterrupted = false;
   const removeHandlers = onInterrupt(() => (isInterrupted = true));
@@ -38,20 +48,25 @@ export async function runSeries<Result>(
     let verdict: DrillVerdict | undefined;
     // Warnings wait for the end of the line of progress.
     const warnings: string[] = [];
-    if (!isInterrupted) await clusters.use(async (temporary) => {
-      if (isInterrupted) return;
-      const where = { console: undefined, data: temporary.directory };
-      const own = { ...command, where, temporary, env: [...command.env ?? [], ...drill.env ?? []] };
-      const quiet = { ...context, print: () => {}, warn: (message: string) => void warnings.push(message) };
-      await runOnce(quiet, { ...drill, setup: undefined }, own, (result) => (verdict = result));
-    });
+    const quiet = { ...context, print: () => {}, warn: (message: string) => void warnings.push(message) };
+    const runWith = async (changed: Partial<Drill>, place: Partial<RunDrill>): Promise<void> => {
+      const own = { ...command, ...place, env: [...command.env ?? [], ...drill.env ?? []] };
+      if (!isInterrupted) await runOnce(quiet, { ...drill, ...changed }, own, { report: (each) => (verdict = each) });
+    };
+    if (isComposed) {
+      const seed = ((drill.seed ?? 0) + count * seedStep) % (seedMax + 1);
+      await runWith({ seed, setup: count++ === 0 ? setup : undefined }, { restartsInstances: true });
+    } else if (!isInterrupted) {
+      await clusters.use((temporary) =>
+        runWith({ setup: undefined }, { temporary, where: { console: undefined, data: temporary.directory } }));
+    }
     if (verdict === undefined || isInterrupted) return void print("stopped\n");
     print(`${describe(verdict)}\n`);
     for (const warning of warnings) context.warn(warning);
     return { ...verdict, drill: { ...verdict.drill, setup } };
   };
   try {
-    if (setup !== undefined) {
+    if (setup !== undefined && !isComposed) {
       print(`Running the setup ${commandText(setup)}.\n`);
       const { allowAws, env, port, redirect } = command;
       await clusters.prepare(setup, { allowAws, env, port, redirect }, () => isInterrupted);

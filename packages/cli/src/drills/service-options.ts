@@ -25,11 +25,23 @@ export function withService(drill: Drill, options: ServiceOptions): Drill {
   return chosen;
 }
 
+/** Throws a CommandError if a value is invalid. */
+export function checkServiceOptions(options: ServiceOptions): void {
+  serviceOf(undefined, { ...options, service: "" });
+  trafficOf(undefined, options);
+}
+
+/** Whether --verify leaves the request alone. */
+export function isReading(message: { readonly method: string } | undefined): boolean {
+  return readingMethods.includes(message?.method ?? "");
+}
+
 function serviceOf(own: ServiceSpec | undefined, options: ServiceOptions): ServiceSpec | undefined {
   const url = checked("--service-url", options.serviceUrl, "an http or https URL without a login or a query",
     readServiceUrl);
   const ready = checked("--ready", options.ready, "a path, such as /health", readPath) ?? own?.ready;
-  const place = (options.service ?? url) === undefined ? own : { run: options.service, url };
+  const place = (options.service ?? url) === undefined ? own
+    : { run: options.service, url, ...(own?.compose && { compose: undefined, port: undefined }) };
   if (place === undefined && ready !== undefined) throw new CommandError("--ready needs a service: give --service.");
   return place && { env: [], startupMs: startupMsDefault, balancer: balancerDefaults, ...own, ...place, ready };
 }
@@ -51,7 +63,7 @@ function requestsOf({ requests: texts = [], verify: verifyText }: ServiceOptions
   const verify = checked("--verify", verifyText, requestExample, parseMessage);
   const requests = texts.flatMap((text) => checked("--request", text, requestExample, parseMessage) ?? [])
     .map((message) =>
-      ({ ...message, weight: 1, save: {}, verify: readingMethods.includes(message.method) ? undefined : verify }));
+      ({ ...message, weight: 1, save: {}, verify: isReading(message) ? undefined : verify }));
   if (verify !== undefined && requests.every((request) => request.verify === undefined)) {
     throw new CommandError("--verify needs a --request that writes, such as 'PUT /orders/{id}'.");
   }

@@ -1,0 +1,87 @@
+// The HTTP API of the container agent (packages/zonal-service/src/containers/protocol.ts). One caller at a time holds
+// the claim on the containers. When its claim ends in any way, so do its faults.
+import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import { failure, type HttpReply } from "@azimuth/operator/http.ts";
+import { numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
+import { claimMsMax, containerActions, type Holder } from "@azimuth/zonal-service/containers/protocol.ts";
+import type { Containers } from "./containers.ts";
+
+export interface AgentApiDeps {
+  readonly clock: Clock;
+  readonly containers: Containers;
+  /** Closes the DynamoDB connections of an instance. */
+  disconnect(name: string): void;
+}
+
+export class AgentApi {
+  readonly #deps: AgentApiDeps;
+  #expiry: Timer | undefined;
+  holder: Holder | undefined;
+
+  constructor(deps: AgentApiDeps) {
+    this.#deps = deps;
+  }
+
+  /** `host` is the caller's address. */
+  serve(path: string, body: unknown, host: string): HttpReply {
+    if (path === "/health" || path === "/holder") return { status: 200, body: this.holder ?? {} };
+    if (path === "/claim") return this.#claim(body, host);
+    if (path !== "/act" && path !== "/release") return failure(404, `There is no ${path} here.`);
+    if (this.holder?.id !== stringAt(body, "id")) return this.#refusal;
+    if (path === "/release") this.#hand(undefined);
+    return path === "/act" ? this.#act(body) : this.#state;
+  }
+
+  get #state(): HttpReply {
+    return { status: 200, body: { containers: this.#deps.containers.list() } };
+  }
+
+  get #refusal(): HttpReply {
+    return { status: 409, body: this.holder ?? {} };
+  }
+
+  #claim(body: unknown, host: string): HttpReply {
+    const [id, balancerPort] = [stringAt(body, "id"), numberAt(body, "balancerPort")];
+    const { relayPorts, isRepeated } = (body ?? {}) as { readonly relayPorts?: unknown; readonly isRepeated?: unknown };
+    if (id === null || !isPort(balancerPort) || !isPorts(relayPorts)) {
+      return failure(400, 'A claim needs "id", "balancerPort" and "relayPorts".');
+    }
+    const kind = stringAt(body, "kind") === "drill" ? "drill" : "load balancer";
+    if (this.holder?.id !== id) {
+      const isFree = this.holder === undefined || (kind === "drill" && this.holder.kind !== "drill");
+      // A claim that has expired has lost its faults, so it cannot continue.
+      if (!isFree || isRepeated === true) return this.#refusal;
+      this.#hand({ id, kind, host, balancerPort, relayPorts });
+    }
+    this.#expiry?.cancel();
+    this.#expiry = this.#deps.clock.after(claimMsMax, () => this.#hand(undefined));
+    return this.#state;
+  }
+
+  #act(body: unknown): HttpReply {
+    const [name, action] = [stringAt(body, "name"), containerActions.find((each) => each === stringAt(body, "action"))];
+    if (name === null || action === undefined) return failure(400, 'An action needs "name" and "action".');
+    this.#deps.containers.act(name, action);
+    // What a killed instance has just sent must not arrive when its link returns.
+    if (action === "kill") this.#deps.disconnect(name);
+    return this.#state;
+  }
+
+  #hand(holder: Holder | undefined): void {
+    this.#expiry?.cancel();
+    this.#deps.containers.releaseAll();
+    // Connections that were opened without a holder pass no relay, and would escape the faults.
+    if (this.holder === undefined) for (const name of Object.keys(holder?.relayPorts ?? {})) {
+      this.#deps.disconnect(name);
+    }
+    this.holder = holder;
+  }
+}
+
+function isPort(value: unknown): value is number {
+  return Number.isInteger(value) && Number(value) > 0 && Number(value) <= 65_535;
+}
+
+function isPorts(value: unknown): value is Holder["relayPorts"] {
+  return typeof value === "object" && value !== null && Object.values(value).every(isPort);
+}

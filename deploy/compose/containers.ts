@@ -1,0 +1,112 @@
+// Kills, stops and freezes containers by signalling their processes, without access to Docker. A container's restart
+// policy starts it again as soon as its main process exits, so a container that must stay down is kept frozen:
+//
+// - A kill freezes the old run, which then flushes and answers nothing, as after a power loss. It is killed at the end.
+// - A stop lets the old run exit, and freezes the next.
+import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import type { ContainerAction, ContainerState } from "@azimuth/zonal-service/containers/protocol.ts";
+import type { ContainerProcess, ProcessTable } from "./process-table.ts";
+
+interface Container {
+  /** Undefined until it has been seen. */
+  zone?: string;
+  processes: readonly ContainerProcess[];
+  /** The id of its main process. */
+  run: string | null;
+  addresses: readonly string[];
+  isFrozen: boolean;
+  /** Whether it waits for its first start. Only that start lets it run. */
+  isNew: boolean;
+  /** The run that is shutting down, and the run that has been killed. */
+  stopping?: string | null;
+  killed?: string | null;
+}
+
+/** The time for which a new run of a stopped container may get the CPU. */
+const watchMs = 20;
+/** A container that stays away for longer, as after `docker kill`, is looked for only at each request. */
+const watchMsMax = 120_000;
+
+export class Containers {
+  readonly #clock: Clock;
+  readonly #table: ProcessTable;
+  readonly #byName = new Map<string, Container>();
+  #watch: Timer | undefined;
+  #actedAt: number;
+
+  /** The containers of `held` are frozen until their first start, so that the first instance can start alone. */
+  constructor(clock: Clock, table: ProcessTable, held: readonly string[]) {
+    this.#clock = clock;
+    this.#table = table;
+    this.#actedAt = clock.now();
+    for (const name of held) Object.assign(this.#container(name), { isFrozen: true, isNew: true });
+    this.#scan();
+  }
+
+  list(): readonly ContainerState[] {
+    this.#scan();
+    return [...this.#byName].flatMap(([name, { zone, run, killed, addresses: [address = null] }]) =>
+      (zone === undefined ? [] : [{ name, zone, address, run: run === killed ? null : run }]));
+  }
+
+  /** Returns the container that has this IP address now. */
+  nameAt(address: string): string | undefined {
+    this.#scan();
+    return [...this.#byName].find(([, { run, addresses }]) => run !== null && addresses.includes(address))?.[0];
+  }
+
+  act(name: string, action: ContainerAction): void {
+    this.#scan();
+    const container = this.#container(name);
+    const { processes, run } = container;
+    this.#actedAt = this.#clock.now();
+    container.isFrozen = action !== "start";
+    container.stopping = action === "stop" ? run : null;
+    if (action === "kill") container.killed = run;
+    if (action === "start") container.isNew = false;
+    if (action === "start" || action === "stop") {
+      const signal = run !== null && run === container.killed ? "SIGKILL" : "SIGCONT";
+      for (const { pid } of processes) this.#table.signal(pid, signal);
+    }
+    const main = processes.find(({ id }) => id === container.stopping);
+    if (main !== undefined) this.#table.signal(main.pid, "SIGTERM");
+    this.#scan();
+  }
+
+  /** Ends every fault. */
+  releaseAll(): void {
+    for (const [name, { isFrozen, isNew }] of this.#byName) if (isFrozen && !isNew) this.act(name, "start");
+  }
+
+  #scan(): void {
+    const byName = Map.groupBy(this.#table.list(), ({ name }) => name);
+    for (const name of byName.keys()) this.#container(name);
+    for (const [name, container] of this.#byName) {
+      const processes = (container.processes = byName.get(name) ?? []);
+      const main = processes.find(({ isTop }) => isTop);
+      if (main !== undefined && (main.id !== container.run || container.addresses.length === 0)) {
+        Object.assign(container, { zone: main.zone, addresses: this.#table.addressesOf(main.pid) });
+      }
+      container.run = main?.id ?? null;
+      if (!container.isFrozen || isAwaited(container)) continue;
+      for (const { pid } of processes) this.#table.signal(pid, "SIGSTOP");
+    }
+    this.#watch?.cancel();
+    const isWaiting = [...this.#byName.values()].some((container) => container.isFrozen && isAwaited(container));
+    if (isWaiting && this.#clock.now() - this.#actedAt < watchMsMax) {
+      this.#watch = this.#clock.after(watchMs, () => this.#scan());
+    }
+  }
+
+  #container(name: string): Container {
+    const container = this.#byName.get(name) ?? { processes: [], run: null, addresses: [], isFrozen: false,
+      isNew: false };
+    this.#byName.set(name, container);
+    return container;
+  }
+}
+
+/** Whether the container's next run is still to come. */
+function isAwaited({ run, stopping }: Container): boolean {
+  return run === null || run === stopping;
+}

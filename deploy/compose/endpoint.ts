@@ -1,0 +1,74 @@
+// The endpoint of the Compose cluster: the balancer in front of the routers, and the work that must be done before
+// other services may start. It is ready when a signed request has succeeded and the tables of --tables exist. It also
+// keeps the root access key in a file, because a cluster on older volumes has a key that no compose file knows.
+//   node deploy/compose/endpoint.ts --listen 0.0.0.0:8000 --to router-1:8000/7400,… [--tables FILE] [--parameter N=V]
+import { renameSync, writeFileSync } from "node:fs";
+import { setTimeout as wait } from "node:timers/promises";
+import type { Credentials } from "@azimuth/auth/sign-request.ts";
+import { parseFlags } from "@azimuth/foundation/flags.ts";
+import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { createRealRandom } from "@azimuth/foundation/real-random.ts";
+import { portTlsFlags, portTlsIn } from "@azimuth/foundation/tls/tls-flags.ts";
+import { openForDeclaredTables } from "@azimuth/console/control/open-database.ts";
+import { createTables } from "@azimuth/harness/tables/create-tables.ts";
+import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
+import type { FetchJson } from "@azimuth/operator/http.ts";
+import { createFetchJson } from "@azimuth/operator/http-client.ts";
+import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { parametersIn } from "@azimuth/operator/options/template-parameters.ts";
+import { parseBalancerArguments, startBalancer, type Target } from "../balancer.ts";
+import { markReady, runMain, say } from "./main.ts";
+
+const credentialsFile = "/credentials/aws";
+const region = "us-east-1";
+const pollMs = 200;
+/** `azimuth replace-root-key` can change the key at any time. */
+const refreshMs = 10_000;
+const askMs = 2_000;
+
+export const endpointFlags = {
+  listen: { kind: "text", required: true }, to: { kind: "text", required: true },
+  tables: { kind: "list" }, parameter: { kind: "list" }, ...portTlsFlags,
+} as const;
+
+export function parseEndpointArguments(words: readonly string[], environment: NodeJS.ProcessEnv) {
+  const flags = parseFlags(endpointFlags, words, environment);
+  return {
+    ...parseBalancerArguments(["--listen", flags.listen, "--to", flags.to]), tls: portTlsIn(flags),
+    files: flags.tables, parameters: Object.fromEntries(parametersIn(flags.parameter)),
+  };
+}
+
+if (import.meta.main) await runMain("endpoint", async () => {
+  const { tls, files, parameters, ...balancer } = parseEndpointArguments(process.argv.slice(2), process.env);
+  const tables: readonly TableSetup[] = files.length === 0 ? []
+    : await (await import("@azimuth/harness/tables/real-table-files.ts")).readTableFiles(files, {
+      parameters, region, notify: say,
+    });
+  startBalancer(balancer);
+  const fetchJson = createFetchJson(tls);
+  let credentials: Credentials | undefined;
+  while ((credentials = await saveCredentials(fetchJson, balancer.targets)) === undefined) await wait(pollMs);
+  const deps = { clock: createRealClock(), random: createRealRandom(), fetchJson };
+  const client = openForDeclaredTables(deps, { endpoint: `http://127.0.0.1:${balancer.port}`, region, credentials });
+  await client.send("ListTables", {});
+  for (const name of await createTables(tables, client.send, client)) say(`Created the table ${name}.`);
+  markReady();
+  say("The cluster serves requests.");
+  setInterval(() => void saveCredentials(fetchJson, balancer.targets), refreshMs);
+});
+
+/** Writes the key as a shared credentials file of AWS. Returns undefined if no router has it. */
+async function saveCredentials(fetchJson: FetchJson, routers: readonly Target[]): Promise<Credentials | undefined> {
+  for (const { host, healthPort } of routers) {
+    const reply = await fetchJson(`http://${host}:${healthPort}/bootstrap-credentials`, { timeoutMs: askMs });
+    const body = reply.kind === "reply" ? reply.body : undefined;
+    const [accessKeyId, secretAccessKey] = [stringAt(body, "accessKeyId"), stringAt(body, "secretAccessKey")];
+    if (accessKeyId === null || secretAccessKey === null) continue;
+    writeFileSync(`${credentialsFile}.new`,
+      `[default]\naws_access_key_id=${accessKeyId}\naws_secret_access_key=${secretAccessKey}\n`);
+    renameSync(`${credentialsFile}.new`, credentialsFile);
+    return { accessKeyId, secretAccessKey };
+  }
+  return undefined;
+}

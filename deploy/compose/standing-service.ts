@@ -1,0 +1,78 @@
+// Runs a Compose service without a drill: it balances its instances, sends its traffic, applies the cluster's faults to
+// it, and reports to the console what users see. It verifies nothing and keeps only the last seconds.
+import { liveReportOf, secondsReported } from "@azimuth/drills/service/live-report.ts";
+import type { Drill } from "@azimuth/drills/drill.ts";
+import type { CurrentFault } from "@azimuth/faults/fault.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { Ending, sleep } from "@azimuth/harness/sleep.ts";
+import type { FetchResult } from "@azimuth/operator/http.ts";
+import { listAt } from "@azimuth/operator/json-fields.ts";
+import type { Deployment, OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
+import { ServiceEvidence, type UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { FollowedFaults } from "@azimuth/zonal-service/instances/followed-faults.ts";
+import { placeInstances } from "@azimuth/zonal-service/instances/placement.ts";
+import { isGenerated, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
+import { Generator } from "@azimuth/zonal-service/traffic/generator.ts";
+import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+
+export interface StandingDeps {
+  readonly clock: Clock;
+  readonly seed: number;
+  readonly open: OpenDeployment;
+  /** Sends POST /api/service. */
+  callConsole(body: object): Promise<FetchResult>;
+  report(message: string): void;
+  onReady(url: string): void;
+}
+
+const reportEveryMs = 1_000;
+const region = "us-east-1";
+
+/** Resolves when a drill has taken the containers. Throws a ServiceError if the service does not start. */
+export async function runStandingService(
+  deps: StandingDeps, { service, traffic }: Pick<Drill, "traffic"> & { readonly service: ServiceSpec },
+): Promise<void> {
+  const { clock, seed, report } = deps;
+  const [evidence, ending] = [new ServiceEvidence(clock), new Ending()];
+  const placements = placeInstances([region], region);
+  // Nobody has said which statuses the user's own requests expect, so only a 5xx is a failure.
+  const record = ({ body: _body, ...request }: UserRequest): void =>
+    evidence.addRequest({ ...request, failure: request.failure ?? (request.status >= 500 ? "status" : null) });
+  const deployment = await deps.open({
+    service: { ...service, balancer: { ...service.balancer, port: 0 } }, placements, evidence, report,
+    onRequest: () => record, onLost: () => ending.end(),
+  });
+  const generator = traffic === undefined || !isGenerated(traffic) ? undefined
+    : new Generator({ ...deployment, clock, evidence, secrets: new Secrets() },
+      { ...traffic, requests: traffic.requests.map((request) => ({ ...request, verify: undefined })) }, seed);
+  let followed: FollowedFaults | undefined;
+  const reporting = (async () => {
+    for (; !ending.isOver; await sleep(clock, reportEveryMs, ending)) {
+      const members = [...placements, ...deployment.dependencies?.() ?? []];
+      const reply =
+        await deps.callConsole({ ...liveReportOf(evidence, members, followed === undefined), wantsFaults: true });
+      if (reply.kind === "reply" && reply.status === 200) followed?.follow(faultsByKey(reply.body));
+      evidence.forget(evidence.now() - (secondsReported + 1) * 1_000);
+    }
+  })();
+  try {
+    await deployment.start(ending);
+    if (ending.isOver) return;
+    await generator?.prepare();
+    generator?.start();
+    followed = new FollowedFaults(deployment);
+    deps.onReady(deployment.url);
+    report(`${service.compose} is ready in ${placements.length} zones.`);
+    await ending.over;
+    report("A drill has taken over.");
+  } finally {
+    ending.end();
+    await Promise.all([generator?.stop(), reporting]);
+    await deployment.close();
+  }
+}
+
+function faultsByKey(body: unknown): ReadonlyMap<string, Parameters<Deployment["inject"]>[0]> {
+  return new Map((listAt(body, "faults") as readonly CurrentFault[]).map(({ id, fault, since, until }) =>
+    [id, { ...fault, ...(until !== null && { forMs: until - since }) }]));
+}

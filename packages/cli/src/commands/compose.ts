@@ -1,0 +1,50 @@
+// Declares `azimuth compose`.
+import { parametersIn } from "@azimuth/operator/options/template-parameters.ts";
+import { defaultZones } from "@azimuth/model/topology.ts";
+import { UsageError } from "../command-error.ts";
+import { defineCommand } from "../parser/definition.ts";
+import { parseWholeNumber } from "./common.ts";
+import { parseProgramFlags, programFlags } from "./program-flags.ts";
+import { parseServiceFlags, serviceFlags } from "./service-flags.ts";
+
+const { ready, request, verify, rate } = serviceFlags;
+
+export const compose = defineCommand({
+  name: "compose",
+  summary: "Write an override file that runs a Compose service in three zones",
+  details: "The file adds a cluster, three instances of SERVICE, and a load balancer that takes the service's " +
+    "name and port. The cluster replaces a DynamoDB emulator of the project. No other file is changed. It needs " +
+    "Compose 2.24.4 or later. See docs/guides/compose.md.",
+  arguments: [{ name: "SERVICE", description: "The HTTP service in the compose file" }],
+  flags: {
+    file: { short: "f", value: "FILE", description: "The compose file (default: the one in this folder)" },
+    output: { value: "FILE", description: "The file to write (default: compose.azimuth.yaml beside it)" },
+    force: { description: "Replace that file" },
+    port: { value: "PORT", description: "The port on which SERVICE listens (default: from `ports` or `expose`)" },
+    replace: {
+      value: "SERVICE", description: "The emulator that the cluster replaces, or `none` (default: found by its image)",
+    },
+    zone: { value: "SERVICE=ZONE", repeatable: true, description: "Let another service fail with a zone" },
+    tables: { value: "FILE", repeatable: true, description: "Create the tables of this file at the start" },
+    parameter: { value: "NAME=VALUE", repeatable: true, description: "A parameter of a template in --tables" },
+    env: programFlags.env, ready, request, verify, rate,
+  },
+  examples: [
+    ["azimuth compose api --ready /health --request 'GET /products'", "Run api in three zones, with traffic"],
+    ["azimuth compose api --tables template.yaml --zone redis=az-2", "Also create tables, and put Redis into a zone"],
+  ],
+  parse: ({ flags, args: [name = ""] }) => ({
+    kind: "compose", name, file: flags.file, output: flags.output, force: flags.force === true, replace: flags.replace,
+    port: flags.port === undefined ? undefined : parseWholeNumber("port", flags.port, 1, 65_535),
+    zones: (flags.zone ?? []).map(parseZone), tables: flags.tables ?? [],
+    parameters: Object.fromEntries(parametersIn(flags.parameter ?? [])),
+    env: parseProgramFlags(flags).env ?? [], ...parseServiceFlags(flags),
+  }),
+  run: async (context, input) => (await import("../compose/compose-command.ts")).writeOverride(context, input),
+});
+
+function parseZone(text: string): { readonly name: string; readonly zone: string } {
+  const [name = "", zone = ""] = text.split("=");
+  if (defaultZones.some((each) => each === zone)) return { name, zone };
+  throw new UsageError(`--zone takes a service and one of ${defaultZones.join(", ")}, such as redis=az-2, not ${text}`);
+}

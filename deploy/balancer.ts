@@ -5,10 +5,10 @@
 // reconnect immediately after a close. While no router accepts connections, a new client is held for a while, because
 // the SDKs give up after three failed connections, which take a fraction of a second.
 //   node deploy/balancer.ts --listen 0.0.0.0:8000 --to router-1:8000/7400,router-2:8000/7400
-import { get } from "node:http";
 import { connect, createServer, isIP, type LookupFunction, type Server, type Socket } from "node:net";
-import { parseAddress } from "@azimuth/foundation/address.ts";
+import { formatAddress, parseAddress } from "@azimuth/foundation/address.ts";
 import { parseListen, parseWords } from "@azimuth/foundation/flags.ts";
+import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { createAddressBook } from "@azimuth/rpc/address-book.ts";
 
 export interface Target {
@@ -48,6 +48,7 @@ const holdTimeoutMs = 10_000;
 const holdMs = 100;
 
 const addresses = createAddressBook();
+const fetchJson = createFetchJson(undefined, undefined, addresses);
 
 export function createBalancer(options: BalancerOptions): Balancer {
   const routes = options.targets.map((target): Route => ({ target, connections: new Set(), failures: 0 }));
@@ -117,16 +118,11 @@ function join(client: Socket, upstream: Socket): void {
   upstream.pipe(client);
 }
 
-function askHealth(target: Target): Promise<boolean> {
-  return new Promise((resolve) => {
-    const signal = AbortSignal.timeout(healthLimitMs);
-    const where = { host: target.host, port: target.healthPort, path: "/health", lookup };
-    const request = get({ ...where, agent: false, signal }, (response) => {
-      response.resume();
-      resolve(response.statusCode === 200);
-    });
-    request.on("error", () => resolve(false));
-  });
+async function askHealth({ host, healthPort: port }: Target): Promise<boolean> {
+  const url = `http://${formatAddress({ host, port })}/health`;
+  // A new connection and its DNS lookup would cost more than the check.
+  const reply = await fetchJson(url, { timeoutMs: healthLimitMs, keepAlive: true });
+  return reply.kind === "reply" && reply.status === 200;
 }
 
 /** Resolves host names through a cache, because DNS may not know a router while it is partitioned. */

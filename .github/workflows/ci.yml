@@ -31,6 +31,8 @@ jobs:
           - { name: containers, run: .ci/containers }
     steps:
       - uses: actions/checkout@v5
+        # The containers open the volumes of an earlier commit.
+        with: { fetch-depth: 0 }
       - uses: ./.github/actions/tools
       - run: ${{ matrix.run }}
 

@@ -26,6 +26,9 @@ export interface ProcessTable {
 
 type Mark = Pick<ContainerProcess, "name" | "zone">;
 
+/** The kernel's flag PF_FORKNOEXEC. */
+const forkedWithoutExec = 0x40;
+
 export function createProcessTable(): ProcessTable {
   let markById = new Map<string, Mark>();
   return {
@@ -56,10 +59,15 @@ export function createProcessTable(): ProcessTable {
   };
 }
 
-/** Reads /proc/PID/stat (proc(5)). Returns undefined for a process that has exited. */
+/**
+ * Reads /proc/PID/stat (proc(5)). Returns undefined for a process that has exited, and for the runtime's own process
+ * that is about to execute a container's command: if that were frozen, `docker start` would never return.
+ */
 export function parseStat(text: string): Pick<ContainerProcess, "isTop" | "startedAt"> | undefined {
   const [state = "", parent, ...rest] = text.slice(text.lastIndexOf(")") + 2).split(" ");
-  return /^[^ZX]$/.test(state) ? { isTop: parent === "0", startedAt: Number(rest[17]) } : undefined;
+  const isTop = parent === "0";
+  const isRuntime = isTop && (Number(rest[4]) & forkedWithoutExec) !== 0;
+  return /^[^ZX]$/.test(state) && !isRuntime ? { isTop, startedAt: Number(rest[17]) } : undefined;
 }
 
 export function parseMark(mountInfo: string): Mark | undefined {

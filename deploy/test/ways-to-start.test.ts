@@ -13,7 +13,9 @@ import { parseClusterOptions } from "@azimuth/operator/options/parse-options.ts"
 import { parseRouterArguments, routerFlags } from "@azimuth/request-router/arguments.ts";
 import { nodeFlags, parseNodeArguments } from "@azimuth/storage-node/arguments.ts";
 import { planWith } from "../../packages/local-cluster/test/sample-plan.ts";
-import { parseBalancerArguments } from "../balancer.ts";
+import type { parseBalancerArguments } from "../balancer.ts";
+import { parseAgentFlags } from "../compose/agent.ts";
+import { endpointFlags, parseEndpointArguments } from "../compose/endpoint.ts";
 import { readComposeServices, root, userVariables, wordsOf } from "./compose-file.ts";
 
 type Environment = Readonly<Record<string, string>>;
@@ -23,8 +25,10 @@ const programs = {
   "services/storage-node/src/main.ts": { read: parseNodeArguments, flags: Object.keys(nodeFlags) },
   "services/request-router/src/main.ts": { read: parseRouterArguments, flags: Object.keys(routerFlags) },
   "services/console/src/main.ts": { read: parseConsoleArguments, flags: Object.keys(consoleFlags) },
-  "deploy/balancer.ts": { read: parseBalancerArguments, flags: [] },
+  "deploy/compose/endpoint.ts": { read: parseEndpointArguments, flags: Object.keys(endpointFlags) },
 } as const;
+
+const initialKeyVariables = ["AZIMUTH_INITIAL_ACCESS_KEY_ID", "AZIMUTH_INITIAL_SECRET_ACCESS_KEY"];
 
 /** Parses a command line as its program does. For an agent, parses the command line of the process that it owns. */
 function readCommand(words: readonly string[], environment: Environment): readonly unknown[] {
@@ -39,7 +43,8 @@ function readCommand(words: readonly string[], environment: Environment): readon
   }
   const known = Object.entries(programs).find(([path]) => program.endsWith(path))?.[1];
   assert.ok(known !== undefined, `${program} has no parser here`);
-  const variables: readonly string[] = known.flags.map(variableOf);
+  // The command `azimuth` in the container reads the address of the console.
+  const variables: readonly string[] = [...known.flags.map(variableOf), "AZIMUTH_CONSOLE", ...initialKeyVariables];
   const ignored = Object.keys(environment).filter((name) => name.startsWith("AZIMUTH_") && !variables.includes(name));
   assert.deepEqual(ignored, [], `${program} does not read these`);
   return [known.read(rest, environment)];
@@ -56,7 +61,8 @@ function readCompose(variables: Environment = {}): ReadonlyMap<string, unknown> 
 
 test("every process of docker-compose.yml reads its command line and every variable that it is given", () => {
   const read = readCompose();
-  assert.equal(read.size, 10);
+  assert.equal(read.size, 11);
+  assert.equal(parseAgentFlags(wordsOf(readComposeServices().get("container-agent") ?? {}).slice(1)).cluster.host, "balancer");
   const node = read.get("node-1") as ReturnType<typeof parseNodeArguments>;
   assert.equal(node.config.ttlUpdateIntervalMs, 0);
   assert.equal(node.config.members.length, 6);
@@ -82,12 +88,14 @@ test("what a user may set for docker-compose.yml reaches the processes", () => {
   const values = {
     AZIMUTH_PORT: "9000", AZIMUTH_CONSOLE_PORT: "9001", AZIMUTH_PARTITION_MB: "1", AZIMUTH_TTL_SWEEP_MS: "1000",
     AZIMUTH_TTL_UPDATE_INTERVAL_MS: "1800000", AZIMUTH_CAPACITY: "enforce", AZIMUTH_LOGIN: "ada:secret",
-    OTEL_EXPORTER_OTLP_ENDPOINT: "http://collector:4318",
+    OTEL_EXPORTER_OTLP_ENDPOINT: "http://collector:4318", AZIMUTH_SHOP_PORT: "9002", SHOP_FLAW: "write-behind",
+    AZIMUTH_INITIAL_ACCESS_KEY_ID: "mine", AZIMUTH_INITIAL_SECRET_ACCESS_KEY: "my-secret",
   };
   assert.deepEqual(userVariables().toSorted(), Object.keys(values).toSorted());
   const read = readCompose(values);
   const { config } = read.get("node-6") as ReturnType<typeof parseNodeArguments>;
   assert.deepEqual([config.partitionBytesMax, config.ttlSweepMs, config.ttlUpdateIntervalMs], [2 ** 20, 1000, 1_800_000]);
+  assert.deepEqual([config.initialKey, config.rootKey], [{ accessKeyId: "mine", secretAccessKey: "my-secret" }, undefined]);
   const router = read.get("router-2") as ReturnType<typeof parseRouterArguments>;
   assert.deepEqual([router.endpoint, router.config.capacity, config.capacity], ["http://127.0.0.1:9000", "enforce", "enforce"]);
   const services = readComposeServices(values);
@@ -142,7 +150,7 @@ test("an agent knows the admin address of its process", () => {
     return agent.kind === "arguments" && "processes" in agent.value.source ? agent.value.source.processes : [];
   });
   const answering = [...own, ...processes].filter(({ kind }) => kind !== "console");
-  assert.equal(answering.length, 8 + 7);
+  assert.equal(answering.length, 9 + 7);
   for (const { name, admin, arguments: words } of answering) {
     const http = words[words.indexOf("--http") + 1] ?? "";
     assert.equal(admin, http.replace("0.0.0.0", "127.0.0.1"), name);
@@ -157,7 +165,8 @@ test("one service builds the image that all run, the others wait for it, and non
   assert.equal(builders.length, 1);
   for (const [name, service] of own) {
     assert.equal(service.pull_policy, "never", name);
-    assert.deepEqual(service.depends_on, name === builders[0] ? [] : builders, name);
+    // The command line is never started by `up`, and the shop's load balancer waits for node-1 through its instances.
+    if (name !== "azimuth" && name !== "shop") assert.deepEqual(service.depends_on, name === builders[0] ? [] : builders, name);
   }
 });
 

@@ -69,6 +69,9 @@ export const variableSections: readonly VariableSection[] = [
     variables: {
       AZIMUTH_PORT: "The published port of the endpoint. Default: 8000.",
       AZIMUTH_CONSOLE_PORT: "The published port of the console. Default: 8080.",
+      AZIMUTH_SHOP_PORT: "The published port of the example shop. Default: 8081.",
+      AZIMUTH_INITIAL_ACCESS_KEY_ID: "The root access key of a new cluster. An existing one keeps its own.",
+      AZIMUTH_INITIAL_SECRET_ACCESS_KEY: "Its secret key.",
     },
   },
   {
@@ -118,6 +121,10 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_ZONE: "Its zone, such as az-2.",
       AZIMUTH_INSTANCE: "Its name, such as instance-2.",
       AZIMUTH_SERVICE_URL: "For the traffic and the commands of a drill with a service: the load balancer's URL.",
+      AZIMUTH_COMPOSE_SERVICE: "In a Compose project: `service` and `traffic` of the service in the zones, as YAML.",
+      AZIMUTH_CONTAINER_AGENT: "The agent of its containers, as `HOST:PORT`. If it is empty, drills leave them alone.",
+      AZIMUTH_COMPOSE_OPTIONAL: "`1` if that service is in a profile, so that drills use it only while it runs.",
+      AZIMUTH_COMMAND: "The command line that runs `azimuth` in that project, for messages.",
       AZIMUTH_CONTROL_URL: "For the program of `azimuth run`: the URL of the control API.",
       AZIMUTH_CLUSTER_ENDPOINT: "The cluster's endpoint, for a suite that overwrites the AWS variables.",
       AZIMUTH_ACCESS_KEY_ID: "The cluster's access key, for the same purpose.",

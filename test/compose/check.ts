@@ -1,13 +1,14 @@
 // Starts docker-compose.yml as a user does, stores an item through the AWS CLI, cuts a zone off and heals it in both
 // ways, looks at what the status says of all that, runs two of the ready drills, and takes everything down again.
 //   node scripts/run.cjs test/compose/check.ts [--no-build]      needs Docker with Compose, and the AWS CLI
+// With --upgrade it starts on the volumes of 683bcd34, whose image .ci/containers builds. It prefers Compose 1.
 // With AZIMUTH_DRILLS=all it runs all drills of drills/.
 //
 // It has a project name and ports of its own, so a cluster that runs already is left alone.
 import { execFileSync, spawnSync } from "node:child_process";
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -25,7 +26,9 @@ const commandLimitMs = 900_000;
 const table = "Music";
 const key = '{"Artist": {"S": "Nina Simone"}}';
 
-const { values: { "no-build": noBuild } } = parseArgs({ options: { "no-build": { type: "boolean" } } });
+const { values: { "no-build": noBuild, upgrade } } = parseArgs({
+  options: { "no-build": { type: "boolean" }, upgrade: { type: "boolean" } },
+});
 const missing = whatIsMissing();
 if (missing !== undefined) {
   say(`FAILED ${missing}`);
@@ -39,7 +42,7 @@ const environment: NodeJS.ProcessEnv = {
 };
 /** The lines by which a user's shell finds the cluster. */
 let shellLines = "";
-const composeCommand = succeeds("docker", "compose", "version") ? ["docker", "compose"] : ["docker-compose"];
+const composeCommand = succeeds("docker-compose", "version") ? ["docker-compose"] : ["docker", "compose"];
 
 try {
   await check();
@@ -58,6 +61,7 @@ const left = run("docker", "ps", "--all", "--quiet", "--filter", `label=com.dock
 assert.equal(left, "", "containers are left behind");
 
 async function check(): Promise<void> {
+  const earlierLines = upgrade === true ? await runEarlierVersion() : undefined;
   const began = performance.now();
   compose("up", "--detach", noBuild === true ? "--no-build" : "--build");
   const started = await until("all nodes run and the control plane has a leader", startLimitMs, (status) =>
@@ -68,9 +72,12 @@ async function check(): Promise<void> {
   const lab = await fetch(`http://127.0.0.1:${consolePort}/lab/`);
   assert.match(await lab.text(), /<title>Azimuth lab/);
   shellLines = await credentialLines();
-  aws("create-table", "--table-name", table, "--billing-mode", "PAY_PER_REQUEST", "--attribute-definitions",
-    "AttributeName=Artist,AttributeType=S", "--key-schema", "AttributeName=Artist,KeyType=HASH");
-  aws("wait", "table-exists", "--table-name", table);
+  if (earlierLines === undefined) createTable();
+  else {
+    assert.equal(shellLines, earlierLines, "the cluster keeps its access key");
+    assert.match(aws("get-item", "--table-name", table, "--consistent-read", "--key", key), /"N": "683"/);
+    assert.match(compose("run", "--rm", "-T", "azimuth", "status"), /az-3 +router-3 +running/);
+  }
   store("1");
   await checkTls();
 
@@ -92,7 +99,30 @@ async function check(): Promise<void> {
   await runDrills();
 }
 
-/** The balancer's container has no certificate, and the console's has one. */
+/** Leaves the volumes with a table and an item. Returns the lines with the access key. */
+async function runEarlierVersion(): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), "azimuth-earlier-"));
+  const file = join(folder, "docker-compose.yml");
+  const text = run("git", "show", "683bcd34:docker-compose.yml");
+  writeFileSync(file, text.replace("image: azimuth", "image: azimuth-683bcd34").replace(/ {4}build:\n.*\n.*\n/, ""));
+  try {
+    compose("--file", file, "up", "--detach");
+    shellLines = await credentialLines();
+    createTable();
+    store("683");
+    return shellLines;
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+function createTable(): void {
+  aws("create-table", "--table-name", table, "--billing-mode", "PAY_PER_REQUEST", "--attribute-definitions",
+    "AttributeName=Artist,AttributeType=S", "--key-schema", "AttributeName=Artist,KeyType=HASH");
+  aws("wait", "table-exists", "--table-name", table);
+}
+
+/** A new container in the backbone has no certificate, and the console's has one. */
 async function checkTls(): Promise<void> {
   const ca = compose("exec", "-T", "router-1", "cat", "/tls/cluster/authority.pem");
   const [response] = await once(get(`https://127.0.0.1:${port}/health`, { ca, agent: false }), "response");
@@ -105,7 +135,8 @@ async function checkTls(): Promise<void> {
     grpc.destroy();
     console.log(isAnswered, await status("node-1:7300/kill", ${JSON.stringify(post)}),
       await status("router-1:7400/bootstrap-credentials"), await status("node-1:7201/metrics"));`;
-  assert.equal(compose("exec", "-T", "balancer", "node", "--input-type=module", "-e", stranger), "false 403 403 200");
+  const container = ["run", "--rm", "--network", `${project}_backbone`, "--entrypoint", "node", "azimuth"];
+  assert.equal(run("docker", ...container, "--input-type=module", "-e", stranger), "false 403 403 200");
   const body = JSON.stringify({ operation: "ListTables", input: {} });
   const listed = await fetch(`http://127.0.0.1:${consolePort}/api/requests`, { ...post, body });
   assert.deepEqual(await listed.json(), { TableNames: [table] });

@@ -22,6 +22,9 @@ const replyBytesMax = 16 * 1024 * 1024;
 const keepAliveAgent = new Agent({ keepAlive: true, timeout: 2_000 });
 /** It is longer than the console's polling interval, and shorter than the 5 s after which an admin port closes. */
 const idleTlsMsMax = 3_500;
+/** A container that starts again may get the address of another, so no connection is kept for longer than this. */
+const keptMsMax = 10_000;
+const openedAtBySocket = new WeakMap<Socket, number>();
 
 /**
  * Creates a client. `tls` holds the settings of the cluster whose agents, nodes and routers it calls. A client that
@@ -101,6 +104,9 @@ function exchange(url: URL, options: FetchOptions & Connecting, resolve: (result
   outgoing.once("response", (response) => {
     const chunks: Buffer[] = [];
     let length = 0;
+    const { socket } = response;
+    const openedAt = openedAtBySocket.get(socket) ?? performance.now();
+    openedAtBySocket.set(socket, openedAt);
     response.on("data", (chunk: Buffer) => {
       length += chunk.length;
       if (length > replyBytesMax) response.destroy(new Error("the response is too long"));
@@ -108,6 +114,7 @@ function exchange(url: URL, options: FetchOptions & Connecting, resolve: (result
     });
     response.once("error", fail);
     response.once("end", () => {
+      if (performance.now() - openedAt > keptMsMax) socket.destroy();
       const text = Buffer.concat(chunks).toString("utf8");
       resolve({ kind: "reply", status: response.statusCode ?? 0, body: parsed(text) });
     });

@@ -21,9 +21,10 @@ const customers = {
 };
 
 /** @param {ReturnType<typeof import("./picture.js").pictureOf>} picture @param {Offer} offer */
-export function drillPart({ drill, faults, at, isImpaired }, offer) {
+export function drillPart({ drill, faults, seenFaults, outsideFaults, at, isImpaired }, offer) {
   // A pass says nothing about a cluster that has failed since. The Drills page still has it.
-  if (drill === null || (drill.outcome === "passed" && isImpaired)) return [startForm(offer, "#drill")];
+  const isOutdated = isImpaired || [...seenFaults, ...outsideFaults].some(({ since }) => since > (drill?.until ?? at));
+  if (drill === null || (drill.outcome === "passed" && isOutdated)) return [startForm(offer, "#drill")];
   if (drill.outcome === null) return [running(drill, at, faults.length > 0)];
   const { tone, words } = outcomes[drill.outcome];
   return [

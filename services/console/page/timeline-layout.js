@@ -24,7 +24,8 @@ export function layoutOf({ seconds, users = [], faults }, { from, to }, width) {
     Math.round((left + scale * (Math.min(to, Math.max(from, time)) - from)) * 10) / 10;
   const timeAt = (/** @type {number} */ place) => Math.min(to, Math.max(from, from + (place - left) / scale));
   const stepMs = 1000 * (barSeconds.find((count) => count * 1000 * scale >= barWidthMin) ?? 60);
-  const [shown = [], shownUsers = []] = [seconds, users].map((all) => all.filter((one) => one.from >= from && one.from < to));
+  const [shown = [], shownUsers = []] = [seconds, users]
+    .map((all) => all.filter((one) => one.from >= from && one.from < to));
   const [bars = [], userBars = []] = [shown, shownUsers].map((all) =>
     [...Map.groupBy(all, (second) => Math.floor(second.from / stepMs) * stepMs)]
       .map(([start, members]) => ({ from: start, to: start + stepMs, ...sumOf(members) })));

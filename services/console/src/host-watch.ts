@@ -108,6 +108,8 @@ export class HostWatch {
   async #pollAgent(agent: Agent): Promise<void> {
     // The first poll may show that there is nothing to watch, and then the agent must not wait for another.
     const headers: Record<string, string> = agent.run === undefined ? {} : { [watcherHeader]: "1" };
+    // The kept connection may lead to another host that has taken the agent's address.
+    if (agent.failures > 0) headers["connection"] = "close";
     const url = `http://${agent.address}/processes`;
     const result = await this.#deps.fetchJson(url, { timeoutMs: this.#timeoutMs, headers, keepAlive: true });
     if (result.kind === "unreachable") return this.#fail(agent, result.reason);

@@ -16,7 +16,7 @@ export function overrideText(header: string, planned: readonly PlannedService[])
     volumes: own(planned.flatMap(({ fields }) =>
       listOf(fields["volumes"]).map((each) => String(each).split(":")[0] ?? ""))),
   }, { anchorPrefix: "shared-", compat: "yaml-1.1" });
-  document.commentBefore = header.replaceAll(/^(?=.)/gm, " ");
+  document.commentBefore = header.replaceAll(/^/gm, " ");
   const services = document.get("services") as YAMLMap<Node, YAMLMap<Node, Node>>;
   for (const [position, { comment, replaces, overrides = [], fields }] of planned.entries()) {
     const { key, value } = services.items[position] as (typeof services.items)[number];

@@ -42,7 +42,7 @@ import { describeOverload } from "./overload.ts";
 import type { DrillTimes } from "./drill-times.ts";
 import { computeCallStats } from "./call-stats.ts";
 import { describeTolerance, Tolerances, type Tolerate } from "./tolerances.ts";
-import { findUncheckedPeriod, narrowGaps } from "./unchecked-calls.ts";
+import { findUncheckedPeriod, narrowGaps, narrowOutsideGaps } from "./unchecked-calls.ts";
 import { findMissingAnalysis, findUntestedFaults } from "./untested.ts";
 
 export interface DrillRecord {
@@ -137,7 +137,8 @@ export async function buildVerdict(deps: DrillDeps, logged: DrillRecord): Promis
     ...(run.capacity && traffic.gaps.length === 0 && { capacity: run.capacity }),
     ...(regions && { regions }), timeline: computeTimeline(calls, times), tolerances: tolerances.applied,
     notes: [
-      ...run.notes, ...describeOutsideLimits(run.faults, lost, times, unrecorded.silenceMs), ...limitsOf(run, lost),
+      ...run.notes, ...describeOutsideLimits(run.faults, lost, times, unrecorded.silenceMs, !!run.service?.calls[0]),
+      ...limitsOf(run, lost),
       ...describeInvalidCalls(calls), ...describeWrongChecksums(calls), ...notes,
       ...tolerances.applied.map(describeTolerance),
       ...(overload === undefined ? [] : [overload]),
@@ -214,7 +215,8 @@ const unexamined: Examination =
 
 async function examine(
   deps: DrillDeps,
-  { drill, traffic, faults, audit, application, alarms = [], untestedActions = [], commandResults }: DrillRecord,
+  { drill, traffic, faults, audit, application, alarms = [], untestedActions = [], commandResults, service }:
+    DrillRecord,
   { records, client, described, regional, regionOutages, tolerate }: Recorded,
   seen: Pick<Evidence, "calls" | "stats" | "resilience" | "times" | "unrecorded">,
 ): Promise<Examination> {
@@ -223,9 +225,11 @@ async function examine(
     tables: regional, regionOutages, outages: seen.stats.outages,
     calls: seen.calls.filter(({ began }) => began <= seen.times.ended),
   });
+  const seenByBoth = { relayed: service?.calls ?? [], recorded: records.filter(isOfApplication) };
+  const gaps = (): readonly Silence[] => narrowOutsideGaps(narrowGaps(traffic.gaps, faults), faults, seenByBoth);
   const split = (some: readonly RequestRecord[], watchedUntil?: number): readonly Traffic[] =>
     regions?.segmentsOf(some, watchedUntil) ??
-    segmentsOf(some, [...narrowGaps(traffic.gaps, faults), ...traffic.openGaps, ...tableReplacements(records)])
+    segmentsOf(some, [...gaps(), ...traffic.openGaps, ...tableReplacements(records)])
       .map((segment) => readTraffic(segment, tables, watchedUntil));
   const watched = split(records, seen.times.ended);
   const all = [...regions?.findings ?? [], ...runDetectors(watched, tolerate)];

@@ -91,13 +91,14 @@ export function effectsOf(
 /** Returns the notes on what outside faults have taken from the drill. `lost` are the gaps of vanished routers. */
 export function describeOutsideLimits(
   faults: readonly LoggedFault[], lost: readonly Silence[], { began, ended }: DrillTimes, silenceMs: number,
+  hasRelays = false,
 ): readonly string[] {
   const at = (time: number): string => durationText(Math.max(0, time - began));
   const period = (gap: Silence): string =>
     `from ${at(gap.began)} ${gap.ended < ended ? `to ${at(gap.ended)} after the start` : "after the start to the end"}`;
   const unread = lost.map((gap) => `${gap.router} vanished with its unread request log. Calls that were sent to it ` +
     `${period(gap)} are not counted, even if they failed, and no request of that period was checked for findings or ` +
-    "guarantees.");
+    `guarantees${hasRelays ? ", except while the service's own calls show that it served none" : ""}.`);
   const forgotten = faults.filter(({ outside }) => outside?.hasRestarted).flatMap((restart) => faults
     .filter((fault) => !fault.outside && fault.began < restart.began && fault.ended > restart.began)
     .flatMap(({ fault, processes }) => processes.filter((name) => restart.processes.includes(name))

@@ -1,5 +1,7 @@
 // A gap in a router's request log keeps all calls of that period from being checked (traffic/segments.ts).
 // This file shortens the gaps to what is really unknown, and finds a fault period that is still mostly unchecked.
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { RelayedCall } from "@azimuth/zonal-service/evidence.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import type { Silence } from "../traffic/segments.ts";
 import type { Traffic } from "../traffic/traffic.ts";
@@ -8,6 +10,8 @@ import type { DrillTimes } from "./drill-times.ts";
 
 /** A write that a router sent just before its end may take effect this much later. */
 const settleMs = 1_000;
+/** An outside fault is dated from the last response to a poll, and may have begun this much later. */
+const noticeMs = 500;
 
 /** A router serves nothing while the drill keeps it down, so only the ends of such a gap can hide a request. */
 export function narrowGaps(gaps: readonly Silence[], faults: readonly LoggedFault[]): readonly Silence[] {
@@ -16,6 +20,25 @@ export function narrowGaps(gaps: readonly Silence[], faults: readonly LoggedFaul
       fault.processes.includes(gap.router ?? "") && fault.began < gap.ended && fault.ended > gap.began) ?? {};
     const isDown = injectedAt + settleMs < ended && ended <= gap.ended;
     return isDown ? [{ ...gap, ended: injectedAt + settleMs }, { ...gap, began: ended }] : [gap];
+  });
+}
+
+/**
+ * Narrows the gap of a router that vanished by an outside fault. It might have kept serving unseen, so two things must
+ * show that it did not: its host has restarted, and the other routers have recorded as many calls as the service's
+ * relays saw answered.
+ */
+export function narrowOutsideGaps(
+  gaps: readonly Silence[], faults: readonly LoggedFault[],
+  { relayed, recorded }: { readonly relayed: readonly RelayedCall[]; readonly recorded: readonly RequestRecord[] },
+): readonly Silence[] {
+  return gaps.flatMap((gap) => {
+    const fault = faults.find(({ outside, processes, began, ended }) => outside?.hasRestarted === true &&
+      processes.includes(gap.router ?? "") && began < gap.ended && ended > gap.began);
+    const [from, to] = [Math.max(gap.began, fault?.began ?? Infinity) + noticeMs + settleMs, gap.ended];
+    const answered = relayed.filter(({ began, ended, status }) => status > 0 && began >= from && ended <= to).length;
+    const known = recorded.filter(({ began, ended }) => ended >= from && began <= to).length;
+    return answered > 0 && known >= answered ? [{ ...gap, ended: from }, { ...gap, began: to }] : [gap];
   });
 }
 

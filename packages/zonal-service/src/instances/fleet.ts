@@ -24,8 +24,8 @@ export interface FleetDeps {
   check(instance: string, timeoutMs: number): Promise<string | undefined>;
   /** Reports progress. */
   report(message: string): void;
-  /** A sentence for a user whose instance does not become ready. */
-  readonly startHint?: string;
+  /** A sentence for a user whose instance does not become ready, if the instance is not a local process. */
+  readonly startHint?: string | undefined;
 }
 
 export interface InjectedFault {
@@ -43,6 +43,7 @@ const firstCheckMs = 5_000;
 /** The longest wait for the requests in progress before an instance is stopped. */
 const drainMsMax = 5_000;
 const errorLines = 20;
+const processHint = "An instance must listen on the port in the variable PORT, and respond to its `ready` path.";
 const downStates = ["killed", "stopped", "crashed"] as const;
 
 export class Fleet {
@@ -177,7 +178,7 @@ export class Fleet {
   }
 
   async #requireReady(instance: Instance, ending: Ending): Promise<void> {
-    const { clock, report, startHint = "" } = this.#deps;
+    const { clock, report, startHint = processHint } = this.#deps;
     const { name } = instance.placement;
     const began = clock.now();
     let hasReported = false;

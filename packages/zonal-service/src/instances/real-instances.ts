@@ -30,7 +30,7 @@ export interface InstanceHost {
   /** The address on which the relays and the load balancer listen. */
   readonly listenHost: string;
   /** A sentence for a user whose instance does not become ready. */
-  readonly startHint: string;
+  readonly startHint?: string;
   /** Prepares an instance whose DynamoDB calls must go to this port. Throws a ServiceError. */
   open(instance: Placement, relayPort: number): Promise<HostedInstance>;
 }

@@ -24,7 +24,6 @@ export function hostInProcesses(deps: ProcessDeps, service: ServiceSpec): Instan
   const portByName = new Map<string, number>();
   return {
     listenHost: "127.0.0.1",
-    startHint: "An instance must listen on the port in the variable PORT, and respond to its `ready` path.",
     async open(instance, relayPort) {
       const { name, region } = instance;
       const endpoint = `http://127.0.0.1:${relayPort}`;

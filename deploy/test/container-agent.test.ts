@@ -1,0 +1,123 @@
+// Tests the container agent with a drill's side of its protocol, on a manual clock and a model of Docker.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setImmediate as turn } from "node:timers/promises";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
+import { ContainerClaim } from "@azimuth/zonal-service/containers/container-claim.ts";
+import { Dependencies } from "@azimuth/zonal-service/containers/dependencies.ts";
+import { claimMsMax, type Claim } from "@azimuth/zonal-service/containers/protocol.ts";
+import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
+import { AgentApi } from "../compose/agent-api.ts";
+import { Containers } from "../compose/containers.ts";
+import { parseAddresses, parseMark, parseStat } from "../compose/process-table.ts";
+
+/** Docker starts a container again 100 ms after its process has exited. */
+function createWorld(names: readonly string[], held: readonly string[] = []) {
+  const clock = new ManualClock();
+  const running = new Map<number, { name: string; isFrozen: boolean }>();
+  let pids = 0;
+  const start = (name: string): void => void running.set(++pids, { name, isFrozen: false });
+  for (const name of names) start(name);
+  const containers = new Containers(clock, {
+    list: () => [...running].map(([pid, { name }]) => ({ pid, name, id: `${pid}`, isTop: true, startedAt: pid, zone: "az-2" })),
+    addressesOf: (pid) => [`10.0.0.${pid}`],
+    signal(pid, signal) {
+      const own = running.get(pid) ?? assert.fail(`no process ${pid}`);
+      if (signal === "SIGSTOP" || signal === "SIGCONT") return void (own.isFrozen = signal === "SIGSTOP");
+      assert.ok(signal === "SIGKILL" || !own.isFrozen, "a frozen process cannot handle SIGTERM");
+      running.delete(pid);
+      clock.after(100, () => start(own.name));
+    },
+  }, held);
+  const disconnected: string[] = [];
+  const api = new AgentApi({ clock, containers, disconnect: (name) => void disconnected.push(name) });
+  return {
+    clock, api, containers, disconnected,
+    processes: () => [...running].map(([pid, { name, isFrozen }]) => `${name} ${pid}${isFrozen ? " frozen" : ""}`),
+    async pass(ms: number) {
+      for (let passed = 0; passed < ms; passed += 10) {
+        await turn();
+        clock.advance(10);
+      }
+    },
+    async claim(id: string, kind: Claim["kind"] = "drill", isSilent = () => false) {
+      const claim = new ContainerClaim(clock, async (path, body) => (isSilent() ? undefined : api.serve(path, body, "10.0.0.99")));
+      await claim.acquire({ id, kind, balancerPort: 1, relayPorts: { "instance-2": 2 } });
+      return claim;
+    },
+  };
+}
+
+for (const [kind, during, after] of [
+  ["kill", "cache 1 frozen", "cache 2"], ["stop", "cache 2 frozen", "cache 2"],
+  ["pause", "cache 1 frozen", "cache 1"], ["cut", "cache 1 frozen", "cache 1"],
+] as const) {
+  test(`under ${kind} a container of the zone stays down although Docker restarts it, and then returns`, async () => {
+    const world = createWorld(["cache"]);
+    const [claim, evidence] = [await world.claim("a"), new ServiceEvidence(world.clock)];
+    const dependencies = new Dependencies({ clock: world.clock, evidence, claim }, "us-east-1");
+    await world.pass(300);
+    assert.deepEqual(dependencies.inject({ kind, target: "az-1" }).instances, []);
+    const fault = dependencies.inject({ kind, target: "az-2" });
+    await world.pass(2_000);
+    assert.deepEqual([fault.instances, world.processes()], [["cache"], [during]]);
+    await Promise.all([fault.end(), world.pass(1_000)]);
+    assert.deepEqual(world.processes(), [after]);
+    assert.deepEqual(evidence.periods.map(({ state, ended }) => [state, ended < Infinity]).at(-1), ["down", true]);
+    await Promise.all([claim.release().then(() => dependencies.close()), world.pass(500)]);
+    assert.deepEqual(world.processes(), [after], "the end of a drill stops no container");
+  });
+}
+
+test("a drill takes the containers from the load balancer, but not from another drill", async () => {
+  const world = createWorld(["instance-2"]);
+  const standing = await world.claim("a", "load balancer");
+  const drill = await world.claim("b");
+  await assert.rejects(world.claim("c"), /Another drill/);
+  await assert.rejects(world.claim("d", "load balancer"));
+  await world.pass(500);
+  assert.deepEqual([standing.isLost, drill.isLost, world.api.holder?.id], [true, false, "b"]);
+  await standing.act("instance-2", "pause");
+  assert.deepEqual(world.processes(), ["instance-2 1"]);
+});
+
+test("the faults of a drill that falls silent end, and it cannot continue as if they had not", async () => {
+  const world = createWorld(["instance-2"]);
+  let isSilent = false;
+  const drill = await world.claim("a", "drill", () => isSilent);
+  world.disconnected.length = 0;
+  await drill.act("instance-2", "kill");
+  assert.deepEqual([world.processes(), world.disconnected], [["instance-2 1 frozen"], ["instance-2"]]);
+  isSilent = true;
+  await world.pass(claimMsMax + 500);
+  isSilent = false;
+  await world.pass(500);
+  assert.deepEqual([world.processes(), drill.isLost, world.api.holder], [["instance-2 2"], true, undefined]);
+  assert.equal(world.containers.nameAt("10.0.0.2"), "instance-2");
+});
+
+test("a new instance waits for its first start, whoever holds the claim meanwhile", async () => {
+  const world = createWorld(["instance-1", "instance-2"], ["instance-1", "instance-2"]);
+  const claim = await world.claim("a");
+  await claim.launch("instance-1");
+  await claim.release();
+  assert.deepEqual(world.processes(), ["instance-1 1", "instance-2 2 frozen"]);
+});
+
+test("the agent rejects malformed requests", () => {
+  const { api } = createWorld([]);
+  const claims = [undefined, { id: "a" }, { id: "a", balancerPort: 1, relayPorts: { x: 70_000 } }];
+  assert.deepEqual(claims.map((body) => api.serve("/claim", body, "h").status), [400, 400, 400]);
+  assert.equal(api.serve("/act", { name: "x", action: "kill" }, "h").status, 409);
+});
+
+test("the files of /proc show a container's processes, zone and addresses", () => {
+  const stat = (state: string, parent: number, flags: number) =>
+    `7 (a) b) ${state} ${parent} 7 7 0 -1 ${flags} 1 0 0 0 1 0 0 0 20 0 1 0 555 1`;
+  assert.deepEqual([stat("S", 0, 0x400100), stat("T", 7, 0x400140), stat("S", 0, 0x400140), stat("Z", 0, 0), ""].map(parseStat),
+    [{ isTop: true, startedAt: 555 }, { isTop: false, startedAt: 555 }, undefined, undefined, undefined]);
+  const mounts = "1 2 0:1 / /dev rw - tmpfs\n9 2 0:7 / /.azimuth/az-2/my.cache rw - tmpfs\n";
+  assert.deepEqual(parseMark(mounts), { zone: "az-2", name: "my.cache" });
+  assert.equal(parseMark("9 2 0:7 /.azimuth/az-2/x /data rw - ext4\n"), undefined);
+  assert.deepEqual(parseAddresses("  |-- 172.18.0.0\n     /16 link UNICAST\n  |-- 172.18.0.5\n     /32 host LOCAL\n"), ["172.18.0.5"]);
+});

@@ -1,0 +1,103 @@
+// Runs the README's experiment with the shop, faults from Docker, and `azimuth compose` on a user's project.
+//   node scripts/run.cjs test/compose/check-experiments.ts      needs Compose 2, and the images of .ci/containers
+import assert from "node:assert/strict";
+import { chownSync, cpSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as wait } from "node:timers/promises";
+import type { ClusterNow } from "@azimuth/console/cluster-watch.ts";
+import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
+import { withProject, type Project } from "./project.ts";
+
+const root = join(import.meta.dirname, "..", "..");
+const scratch = mkdtempSync(join(tmpdir(), "azimuth-experiments-"));
+/** As root, the folders get an owner whom no image knows. */
+const owner = process.getuid?.() || 4321;
+
+try {
+  await checkShop(folderWith("clone", ["docker-compose.yml"], root));
+  await checkOwnProject(folderWith("own", ["compose.yaml", "api.mjs", "table.json"], join(import.meta.dirname, "project")));
+  process.stdout.write("the experiments work\n");
+} finally {
+  rmSync(scratch, { recursive: true, force: true });
+}
+
+function checkShop(folder: string): Promise<void> {
+  const down = "docker compose --profile shop down --volumes --timeout 0";
+  return withProject({ name: "azimuth-shop-check", folder, down }, async (project) => {
+    // The images are built already, and the engine may have no network.
+    const [up = "", drill = "", upFlawed = "", drillFlawed = ""] = blockOf("README.md", "SHOP_FLAW=")
+      .replaceAll(" --build", "").split("\n");
+    await project.run(up);
+    assert.equal((await fetch(`http://127.0.0.1:${project.ports["AZIMUTH_SHOP_PORT"]}/products`)).status, 200);
+    assert.match(await project.run("docker compose run --rm azimuth env"), /AWS_ACCESS_KEY_ID='AKIAAZIMUTHCOMPOSE00'/);
+    await project.run(drill);
+    assert.deepEqual(causesOf(reportIn(folder, "zone-loses-power"))[0], "dead instance");
+
+    const zone = blockOf("docs/guides/compose.md", "docker compose kill").replace("sleep 10", "sleep 5");
+    let faults: Promise<string> | undefined;
+    await project.run("docker compose run --rm azimuth drill observe --for 20s", 0, (output) => {
+      if (output.includes("Observing")) faults ??= project.run(zone);
+    });
+    await faults;
+    assert.match(reportIn(folder, "observe").users?.causes[0]?.message ?? "", /^instance-2 was killed/);
+
+    await project.run(upFlawed);
+    assert.match(await project.run(drillFlawed, 1), /acknowledged by instance-2 within .* before it was killed/);
+    await checkKillByHand(project);
+  });
+}
+
+/** Without a drill, a fault reaches the instance of its zone, and the console shows its users. */
+async function checkKillByHand({ run, consoleUrl }: Project): Promise<void> {
+  const until = async (what: string, holds: (service: NonNullable<ClusterNow["service"]>) => boolean): Promise<void> => {
+    for (const giveUpAt = performance.now() + 60_000; ; await wait(500)) {
+      const { service } = await (await fetch(`${consoleUrl}/api/now`)).json() as ClusterNow;
+      if (service !== undefined && holds(service)) return;
+      assert.ok(performance.now() < giveUpAt, `the console never showed ${what}: ${JSON.stringify(service?.members)}`);
+    }
+  };
+  await until("users", ({ seconds }) => (seconds.at(-1)?.from ?? 0) > Date.now() - 2_500);
+  await run("docker compose run --rm azimuth kill az-3");
+  await until("the loss", ({ members, seconds }) => members[2]?.state === "killed" && (seconds.at(-1)?.failed ?? 0) > 0);
+  await run("docker compose run --rm azimuth restart az-3");
+  await until("the recovery", ({ members }) => members.every(({ state }) => state === "running"));
+}
+
+function checkOwnProject(folder: string): Promise<void> {
+  const down = "docker compose -f compose.yaml -f compose.azimuth.yaml down --volumes --timeout 0";
+  return withProject({ name: "azimuth-own-check", folder, down }, async ({ run }) => {
+    const printed = await run(`docker run --rm --user 0 -v "$PWD:/work" azimuth compose api --ready /health --tables table.json \
+      --request 'PUT /orders/{id}' --verify 'GET /orders/{id}' --rate 10 --zone cache=az-2`);
+    assert.equal(statSync(join(folder, "compose.azimuth.yaml")).uid, owner);
+    const [up = "", drill = ""] = printed.match(/docker compose .*/g) ?? [];
+    await run(up);
+    await run(`${drill} --time-scale 0.6`, 1);
+    const report = reportIn(folder, "zone-loses-power");
+    assert.equal(causesOf(report)[0], "dead dependency");
+    // The endpoint in the service's code has led through the relays.
+    assert.ok(report.users?.zones.every(({ attempts }) => attempts > 0));
+  });
+}
+
+function folderWith(name: string, files: readonly string[], from: string): string {
+  const folder = join(scratch, name);
+  for (const file of files) cpSync(join(from, file), join(folder, file));
+  if (process.getuid?.() === 0) chownSync(folder, owner, owner);
+  return folder;
+}
+
+function blockOf(document: string, text: string): string {
+  const blocks = [...readFileSync(join(root, document), "utf8").matchAll(/^```bash\n(.*?)\n```/gms)].map(([, block = ""]) => block);
+  return blocks.find((block) => block.includes(text)) ?? assert.fail(`${document} has no example with ${text}`);
+}
+
+function reportIn(folder: string, name: string): DrillVerdict {
+  const path = join(folder, "drill-reports", `${name}.json`);
+  assert.equal(statSync(path).uid, owner);
+  return JSON.parse(readFileSync(path, "utf8")) as DrillVerdict;
+}
+
+function causesOf({ users }: DrillVerdict): readonly string[] {
+  return users?.causes.map(({ cause }) => cause) ?? [];
+}

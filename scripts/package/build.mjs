@@ -134,11 +134,11 @@ async function buildPackage(esbuild) {
     }),
     // The library runs in a test's process, so it is one self-contained file that uses only Node's modules.
     esbuild.build({
-      ...common, ...libraryEntries("esm"), banner: { js: banner },
+      ...common, ...libraryEntries("esm"), banner: { js: banner }, plugins: [olderBuiltins],
       define: { "import.meta.dirname": "moduleFolder" },
     }),
     esbuild.build({
-      ...common, ...libraryEntries("cjs"), outExtension: { ".js": ".cjs" },
+      ...common, ...libraryEntries("cjs"), outExtension: { ".js": ".cjs" }, plugins: [olderBuiltins],
       define: { "import.meta.dirname": "__dirname", "import.meta.url": "__filename" },
     }),
     esbuild.build({

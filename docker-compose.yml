@@ -48,10 +48,10 @@ x-node: &node
     AZIMUTH_BUCKET: archive=/archive
     OTEL_EXPORTER_OTLP_ENDPOINT: "${OTEL_EXPORTER_OTLP_ENDPOINT:-}"
   healthcheck: &health
-    # The script waits by itself, so a check starts about once a minute.
+    # The script waits by itself, so a check starts about twice a minute.
     test: [CMD, /azimuth/deploy/compose/health-check, "7201"]
     interval: 1s
-    timeout: 90s
+    timeout: 45s
     retries: 2
     # `up --wait` fails if a container is unhealthy once. A router is healthy only when a majority of the zones is up.
     start_period: 300s

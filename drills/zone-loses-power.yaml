@@ -1,5 +1,5 @@
 name: zone-loses-power
-description: One of three zones loses power. Reads and writes resume after a failover of about a second.
+description: One of three zones loses power. Reads and writes resume after a failover of about 0.1 s.
 load: { shop: 20 }
 steady: 5s
 steps:

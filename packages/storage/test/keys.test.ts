@@ -257,7 +257,7 @@ test("a group's applied state and a partition's statistics are found by their nu
   assert.throws(() => decodeAppliedKey(partitionStatisticsKey(1)));
 });
 
-test("the examples of docs/reference/data-layout.md are right", () => {
+test("the examples of docs/internals/data-layout.md are right", () => {
   const examples = { "1.5": "02 82 10 00", "100": "02 84 0b 00", "-1.5": "00 7d ef ff" };
   for (const [text, bytes] of Object.entries(examples)) {
     assert.equal(toHex(encodeOrderedNumber(text)), bytes.replaceAll(" ", ""));

@@ -1,5 +1,5 @@
 // The first byte of every key in a node's storage engine, which says which keyspace the key belongs to;
-// docs/reference/data-layout.md lists them. They are letters, so that a dump can be read. Once released, a letter is
+// docs/internals/data-layout.md lists them. They are letters, so that a dump can be read. Once released, a letter is
 // never given another meaning.
 export const appliedSpace = 0x61; // "a": applied-key.ts
 export const pendingChildSpace = 0x62; // "b": pending-child-key.ts

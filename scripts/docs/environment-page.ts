@@ -1,23 +1,35 @@
-// Generates docs/reference/environment.md from the table of variables and the table of start options.
+// Generates docs/reference/environment.md and docs/internals/process-variables.md from the table of variables and the
+// table of start options.
 import { clusterOptions } from "@azimuth/operator/options.ts";
-import { variableSections } from "./environment-variables.ts";
+import { variableSections, type VariableSection } from "./environment-variables.ts";
 import { code, page, prose, table } from "./markdown.ts";
 
+const source = "scripts/docs/environment-variables.ts";
 const processNames = { "storage-node": "nodes", "request-router": "routers" };
 
 export function environmentPage(): string {
-  return page("Environment variables", "scripts/docs/environment-variables.ts", [
-    "The variables of the test suite are in [testing](../internals/testing.md).",
-    ...variableSections.flatMap(({ title, introduction, variables }) => [
-      `## ${title}`, prose(introduction),
-      table(["Variable", "Description"], Object.entries(variables).map(([name, text]) => [code(name), prose(text)])),
-    ]),
+  return page("Environment variables", source, [
+    "The internals list the [variables of single processes](../internals/process-variables.md), and those of the " +
+      "[test suite](../internals/testing.md).",
+    ...variableSections.filter(({ isInternal }) => !isInternal).flatMap((section) => blocksOf(section, "reference")),
+  ]);
+}
+
+export function processVariablesPage(): string {
+  return page("Variables of processes", source, [
+    "The [reference](../reference/environment.md) has the variables that a user sets.",
+    ...variableSections.filter(({ isInternal }) => isInternal).flatMap((section) => blocksOf(section, "internals")),
     "## Start options",
-    "Nodes and routers read a [start option](options.md) from its variable when they are not given the flag. This " +
-      "is for containers and for processes started by hand; give `azimuth start` the flags. A switch is `1` or `0`, " +
-      "and the entries of a repeatable option are separated by commas.",
+    "Nodes and routers read a [start option](../reference/options.md) from its variable when they are not given the " +
+      "flag. This is for containers and for processes started by hand; give `azimuth start` the flags. A switch is " +
+      "`1` or `0`, and the entries of a repeatable option are separated by commas.",
     table(["Variable", "Flag", "Read by"], clusterOptions.flatMap(({ variable, flag, processes }) =>
       variable === undefined ? []
         : [[code(variable), code(`--${flag}`), processes.map((kind) => processNames[kind]).join(", ")]])),
   ]);
+}
+
+function blocksOf({ title, introduction, variables }: VariableSection, folder: string): readonly string[] {
+  const rows = Object.entries(variables).map(([name, text]) => [code(name), prose(text, folder)]);
+  return [`## ${title}`, prose(introduction, folder), table(["Variable", "Description"], rows)];
 }

@@ -5,6 +5,8 @@
 export interface VariableSection {
   readonly title: string;
   readonly introduction: string;
+  /** Whether the section is on the page for maintainers. */
+  readonly isInternal?: true;
   /** The description of each variable, by name. */
   readonly variables: Readonly<Record<string, string>>;
 }
@@ -64,7 +66,7 @@ export const variableSections: readonly VariableSection[] = [
   },
   {
     title: "Containers",
-    introduction: "`docker-compose.yml` reads these, and passes on some of the [start options](#start-options). " +
+    introduction: "`docker-compose.yml` reads these, and passes on some of the [start options](options.md). " +
       "The single container reads AZIMUTH_NO_AUTH and AZIMUTH_LOGIN. See docs/guides/containers.md.",
     variables: {
       AZIMUTH_PORT: "The published port of the endpoint. Default: 8000.",
@@ -76,6 +78,7 @@ export const variableSections: readonly VariableSection[] = [
   },
   {
     title: "Processes started by hand",
+    isInternal: true,
     introduction: "Every flag of a storage node, a router and the console has a variable: --log-file is " +
       "AZIMUTH_LOG_FILE. The flag takes precedence. `azimuth start` sets these itself.",
     variables: {
@@ -95,7 +98,7 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_NO_LOGIN: "`1` keeps a console or a host agent that listens beyond loopback from generating a login.",
       AZIMUTH_KEY_FILE: "The file with the key for encryption at rest.",
       AZIMUTH_KEY_REFERENCE: "A file that holds the path of the key file once the cluster is encrypted.",
-      AZIMUTH_REJOIN: "`1` lets a node that was removed delete its data and join again. See docs/reference/probes.md.",
+      AZIMUTH_REJOIN: "`1` lets a node that was removed delete its data and join again. See docs/internals/probes.md.",
       AZIMUTH_CUT_FROM: "The processes from which a node or router is partitioned when it starts.",
       AZIMUTH_STARTING_FILE: "A file whose existence makes the health checks of a router's endpoint fail.",
       AZIMUTH_RECORD: "`off` is the same as AZIMUTH_NO_RECORD.",
@@ -121,11 +124,20 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_ZONE: "Its zone, such as az-2.",
       AZIMUTH_INSTANCE: "Its name, such as instance-2.",
       AZIMUTH_SERVICE_URL: "For the traffic and the commands of a drill with a service: the load balancer's URL.",
+      AZIMUTH_CONTROL_URL: "For the program of `azimuth run`: the URL of the control API.",
+      AZIMUTH_EXIT_CODE: "For the --check command of `explore`: the program's exit code, or `killed`.",
+      AZIMUTH_FAULT_SEARCH: "`1` for the commands of `explore`, so that a test's fixture uses the search's cluster.",
+    },
+  },
+  {
+    title: "Between Azimuth's own parts",
+    isInternal: true,
+    introduction: "Azimuth sets these for its hooks, its containers and its processes.",
+    variables: {
       AZIMUTH_COMPOSE_SERVICE: "In a Compose project: `service` and `traffic` of the service in the zones, as YAML.",
       AZIMUTH_CONTAINER_AGENT: "The agent of its containers, as `HOST:PORT`. If it is empty, drills leave them alone.",
       AZIMUTH_COMPOSE_OPTIONAL: "`1` if that service is in a profile, so that drills use it only while it runs.",
       AZIMUTH_COMMAND: "The command line that runs `azimuth` in that project, for messages.",
-      AZIMUTH_CONTROL_URL: "For the program of `azimuth run`: the URL of the control API.",
       AZIMUTH_CLUSTER_ENDPOINT: "The cluster's endpoint, for a suite that overwrites the AWS variables.",
       AZIMUTH_ACCESS_KEY_ID: "The cluster's access key, for the same purpose.",
       AZIMUTH_SECRET_ACCESS_KEY: "Its secret key.",
@@ -136,8 +148,6 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_TESTS: "The folder through which `explore` selects tests and learns their results.",
       AZIMUTH_KEEP_GOING: "Under `explore`: makes Go and Maven go on after a failed test.",
       AZIMUTH_GO_TEST: "Under `explore`: keeps a process that a Go test starts from reporting results.",
-      AZIMUTH_EXIT_CODE: "For the --check command of `explore`: the program's exit code, or `killed`.",
-      AZIMUTH_FAULT_SEARCH: "`1` for the commands of `explore`, so that a test's fixture uses the search's cluster.",
       AZIMUTH_FAULTS: "For a node or router that is restarted: the active faults, as JSON.",
       AZIMUTH_UNEXPECTED_ERRORS_FILE: "Under `npm test`: the file in which processes record unexpected exceptions.",
     },

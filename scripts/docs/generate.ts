@@ -6,7 +6,7 @@ import { settingsSchemaPath } from "@azimuth/cli/settings/settings-flags.ts";
 import { root } from "../source-files.ts";
 import { chartSchema } from "./chart-schema.ts";
 import { commandsPage } from "./commands-page.ts";
-import { environmentPage } from "./environment-page.ts";
+import { environmentPage, processVariablesPage } from "./environment-page.ts";
 import { faultsPage } from "./faults-page.ts";
 import { optionsPage } from "./options-page.ts";
 import { settingsSchema } from "./settings-schema.ts";
@@ -15,6 +15,7 @@ import { settingsSchema } from "./settings-schema.ts";
 export function generatedPages(): ReadonlyMap<string, string> {
   const pages = { commands: commandsPage, options: optionsPage, environment: environmentPage, faults: faultsPage };
   return new Map(Object.entries(pages).map(([name, page]) => [`docs/reference/${name}.md`, page()]))
+    .set("docs/internals/process-variables.md", processVariablesPage())
     .set("deploy/helm/azimuth/values.schema.json", chartSchema())
     .set(settingsSchemaPath, settingsSchema());
 }

@@ -21,10 +21,10 @@ export function shellBlock(lines: readonly string[]): string {
   return ["```sh", ...lines, "```"].join("\n");
 }
 
-/** Converts help text: flags become code, and paths of documents become links from docs/reference. */
-export function prose(text: string): string {
+/** Converts help text: flags become code, and paths of documents become links from the folder `from` of docs. */
+export function prose(text: string, from = "reference"): string {
   return text.split(/(`[^`]*`)/).map((part, index) => index % 2 === 1 ? part : part
     .replaceAll(/(?<![\w-])--[a-z][a-z0-9-]*|\$?\bAZIMUTH_\w+/g, code)
     .replaceAll(/docs\/(\w+)\/([\w-]+\.md)/g, (path, folder: string, file: string) =>
-      `[${path}](${folder === "reference" ? "" : `../${folder}/`}${file})`)).join("");
+      `[${path}](${folder === from ? "" : `../${folder}/`}${file})`)).join("");
 }

@@ -13,7 +13,7 @@ export function optionsPage(): string {
       "cluster starts: stop a running cluster first.",
     "An option that is *remembered* keeps its value when a later start omits it. Every other option returns to its " +
       "default. Processes that are started by hand or in containers also read " +
-      "[environment variables](environment.md#start-options).",
+      "[environment variables](../internals/process-variables.md#start-options).",
     "## Common options", tableOf("common"),
     "## Advanced options", tableOf("advanced"),
   ]);

@@ -13,7 +13,7 @@ import type { Selection, TestEvent } from "../src/runners/protocol.ts";
 export type Document = Record<string, any>;
 
 export interface Process {
-  /** Throws an error whose message is the type of DynamoDB's. */
+  /** Throws an error whose message begins with the type of DynamoDB's. */
   db(operation: string, input: object, headers?: Record<string, string>): Promise<Document>;
   print(line: string): void;
   sleep(ms: number): Promise<void>;
@@ -130,11 +130,12 @@ async function invoke(process: Process, send: Handle, isOld: boolean, { operatio
   const body = Buffer.from(JSON.stringify({ ...token, ...input }));
   for (let attempt = 1; ; attempt++) {
     const reply = await send({ method: "POST", path: "/", headers, body });
-    const document: Document = reply === "reset" ? { __type: "Reset" } : JSON.parse(reply.body.toString());
+    const document: Document = reply === "reset" ? { __type: "Reset", message: "ECONNRESET" } : JSON.parse(reply.body.toString());
     const type: string | undefined = document["__type"]?.split("#").at(-1);
     if (type === undefined) return document;
     const isRetryable = /^(Reset|InternalServerError|ProvisionedThroughput)/.test(type);
-    if (!isRetryable || attempt === (isOld ? 11 : 2)) throw new Error(type, { cause: document });
+    const message = `${type}: ${document["message"] ?? document["Message"]}`;
+    if (!isRetryable || attempt === (isOld ? 11 : 2)) throw new Error(message, { cause: document });
     await process.sleep(40 * 2 ** attempt);
   }
 }

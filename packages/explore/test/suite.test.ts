@@ -1,60 +1,9 @@
-// The search of whole test suites, with a runner and an SDK that report as the adapters do.
+// The search of whole test suites.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ExploreOptions, ExploreReport } from "../src/explore-types.ts";
-import { originHeader } from "../src/runners/protocol.ts";
 import { shrink } from "../src/suite/shrink.ts";
-import { countAll, shopOf, writeBatch, type Shop } from "./samples.ts";
-import { simulatedSearch, type Process } from "./simulated-search.ts";
-
-/** Returns a client for one line of the test, which calls through these lines of app.js, innermost first. */
-type At = (...lines: number[]) => Shop;
-/** A key is "FILE NAME". */
-type Suite = Readonly<Record<string, (at: At, state: Set<string>) => Promise<unknown>>>;
-
-const words = { table: "Things", number: "n", text: "t", yes: "", no: "", other: "" };
-
-async function runSuite(process: Process, suite: Suite, isKnown: boolean): Promise<void> {
-  const emit: Process["emit"] = isKnown ? process.emit : () => undefined;
-  const state = new Set<string>();
-  let failures = 0;
-  emit({ event: "runner", runner: "sample" });
-  for (const [key, body] of Object.entries(suite)) {
-    const [file = "", name = ""] = `/test/${key}`.split(" ");
-    const names = process.selection?.[file];
-    if (process.selection !== undefined && names !== null && names?.includes(name) !== true) continue;
-    let testLine = 0;
-    const at: At = (...lines) => {
-      if (!state.has("one line")) testLine++;
-      const own = lines.map((line) => ({ file: "/app.js", line, function: "f" }));
-      const frames = state.has("callbacks") ? own.slice(0, 1) : [...own, { file, line: testLine }];
-      const headers = isKnown ? { [originHeader]: encodeURIComponent(JSON.stringify({ frames })) } : undefined;
-      return shopOf({ ...process, db: (operation, input) => process.db(operation, input, headers) }, words);
-    };
-    await at(99).update("SET #n = :10");
-    emit({ event: "start", test: { file, name } });
-    const status = await body(at, state).then(() => "passed" as const, () => "failed" as const);
-    emit({ event: "result", test: { file, name }, status });
-    failures += Number(status === "failed");
-  }
-  assert.equal(failures, 0);
-}
-
-function search(suite: Suite, options: Partial<ExploreOptions> = {}, { isKnown = true, files = new Map<string, string>() } = {}) {
-  return simulatedSearch({
-    files, run: (process) => runSuite(process, suite, isKnown),
-    async setup(process) {
-      const shop = shopOf(process, words);
-      await shop.create(words.table);
-      for (const id of "abcd") await shop.update("SET #t = :old", undefined, id);
-    },
-  }, options);
-}
-
-function findingsOf({ error, findings }: ExploreReport): readonly string[] {
-  assert.equal(error, null);
-  return findings.map(({ faults, symptom }) => `${faults.map(({ kind, call }) => `${call.site?.line} ${kind}`).join()} ${symptom}`);
-}
+import { countAll, writeBatch, type Shop } from "./samples.ts";
+import { findingsOf, search, type Suite } from "./simulated-suite.ts";
 
 const old = { FilterExpression: "#t = :old" };
 const eventual = { ConsistentRead: false };
@@ -75,7 +24,8 @@ test("each bug is reported once at its line, also behind another one, with wrong
     ["2 lost-response data-differs", "5 partial-batch data-differs", "8 errors data-differs"]);
   assert.deepEqual(findingsOf(report).slice(3), ["4 short-page command-failed", "1 lost-response command-failed"]);
   assert.deepEqual(report.findings.at(-1)?.tests, ["test/a.js::creates", "test/a.js::adds"]);
-  assert.deepEqual(report.suite?.leftOut, [{ test: "test/b.js::red", reason: "it fails without faults" }]);
+  assert.deepEqual(report.suite?.leftOut,
+    [{ test: "test/b.js::red", reason: "it fails without faults (AssertionError [ERR_ASSERTION]: Failed)" }]);
   assert.deepEqual(report.sites.filter(({ result }) => result !== "findings").map(({ line, result }) => `${line} ${result}`),
     ["3 survived", "6 survived", "7 survived", "9 untried"]);
 });

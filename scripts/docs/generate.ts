@@ -10,10 +10,14 @@ import { environmentPage, processVariablesPage } from "./environment-page.ts";
 import { faultsPage } from "./faults-page.ts";
 import { optionsPage } from "./options-page.ts";
 import { settingsSchema } from "./settings-schema.ts";
+import { tolerancesPage } from "./tolerances-page.ts";
 
 /** Returns the text of each generated page by its path. */
 export function generatedPages(): ReadonlyMap<string, string> {
-  const pages = { commands: commandsPage, options: optionsPage, environment: environmentPage, faults: faultsPage };
+  const pages = {
+    commands: commandsPage, options: optionsPage, environment: environmentPage, faults: faultsPage,
+    tolerances: tolerancesPage,
+  };
   return new Map(Object.entries(pages).map(([name, page]) => [`docs/reference/${name}.md`, page()]))
     .set("docs/internals/process-variables.md", processVariablesPage())
     .set("deploy/helm/azimuth/values.schema.json", chartSchema())

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sameOutput, type OutputComparison } from "../src/compare/output-model.ts";
 import type { ExploreFaultKind } from "../src/explore-types.ts";
-import { decideFailure, type FailureFacts } from "../src/search/decide-failure.ts";
-import { decideSuccess, type SuccessFacts } from "../src/search/decide-success.ts";
+import { judge } from "../src/judge/judge.ts";
+import type { Observation } from "../src/judge/observation.ts";
+import { rules } from "../src/judge/rules.ts";
 import { startsTestRunner } from "../src/search/test-command.ts";
-import { decideTest, type TestFacts } from "../src/suite/decide.ts";
 
-const successes: readonly [ExploreFaultKind, string, Partial<SuccessFacts & OutputComparison>, string][] = [
+const successes: readonly [ExploreFaultKind, string, Partial<Observation & OutputComparison>, string][] = [
   ["lost-response", "PutItem", {}, ""],
   ["lost-response", "PutItem", { data: "different", higherVersions: ["T.v"] }, "data-differs"],
   ["lost-response", "PutItem", { higherVersions: ["T.v"], additional: ["a"] }, "higher-version added-lines"],
@@ -36,49 +36,58 @@ const successes: readonly [ExploreFaultKind, string, Partial<SuccessFacts & Outp
 
 for (const [kind, operation, facts, expected] of successes) {
   test(`a success after ${kind} at ${operation} with ${JSON.stringify(facts)} gives "${expected}"`, () => {
-    const decision = decideSuccess({
+    const decision = judge({
+      mode: "script", status: "passed", cause: "legal",
       faults: [{ kind, operation, access: operation === "Query" ? "read" : "write" }], data: "equal", higherVersions: [],
       addedCalls: 0, addedWrites: 0, printed: { ...sameOutput, ...facts }, ...facts,
     });
-    assert.equal(decision.symptom ?? decision.tolerances.map(({ name }) => name).join(" "), expected);
+    assert.equal(decision.result === "suspect" ? decision.symptom : decision.tolerances.map(({ name }) => name).join(" "), expected);
   });
 }
 
-const failures: readonly [Partial<FailureFacts>, string][] = [
-  [{ cause: "legal" }, "finding"],
-  [{ cause: "legal", hasChanges: true, canRunAgain: true }, "finding"],
-  [{ cause: "retried" }, "finding"],
-  [{ cause: "retried", canRunAgain: true }, "rerun"],
-  [{ canRunAgain: true }, "clean-failure"],
-  [{ hasChanges: true }, "inspect"],
-  [{ hasChanges: true, canRunAgain: true }, "rerun"],
-  [{ hasChanges: true, isTestSuite: true }, "clean-failure"],
+const harmless = { "recovery-violates": false, "recovery-fails": false };
+/** The last column is the rule, with a question mark if it waits for a probe. */
+const failures: readonly [Partial<Observation>, string][] = [
+  [{ status: "hung", isCheckDue: true }, "hang"],
+  [{ isCheckDue: true }, "failed-check?"],
+  [{ cause: "legal" }, "violation-in-second-run?"],
+  [{ cause: "legal", answers: { "recovery-violates": false, "recovery-fails": true } }, "failure"],
+  [{ cause: "retried" }, "failure"],
+  [{ cause: "retried", canRunAgain: true, answers: harmless }, "second-run?"],
+  [{ cause: "retried", canRunAgain: true, answers: { ...harmless, "recovery-completes": false } }, "failure"],
+  [{ answers: { "recovery-violates": false, "recovery-fails": true } }, "no-recovery"],
+  [{ answers: harmless }, "reported-error"],
 ];
 
 for (const [facts, expected] of failures) {
   test(`a failure with ${JSON.stringify(facts)} gives "${expected}"`, () => {
-    assert.equal(decideFailure({ cause: "error", isTestSuite: false, hasChanges: false, canRunAgain: false, ...facts }), expected);
+    const { rule, probe } = judge({ mode: "script", status: "failed", cause: "error", faults: [], ...facts });
+    assert.equal(`${rule}${probe ? "?" : ""}`, expected);
   });
 }
 
-const tests: readonly [ExploreFaultKind, Partial<TestFacts>, string][] = [
+test("every rule has a name of its own", () => {
+  assert.equal(new Set(rules.map(({ name }) => name)).size, rules.length);
+});
+
+const tests: readonly [ExploreFaultKind, Partial<Observation>, string][] = [
   ["lost-response", { cause: "retried", status: "passed" }, "passed"],
-  ["lost-response", { cause: "retried", status: "passed", dataDiffers: true }, "data-differs"],
+  ["lost-response", { cause: "retried", status: "passed", data: "different" }, "data-differs"],
   ["lost-response", { cause: "retried", isCleanup: true }, "command-failed"],
   ["lost-response", { cause: "retried", status: "hung" }, "hang"],
   ["lost-response", { cause: "error" }, "clean-failure"],
-  ["errors", { cause: "error", dataDiffers: true }, "clean-failure"],
-  ["errors", { cause: "error", status: "passed", dataDiffers: true }, "data-differs"],
-  ["errors", { cause: "error", status: "passed", dataDiffers: true, isCleanup: true }, "failed-cleanup"],
+  ["errors", { cause: "error", data: "different" }, "clean-failure"],
+  ["errors", { cause: "error", status: "passed", data: "different" }, "data-differs"],
+  ["errors", { cause: "error", status: "passed", data: "different", isCleanup: true }, "failed-cleanup"],
   ["kill", { cause: "error", isHalfDone: true }, "not-recoverable"],
   ["stale-read", {}, "read-own-write"],
-  ["stale-read", { writesDiffer: true, dataDiffers: true }, "data-differs"],
+  ["stale-read", { writesDiffer: true, data: "different" }, "data-differs"],
   ["short-page", {}, "command-failed"],
   ["short-page", { returnsPage: true }, "single-page"],
   ["short-page", { returnsPage: true, writesDiffer: true }, "command-failed"],
   ["short-page", { status: "passed", ignoresCursor: true }, "output-differs"],
   ["lost-response", { isCallerOption: true }, "caller-option"],
-  ["lost-response", { isCallerOption: true, dataDiffers: true }, "data-differs"],
+  ["lost-response", { isCallerOption: true, data: "different" }, "data-differs"],
   ["errors", { cause: "error", isHalfDone: true }, "not-recoverable"],
   ["hold", {}, "worker-order"],
   ["hold", { writesDiffer: true }, "command-failed"],
@@ -88,11 +97,9 @@ const tests: readonly [ExploreFaultKind, Partial<TestFacts>, string][] = [
 
 for (const [kind, facts, expected] of tests) {
   test(`a test after ${kind} with ${JSON.stringify(facts)} gives "${expected}"`, () => {
-    const plain = {
-      dataDiffers: false, writesDiffer: false, returnsPage: false, isCleanup: false, isHalfDone: false,
-      ignoresCursor: false, isCallerOption: false,
-    };
-    assert.equal(Object.values(decideTest({ kind, cause: "legal", status: "failed", ...plain, ...facts })).at(-1), expected);
+    const faults = [{ kind, operation: "PutItem", access: "write" }] as const;
+    const verdict = judge({ mode: "suite", faults, cause: "legal", status: "failed", data: "equal", ...facts });
+    assert.equal("symptom" in verdict ? verdict.symptom : "tolerance" in verdict ? verdict.tolerance : verdict.result, expected);
   });
 }
 

@@ -1,5 +1,5 @@
-// The tolerances of fault search: every rule by which a run may differ from the clean runs and still be no finding.
-// None depends on a name or a word of the user's. The report lists each one that applied.
+// The tolerances of fault search, as the report describes them: every way in which a run may differ from the clean runs
+// and still be no finding. judge/rules.ts says when most apply; the comparison and the search apply the rest.
 
 export const tolerances = {
   "random-values": "Values that differ between clean runs were not compared.",

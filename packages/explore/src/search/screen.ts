@@ -5,14 +5,14 @@ import { CallSites } from "../calls/call-sites.ts";
 import { isItemCall, mayComeFrom } from "../calls/call.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { faultCatalog, type PlannedFault } from "../faults/fault-catalog.ts";
+import { judge } from "../judge/judge.ts";
 import { reduce } from "../suite/shrink.ts";
 import { Baseline, type Profile } from "./baseline.ts";
 import { measurePace, sequential } from "./concurrency.ts";
-import { evaluateSuccess } from "./evaluate-success.ts";
-import { isProblem } from "./evaluation.ts";
 import type { FirstRun } from "./first-run.ts";
 import { executePlan } from "./inject.ts";
 import { namingOf } from "./measure-baseline.ts";
+import { observe } from "./observe.ts";
 import { hasPassed, type Outcome, type Runner } from "./runner.ts";
 import type { SearchScope } from "./search.ts";
 
@@ -41,7 +41,7 @@ export async function screen(
       { profile, waitsForLeases: false, hangAfterMs: () => backOffMs + 3 * baseline.cleanMs });
     if (injection.execution.code !== 0) return true;
     const changes = baseline.comparable(await sandbox.snapshot());
-    return isProblem(evaluateSuccess(baseline, injection, changes, clock.wallNow()));
+    return judge(observe(baseline, injection, changes, clock.wallNow()).observation).result === "suspect";
   };
   if (faults.length === 0 || !await fails(faults)) return [];
   return faults.length < shrunkFaultsMin ? faults : reduce(faults, fails);

@@ -1,18 +1,20 @@
-// Runs and evaluates one plan (the faults of one run). A hang or a failed check is a violation. A command that
-// succeeded is evaluated by evaluate-success.ts, and one that failed by evaluate-failure.ts.
+// Runs one plan (the faults of one run) of a script, answers the judge's probes, and describes the verdict.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { exitText } from "@azimuth/harness/programs/program.ts";
 import type { Call } from "../calls/call.ts";
 import { callTitle } from "../calls/describe-call.ts";
+import { sameOutput } from "../compare/output-model.ts";
 import type { Change } from "../data/change-tracker.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
+import { judge } from "../judge/judge.ts";
+import type { Answers, Observation, Probe } from "../judge/observation.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { Baseline } from "./baseline.ts";
 import { callNotMade, executePlan, type InjectOptions } from "./inject.ts";
-import { evaluateEarlyExpiry, evaluateExpiredOutput } from "./evaluate-expiry.ts";
-import { evaluateFailure } from "./evaluate-failure.ts";
-import { evaluateSuccess } from "./evaluate-success.ts";
-import { isProblem, type Evaluation, type Problem, type Trial } from "./evaluation.ts";
+import { isProblem, setAside, type Evaluation, type Problem, type Trial } from "./evaluation.ts";
+import { linesOf, observe } from "./observe.ts";
+import { ignoredExpiry, noticesExpiry } from "./probe-expiry.ts";
+import { recover, type FailedRun, type Recovery } from "./recovery.ts";
 import type { Runner } from "./runner.ts";
 
 export interface TrialContext {
@@ -48,28 +50,73 @@ export async function runTrial(context: TrialContext, plan: RunPlan): Promise<Tr
   const options: InjectOptions = { profile, hangAfterMs, isInteractive };
   await runner.sandbox.reset(profile.mode.runsSetup);
   const injection = await executePlan(runner, plan, options);
-  const evaluate = async (): Promise<Evaluation> => {
-    const { execution, untested } = injection;
-    if (untested !== undefined) return { result: "untested", reason: untested, isNeedless: untested !== callNotMade };
-    const changes = baseline.comparable(await runner.sandbox.snapshot());
-    if (execution.hasHung) return hang(execution, "The command", changes);
-    const run = { runner, baseline, plan, options, execution, changes };
-    const kind = plan.faults[0]?.kind;
-    if (kind === "early-expiry") return evaluateEarlyExpiry(run);
-    const check = async (after: Execution, found: readonly Change[], when: string): Promise<Problem | undefined> => {
-      const checked = await runner.check(profile.mode, String(after.code ?? "killed"));
-      if (checked === undefined || checked.code === 0) return undefined;
-      const end = checked.hasHung ? "did not exit" : exitText(checked);
-      const items = baseline.data.differences(found);
-      return {
-        result: "violation", symptom: "check-failed", summary: `The check ${end} ${when}.`, items, check: checked,
-      };
-    };
-    if (execution.code !== 0) return evaluateFailure({ ...run, injection, shortMs, check, hang });
-    const evaluation = await check(execution, changes, "after the command had reported success") ??
-      await runner.sandbox.timed(() => evaluateSuccess(baseline, injection, changes, runner.clock.wallNow()));
-    const hasOtherOutput = isProblem(evaluation) && evaluation.symptom === "output-differs";
-    return kind === "expired-item" && hasOtherOutput ? evaluateExpiredOutput(run, evaluation) : evaluation;
+  const { untested } = injection;
+  if (untested !== undefined) {
+    return { injection, evaluation: { result: "untested", reason: untested, isNeedless: untested !== callNotMade } };
+  }
+  const check: FailedRun["check"] = async (after, found, when) => {
+    const checked = await runner.check(profile.mode, String(after.code ?? "killed"));
+    if (checked === undefined || checked.code === 0) return undefined;
+    const summary = `The check ${checked.hasHung ? "did not exit" : exitText(checked)} ${when}.`;
+    const items = baseline.data.differences(found);
+    return { result: "violation", symptom: "check-failed", summary, items, check: checked };
   };
-  return { injection, evaluation: await evaluate() };
+  const changes = baseline.comparable(await runner.sandbox.snapshot());
+  const run = { runner, baseline, plan, options, injection, changes, shortMs, check, hang };
+  return { injection, evaluation: await evaluate(run) };
+}
+
+async function evaluate(run: FailedRun): Promise<Evaluation> {
+  const { runner: { sandbox, clock }, baseline, injection, injection: { execution, faults }, changes } = run;
+  const { isCheckInvariant, isTestSuite, hasService } = baseline.profile;
+  const { observation, items } = await sandbox.timed(() => observe(baseline, injection, changes, clock.wallNow()));
+  const hasPassed = observation.status === "passed";
+  const isKilled = !hasService && faults.some(({ kind }) => kind === "kill");
+  const end = isKilled ? "was killed" : exitText(execution);
+  let recovery: Recovery | undefined;
+  const recovered = async () => (recovery ??= await recover(run, end, observation.cause === "retried")).evaluation;
+  const harm = (evaluation: Evaluation, result: Problem["result"]) => isProblem(evaluation) &&
+    evaluation.result === result && evaluation;
+  // A probe that answers yes for a finding also describes it.
+  const probes: Partial<Record<Probe, () => Promise<Problem | boolean | undefined>>> = {
+    "check-fails": () => run.check(execution, changes,
+      `after the command ${hasPassed ? "had reported success" : isKilled ? end : "had failed"}`),
+    "needs-item": () => ignoredExpiry({ ...run, execution }),
+    "notices-expiry": () => noticesExpiry({ ...run, execution }),
+    "recovery-violates": async () => harm(await recovered(), "violation"),
+    "recovery-fails": async () => harm(await recovered(), "difference"),
+    "recovery-completes": async () => baseline.isRepeatable && recovery?.rerun?.code === 0,
+  };
+  const facts = { ...observation, isCheckDue: hasPassed || (isCheckInvariant && changes.length > 0) };
+  let [answers, verdict] = [{} as Answers, judge(facts)];
+  while (verdict.probe !== undefined) {
+    const answer = await probes[verdict.probe]?.();
+    if (typeof answer === "object") return answer;
+    answers = { ...answers, [verdict.probe]: answer === true };
+    verdict = judge({ ...facts, answers });
+  }
+  const also = recovery?.evaluation;
+  if (verdict.result === "clean-failure") return also ?? { result: "clean-failure" };
+  if (verdict.result !== "suspect") {
+    const others = also !== undefined && "tolerances" in also ? also.tolerances ?? [] : injection.tolerances;
+    return setAside([...verdict.tolerances, ...others]);
+  }
+  const { symptom } = verdict;
+  if (symptom === "hang") return run.hang(execution, "The command", changes);
+  if (symptom === "command-failed") {
+    return {
+      result: "difference", symptom, items: isTestSuite ? [] : items(), ...(also && isProblem(also) && { also }),
+      summary: `${isTestSuite ? "A test failed" : `The command ${end}`}, although ${failureReason(observation)}.`,
+    };
+  }
+  const isData = symptom === "data-differs";
+  return {
+    result: "difference", symptom, items: isData ? items() : [], lines: linesOf(observation.printed ?? sameOutput),
+    summary: `The command reported success, but its ${isData ? "data" : "output"} differs from the clean runs.`,
+  };
+}
+
+function failureReason({ cause, canRunAgain }: Observation): string {
+  if (cause === "legal") return "DynamoDB's responses were all legal";
+  return canRunAgain ? "its write had been applied and was retried" : "the call was retried";
 }

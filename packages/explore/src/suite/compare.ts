@@ -1,4 +1,4 @@
-// Stage 4, compare: holds the run of one test against its runs without faults, and passes the facts to decide.ts.
+// Stage 4, compare: holds the run of one test against its runs without faults, and passes the facts to the judge.
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { stackText, type CallSites } from "../calls/call-sites.ts";
 import { isItemCall, nameText, type Call } from "../calls/call.ts";
@@ -6,8 +6,8 @@ import { DataModel, type ItemDifference } from "../compare/data-model.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import { findVersions, versionTest, type AttributeRoles } from "../compare/versions.ts";
 import type { Change } from "../data/change-tracker.ts";
-import { failureCause } from "../search/decide-failure.ts";
-import { decideTest, type TestDecision } from "./decide.ts";
+import { judge, type Verdict } from "../judge/judge.ts";
+import { faultFacts, type Answers } from "../judge/observation.ts";
 import { halfDoneItems } from "./half-done.ts";
 import { precedesWrite } from "./plan.ts";
 import type { RecordedTest } from "./record.ts";
@@ -28,7 +28,7 @@ export interface TestComparison {
   readonly run: TestRun;
   /** The faults that may have affected the test, in the order of their calls. */
   readonly faults: readonly Injected[];
-  readonly decision: TestDecision;
+  readonly decision: Verdict;
   readonly items: readonly ItemDifference[];
   readonly tolerances: readonly AppliedTolerance[];
 }
@@ -36,6 +36,7 @@ export interface TestComparison {
 /** Returns undefined if the test did not run, or if there is no fault. */
 export function compareTest(
   context: CompareContext, test: RecordedTest, { tests, execution }: SuiteRun, faults: readonly Injected[],
+  answers: Answers = {},
 ): TestComparison | undefined {
   const [run, last] = [tests.get(test.id), faults.at(-1)];
   if (run === undefined || run.status === "skipped" || last === undefined) return undefined;
@@ -44,13 +45,15 @@ export function compareTest(
   const stack = stackText(last.call);
   const retries = stack === "" ? [] : run.calls.filter((call) => stackText(call) === stack);
   const halfDone = halfDoneItems(last.planned, run, last.call, context.sites);
-  const decision = decideTest({
-    isHalfDone: halfDone.length > 0,
-    kind: last.kind, cause: failureCause(faults, retries), dataDiffers: items.length > 0,
+  const own = faults.filter(({ planned }) => planned.test === test);
+  const decision = judge({
+    mode: "suite", ...faultFacts(faults, retries), answers,
+    data: items.length > 0 ? "different" : "equal", isHalfDone: halfDone.length > 0,
     status: run.status === "passed" ? "passed" : run.status === "unfinished" && execution.hasHung ? "hung" : "failed",
     writesDiffer: writesDiffer(context.sites, last, run, items.length > 0),
     isCallerOption: context.optionalWrites.has(last.planned.call),
-    ignoresCursor: faults.some((fault) => fault.planned.test === test && ignoresCursor(context, fault, run)),
+    ignoresCursor: own.some((fault) => ignoresCursor(context, fault, run)),
+    rereadsPage: own.some((fault) => rereadsPage(fault, run)),
     returnsPage: returnsPage(context, last, run) && !rereadsPage(last, run),
     isCleanup: test.calls.every((call) => call.index < last.planned.call.index || !isItemCall(call) || deletes(call)),
   });

@@ -2,20 +2,16 @@
 // in a control run, which has the same tests and only the delay that those faults caused.
 import { sleep } from "@azimuth/harness/sleep.ts";
 import type { ToleranceName } from "../compare/tolerances.ts";
-import { expiringItems } from "../faults/expiry.ts";
 import type { FaultDefinition } from "../faults/fault.ts";
-import { shortLastPage } from "../faults/pages.ts";
+import type { Answers } from "../judge/observation.ts";
 import { compareData, compareTest, type CompareContext, type TestComparison } from "./compare.ts";
 import type { SuiteFault } from "./plan.ts";
+import { answer, type ProbeContext } from "./probes.ts";
 import { scopes, type Scope } from "./record.ts";
 import { injectedFaults, type Injected, type RunRequest, type SuiteRun } from "./run.ts";
 import { shrink } from "./shrink.ts";
-import { repeatsRequest, rereadsPage } from "./single-pages.ts";
 
-export interface ConfirmContext extends CompareContext {
-  readonly scope: Scope;
-  run(request: RunRequest): Promise<SuiteRun>;
-}
+export type ConfirmContext = CompareContext & ProbeContext;
 
 export type Confirmation =
   /** The comparison has only the faults that are needed. It is a finding if its decision is still "suspect". */
@@ -34,11 +30,10 @@ export async function confirm(context: ConfirmContext, suspect: TestComparison):
   const request = (faults: readonly SuiteFault[]): RunRequest =>
     ({ tests: [...faults.map((fault) => fault.test), test], scope: context.scope, faults });
   const all = suspect.faults.map(({ planned }) => planned);
-  if (all.at(-1)?.kind === "early-expiry") {
-    const { tests } = await context.run({ ...request(all.slice(-1)), inject: (fault) => expiringItems(fault, true) });
-    const needsItem = tests.get(test.id)?.status === "failed";
-    return needsItem ? await control(context, request([]), suspect) ?? { outcome: "reduced", comparison: suspect }
-      : { outcome: "cleared" };
+  // Only a run without the item can show anything against a test that has passed, so that probe comes first.
+  if (suspect.decision.probe === "needs-item") {
+    if (!await answer(context, "needs-item", suspect)) return { outcome: "cleared" };
+    return await control(context, request([]), suspect) ?? { outcome: "reduced", comparison: suspect };
   }
   let failed: SuiteRun | undefined;
   const needed = await shrink(all, mostLikely(suspect.faults).planned, async (subset) => {
@@ -52,12 +47,14 @@ export async function confirm(context: ConfirmContext, suspect: TestComparison):
   if (needed.length > faultsMax) return { outcome: "cleared", tolerance: "many-faults" };
   const faults = injectedFaults(needed, failed);
   const doubt = await control(context, { ...request(needed), inject: delaying(faults) }, suspect);
-  const own = doubt === undefined ? failed.tests.get(test.id) : undefined;
-  const repeated = own?.status === "passed" ? faults.filter((fault) => rereadsPage(fault, own)) : [];
-  for (const { planned } of repeated) if (await isPolling(context, planned)) context.pollingReads.add(planned.call);
+  if (doubt !== undefined) return doubt;
   // The control run is a further reference, which may have shown that a value is random.
-  const comparison = compareTest(context, test, failed, faults);
-  return doubt ?? (comparison ? { outcome: "reduced", comparison } : { outcome: "cleared", tolerance: "not-repeated" });
+  let [answers, comparison] = [{} as Answers, compareTest(context, test, failed, faults)];
+  for (let probe; comparison !== undefined && (probe = comparison.decision.probe) !== undefined;) {
+    answers = { ...answers, [probe]: await answer(context, probe, comparison) };
+    comparison = compareTest(context, test, failed, faults, answers);
+  }
+  return comparison ? { outcome: "reduced", comparison } : { outcome: "cleared", tolerance: "not-repeated" };
 }
 
 /** The likely cause is a rejected retry or a partial batch, and otherwise the last fault before the test ended. */
@@ -81,16 +78,6 @@ export async function control(
     return undefined;
   }
   return { outcome: "unreliable" };
-}
-
-/**
- * Two kinds of loop repeat a read after a short page: one waits for more items, and one fails to send the cursor. Only
- * the first also repeats it if that page has no cursor. A run that shows neither must not lead to a finding.
- */
-async function isPolling(context: ConfirmContext, fault: SuiteFault): Promise<boolean> {
-  const run = await context.run({ tests: [fault.test], scope: context.scope, faults: [fault], inject: shortLastPage });
-  const [[injected], own] = [injectedFaults([fault], run), run.tests.get(fault.test.id)];
-  return injected === undefined || own === undefined || repeatsRequest(injected, own);
 }
 
 function delaying(faults: readonly Injected[]): FaultDefinition["inject"] {

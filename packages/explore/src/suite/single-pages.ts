@@ -17,8 +17,6 @@ export interface SourceContext {
 export interface PageContext extends SourceContext {
   /** The call sites at which some test asks for the next page. */
   readonly pagingSites: ReadonlySet<string>;
-  /** The recorded reads that the application repeats until they have enough items. confirm.ts adds them. */
-  readonly pollingReads: Set<Call>;
 }
 
 const functionLinesMax = 40;
@@ -50,7 +48,6 @@ export function leavesPageUnread({ kind, call }: Injected, { calls }: TestRun): 
 /** A Scan of everything that stops at its first page is wrong once the table has 1 MB, whatever the test asserts. */
 export function ignoresCursor(context: PageContext, fault: Injected, run: TestRun): boolean {
   const { call, planned: { site } } = fault;
-  if (rereadsPage(fault, run)) return !context.pollingReads.has(fault.planned.call);
   if (site.frame === undefined || context.sites.isInTestFile(call) || !isWholeScan(call)) return false;
   // A loop that deletes what it reads needs no cursor.
   const startsAgain = run.calls.some((other) => other.index > call.index && stackText(other) === stackText(call));

@@ -51,7 +51,7 @@ export class SuiteSearch {
     const shared = {
       sites, results, roles: options, now: () => clock.wallNow(),
       scheduler: new Scheduler(clock, runners, (runner, requests) => this.#run(runner, requests)),
-      optionalWrites: writesWithCallerOptions(sample.calls, sites), pollingReads: new Set<Call>(),
+      optionalWrites: writesWithCallerOptions(sample.calls, sites),
       pagingSites: sitesPagedByCaller(sample.calls, sites), sourceLines: context.sourceLines,
     };
     this.#context = context;

@@ -1,4 +1,4 @@
-// Evaluates the faults about time to live. An item can be valid, expired or removed, and a program ignores the expiry
+// Answers the probes about time to live. An item can be valid, expired or removed, and a program ignores the expiry
 // if it treats the expired item like the valid one and unlike the removed one. The clean runs show only one of the two
 // other states, so further runs supply the last.
 import { DataModel } from "../compare/data-model.ts";
@@ -9,9 +9,9 @@ import type { RunPlan } from "../faults/fault-catalog.ts";
 import type { FaultDefinition } from "../faults/fault.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { Baseline } from "./baseline.ts";
-import { linesOf } from "./evaluate-success.ts";
-import { setAside, type Evaluation, type Problem } from "./evaluation.ts";
+import type { Problem } from "./evaluation.ts";
 import { executePlan, type InjectOptions } from "./inject.ts";
+import { linesOf } from "./observe.ts";
 import type { Runner } from "./runner.ts";
 
 /** The run that saw the expired items. */
@@ -27,14 +27,13 @@ export interface ExpiryRun {
 const referenceRuns = 2;
 
 /** The clean runs had valid items, so the references are runs in which the items are removed. */
-export async function evaluateEarlyExpiry(run: ExpiryRun): Promise<Evaluation> {
+export async function ignoredExpiry(run: ExpiryRun): Promise<Problem | undefined> {
   const { baseline, execution, changes } = run;
-  const isLikeValid = execution.code === 0 && isAlike(baseline.compareOutput(execution.stdout));
-  if (!isLikeValid) return { result: "passed" };
+  if (!isAlike(baseline.compareOutput(execution.stdout))) return undefined;
   const { data, printed, haveFailed } = await compareWith(run, (context) => expiringItems(context, true));
   const items = data.compare(changes).anomalies.length > 0 ? data.differences(changes) : [];
   const hasOtherOutput = !baseline.profile.isTestSuite && printed.missing.length + printed.additional.length > 0;
-  if (!haveFailed && !hasOtherOutput && items.length === 0) return { result: "passed" };
+  if (!haveFailed && !hasOtherOutput && items.length === 0) return undefined;
   return {
     result: "difference", symptom: items.length > 0 ? "data-differs" : "output-differs", items, lines: linesOf(printed),
     summary: "The command used an expired item as if it were valid. It behaves differently once the item is removed.",
@@ -42,9 +41,8 @@ export async function evaluateEarlyExpiry(run: ExpiryRun): Promise<Evaluation> {
 }
 
 /** The output differs from the clean runs, which had no items, so the references are runs in which they are valid. */
-export async function evaluateExpiredOutput(run: ExpiryRun, problem: Problem): Promise<Evaluation> {
-  const { printed } = await compareWith(run, renewedItems);
-  return isAlike(printed) ? problem : setAside([{ name: "noticed-expiry", subject: problem.lines?.found[0] }]);
+export async function noticesExpiry(run: ExpiryRun): Promise<boolean> {
+  return !isAlike((await compareWith(run, renewedItems)).printed);
 }
 
 async function compareWith(run: ExpiryRun, inject: FaultDefinition["inject"]) {

@@ -1,6 +1,5 @@
-// Evaluates a run in which the command failed or was killed. That is acceptable if the fault explains it, the user's
-// check still holds, and running the command again leads to the data of a clean run (one without faults).
-import { exitText } from "@azimuth/harness/programs/program.ts";
+// Finds out what becomes of the data after the command has failed or was killed. If the command can run again, its
+// second run must lead to the data of a clean run (one without faults). Otherwise no work may be half done.
 import { findPartialWork } from "../compare/partial-work.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import type { Change } from "../data/change-tracker.ts";
@@ -9,9 +8,8 @@ import { agedItem, timestampsIn } from "../data/timestamps.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { Baseline } from "./baseline.ts";
-import { decideFailure, failureCause, type FailureDecision } from "./decide-failure.ts";
 import { executePlan, type InjectOptions, type Injection } from "./inject.ts";
-import { isProblem, setAside, type Evaluation, type Problem } from "./evaluation.ts";
+import type { Evaluation, Problem } from "./evaluation.ts";
 import type { Runner } from "./runner.ts";
 
 export interface FailedRun {
@@ -32,43 +30,16 @@ export interface FailedRun {
 export const leaseWaitMs = 15 * 60_000;
 const partlyChecked: Evaluation = { result: "clean-failure", tolerances: [{ name: "new-operation" }] };
 
-export async function evaluateFailure(run: FailedRun): Promise<Evaluation> {
-  const { baseline, injection, changes } = run;
-  const { execution } = injection;
-  const { isCheckInvariant, isTestSuite, hasService } = baseline.profile;
-  const isKilled = !hasService && injection.faults.some(({ kind }) => kind === "kill");
-  const end = isKilled ? "was killed" : exitText(execution);
-  const violation = isCheckInvariant && changes.length > 0
-    ? await run.check(execution, changes, `after the command ${end === "was killed" ? end : "had failed"}`) : undefined;
-  if (violation !== undefined) return violation;
-  const failed = (reason: string): Problem => ({
-    result: "difference", symptom: "command-failed", items: isTestSuite ? [] : baseline.data.differences(changes),
-    summary: isTestSuite ? `A test failed, although ${reason}.` : `The command ${end}, although ${reason}.`,
-  });
-  const cause = failureCause(injection.faults, execution.calls);
-  const facts = { cause, isTestSuite, hasChanges: changes.length > 0, canRunAgain: baseline.twice !== undefined };
-  const decision = decideFailure(facts);
-  if (decision === "finding" && cause === "retried") return failed("the call was retried");
-  if (decision === "finding") {
-    // The data that the failure left may show a violation, which is the more serious finding.
-    const { evaluation: also } = await evaluateData(run, end, decideFailure({ ...facts, cause: "error" }));
-    if (also.result === "violation") return also;
-    return { ...failed("DynamoDB's responses were all legal"), ...(isProblem(also) && { also }) };
-  }
-  const { rerun, evaluation } = await evaluateData(run, end, decision);
-  if (evaluation.result !== "clean-failure" || cause !== "retried") return evaluation;
-  return baseline.isRepeatable && rerun?.code === 0 ? setAside([{ name: "second-run" }, ...evaluation.tolerances ?? []])
-    : failed("its write had been applied and was retried");
-}
-
-interface DataEvaluation {
+export interface Recovery {
   readonly evaluation: Evaluation;
   readonly rerun?: Execution;
 }
 
-async function evaluateData(run: FailedRun, end: string, decision: FailureDecision): Promise<DataEvaluation> {
-  if (decision === "rerun") return evaluateRerun(run, end);
-  return { evaluation: decision === "inspect" ? evaluateUnrepeatable(run, end) : { result: "clean-failure" } };
+/** `end` says how the command ended. After a retried call the command runs again even if it has changed nothing. */
+export async function recover(run: FailedRun, end: string, wasRetried: boolean): Promise<Recovery> {
+  const { baseline: { twice, profile }, changes } = run;
+  if (!wasRetried && (changes.length === 0 || profile.isTestSuite)) return { evaluation: { result: "clean-failure" } };
+  return twice === undefined ? { evaluation: evaluateUnrepeatable(run, end) } : evaluateRerun(run, end);
 }
 
 function evaluateUnrepeatable({ baseline, changes }: FailedRun, end: string): Evaluation {
@@ -78,7 +49,7 @@ function evaluateUnrepeatable({ baseline, changes }: FailedRun, end: string): Ev
   return { result: "difference", symptom: "not-recoverable", summary, items: baseline.data.differences(changes) };
 }
 
-async function evaluateRerun(run: FailedRun, end: string): Promise<DataEvaluation> {
+async function evaluateRerun(run: FailedRun, end: string): Promise<Recovery> {
   const { baseline, runner } = run;
   const { data, twice, profile } = baseline;
   let { afterRerun } = baseline.modelsFor(run.injection.execution.calls);

@@ -1,22 +1,32 @@
-// Compares a run in which the command reported success with the reference runs (those without faults), and describes
-// the result of decide-success.ts.
+// Holds one run of a script against the reference runs (those without faults), and returns the facts for the judge.
 import { isItemCall, mayShareItem, nameText, type Call } from "../calls/call.ts";
 import { writeTerms } from "../calls/write-terms.ts";
-import type { DataModel } from "../compare/data-model.ts";
+import type { DataModel, ItemDifference } from "../compare/data-model.ts";
 import { lostWrite } from "../compare/lost-write.ts";
 import type { OutputComparison } from "../compare/output-model.ts";
 import type { Change } from "../data/change-tracker.ts";
 import { timestampsIn } from "../data/timestamps.ts";
+import { faultFacts, type Observation } from "../judge/observation.ts";
 import type { Baseline } from "./baseline.ts";
-import { decideSuccess } from "./decide-success.ts";
-import { leaseWaitMs } from "./evaluate-failure.ts";
-import { setAside, type Evaluation, type Problem } from "./evaluation.ts";
+import { leaseWaitMs } from "./recovery.ts";
+import type { Problem } from "./evaluation.ts";
 import type { Injection } from "./inject.ts";
 
-export function evaluateSuccess(
-  baseline: Baseline, injection: Injection, changes: readonly Change[], now: number,
-): Evaluation {
-  const { execution, execution: { calls }, faults } = injection;
+export interface ObservedRun {
+  readonly observation: Observation;
+  /** Returns the items that differ. */
+  items(): readonly ItemDifference[];
+}
+
+export function observe(
+  baseline: Baseline, { execution, faults }: Injection, changes: readonly Change[], now: number,
+): ObservedRun {
+  const { calls, code, hasHung } = execution;
+  const common = { mode: "script", ...faultFacts(faults, calls), canRunAgain: baseline.twice !== undefined } as const;
+  if (hasHung || code !== 0) {
+    const observation = { ...common, status: hasHung ? "hung" : "failed" } as const;
+    return { observation, items: () => baseline.data.differences(changes) };
+  }
   const { data } = baseline.modelsFor(execution.calls);
   const { anomalies, higherCounters } = data.compare(changes);
   const printed = baseline.compareOutput(execution.stdout);
@@ -26,8 +36,8 @@ export function evaluateSuccess(
     : faults.filter(({ call }) => isApplied(baseline, call)).flatMap(({ call }) => lostWrite(call, calls, changes));
   const isLock = (): boolean => faults.every(({ call }) =>
     calls.some((other) => other !== call && mayShareItem(other, call) && writeTerms(other.request).isConditional));
-  const decision = decideSuccess({
-    faults: faults.map(({ kind, call: { operation, access } }) => ({ kind, operation, access })),
+  const observation: Observation = {
+    ...common, status: "passed",
     data: lost.length > 0 ? "different" : anomalies.length === 0 ? "equal"
       : isLock() && differsOnlyInLeases(data, changes, now - execution.durationMs, now) ? "leases" : "different",
     leaseTable: faults[0]?.call.tableNames[0], higherVersions: higherCounters, printed,
@@ -35,14 +45,8 @@ export function evaluateSuccess(
     addedWrites: added(({ access, response }) => access === "write" && response !== undefined),
     hasRejectedCopy: execution.copies.failed > baseline.reference.execution.copies.failed &&
       added(({ access, response }) => access === "write" && response === undefined) > 0,
-  });
-  if (decision.symptom === undefined) return setAside([...decision.tolerances, ...injection.tolerances]);
-  const isData = decision.symptom === "data-differs";
-  return {
-    result: "difference", symptom: decision.symptom, lines: linesOf(printed),
-    summary: `The command reported success, but its ${isData ? "data" : "output"} differs from the clean runs.`,
-    items: lost.length > 0 || !isData ? lost : data.differences(changes),
   };
+  return { observation, items: () => (lost.length > 0 ? lost : data.differences(changes)) };
 }
 
 /** Whether the clean runs apply this write. Among concurrent workers, the same name may belong to another one. */

@@ -1,0 +1,100 @@
+// What the judge knows about one run with faults. A script counts as a suite of one test, so both searches fill in the
+// same record; a member is absent if a search cannot observe it. Names, source text and test messages are not in it.
+import { requestIdentity, type Call } from "../calls/call.ts";
+import type { OutputComparison } from "../compare/output-model.ts";
+import type { ExploreFaultKind } from "../explore-types.ts";
+import { faultCatalog } from "../faults/fault-catalog.ts";
+
+/** "script": one run of the whole command is judged. "suite": one test of a run is judged. */
+export type JudgedMode = "script" | "suite";
+
+/** "legal": no call failed. "retried": each call that failed was sent again and answered. */
+export type FailureCause = "legal" | "retried" | "error";
+
+/** A question that only further runs can answer. The search makes them when the judge asks. */
+export type Probe =
+  /** Does the user's check fail? */
+  | "check-fails"
+  /** Does the program behave differently if the expired item is removed? */
+  | "needs-item"
+  /** Does it print something else if the expired item is valid? */
+  | "notices-expiry"
+  /** Does a second run hang, or break the check? */
+  | "recovery-violates"
+  /** Does the data stay wrong after a second run, or is it half done if none is possible? */
+  | "recovery-fails"
+  /** Does a second run succeed and complete the work? */
+  | "recovery-completes"
+  /** Does the program stop repeating a read if its short page has no cursor? */
+  | "repeats-for-cursor";
+
+export type Answers = Readonly<Partial<Record<Probe, boolean>>>;
+
+export interface Observation extends Partial<ScriptFacts>, Partial<TestFacts> {
+  readonly mode: JudgedMode;
+  /** The faults in the order of their calls. */
+  readonly faults: readonly Readonly<{ kind: ExploreFaultKind } & Pick<Call, "operation" | "access">>[];
+  readonly cause: FailureCause;
+  readonly status: "passed" | "failed" | "hung";
+  /**
+   * The items against those of the clean runs; for a failed test, up to the point that it reached. "leases": only items
+   * differ that a conditional write gave a timestamp in the next minutes.
+   */
+  readonly data?: "equal" | "leases" | "different";
+  readonly answers?: Answers;
+}
+
+export interface ScriptFacts {
+  readonly printed: OutputComparison;
+  readonly higherVersions: readonly string[];
+  readonly leaseTable: string | undefined;
+  /** How many more calls the run made than a clean run. */
+  readonly addedCalls: number;
+  /** How many more writes were applied than in a clean run. */
+  readonly addedWrites: number;
+  /** Whether one more copy of the command failed than in a clean run, after a write was rejected. */
+  readonly hasRejectedCopy: boolean;
+  /** Whether the user's check must hold now. */
+  readonly isCheckDue: boolean;
+  /** Whether the command can start a second time on the same data. */
+  readonly canRunAgain: boolean;
+}
+
+export interface TestFacts {
+  /** Whether the application wrote something else before it returned from the faulty read to the test. */
+  readonly writesDiffer: boolean;
+  /** Whether the application leaves it to its caller to ask for the next page. */
+  readonly returnsPage: boolean;
+  /** Whether the application asked for every item, and received a cursor that it never sent. */
+  readonly ignoresCursor: boolean;
+  /** Whether the application read a short page again without its cursor. */
+  readonly rereadsPage: boolean;
+  /** Whether the test, and not the application, made the write conditional or asked for its old item. */
+  readonly isCallerOption: boolean;
+  /** Whether the faulty call is the test's last write, and only deletes. */
+  readonly isCleanup: boolean;
+  /** Whether a kill or an error left one of two writes that belong together. */
+  readonly isHalfDone: boolean;
+}
+
+interface FaultAtCall {
+  readonly kind: ExploreFaultKind;
+  readonly call: Call;
+}
+
+/** `calls` are those among which the program's own retry of a faulty call may be. */
+export function faultFacts(faults: readonly FaultAtCall[], calls: readonly Call[]) {
+  const failing = faults.filter(({ kind }) => faultCatalog[kind].visibility !== "response");
+  return {
+    faults: faults.map(({ kind, call: { operation, access } }) => ({ kind, operation, access })),
+    cause: failing.length === 0 ? "legal" : failing.every((fault) => wasRetried(fault, calls)) ? "retried" : "error",
+  } satisfies Partial<Observation>;
+}
+
+/** Whether the SDK or the program itself sent the call again and received a response. */
+function wasRetried({ kind, call }: FaultAtCall, calls: readonly Call[]): boolean {
+  if (kind === "failover" || (kind === "lost-response" && call.hasResponse)) return true;
+  // An equal read may come from another worker or another test, so only a write counts as the program's own retry.
+  const next = calls.find(({ index, access }) => index > call.index && access === "write");
+  return next !== undefined && next.hasResponse && requestIdentity(next) === requestIdentity(call);
+}

@@ -1,0 +1,53 @@
+// Generates docs/reference/tolerances.md from the rules and the tolerances of fault search.
+import { tolerances } from "@azimuth/explore/compare/tolerances.ts";
+import { rules, type Rule } from "@azimuth/explore/judge/rules.ts";
+import { code, page, prose, table } from "./markdown.ts";
+
+export function tolerancesPage(): string {
+  const others = Object.entries(tolerances).filter(([name]) => !rules.some((rule) => rule.name === name));
+  return page("Rules and tolerances of fault search", "packages/explore/src/judge/rules.ts", [
+    "[Fault search](../guides/explore.md) judges each run by one table of rules. A tolerance lets a run differ from " +
+      "the clean runs without being a finding. No rule depends on your source text, on the name of a table or an " +
+      "attribute, or on your own words in the output. The reports list every tolerance that applied.",
+    "## Rules",
+    "The first rule that applies decides, and a run to which none applies has passed. A suite that is searched with " +
+      "`--one-at-a-time` or `--check` has the rules for scripts.",
+    table(["rule", "for", "condition", "result"],
+      rules.map((rule) => [code(rule.name), rule.only ? `${rule.only}s` : "both", rule.when, resultText(rule)])),
+    "## Other tolerances",
+    "These apply while runs are compared or confirmed.",
+    table(["name", "meaning"], others.map(([name, text]) => [code(name), prose(text)])),
+    "`random-values` covers items and output. It does not cover a plain word such as `null` in place of an id, a " +
+      "stored time that is hours from the others, or in a script the old value after a failed write.",
+    "## Versions",
+    "A numeric attribute is a version if the program's conditions use it in one of two ways:",
+    "- **Optimistic locking.** A write requires the old number and adds 1, and the number protects a change to " +
+      "another attribute that is not a timestamp.\n- **Fencing.** A conditional write adds 1, and a later write " +
+      "stores the result on the condition that it is the highest, or checks that it is unchanged.",
+    "`--version-attribute NAME` declares another one, such as a count of attempts. `--exact-attribute NAME` does the " +
+      "opposite, for a business counter that also serves as the lock. Both accept `TABLE.NAME`, and can be repeated.",
+    "## Output",
+    "The last 5,000 lines of standard output are compared as a multiset, without the text that matches " +
+      "`--ignore-output REGEX`. In a line with a random value, only the other words count, and not its punctuation. " +
+      "If only numbers differ, the search makes a run in which the call is merely slow. A number that changes there " +
+      "too is a duration, and is masked.",
+    "## Test suites",
+    "A command is a test suite if its executable is a known test runner or a build tool's `test` command, or if one " +
+      "of its processes runs a runner that has an adapter. `--suite` and `--script` override that.",
+    "A test that expects ten items from `listOrders()` fails after a short page. That is a finding if the function " +
+      "drops the cursor. It is a `single-page` if another test passes the cursor back to `listOrders()`.",
+  ]);
+}
+
+function resultText({ outcome, continues }: Rule): string {
+  switch (outcome.result) {
+    case "suspect":
+      return "finding";
+    case "set-aside":
+      return continues ? "tolerated; later rules still apply" : "tolerated";
+    case "clean-failure":
+      return "clean failure";
+    case "passed":
+      return "passed";
+  }
+}

@@ -75,6 +75,8 @@ const tests: readonly [ExploreFaultKind, Partial<Observation>, string][] = [
   ["lost-response", { cause: "retried", status: "passed", data: "different" }, "data-differs"],
   ["lost-response", { cause: "retried", isCleanup: true }, "command-failed"],
   ["lost-response", { cause: "retried", status: "hung" }, "hang"],
+  ["errors", { cause: "error", status: "hung" }, "hang"],
+  ["stale-read", { status: "hung" }, "hang"],
   ["lost-response", { cause: "error" }, "clean-failure"],
   ["errors", { cause: "error", data: "different" }, "clean-failure"],
   ["errors", { cause: "error", status: "passed", data: "different" }, "data-differs"],

@@ -134,7 +134,7 @@ export const suiteSamples: readonly SuiteSample[] = [
   },
   {
     name: "a condition that most callers of a general function pass", faults: "lost-response",
-    expected: { 1: "lost-response command-failed" },
+    expected: { 1: "caller-option" },
     suite: { "a.js plain": (at) => at(1).put("e"), "a.js one": (at) => at(1).put("f", absent), "a.js two": (at) => at(1).put("g", absent) },
   },
   {
@@ -212,7 +212,7 @@ export const suiteSamples: readonly SuiteSample[] = [
   },
   {
     name: "a wait without an end after an error, and after a stale read", faults: "errors stale-read",
-    expected: { 1: "survived", 2: "survived", 3: "read-own-write" },
+    expected: { 1: "errors hang", 2: "survived", 3: "stale-read hang" },
     suite: {
       "a.js error": (at) => at(1).get("a").catch(() => new Promise(ignore)),
       "b.js stale": (at) => at(2).put("e").then(() => at(3).get("e", eventual)).then((item) => item ?? new Promise(ignore)),

@@ -258,7 +258,7 @@ test("two callers that send the same write in one test each receive an error", a
   assert.deepEqual(findingsOf(report), ["1 errors data-differs"]);
 });
 
-test("a function that returns its cursor is no finding, but its neighbour is, and so is a loop that stops at an empty page", async () => {
+test("a dropped cursor is a finding whether or not the source names it, and so is a loop that stops at an empty page", async () => {
   const source = [
     "def first():", "  return scan()  # LastEvaluatedKey is ignored", "", "def page():", "  r = scan()", "  return r['LastEvaluatedKey']",
   ];
@@ -272,7 +272,7 @@ test("a function that returns its cursor is no finding, but its neighbour is, an
       while (page["LastEvaluatedKey"]) page = await shop.call("Scan", { ...old, ExclusiveStartKey: page["LastEvaluatedKey"] });
     },
   }, { faults: ["short-page", "empty-page"] }, { files: new Map([["/app.js", source.join("\n")]]) });
-  assert.deepEqual(findingsOf(report), ["2 short-page command-failed", "6 empty-page command-failed"]);
+  assert.deepEqual(findingsOf(report), ["2 short-page command-failed", "5 short-page command-failed", "6 empty-page command-failed"]);
 });
 
 test("a call is found again although its table lists its indexes in another order in each run", async () => {

@@ -33,7 +33,7 @@ const tolerance = (name: ToleranceName) => ({ name, outcome: { result: "set-asid
 
 export const rules: readonly Rule[] = [
   {
-    ...finding("hang", "hang"), only: "script",
+    ...finding("hang", "hang"),
     when: "The command or the test does not end.",
     applies: ({ status }) => status === "hung",
   },
@@ -135,12 +135,7 @@ export const rules: readonly Rule[] = [
   {
     ...finding("other-data", "data-differs"),
     when: "The data differs from that of the clean runs.",
-    applies: (run) => (run.data ?? "equal") !== "equal" && !leavesLease(run) && run.status !== "hung",
-  },
-  {
-    ...finding("late-hang", "hang"), only: "suite",
-    when: "The test does not end.",
-    applies: ({ status }) => status === "hung",
+    applies: (run) => (run.data ?? "equal") !== "equal" && !leavesLease(run),
   },
   {
     ...finding("failure", "command-failed"),

@@ -4,14 +4,14 @@ import type { CallSites } from "../calls/call-sites.ts";
 import type { Call } from "../calls/call.ts";
 import { writeTerms } from "../calls/write-terms.ts";
 
-/** Returns the writes that depend on the old item although at least half of those with the same stack do not. */
+/** Returns the writes that depend on the old item although others with the same stack do not. */
 export function writesWithCallerOptions(calls: readonly Call[], sites: CallSites): ReadonlySet<Call> {
   // A stack that does not reach the test may lack the function that chose the request.
   const writes = calls.filter((call) => call.access === "write" && sites.testLines(call) !== "");
   const stacks = Map.groupBy(writes, (call) => `${call.operation} ${sites.applicationLines(call)}`);
   return new Set([...stacks.values()].flatMap((same) => {
     const dependent = same.filter(dependsOnOldItem);
-    return 2 * dependent.length <= same.length ? dependent : [];
+    return dependent.length < same.length ? dependent : [];
   }));
 }
 

@@ -1,5 +1,6 @@
 // Stage 6, report: describes a confirmed failure of a test as a finding at its call site.
 import { digest } from "@azimuth/harness/data/item.ts";
+import type { CallSites } from "../calls/call-sites.ts";
 import type { ExploreFinding, ExploreSymptom } from "../explore-types.ts";
 import { causeOf, faultCatalog } from "../faults/fault-catalog.ts";
 import type { Frame } from "../runners/protocol.ts";
@@ -7,9 +8,12 @@ import type { Problem } from "../search/evaluation.ts";
 import { describeFinding, effectKey } from "../search/finding.ts";
 import type { TestComparison } from "./compare.ts";
 import type { Injected } from "./run.ts";
-import { leavesPageUnread, rereadsPage, type SourceContext } from "./single-pages.ts";
+import { leavesPageUnread, rereadsPage } from "./single-pages.ts";
 
-export interface DescribeContext extends SourceContext {
+export interface DescribeContext {
+  readonly sites: CallSites;
+  /** Returns no lines if the file cannot be read. They only give a finding its key. */
+  sourceLines(file: string): readonly string[];
   isAccepted(key: string): boolean;
 }
 

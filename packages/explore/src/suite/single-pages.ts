@@ -1,6 +1,6 @@
 // Decides what a short or empty page shows about a call site of a test suite: that it returns one page and its cursor
 // to its caller, or that it needs every page and does not ask for them. A test that expects a single page to be full
-// says nothing against the application.
+// says nothing against the application. The only evidence is the calls.
 import { stackText, type CallSites } from "../calls/call-sites.ts";
 import { requestIdentity, type Call } from "../calls/call.ts";
 import { causeOf } from "../faults/fault-catalog.ts";
@@ -8,18 +8,11 @@ import { hasOneItem, isFiltered, isWholeScan, startsAtCursor } from "../faults/p
 import type { Injected } from "./run.ts";
 import type { TestRun } from "./test-runs.ts";
 
-export interface SourceContext {
+export interface PageContext {
   readonly sites: CallSites;
-  /** Returns no lines if the file cannot be read. */
-  sourceLines(file: string): readonly string[];
-}
-
-export interface PageContext extends SourceContext {
   /** The call sites at which some test asks for the next page. */
   readonly pagingSites: ReadonlySet<string>;
 }
-
-const functionLinesMax = 40;
 
 /** Returns the call sites at which a test, and not a loop of the application, asks for the next page. */
 export function sitesPagedByCaller(calls: readonly Call[], sites: CallSites): ReadonlySet<string> {
@@ -35,9 +28,7 @@ export function returnsPage(context: PageContext, { kind, call, planned }: Injec
   if (next !== undefined && startsAtCursor(next) && sites.testLines(next) === sites.testLines(call)) return false;
   // This page lacks no item, so the test can only have noticed its cursor.
   if (kind === "short-page" && hasOneItem(planned.call) && run.status !== "passed") return true;
-  // A loop that stops at an empty page uses the cursor too, so only a short page shows that there is no loop.
-  const passesCursorOn = kind === "short-page" && readsCursor(context, call);
-  return passesCursorOn || pagingSites.has(sites.siteOf(call).id) || ("Limit" in call.request && !isFiltered(call));
+  return pagingSites.has(sites.siteOf(call).id) || ("Limit" in call.request && !isFiltered(call));
 }
 
 /** A test with weak assertions passes although the application never asked for the rest of the result. */
@@ -66,21 +57,4 @@ export function rereadsPage(fault: Injected, run: TestRun): boolean {
   const count = ({ calls }: TestRun): number =>
     calls.filter((other) => other.nameInTest.shape === call.nameInTest.shape && !startsAtCursor(other)).length;
   return planned.test.references.every((clean) => count(run) > count(clean));
-}
-
-function readsCursor({ sites, sourceLines }: SourceContext, call: Call): boolean {
-  return sites.applicationFrames(call).some(({ file, line }) => usesCursor(sourceLines(file), line));
-}
-
-/**
- * Whether the code after a read uses the cursor of DynamoDB's response. The function is taken to end at the first empty
- * line that precedes a smaller indentation.
- */
-function usesCursor(lines: readonly string[], line: number): boolean {
-  const following = lines.slice(line - 1, line + functionLinesMax);
-  const indentations = following.map((text) => text.search(/\S/));
-  const end = indentations.findIndex((own, at) => indentations[at - 1] === -1 && own >= 0 &&
-    (own === 0 || own < Number(indentations[0])));
-  return following.slice(0, end < 0 ? undefined : end)
-    .some((text) => /last_?evaluated_?key/i.test(text.replace(/(^|\s)(\/\/|#|\/?\*).*/, "")));
 }

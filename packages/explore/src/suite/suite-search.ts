@@ -52,7 +52,7 @@ export class SuiteSearch {
       sites, results, roles: options, now: () => clock.wallNow(),
       scheduler: new Scheduler(clock, runners, (runner, requests) => this.#run(runner, requests)),
       optionalWrites: writesWithCallerOptions(sample.calls, sites),
-      pagingSites: sitesPagedByCaller(sample.calls, sites), sourceLines: context.sourceLines,
+      pagingSites: sitesPagedByCaller(sample.calls, sites),
     };
     this.#context = context;
     this.#recording = recording;

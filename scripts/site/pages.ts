@@ -1,0 +1,87 @@
+// Converts the repository's Markdown into the pages of the site, and derives the sidebars from the two tables of
+// contents. The pages in the repository therefore need no syntax that GitHub does not render.
+import { posix } from "node:path";
+import type { SourceFile } from "../source-files.ts";
+
+/** An entry of a sidebar, in VitePress's form. */
+export interface SidebarItem {
+  readonly text: string;
+  readonly link?: string;
+  readonly collapsed?: boolean;
+  readonly items?: readonly SidebarItem[];
+}
+
+const decisions = "docs/internals/decisions";
+const pagePath = /^([A-Z]+\.md|docs\/.*\.md|packages\/[^/]+\/docs\/.*\.md)$/;
+/** The titles of sections that become tabs, if they follow each other. */
+const languageTitle = /^## (Python|JavaScript|Java and Go)\n/;
+/** The pages that are shown as the tabs of one guide. */
+const testGuides: Readonly<Record<string, string>> = {
+  Python: "docs/guides/testing.md", JavaScript: "docs/guides/package.md", Java: "docs/guides/java.md",
+  Go: "docs/guides/go.md",
+};
+
+/**
+ * Returns the site's pages, with paths relative to its root. A link to a source file points below `sourceUrl`, or
+ * without that becomes plain text.
+ */
+export function sitePages(files: readonly SourceFile[], sourceUrl: string | undefined): readonly SourceFile[] {
+  const written = files.filter(({ path }) => pagePath.test(path));
+  const pages = [...written, decisionIndex(written)];
+  const paths = new Set(pages.map(({ path }) => path));
+  return pages.map(({ path, text }) => {
+    const linked = text.replaceAll(/^```[^]*?^```|\[([^[\]]*)\]\((?![a-z]+:|#)([^)\s]+)\)/gm,
+      (whole, label: string, link: string | undefined) => {
+        if (link === undefined || link.includes("images/")) return whole;
+        const [target, anchor] = targetOf(path, link);
+        if (paths.has(target)) return `[${label}](/${sitePath(target)}${anchor})`;
+        return sourceUrl === undefined ? label : `[${label}](${sourceUrl}/${target}${anchor})`;
+      });
+    return { path: sitePath(path), text: withPageTabs(path, withSectionTabs(linked)) };
+  });
+}
+
+/** Returns a group for each heading of a table of contents that a list of links follows. */
+export function sidebarOf({ path, text }: SourceFile): readonly SidebarItem[] {
+  return text.split(/^#{2,3} /m).slice(1).map((section) => ({
+    text: section.slice(0, section.indexOf("\n")),
+    collapsed: false,
+    items: [...section.matchAll(/^- \[([^\]]+)\]\(([^)]+)\)/gm)]
+      .map(([, label = "", link = ""]) => ({ text: label, link: `/${sitePath(targetOf(path, link)[0])}` })),
+  })).filter(({ items }) => items.length > 0);
+}
+
+/** Returns the page that stands in for GitHub's listing of the folder. */
+function decisionIndex(pages: readonly SourceFile[]): SourceFile {
+  const lines = pages.filter(({ path }) => posix.dirname(path) === decisions)
+    .map(({ path, text }) => `- [${/^# (.*)/.exec(text)?.[1]}](${posix.basename(path)})`);
+  return { path: `${decisions}/README.md`, text: `# Design decisions\n\n${lines.join("\n")}\n` };
+}
+
+/** Returns a link's path in the repository, and its anchor with the `#`. */
+function targetOf(page: string, link: string): readonly [path: string, anchor: string] {
+  const [file = "", anchor] = link.split("#");
+  const path = posix.join(posix.dirname(page), file).replace(/\/$/, "");
+  return [path === decisions ? `${path}/README.md` : path, anchor === undefined ? "" : `#${anchor}`];
+}
+
+function sitePath(path: string): string {
+  return path.replace(/README\.md$/, "index.md");
+}
+
+function withSectionTabs(text: string): string {
+  const sections = text.split(/^(?=## )/m);
+  const isTab = (index: number): boolean => languageTitle.test(sections[index] ?? "");
+  return sections.map((section, index) => {
+    if (!isTab(index) || !(isTab(index - 1) || isTab(index + 1))) return section;
+    const opening = isTab(index - 1) ? "" : "## In your language\n\n:::tabs key:language\n";
+    return `${opening}${section.replace("## ", "== ")}${isTab(index + 1) ? "" : ":::\n\n"}`;
+  }).join("");
+}
+
+function withPageTabs(path: string, text: string): string {
+  if (!Object.values(testGuides).includes(path)) return text;
+  const tabs = Object.entries(testGuides).map(([language, guide]) =>
+    `<a href="./${posix.basename(guide, ".md")}.html"${guide === path ? ' aria-current="page"' : ""}>${language}</a>`);
+  return text.replace("\n", `\n\n<nav class="language-tabs" aria-label="Language">${tabs.join("")}</nav>\n`);
+}

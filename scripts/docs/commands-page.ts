@@ -6,6 +6,8 @@ import { findCommand, subcommandsOf, type CommandDefinition, type Flags } from "
 import { flagSections, usageOf, type HelpRow } from "@azimuth/cli/parser/help.ts";
 import { code, page, prose, table } from "./markdown.ts";
 
+/** The commands that only inject the fault of their name, which the fault reference describes. */
+const faultCommands = new Set(["kill", "restart", "pause", "cut"]);
 const sharedRows = findSharedRows();
 
 export function commandsPage(): string {
@@ -28,6 +30,10 @@ export function commandsPage(): string {
 
 function sectionOf(name: string): readonly string[] {
   const parent = commandSet.parents.find((each) => each.name === name);
+  if (faultCommands.has(name)) {
+    const command = findCommand(commandSet, name)!;
+    return [`### ${name}`, `${code(usageOf(command))} injects the fault [${code(name)}](faults.md#${name}).`];
+  }
   if (parent === undefined) return [`### ${name}`, ...commandBlocks(findCommand(commandSet, name)!)];
   const commands = subcommandsOf(commandSet, name);
   const opening = [`### ${name}`, prose(`${parent.summary}. ${parent.details}`)];
@@ -57,7 +63,7 @@ function commandBlocks(command: CommandDefinition): readonly string[] {
 
 /** Returns, by flag, the description that most commands give it, if at least two do. */
 function findSharedRows(): ReadonlyMap<string, HelpRow> {
-  const rows = Object.values(commandSet.groups).flat().filter((name) => name !== "fault")
+  const rows = Object.values(commandSet.groups).flat().filter((name) => name !== "fault" && !faultCommands.has(name))
     .flatMap((name) => findCommand(commandSet, name) ?? subcommandsOf(commandSet, name)).flatMap(ownRows);
   const repeated = [...Map.groupBy(rows, (row) => row.join(" ")).values()].filter(({ length }) => length > 1);
   // The most frequent description of a flag comes last, and so replaces the others.

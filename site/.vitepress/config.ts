@@ -28,7 +28,8 @@ export default defineConfig({
     // Braces in the pages are text, and neither attributes nor Vue's expressions.
     attrs: { disable: true },
     config(markdown) {
-      markdown.use(tabsMarkdownPlugin);
+      // VitePress bundles its own types of markdown-it, which differ from the plugin's.
+      tabsMarkdownPlugin(markdown as unknown as Parameters<typeof tabsMarkdownPlugin>[0]);
       markdown.renderer.rules["code_inline"] = (tokens, index) =>
         `<code v-pre>${markdown.utils.escapeHtml(tokens[index]!.content)}</code>`;
     },

@@ -34,6 +34,39 @@ jobs:
       - uses: ./.github/actions/tools
       - run: ${{ matrix.run }}
 
+  # The adapters patch the internals of the runners, so a release can break them.
+  adapters:
+    name: adapters (${{ matrix.name }})
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          # Jest 27 starts concurrent tests while their file loads, and Mocha 5 has no parallel mode.
+          - { name: oldest, runners: jest@27 mocha@5 vitest@1, skipped: "Jest tells concurrent|Mocha --parallel" }
+          - { name: latest, runners: jest@latest mocha@latest vitest@latest, skipped: "^$" }
+    env:
+      RUNNERS: ${{ matrix.runners }}
+      SKIPPED: ${{ matrix.skipped }}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
+      - run: |
+          export AZIMUTH_TEST_RUNNERS="$RUNNER_TEMP/runners"
+          read -ra runners <<< "$RUNNERS"
+          npm install --silent --prefix "$AZIMUTH_TEST_RUNNERS" "${runners[@]}"
+          node --test --test-skip-pattern="$SKIPPED" test/adapters/conformance.test.ts
+
+  gradle:
+    name: Gradle
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
+      - run: node scripts/run.cjs test/gradle/try.ts
+
   terraform:
     name: Terraform
     runs-on: ubuntu-24.04

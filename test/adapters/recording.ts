@@ -1,7 +1,9 @@
 // Runs a command with the start-up hooks against a mock of DynamoDB, and records what the adapters send.
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync,
+} from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -45,10 +47,11 @@ export function createProject(context: TestContext): string {
 
 export async function record(folder: string, [program = "", ...words]: readonly string[], selection?: Selection): Promise<Recording> {
   const channel = join(folder, "../channel");
-  writeFileSync(join(channel, "events.jsonl"), "");
+  const eventFiles = (): string[] => readdirSync(channel).filter((name) => name.endsWith(".jsonl")).map((name) => join(channel, name));
+  for (const file of [join(channel, "events.jsonl"), ...eventFiles()]) writeFileSync(file, "");
   if (selection !== undefined) writeFileSync(join(channel, "selection.json"), JSON.stringify(selection));
   const readEvents = (): TestEvent[] =>
-    readFileSync(join(channel, "events.jsonl"), "utf8").split("\n").flatMap((line) => parseEvent(line) ?? []);
+    eventFiles().flatMap((file) => readFileSync(file, "utf8").split("\n")).flatMap((line) => parseEvent(line) ?? []);
   const requests: Request[] = [];
   const server = createServer(async (request, response) => {
     const { TableName: label } = await json(request) as { TableName: string };

@@ -1,4 +1,5 @@
 // Validates the options of a fault search, for the command line and the library alike.
+import { parseShard } from "./calls/shards.ts";
 import { ExploreError } from "./explore-error.ts";
 import type { ExploreOptions } from "./explore-types.ts";
 import { faultKinds, parsePlanId } from "./faults/fault-catalog.ts";
@@ -32,7 +33,11 @@ export function checkOptions(options: ExploreOptions): void {
   if (!(minCoverage >= 0 && minCoverage <= 100)) {
     throw new ExploreError("The minimum coverage must be a percentage from 0 to 100.");
   }
-  for (const name of ["versionAttributes", "exactAttributes", "ignoreOutput", "variables", "results"] as const) {
+  if (options.shard !== undefined && parseShard(options.shard) === undefined) {
+    throw new ExploreError(`The shard must be a part and the number of parts, such as 1/4, not "${options.shard}".`);
+  }
+  const lists = ["versionAttributes", "exactAttributes", "ignoreOutput", "variables", "results", "testCode"] as const;
+  for (const name of lists) {
     const list: unknown = options[name] ?? [];
     if (!Array.isArray(list) || list.some((each) => typeof each !== "string")) {
       throw new ExploreError(`${name} must be a list of strings.`);

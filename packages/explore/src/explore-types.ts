@@ -53,7 +53,10 @@ export interface ExploreOptions {
   readonly timeoutMs?: number | undefined;
   /** Tries only these kinds of fault; all by default. */
   readonly faults?: readonly ExploreFaultKind[] | undefined;
-  /** The search has no result if it has tried less than this percentage of the planned faults. */
+  /**
+   * The search has no result if it has tried less than this percentage of the planned faults. Unless this is 0, it
+   * also has none if a call site received no fault, or if no application code was searched.
+   */
   readonly minCoverage?: number | undefined;
   /** Whether the command is a test suite or a script. By default it is a suite if it starts a known test runner. */
   readonly suite?: boolean | undefined;
@@ -61,6 +64,10 @@ export interface ExploreOptions {
   readonly oneAtATime?: boolean | undefined;
   /** Searches only the calls from files that have changed since this commit or branch of git. */
   readonly since?: string | undefined;
+  /** Searches only one part of the call sites, for example "1/4". */
+  readonly shard?: string | undefined;
+  /** Globs for the helpers of the tests, whose calls receive no faults. A leading "!" names the application. */
+  readonly testCode?: readonly string[] | undefined;
   /** The files or folders of JUnit XML that the command writes, for a test runner that the search does not know. */
   readonly results?: readonly string[] | undefined;
   /** Numeric attributes that may end higher than in a clean run, each as "name" or "Table.name". */
@@ -90,6 +97,8 @@ export interface ExploreProgress {
   /** This number grows when error handling makes new calls. */
   readonly total: number;
   readonly remainingMs: number | null;
+  /** After a clean run of a suite: how long the search will take, and what to do if the budget is too short. */
+  readonly estimate?: string;
 }
 
 export interface ExploreCall {
@@ -186,6 +195,18 @@ export interface ExploreTolerance {
   readonly subjects: readonly string[];
 }
 
+/** Each recorded test or call is searched, or is counted under one reason. */
+export interface ExploreAccount {
+  readonly recorded: number;
+  readonly searched: number;
+  /** The subjects are the ids of the tests, or the lines of the calls. */
+  readonly omitted: readonly {
+    readonly reason: string;
+    readonly count: number;
+    readonly subjects: readonly string[];
+  }[];
+}
+
 export interface ExploreReport {
   readonly version: 1;
   readonly command: string;
@@ -205,6 +226,7 @@ export interface ExploreReport {
     /** The duration of its first run. */
     readonly durationMs: number;
     readonly leftOut: readonly { readonly test: string; readonly reason: string }[];
+    readonly accounts?: { readonly tests: ExploreAccount; readonly calls: ExploreAccount };
   };
   /** Needless faults do not count as planned. */
   readonly faultCounts: { readonly planned: number; readonly tried: number };

@@ -16,27 +16,30 @@ import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import { TemplateError } from "@azimuth/harness/templates/template-error.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
 import { commandText, type Environment } from "@azimuth/harness/programs/program.ts";
+import type { Call } from "./calls/call.ts";
 import { checkOptions } from "./check-options.ts";
 import type { ExploreDeps } from "./explore-deps.ts";
 import { ExploreError, SearchStopped } from "./explore-error.ts";
 import type { ExploreOptions, ExploreProgress, ExploreReport } from "./explore-types.ts";
 import { parsePlanId, type RunPlan } from "./faults/fault-catalog.ts";
-import { bySeverity, outcomeOf, tolerancesOf } from "./report/build-report.ts";
+import { bySeverity, listText, outcomeOf, scriptGaps, tolerancesOf } from "./report/build-report.ts";
 import { sitesOf } from "./report/sites.ts";
 import { coverageText } from "./report/wording.ts";
+import { Budget } from "./sandbox/budget.ts";
 import { testShapeLength } from "./sandbox/call-log.ts";
 import { Sandbox, sdkAttempts } from "./sandbox/sandbox.ts";
 import { acceptedFileDefault, acceptedText, parseAccepted, type AcceptedEntry } from "./search/accepted-file.ts";
-import { changedFilesSince } from "./search/changed-files.ts";
+import { addBuiltFiles, changesSince, type Changes } from "./search/changed-files.ts";
 import { countFaults } from "./search/evaluation.ts";
 import { runFirst } from "./search/first-run.ts";
 import { usesDebugger } from "./search/replay.ts";
 import { Runner, type Mode } from "./search/runner.ts";
 import { ScriptSearch } from "./search/script-search.ts";
 import { emptySummary, type SearchContext } from "./search/search-context.ts";
+import { budgetFlag, estimateText, type Estimate } from "./suite/estimate.ts";
 import { suiteKinds } from "./suite/plan.ts";
-import { record } from "./suite/record.ts";
-import { SuiteSearch } from "./suite/suite-search.ts";
+import { record, testsOfFirstRun } from "./suite/record.ts";
+import { estimateSuite, SuiteSearch } from "./suite/suite-search.ts";
 
 export interface ExploreRequest extends ExploreOptions {
   readonly cwd: string;
@@ -56,30 +59,35 @@ class Exploration {
   readonly #deps: ExploreDeps;
   readonly #request: ExploreRequest;
   readonly #stopping = new Ending();
+  readonly #budget: Budget;
   readonly #sandboxes: Promise<Sandbox>[] = [];
   readonly #times = { commandMs: 0, overheadMs: 0 };
   readonly #counts = { runs: 0 };
   #accepted: readonly AcceptedEntry[] = [];
   readonly #guarded = { warnings: new Set<string>(), refusedHosts: new Set<string>() };
+  #changes: Changes | undefined;
   #tables: readonly TableSetup[] = [];
   #search: ScriptSearch | SuiteSearch | undefined;
+  /** The estimated budget for the whole search of a suite. */
+  #neededMs = 0;
   #stopped: ExploreReport["stopped"] = null;
 
   constructor(deps: ExploreDeps, request: ExploreRequest) {
     this.#deps = deps;
     this.#request = request;
+    this.#budget = new Budget(deps.clock, () => this.#stop("budget"));
   }
 
   async run(): Promise<ExploreReport> {
     const { clock } = this.#deps;
     const { budgetMs, signal } = this.#request;
     const began = clock.now();
-    let [error, budget]: [string | null, { cancel(): void } | undefined] = [null, undefined];
+    let error: string | null = null;
     signal?.addEventListener("abort", () => this.#stop("interrupt"));
     if (signal?.aborted === true) this.#stop("interrupt");
     try {
       checkOptions(this.#request);
-      if (budgetMs !== undefined) budget = clock.after(budgetMs, () => this.#stop("budget"));
+      this.#budget.set(budgetMs ?? Infinity);
       await this.#explore();
     } catch (thrown) {
       const isExpected =
@@ -87,7 +95,7 @@ class Exploration {
       if (isExpected) error = thrown.message;
       else if (!(thrown instanceof SearchStopped)) error = `The search failed: ${(thrown as Error).stack ?? thrown}`;
     } finally {
-      budget?.cancel();
+      this.#budget.set(Infinity);
       this.#stopping.end();
       await Promise.allSettled(this.#sandboxes.map(async (sandbox) => (await sandbox).close()));
     }
@@ -107,14 +115,36 @@ class Exploration {
     this.#progress("baseline", "clean run");
     const keepsGoing = mayBeSuiteSearch(this.#request, plan);
     const first = await runFirst(runner, { ...mode, keepsGoing });
+    this.#followBuiltFiles(first.outcome.execution.calls);
     if (!keepsGoing || (plan === undefined && !first.isTestSuite)) {
       return plan === undefined ? script.search(first) : script.replay(first, plan, isInteractive);
     }
     this.#progress("baseline", "clean run 2");
+    const { execution } = first.outcome;
+    const foreseen = estimateSuite(context, testsOfFirstRun(first), execution, execution);
+    if (plan === undefined) this.#announce(foreseen, execution.durationMs);
     const recording = await record(runner, first);
+    // The first run may have compiled the project, or spent its time on files that do not use DynamoDB.
+    const estimate = estimateSuite(context, recording.tests, recording.sample, recording.second);
+    if (plan === undefined && foreseen.totalMs > 2 * estimate.totalMs) this.#announce(estimate, 0);
+    this.#neededMs = (this.#request.budgetMs ?? 0) - this.#budget.leftMs + estimate.totalMs;
     const others = await Promise.all(Array.from({ length: jobs - 1 }, () => context.addRunner(runner)));
     const suite = (this.#search = new SuiteSearch(context, recording, [runner, ...others]));
     return plan === undefined ? suite.search() : suite.replay(plan, isInteractive);
+  }
+
+  #followBuiltFiles(calls: readonly Call[]): void {
+    const built = this.#changes === undefined ? [] : addBuiltFiles(this.#changes, calls);
+    if (built.length === 0) return;
+    this.#guarded.warnings.add(`--since counts these files as changed, because git does not know them: ${
+      listText(built)}. A source map would lead to their sources.`);
+  }
+
+  #announce(figures: Estimate, aheadMs: number): void {
+    if (figures.sites === 0) return;
+    const estimate = estimateText(figures, this.#request, { aheadMs, leftMs: this.#budget.leftMs });
+    const remainingMs = Math.round(aheadMs + figures.totalMs);
+    this.#request.onProgress?.({ phase: "baseline", activity: "planning", done: 0, total: 0, remainingMs, estimate });
   }
 
   /** Reads the input, and rejects what is invalid before a cluster starts. */
@@ -134,10 +164,9 @@ class Exploration {
   async #searchContext(): Promise<SearchContext> {
     const { clock, startProgram } = this.#deps;
     const { since, cwd: folder, env: environment, onFinding, onProgress } = this.#request;
+    if (since !== undefined) this.#changes = await changesSince(startProgram, { folder, environment }, since);
     return {
-      clock, options: this.#request,
-      changedFiles:
-        since === undefined ? undefined : await changedFilesSince(startProgram, { folder, environment }, since),
+      clock, options: this.#request, changedFiles: this.#changes?.changed,
       addRunner: async (first) => {
         const runner = await this.#openRunner();
         runner.sandbox.adopt(first.sandbox);
@@ -165,7 +194,7 @@ class Exploration {
       folder, environment, setup, allowAws, port, env: variables, otherServices,
       lenientTables: this.#request.lenientTables, rejectGet: this.#request.rejectGet,
       redirect: this.#request.redirect, check,
-      tables: this.#tables, guarded: this.#guarded, stopping: this.#stopping, times: this.#times,
+      tables: this.#tables, guarded: this.#guarded, stopping: this.#stopping, times: this.#times, budget: this.#budget,
     });
     this.#sandboxes.push(opening);
     const { suite, versionAttributes, exactAttributes, ignoreOutput } = this.#request;
@@ -179,24 +208,33 @@ class Exploration {
   }
 
   #report(failure: string | null, durationMs: number): ExploreReport {
-    const { command, accept = false, faults, replay: id, since, copies, env } = this.#request;
+    const { command, accept = false, faults, replay: id, since, shard, copies, env } = this.#request;
     const stopped = this.#stopped;
     const pending = stopped === "budget" ? "the budget ran out" : "the search ended early";
     const summary = this.#search?.summary(pending) ?? emptySummary;
     const faultCounts = countFaults(summary.coverage.flatMap(({ attempts }) => attempts));
     let findings = summary.findings.toSorted(bySeverity);
+    const sites = sitesOf(summary.coverage, (file) => this.#sourceLines(file));
+    const [gaps, advice] = [this.#gaps(sites, pending), this.#budgetAdvice(faultCounts)];
     // A suite's coverage also has the changed calls of tests that were left out.
     const hasNoCall = summary.suite === undefined ? faultCounts.planned === 0 : summary.coverage.length === 0;
-    const isUnchanged = since !== undefined && stopped === null && hasNoCall;
-    const error = failure ?? (isUnchanged ? null : this.#shortfall(faultCounts, findings.length > 0));
-    if (accept && error === null) {
-      const isComplete = stopped === null && [faults, id, since, copies].every((option) => option === undefined);
+    const isUnchanged = (since ?? shard) !== undefined && stopped === null && hasNoCall;
+    let error = failure ?? (isUnchanged ? null : this.#shortfall(faultCounts, findings.length > 0));
+    const isRecorded = accept && error === null;
+    if (isRecorded) {
+      const isComplete = stopped === null && [faults, id, since, shard, copies].every((each) => each === undefined);
       this.#deps.writeFile(this.#acceptedPath,
         acceptedText(this.#accepted, commandText(command), findings, isComplete));
       findings = findings.map((finding) => ({ ...finding, isAccepted: finding.level === "difference" }));
     }
     const refusedHosts = [...this.#guarded.refusedHosts];
     const notes = [...this.#guarded.warnings, ...summary.notes];
+    // A finding is a verdict by itself.
+    if (gaps.length > 0 && this.#request.minCoverage !== 0 && outcomeOf(findings, error).exitCode === 0) {
+      error = [...(isRecorded ? ["The differences are recorded."] : []), ...gaps, ...advice,
+        "--min-coverage 0 accepts an incomplete search."].join(" ");
+    } else if (failure === null) notes.unshift(...gaps, ...advice);
+    if (shard !== undefined) notes.push(`Only the call sites of shard ${shard} were searched.`);
     if (refusedHosts.length > 0) notes.unshift(refusalText(refusedHosts));
     if (since !== undefined) notes.push(`Only calls from files that changed since ${since} were searched.`);
     if (faultCounts.tried > 0 && env["AWS_MAX_ATTEMPTS"] === undefined) {
@@ -204,11 +242,25 @@ class Exploration {
     }
     return {
       version: 1, command: commandText(command), ...outcomeOf(findings, error), error, stopped, ...summary, findings,
-      sites: sitesOf(summary.coverage, (file) => this.#sourceLines(file)),
-      refusedHosts, faultCounts, tolerances: tolerancesOf(summary.tolerances), notes, runs: this.#counts.runs,
+      sites, refusedHosts, faultCounts, tolerances: tolerancesOf(summary.tolerances), notes, runs: this.#counts.runs,
       durationMs: Math.round(durationMs), commandMs: Math.round(this.#times.commandMs),
       overheadMs: Math.round(this.#times.overheadMs),
     };
+  }
+
+  /** Returns what the search should have covered, and has not. A replay covers only its own fault. */
+  #gaps(sites: ExploreReport["sites"], pending: string): readonly string[] {
+    if (this.#request.replay !== undefined) return [];
+    return this.#search instanceof SuiteSearch ? this.#search.accounts(pending).gaps : scriptGaps(sites);
+  }
+
+  #budgetAdvice({ tried, planned }: ExploreReport["faultCounts"]): readonly string[] {
+    const { budgetMs = 0 } = this.#request;
+    if (this.#stopped !== "budget") return [];
+    // A script has one run for each fault. A suite has an estimate, and spends what remains on further calls.
+    const neededMs = this.#search instanceof SuiteSearch ? 2 * this.#neededMs : (budgetMs * planned) / tried;
+    return neededMs > budgetMs && neededMs < Infinity
+      ? [`The whole search needs about ${budgetFlag(neededMs)}; --shard divides it among machines.`] : [];
   }
 
   /** Returns why the search has tested too little for a result, or null. */

@@ -29,6 +29,8 @@ export interface SimulatedProgram {
   readonly run: (process: Process) => Promise<unknown>;
   /** The SDK sends no invocation id, and makes eleven attempts with the back-off of the SDK for Go v1. */
   readonly hasOldSdk?: boolean;
+  /** The command is one of Go or of the JVM, which compiles the project first. */
+  readonly compiles?: boolean;
   /** The files that the search reads and writes, by their absolute paths. */
   readonly files?: Map<string, string>;
 }
@@ -67,8 +69,10 @@ function simulatedDeps(world: World, program: SimulatedProgram): ExploreDeps {
   return {
     clock: new ProcessClock(world.time, (run) => run()), ...withoutFiles,
     readFile: (path) => program.files?.get(path), writeFile: (path, text) => void program.files?.set(path, text),
-    openTestChannel: async () =>
-      ({ folder: "/tests", variables: {}, prepare: (given) => void (selection = given), poll: () => events.splice(0), close() {} }),
+    openTestChannel: async () => ({
+      folder: "/tests", variables: {}, compiles: program.compiles === true,
+      prepare: (given) => void (selection = given), poll: () => events.splice(0), close() {},
+    }),
     startCluster: async () => simulatedCluster(world),
     async startProxy(_upstream, given) {
       handle = given;

@@ -102,7 +102,7 @@ test("a flaky test and one that fails when a call is only slow are left out, and
       await at(3).put("g");
       assert.ok(at().now() - began < 70);
     },
-  }, { faults: ["lost-response"] });
+  }, { faults: ["lost-response"], minCoverage: 0 });
   assert.deepEqual([findingsOf(report), report.suite?.leftOut.map((each) => each.test)], [[], ["test/a.js::flaky", "test/a.js::hurried"]]);
 });
 

@@ -17,8 +17,8 @@ export const explore = defineCommand({
   summary: "Find bugs in a program or through its tests by injecting faults",
   details: "Runs PROGRAM many times on a temporary cluster, with faults at its DynamoDB calls, and " +
     "reports the runs whose outcome differs from that of fault-free runs. See docs/guides/explore.md.\n\n" +
-    "Exit codes: 0 nothing found, 1 a violation (a failed check or a hang), 2 the search could not run, " +
-    "3 differences only.",
+    "Exit codes: 0 nothing found, 1 a violation (a failed check or a hang), 2 the search could not run " +
+    "or is incomplete, 3 differences only.",
   program: "required",
   flags: {
     setup: { value: "COMMAND", description: "Creates the tables and their first items; it runs once" },
@@ -36,8 +36,16 @@ export const explore = defineCommand({
       value: "DURATION", description: "Report a hang if a run has not exited this long after its fault (default: 30s)",
     },
     "setup-each-run": { description: "Run the setup before every run, for programs that keep state in files" },
-    "min-coverage": { value: "PERCENT", description: "Exit with 2 if a smaller part of the planned faults was tried" },
+    "min-coverage": {
+      value: "PERCENT",
+      description: "Exit with 2 if a smaller part of the planned faults was tried; 0 accepts untried call sites",
+    },
     since: { value: "REF", description: "Search only the calls from files that changed since this commit or branch" },
+    shard: { value: "N/COUNT", description: "Search only this part of the call sites, for example 1/4" },
+    "test-code": {
+      value: "GLOB", repeatable: true,
+      description: "These files help the tests, so their calls receive no faults; !GLOB names the application",
+    },
     "one-at-a-time": { description: "Search a test suite like a script, with a whole run for each fault" },
     results: {
       value: "PATH", repeatable: true, description: "The JUnit XML that PROGRAM writes, if its test runner is unknown",
@@ -94,6 +102,7 @@ export const explore = defineCommand({
         minCoverage: coverage === undefined ? undefined : Number(coverage.replace(/%$/, "") || NaN),
         service, ready, copies: flags.copies === undefined ? undefined : Number(flags.copies),
         since: flags.since, oneAtATime: flags["one-at-a-time"], results: flags.results,
+        shard: flags.shard, testCode: flags["test-code"],
         suite: flags.script ? false : flags.suite, ignoreOutput: flags["ignore-output"],
         versionAttributes: flags["version-attribute"], exactAttributes: flags["exact-attribute"],
         faults: flags.faults?.split(",").map((kind) => kind.trim() as ExploreFaultKind),

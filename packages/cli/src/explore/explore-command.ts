@@ -45,6 +45,10 @@ export async function runExploreCommand(context: CommandContext, command: Explor
   const report = await explore(deps, {
     ...options, cwd: invocation.folder, env: environment, signal: interrupt.signal, isInteractive: true,
     onProgress(state) {
+      if (state.estimate !== undefined) {
+        progress.clear();
+        return print(`${state.estimate}\n`);
+      }
       if (options.replay === undefined || state.phase !== "search") return progress.show(state);
       progress.clear();
       if (!isReplaying) print(`Replaying ${options.replay}\n`);
@@ -117,6 +121,7 @@ export function replayCommand({ line, defaultData, shell }: Invocation, options:
     ...(suite === undefined ? [] : [suite ? "--suite" : "--script"]),
     ...each("--version-attribute", options.versionAttributes), ...each("--exact-attribute", options.exactAttributes),
     ...each("--ignore-output", options.ignoreOutput), ...each("--results", options.results),
+    ...each("--test-code", options.testCode),
     "--", ...(typeof command === "string" ? [command] : command),
   ];
   return line(`explore ${words.map((word) => quoteWord(shell, word)).join(" ")}`, defaultData);

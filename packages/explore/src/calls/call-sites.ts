@@ -1,32 +1,27 @@
 // Finds the call site of each call: the line of the application that stands for it in plans and reports. It is the
 // innermost frame that is no wrapper. A wrapper is a line through which different callers send different requests.
 // Without frames, the shape of the call takes the place of the line.
-import { posix } from "node:path";
 import type { Frame } from "../runners/protocol.ts";
 import { isItemCall, type Call, type TableNaming } from "./call.ts";
+import { findTestCode, type TestCode } from "./test-code.ts";
 
 export interface CallSite {
   readonly id: string;
   readonly frame: Frame | undefined;
 }
 
-/** Go, pytest and Maven load these files only for tests. */
-const runnersOwnFiles = /_test\.go$|(^|\/)conftest\.py$|(^|\/)src\/test\/(java|kotlin)\//;
-
 export class CallSites {
   readonly #naming: TableNaming;
-  readonly #testFiles: ReadonlySet<string>;
-  readonly #isTestCode: (file: string) => boolean;
+  readonly #testCode: TestCode;
   /** The wrappers whose callers even send different operations. */
   readonly #dispatchers: ReadonlySet<string>;
   readonly #wrappers: ReadonlySet<string>;
 
   /** `calls` are those of a run without faults, and `testFiles` the files in which the runner found tests. */
-  constructor(calls: readonly Call[], testFiles: readonly string[], naming: TableNaming) {
+  constructor(calls: readonly Call[], testFiles: readonly string[], naming: TableNaming, patterns?: readonly string[]) {
     const own = calls.filter((call) => isItemCall(call) && !call.origin.isFixture);
     this.#naming = naming;
-    this.#testFiles = new Set(testFiles);
-    this.#isTestCode = testCodeRule(testFiles, new Set(own.flatMap(({ origin }) => origin.frames.map(fileOf))));
+    this.#testCode = findTestCode(own, testFiles, patterns);
     const passages = own.flatMap((call) => this.applicationFrames(call).map(lineOf)
       .map((line, at, lines) => ({ line, caller: lines.slice(at + 1).join(), call })));
     const lines = [...Map.groupBy(passages, ({ line }) => line)];
@@ -34,9 +29,14 @@ export class CallSites {
     this.#wrappers = new Set(lines.filter(([, through]) => isWrapper(through)).map(([line]) => line));
   }
 
+  /** Whether the stacks of the tests' calls have only test code. */
+  get lacksApplication(): boolean {
+    return this.#testCode.lacksApplication;
+  }
+
   /** Files outside the working directory count only if the application has no frame inside it. */
   applicationFrames({ origin }: Call): readonly Frame[] {
-    const frames = origin.frames.filter(({ file }) => !this.#isTestCode(file));
+    const frames = origin.frames.filter(({ file }) => !this.#testCode.has(file));
     const inside = frames.filter(({ file }) => !file.startsWith("../"));
     return inside.length > 0 ? inside : frames;
   }
@@ -56,19 +56,23 @@ export class CallSites {
     return { id: `${call.operation} ${frame ? lineOf(frame) : call.names[this.#naming].shape}`, frame };
   }
 
-  /** Whether the test's own code makes the call, to prepare data or to check a result. */
-  isByTest({ origin: { frames: [innermost] } }: Call): boolean {
-    return innermost !== undefined && this.#isTestCode(innermost.file);
+  /**
+   * Whether the test's own code makes the call, to prepare data or to check a result. If the test has called the
+   * application, the call is the application's even if it then passes through a spy of the test.
+   */
+  isByTest({ origin: { frames } }: Call): boolean {
+    const isOfTest = frames.map(({ file }) => this.#testCode.has(file));
+    return isOfTest[0] === true && !isOfTest.slice(0, isOfTest.lastIndexOf(true)).includes(false);
   }
 
   /** Whether a test file stands for the application, as it does if no other file makes calls. */
   isInTestFile(call: Call): boolean {
-    return this.applicationFrames(call).some(({ file }) => this.#testFiles.has(file) || runnersOwnFiles.test(file));
+    return this.applicationFrames(call).some(({ file }) => this.#testCode.isTestFile(file));
   }
 
   /** Returns the lines of the test from which the application was called, or "" if the stack does not show them. */
   testLines({ origin }: Call): string {
-    return origin.frames.filter(({ file }) => this.#isTestCode(file)).map(lineOf).join();
+    return origin.frames.filter(({ file }) => this.#testCode.has(file)).map(lineOf).join();
   }
 }
 
@@ -92,37 +96,6 @@ function isDispatcher(passages: readonly Passage[]): boolean {
 function valuesByCaller(passages: readonly Passage[], valueOf: (call: Call) => string): readonly string[][] {
   return [...Map.groupBy(passages, ({ caller }) => caller).values()]
     .map((own) => [...new Set(own.map(({ call }) => valueOf(call)))].sort());
-}
-
-/**
- * Test code is the test files, and the other files of their common folder unless the tests lie beside their subjects. A
- * rule that would leave no file to the application does not apply.
- */
-function testCodeRule(testFiles: readonly string[], seen: ReadonlySet<string>): (file: string) => boolean {
-  const files = new Set(testFiles);
-  const isTestFile = (file: string): boolean => files.has(file) || runnersOwnFiles.test(file);
-  const folder = commonFolder([...files]);
-  const isSubject = (file: string): boolean => !isTestFile(file) &&
-    [...files].some((test) => posix.basename(test).split(/[._-]/).includes(stemOf(file).split(/[._-]/)[0] as string));
-  const inFolder = [...seen].filter((file) => file.startsWith(folder));
-  const hasOwnFolder = folder !== "" && !inFolder.some((file) => isSubject(file) || file.endsWith(".go"));
-  const rules = [(file: string) => isTestFile(file) || (hasOwnFolder && file.startsWith(folder)), isTestFile];
-  return rules.find((rule) => ![...seen].every(rule)) ?? (() => false);
-}
-
-/** The result is empty or ends with a slash. */
-function commonFolder([first = "", ...others]: readonly string[]): string {
-  const parts = first.split("/").slice(0, -1);
-  while (parts.length > 0 && !others.every((file) => file.startsWith(`${parts.join("/")}/`))) parts.pop();
-  return parts.map((part) => `${part}/`).join("");
-}
-
-function stemOf(file: string): string {
-  return posix.parse(file).name;
-}
-
-function fileOf({ file }: Frame): string {
-  return file;
 }
 
 export function lineOf({ file, line }: Frame): string {

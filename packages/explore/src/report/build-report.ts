@@ -10,9 +10,11 @@ import type { Execution } from "../sandbox/sandbox.ts";
 import type { Baseline } from "../search/baseline.ts";
 import type { Mode } from "../search/runner.ts";
 import type { Search } from "../search/search.ts";
+import { placeText, plural } from "./wording.ts";
 
 const scriptCallsUsual = 50;
 const subjectsMax = 50;
+const placesShown = 5;
 
 export function outcomeOf(
   findings: readonly ExploreFinding[], error: string | null,
@@ -46,6 +48,24 @@ export function coverageOf({ baseline, planned, attempts }: Search, pending: str
       result: "untested", reason: run.omitted ?? pending,
     }),
   }));
+}
+
+/** Returns the sentence about the call sites of a script whose planned faults are all untested, if any. */
+export function scriptGaps(sites: ExploreReport["sites"]): readonly string[] {
+  const untried = sites.filter(({ result, faults }) => result === "untried" && faults.length > 0)
+    .map((site) => ({ place: placeText(site) || site.title, reason: site.faults[0]?.reason ?? "" }));
+  return untried.length === 0 ? [] : [untriedText(untried)];
+}
+
+export function untriedText(sites: readonly { readonly place: string; readonly reason: string }[]): string {
+  const parts = [...Map.groupBy(sites, ({ reason }) => reason)]
+    .map(([reason, own]) => `${listText(own.map(({ place }) => place))} (${reason})`);
+  return `${plural(sites.length, "call site")} received no fault: ${parts.join("; ")}.`;
+}
+
+/** Returns the first entries, and the number of the others. */
+export function listText(entries: readonly string[], shown = placesShown): string {
+  return `${entries.slice(0, shown).join(", ")}${entries.length > shown ? ` and ${entries.length - shown} more` : ""}`;
 }
 
 export function maskedOf({ data, output, profile }: Baseline): readonly string[] {

@@ -9,7 +9,7 @@ export function parseEvent(line: string): TestEvent | undefined {
   if (typeof message !== "string") return undefined;
   const isResult = event === "result" && ["passed", "failed", "skipped"].includes(status as string);
   const isValid = event === "note" || (event === "runner" && typeof runner === "string") ||
-    (isTestRef(test) && (event === "start" || event === "stop" || isResult));
+    (isTestRef(test) && (event === "start" || event === "stop" || event === "inline" || isResult));
   return isValid ? document as TestEvent : undefined;
 }
 

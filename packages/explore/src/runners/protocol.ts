@@ -2,7 +2,7 @@
 //
 // AZIMUTH_TESTS names a folder. An adapter reads the run's `Selection` from selection.json, if that file exists, and
 // appends each `TestEvent` to events.jsonl before the test goes on. An adapter for an SDK sends a `RequestOrigin` with
-// each request. All paths are absolute.
+// each request. project.txt names the project's folder. All paths are absolute.
 import type { CommandLine, Environment } from "@azimuth/harness/programs/program.ts";
 
 export const folderVariable = "AZIMUTH_TESTS";
@@ -29,6 +29,8 @@ export type TestEvent =
   | { readonly event: "stop"; readonly test: TestRef }
   /** A test may have several results, as when it is retried. It has failed if one of them has. */
   | { readonly event: "result"; readonly test: TestRef; readonly status: TestStatus; readonly message?: string }
+  /** The test lies in a file that has other code too, as a doctest does. It does not make that file test code. */
+  | { readonly event: "inline"; readonly test: TestRef }
   /** A sentence for the report about something that the adapter cannot do here. */
   | { readonly event: "note"; readonly message: string };
 
@@ -73,5 +75,9 @@ export type OpenAdapter = (context: AdapterContext) => RunnerAdapter | Promise<R
 /** All adapters of one sandbox. */
 export interface TestChannel extends Required<RunnerAdapter> {
   readonly folder: string;
+  /** Whether the command compiles the project before it runs the tests. */
+  readonly compiles?: boolean;
+  /** Returns the source of a file that a build has copied, and otherwise the file. */
+  readonly sourceOf?: (file: string) => string;
   close(): void;
 }

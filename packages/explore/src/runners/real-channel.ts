@@ -1,15 +1,16 @@
 // Opens the folder through which a sandbox talks to the adapters of test runners (protocol.ts).
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseEvent } from "./messages.ts";
 import type { AdapterContext, OpenAdapter, RunnerAdapter, TestChannel } from "./protocol.ts";
 import { openGoAdapter } from "./real-go.ts";
 import { lineReader } from "@azimuth/harness/programs/real-line-reader.ts";
-import { openMavenAdapter } from "./real-maven.ts";
+import { openJvmAdapter } from "./real-jvm.ts";
 import { openResultFiles } from "./real-result-files.ts";
+import { sourceFinder } from "./real-sources.ts";
 
-const openers: readonly OpenAdapter[] = [openGoAdapter, openMavenAdapter, openResultFiles];
+const openers: readonly OpenAdapter[] = [openGoAdapter, openJvmAdapter, openResultFiles];
 
 export async function openTestChannel(context: Omit<AdapterContext, "folder">): Promise<TestChannel> {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-tests-"));
@@ -22,13 +23,22 @@ export async function openTestChannel(context: Omit<AdapterContext, "folder">): 
     throw error;
   }
   const [eventsFile, selectionFile] = [join(folder, "events.jsonl"), join(folder, "selection.json")];
-  let readLines = lineReader(eventsFile);
+  writeFileSync(join(folder, "project.txt"), context.projectFolder);
+  const readerByFile = new Map<string, () => readonly string[]>();
+  // A worker that cannot append atomically has a file of its own.
+  const eventFiles = (): readonly string[] => (existsSync(folder) ? readdirSync(folder) : [])
+    .filter((name) => /^events.*\.jsonl$/.test(name)).map((name) => join(folder, name));
+  const readLines = (): readonly string[] => eventFiles().flatMap((file) => {
+    if (!readerByFile.has(file)) readerByFile.set(file, lineReader(file));
+    return readerByFile.get(file)?.() ?? [];
+  });
   return {
-    folder, close,
+    folder, close, sourceOf: sourceFinder(context), compiles: adapters.some(({ variables }) => variables !== undefined),
     variables: Object.fromEntries(adapters.flatMap(({ variables = {} }) => Object.entries(variables))),
     prepare(selection) {
+      for (const file of eventFiles()) writeFileSync(file, "");
       writeFileSync(eventsFile, "");
-      readLines = lineReader(eventsFile);
+      readerByFile.clear();
       if (selection === undefined) rmSync(selectionFile, { force: true });
       else writeFileSync(selectionFile, JSON.stringify(selection));
       for (const adapter of adapters) adapter.prepare?.(selection);

@@ -14,26 +14,33 @@ export interface TestResult extends TestRef {
 export class TestLog {
   readonly #folder: string;
   readonly #poll: (hasExited: boolean) => readonly TestEvent[];
+  readonly #sourceOf: (file: string) => string;
+  readonly #inline = new Set<string>();
   readonly #running = new Set<string>();
   /** The tests in the order in which they began. */
   readonly results = new Map<string, TestResult>();
   readonly runners = new Set<string>();
   readonly notes = new Set<string>();
 
-  constructor(projectFolder: string, poll: (hasExited: boolean) => readonly TestEvent[]) {
+  constructor(
+    projectFolder: string, poll: (hasExited: boolean) => readonly TestEvent[], sourceOf = (file: string) => file,
+  ) {
     this.#folder = projectFolder;
     this.#poll = poll;
+    this.#sourceOf = sourceOf;
   }
 
-  /** The files of the tests, relative to the project. */
+  /** The files that exist for their tests, relative to the project. */
   get files(): readonly string[] {
-    return [...new Set([...this.results.values()].map(({ file }) => file))].map((file) => this.pathOf(file));
+    const tests = [...this.results.values()].filter(({ id }) => !this.#inline.has(id));
+    return [...new Set(tests.map(({ file }) => file))].map((file) => this.pathOf(this.#sourceOf(file)));
   }
 
   update(hasExited: boolean): void {
     for (const event of this.#poll(hasExited)) {
       if (event.event === "runner") this.runners.add(event.runner);
       else if (event.event === "note") this.notes.add(event.message);
+      else if (event.event === "inline") this.#inline.add(this.#idOf(event.test));
       else this.#follow(event);
     }
   }
@@ -44,7 +51,7 @@ export class TestLog {
     return {
       test: running.length === 1 ? running[0] : undefined,
       isFixture: running.length === 0 && this.runners.size > 0,
-      frames: frames.map((frame) => ({ ...frame, file: this.pathOf(frame.file) })),
+      frames: frames.map((frame) => ({ ...frame, file: this.pathOf(this.#sourceOf(frame.file)) })),
     };
   }
 

@@ -16,6 +16,7 @@ import type { ExploreDeps, HttpResponse, Proxy, TemporaryCluster } from "../expl
 import { ExploreError, SearchStopped } from "../explore-error.ts";
 import { folderVariable, type Selection, type TestChannel } from "../runners/protocol.ts";
 import { TestLog } from "../runners/test-log.ts";
+import type { Budget } from "./budget.ts";
 import { causesOf, seenCallOf } from "./causes.ts";
 import { startCopies } from "./copies.ts";
 import { readInitialData, restore, type SetupResult } from "./reset.ts";
@@ -41,6 +42,8 @@ export interface SandboxSettings extends ProgramOptions {
   readonly stopping: Ending;
   /** The sandbox adds its times here. */
   readonly times: { commandMs: number; overheadMs: number };
+  /** The sandbox pauses it during compilation. */
+  readonly budget?: Budget;
 }
 
 export interface ExecutionSpec {
@@ -87,6 +90,8 @@ export class Sandbox {
   /** The setup may leave a server running for the command to call. */
   #setupProgram: RunningProgram | undefined;
   #resets = 0;
+  /** The commands that have run, and have therefore been compiled. */
+  readonly #compiled = new Set<CommandLine>();
 
   static async open(deps: ExploreDeps, settings: SandboxSettings): Promise<Sandbox> {
     const { otherServices, lenientTables, rejectGet } = settings;
@@ -199,7 +204,7 @@ export class Sandbox {
     const { clock } = this.#deps;
     const channel = this.#channel as TestChannel;
     channel.prepare(selection);
-    const tests = new TestLog(this.#settings.folder, channel.poll);
+    const tests = new TestLog(this.#settings.folder, channel.poll, channel.sourceOf);
     return new Session({ clock, database, tracker, tests, send: this.#proxy.send, tokenSalt: String(this.#resets) });
   }
 
@@ -233,13 +238,18 @@ export class Sandbox {
       isInteractive: spec.isInteractive ?? false,
     }), spec.copies ?? 1, () => (copies.firstCalls = session.log.calls.length));
     session.runOtherCopies = program.runOthers;
+    const compiles = this.#channel?.compiles === true && !this.#compiled.has(spec.command);
+    const resumeBudget = compiles ? this.#settings.budget?.pause() : undefined;
+    this.#compiled.add(spec.command);
     let hasHung = false;
     const watch = clock.every(watchEveryMs, () => {
+      if (session.log.calls.length > 0) resumeBudget?.();
       hasHung ||= clock.now() > spec.deadline(session, began);
       if (hasHung || stopping.isOver) kill();
     });
     const exit = await program.exit;
     watch.cancel();
+    resumeBudget?.();
     const durationMs = clock.now() - began;
     times.commandMs += durationMs;
     if (!keepsChildren || stopping.isOver) kill();
@@ -269,7 +279,9 @@ export class Sandbox {
   async #openGuard(): Promise<void> {
     const { environment: inherited, folder, command, results, allowAws, env, port, guarded } = this.#settings;
     const context = { projectFolder: folder, command, results, environment: inherited };
-    this.#channel = await this.#deps.openTestChannel(context);
+    // The adapters for Go and the JVM are compiled here.
+    const resumeBudget = this.#settings.budget?.pause();
+    this.#channel = await this.#deps.openTestChannel(context).finally(resumeBudget);
     const environment = { ...inherited, ...this.#channel.variables };
     const credentials = { accessKeyId: "explore", secretAccessKey: "explore" };
     const target = { endpoint: this.#proxy.endpoint, region: this.cluster.region, credentials };

@@ -1,12 +1,19 @@
 // Asks git which files differ from the point at which the working tree left a commit or branch, for `--since`.
 import { posix } from "node:path";
 import { lastLines, type ProgramSpec, type StartProgram } from "@azimuth/harness/programs/program.ts";
+import type { Call } from "../calls/call.ts";
 import { ExploreError } from "../explore-error.ts";
 
-/** Returns the changed and the untracked files of the whole repository, relative to the folder. */
-export async function changedFilesSince(
+/** The files of the whole repository, relative to the project's folder. */
+export interface Changes {
+  /** The changed and the untracked files. */
+  readonly changed: Set<string>;
+  readonly tracked: ReadonlySet<string>;
+}
+
+export async function changesSince(
   start: StartProgram, place: Omit<ProgramSpec, "command">, since: string,
-): Promise<ReadonlySet<string>> {
+): Promise<Changes> {
   const git = async (...words: string[]): Promise<string> => {
     const { code, stdout, output } = await start({ ...place, command: ["git", ...words] }).exit;
     if (code === 0) return stdout;
@@ -16,6 +23,19 @@ export async function changedFilesSince(
   const prefix = (await git("rev-parse", "--show-prefix")).trim();
   const changed = await git("diff", "--name-only", "--no-relative", "-z", base);
   const untracked = await git("ls-files", "--others", "--exclude-standard", "--full-name", "-z", ":/");
-  return new Set(`${changed}${untracked}`.split("\0").filter(Boolean)
-    .map((file) => posix.relative(`/${prefix}`, `/${file}`)));
+  const filesIn = (list: string): Set<string> =>
+    new Set(list.split("\0").filter(Boolean).map((file) => posix.relative(`/${prefix}`, `/${file}`)));
+  return { changed: filesIn(changed + untracked), tracked: filesIn(await git("ls-files", "--full-name", "-z", ":/")) };
+}
+
+/**
+ * Adds the files on the stacks that git does not know to the changed ones, and returns them. Such a file is the output
+ * of a build, so any change may have reached it.
+ */
+export function addBuiltFiles({ changed, tracked }: Changes, calls: readonly Call[]): readonly string[] {
+  if (changed.size === 0) return [];
+  const seen = new Set(calls.flatMap(({ origin }) => origin.frames.map(({ file }) => file)));
+  const built = [...seen].filter((file) => !tracked.has(file) && !changed.has(file));
+  for (const file of built) changed.add(file);
+  return built;
 }

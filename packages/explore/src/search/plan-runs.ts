@@ -47,12 +47,16 @@ export function planRuns(
     const targets = candidates.filter((call) => faultCatalog[kind].appliesTo(call, calls) &&
       (kind !== "interleave" || call.index < copies.firstCalls) &&
       (kind !== "hold" || concurrency.shapes.has(call.names[naming].shape)));
+    // Several lines may send one shape, and each of them needs a fault.
+    const bySite = Map.groupBy(targets, (call) => baseline.profile.sites.siteOf(call).id);
+    const firsts = new Set([...bySite.values()].map(([call]) => call));
     const groups = [...Map.groupBy(targets, ({ names }) => names[naming].shape).values()];
     return groups.slice(0, kind === "failover" ? failoversMax : Infinity).flatMap((same, shape) =>
       (lastResorts.includes(kind) ? same.slice(0, 1) : same).map((call, at): PlannedRun => ({
         faults: [{ kind, target: call.names[naming] }], call,
         priority: priorityOf(kind, isSuspect(kind, call) ? rounds.urgent : roundOf(kind, shape, at, same.length)),
-        ...(isSampled(at, same.length) ? {} : { omitted: `${occurrencesMax} other calls of this shape are tried` }),
+        ...(isSampled(at, same.length) || firsts.has(call) ? {}
+          : { omitted: `${occurrencesMax} other calls of this shape are tried` }),
       })));
   });
   // The reference runs of a concurrent program are serial, so its ordinary runs are checked too.

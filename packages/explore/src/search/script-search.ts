@@ -88,7 +88,7 @@ export class ScriptSearch {
   async #searchFrom(first: FirstRun): Promise<void> {
     const { clock, options, changedFiles, isAccepted, onFinding, onProgress } = this.#context;
     const { faults: kinds = faultKinds, jobs = 1, minCoverage = 0 } = options;
-    const scope = { kinds, minCoverage, changedFiles };
+    const scope = { kinds, minCoverage, changedFiles, shard: options.shard };
     this.#prepare("clean run 2");
     await sleep(clock, first.began + spreadMs - clock.now());
     const second = hasPassed(first.outcome) ? await this.#runner.runClean(first.mode) : undefined;

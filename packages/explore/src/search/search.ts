@@ -5,6 +5,7 @@
 import { sleep } from "@azimuth/harness/sleep.ts";
 import { mayComeFrom, nameText } from "../calls/call.ts";
 import { callTitle } from "../calls/describe-call.ts";
+import { isInShard } from "../calls/shards.ts";
 import { differOnlyInNumbers } from "../compare/output-model.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import type { ExploreAttempt, ExploreFaultKind, ExploreFinding } from "../explore-types.ts";
@@ -27,6 +28,7 @@ export interface SearchScope {
   /** Runs that are normally omitted are made too, as far as this percentage needs them. */
   readonly minCoverage: number;
   readonly changedFiles: ReadonlySet<string> | undefined;
+  readonly shard?: string | undefined;
 }
 
 export interface SearchListener {
@@ -71,7 +73,8 @@ export class Search {
     this.#kinds = kinds;
     this.#minCoverage = minCoverage;
     this.#listener = listener;
-    this.planned = planRuns(baseline, kinds, suspects).filter(({ call }) => mayComeFrom(call, changedFiles));
+    this.planned = planRuns(baseline, kinds, suspects).filter(({ call }) => mayComeFrom(call, changedFiles))
+      .filter(({ call }) => isInShard(baseline.profile.sites.siteOf(call), scope.shard));
     this.#waiting = this.planned.filter(({ omitted }) => omitted === undefined);
     this.#omitted = this.planned.filter(({ omitted }) => omitted !== undefined);
   }

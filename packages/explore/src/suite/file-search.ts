@@ -13,6 +13,7 @@ import type { SuiteResults } from "./results.ts";
 import { injectedFaults, type Injected, type SuiteRun } from "./run.ts";
 import type { Scheduler } from "./scheduler.ts";
 import { leavesPageUnread } from "./single-pages.ts";
+import { hasFailedSubtest } from "./test-runs.ts";
 
 export interface FileContext extends CompareContext {
   readonly scheduler: Scheduler;
@@ -28,6 +29,9 @@ export class FileSearch {
   readonly #runsByGroup = new Map<FaultGroup, number>();
   readonly #triesByFault = new Map<SuiteFault, number>();
   #waiting: SuiteFault[] = [];
+  /** The suspects of the survey, each with the scope of its run. */
+  readonly #deferred: (readonly [TestComparison, Scope])[] = [];
+  #isSurveying = false;
   #scope: Scope;
   #priority = 0;
 
@@ -38,24 +42,39 @@ export class FileSearch {
     this.#scope = tests[0]?.scope ?? "suite";
   }
 
+  /** Gives every call site its first fault. The suspects wait for `search`, because one may take many runs. */
+  async survey(faults: readonly SuiteFault[]): Promise<void> {
+    const { results } = this.#context;
+    this.#waiting = [...faults];
+    this.#isSurveying = true;
+    for (;;) {
+      const open = this.#waiting.filter((fault) => results.isOpen(fault));
+      const urgent = open.filter(({ site }) => !results.reachedSites.has(site.id));
+      const group = faultGroups.find((each) => urgent.some((fault) => groupOf(fault) === each));
+      if (group === undefined) break;
+      this.#priority = faultGroups.indexOf(group);
+      // The group's first run also takes the faults of other call sites, which saves a run later.
+      await this.#screen(group, this.#runsByGroup.has(group) ? urgent : [...new Set([...urgent, ...open])]);
+    }
+    this.#isSurveying = false;
+  }
+
   /** `isEnough` ends the search before all faults are settled. */
   async search(faults: readonly SuiteFault[], isEnough: () => boolean = () => false): Promise<void> {
-    const { results, scheduler } = this.#context;
+    const { results } = this.#context;
     const priorityOf = (group: FaultGroup): number =>
       (this.#runsByGroup.get(group) ?? 0) * group.period * faultGroups.length + faultGroups.indexOf(group);
-    this.#waiting = [...faults];
+    // The survey may have added faults.
+    this.#waiting = [...new Set([...faults, ...this.#waiting])];
+    this.#priority = 0;
+    for (const [suspect, scope] of this.#deferred.splice(0)) await this.#resolve(suspect, scope);
     this.#runsByGroup.clear();
     while (!isEnough()) {
       this.#waiting = this.#waiting.filter((fault) => results.isOpen(fault));
       const [group] = this.#waiting.map(groupOf).sort((one, other) => priorityOf(one) - priorityOf(other));
       if (group === undefined) return;
       this.#priority = priorityOf(group);
-      this.#runsByGroup.set(group, (this.#runsByGroup.get(group) ?? 0) + 1);
-      const chosen = compatibleFaults(this.#waiting, group);
-      await this.#evaluate(chosen, await scheduler.run({
-        tests: chosen.map(({ test }) => test), scope: this.#scope, faults: chosen,
-        priority: this.#priority, tables: this.#tables, isConfirmation: group.isAlone === true,
-      }));
+      await this.#screen(group, this.#waiting);
     }
   }
 
@@ -65,6 +84,15 @@ export class FileSearch {
     const last = { test: tests.at(-1) as RecordedTest };
     this.#apply(await control(this.#confirming(), { tests, scope: this.#scope, faults: [] }, last), last.test, []);
     await this.#evaluate(faults, await this.#confirming().run({ tests, scope: this.#scope, faults, isInteractive }));
+  }
+
+  async #screen(group: FaultGroup, faults: readonly SuiteFault[]): Promise<void> {
+    this.#runsByGroup.set(group, (this.#runsByGroup.get(group) ?? 0) + 1);
+    const chosen = compatibleFaults(faults, group);
+    await this.#evaluate(chosen, await this.#context.scheduler.run({
+      tests: chosen.map(({ test }) => test), scope: this.#scope, faults: chosen,
+      priority: this.#priority, tables: this.#tables, isConfirmation: group.isAlone === true,
+    }));
   }
 
   async #evaluate(faults: readonly SuiteFault[], run: SuiteRun): Promise<void> {
@@ -78,6 +106,8 @@ export class FileSearch {
       const planned = faults.filter((fault) => fault.test === test);
       const own = injected.filter((fault) => fault.planned.test === test);
       const status = run.tests.get(test.id)?.status ?? "skipped";
+      // A parent fails with its subtest, and must not count as the earlier failure that explains it.
+      if (own.length === 0 && hasFailedSubtest(test, run.tests)) continue;
       // Where tests depend on each other, a fault may break a later test, and a failure explains those after it.
       const isDependent = this.#scope !== "test";
       const isExplained = hasFailure && (isDependent || status === "skipped");
@@ -100,11 +130,23 @@ export class FileSearch {
       const request = { tests: [unexplained], scope, faults: [] };
       this.#apply(await control(this.#confirming(), request, { test: unexplained }), unexplained, []);
     }
-    for (const suspect of suspects) {
-      if (scope === this.#scope) await this.#confirm(suspect);
-      results.unconfirmed.delete(suspect);
-    }
+    if (this.#isSurveying && suspects.length > 0) return this.#defer(suspects, scope);
+    for (const suspect of suspects) await this.#resolve(suspect, scope);
     if (scope === this.#scope && faults.every((fault) => results.isOpen(fault))) this.#countTry(faults);
+  }
+
+  #defer(suspects: readonly TestComparison[], scope: Scope): void {
+    for (const suspect of suspects) {
+      this.#deferred.push([suspect, scope]);
+      for (const { planned } of suspect.faults) this.#context.results.reachedSites.add(planned.site.id);
+    }
+  }
+
+  /** A suspect from a narrower scope is dropped, and its faults get another run. */
+  async #resolve(suspect: TestComparison, scope: Scope): Promise<void> {
+    const { results } = this.#context;
+    if (scope === this.#scope && !results.isLeftOut(suspect.test)) await this.#confirm(suspect);
+    results.unconfirmed.delete(suspect);
   }
 
   #settle({ decision, tolerances, run }: TestComparison, own: readonly Injected[]): void {

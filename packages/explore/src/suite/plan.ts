@@ -4,6 +4,7 @@
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import type { CallSite, CallSites } from "../calls/call-sites.ts";
 import { isItemCall, mayComeFrom, mayShareItem, type Call } from "../calls/call.ts";
+import { isInShard } from "../calls/shards.ts";
 import { writeTerms } from "../calls/write-terms.ts";
 import type { ExploreFaultKind, ExploreOptions } from "../explore-types.ts";
 import { causeOf, faultCatalog, persistentForms } from "../faults/fault-catalog.ts";
@@ -66,6 +67,7 @@ export function suiteKinds({ faults = allKinds, service }: ExploreOptions): read
 export interface PlanScope {
   readonly kinds: readonly ExploreFaultKind[];
   readonly changedFiles: ReadonlySet<string> | undefined;
+  readonly shard?: string | undefined;
 }
 
 export interface SuitePlan {
@@ -75,19 +77,39 @@ export interface SuitePlan {
 }
 
 export function planSuite(tests: readonly RecordedTest[], sites: CallSites, scope: PlanScope): SuitePlan {
-  const { kinds, changedFiles } = scope;
-  const isChanged = (call: Call): boolean => mayComeFrom(call, changedFiles);
-  const selected = allKinds.filter((kind) => kinds.includes(kind) || kinds.includes(persistentForms[kind] ?? kind));
-  const all = cheapestFirst(tests).flatMap((test) => {
+  const selected = selectedKinds(scope.kinds);
+  const candidates = cheapestFirst(tests).flatMap((test) => {
     const calls = test.calls.filter((call) => !sites.isByTest(call));
-    return calls.filter(isChanged).flatMap((call) => selected.filter((kind) => applies(kind, call, calls, sites))
-      .map((kind) => suiteFault(kind, call, test, sites)));
+    return calls.filter((call) => isInScope(call, sites, scope)).map((call) => ({ call, calls, test }));
   });
+  const usual = candidates.flatMap(({ call, calls, test }) =>
+    selected.filter((kind) => applies(kind, call, calls, sites)).map((kind) => suiteFault(kind, call, test, sites)));
+  // A call site at which every test expects a failure would otherwise receive no fault at all.
+  const covered = new Set(usual.map(({ site }) => site.id));
+  const all = [...usual, ...candidates
+    .filter(({ call }) => selected.includes("errors") && isItemCall(call) && !covered.has(sites.siteOf(call).id))
+    .map(({ call, test }) => suiteFault("errors", call, test, sites))];
   const chosen = [...Map.groupBy(all, ({ kind, target }) => `${kind} ${target}`).values()]
     .flatMap((faults) => chooseCalls(faults, sites));
   const isChosen = new Set(chosen);
   const byTarget = (faults: readonly SuiteFault[]) => interleaved(faults, ({ kind, target }) => `${kind} ${target}`);
   return { chosen: byTarget(chosen), reserve: byTarget(all.filter((fault) => !isChosen.has(fault))) };
+}
+
+/** Returns whether `--since` and `--shard` select the call. */
+export function isInScope(call: Call, sites: CallSites, { changedFiles, shard }: PlanScope): boolean {
+  return mayComeFrom(call, changedFiles) && (shard === undefined || isInShard(sites.siteOf(call), shard));
+}
+
+/** Returns whether a read or write would be planned for if its test took part. `calls` are those of that test. */
+export function couldReceiveFault(
+  call: Call, calls: readonly Call[], sites: CallSites, kinds: readonly ExploreFaultKind[],
+): boolean {
+  return selectedKinds(kinds).some((kind) => kind === "errors" || applies(kind, call, calls, sites));
+}
+
+function selectedKinds(kinds: readonly ExploreFaultKind[]): readonly ExploreFaultKind[] {
+  return allKinds.filter((kind) => kinds.includes(kind) || kinds.includes(persistentForms[kind] ?? kind));
 }
 
 export function suiteFault(kind: ExploreFaultKind, call: Call, test: RecordedTest, sites: CallSites): SuiteFault {

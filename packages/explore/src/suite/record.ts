@@ -24,6 +24,7 @@ export interface RecordedTest extends TestRun {
 export interface Recording {
   readonly mode: Mode;
   readonly sample: Observed["execution"];
+  readonly second: Observed["execution"];
   /** The tests that pass without faults, in the files that use DynamoDB. */
   readonly tests: readonly RecordedTest[];
   readonly leftOut: NonNullable<ExploreReport["suite"]>["leftOut"];
@@ -62,11 +63,25 @@ export async function record(runner: Runner, given: FirstRun): Promise<Recording
   if (tests.length === 0) throw cleanRunError(runner, { execution: second.execution, check: undefined }, true);
   const leftOut = [
     ...[...first.execution.tests.results.values()].filter(({ status }) => status !== "passed" && status !== "skipped")
-      .map(({ id, message }) => ({ test: id, reason: `it fails without faults${causeText(message)}` })),
+      .map(({ id, status, message }) => ({
+        test: id, reason: status === "failed" ? `it fails without faults${causeText(message)}`
+          : "its process ends in it without faults, so later tests of that process did not run",
+      })),
     ...passed.filter((run) => !passesAgain(run))
       .map(({ id }) => ({ test: id, reason: "it passed only one of two runs without faults" })),
   ];
-  return { mode, sample: first.execution, tests, leftOut, split };
+  return { mode, sample: first.execution, second: second.execution, tests, leftOut, split };
+}
+
+/** Returns the tests that will take part if the second run agrees with the first. */
+export function testsOfFirstRun({ outcome: { execution }, written }: FirstRun): readonly RecordedTest[] {
+  const knowsTests = execution.calls.some((call) => isItemCall(call) && call.origin.test !== undefined);
+  if (!knowsTests) return [{ ...wholeSuiteRun({ execution, written }, []), references: [], scope: "suite" }];
+  const runs = [...testRunsOf({ execution, written }).values()]
+    .filter(({ status, calls }) => status === "passed" && calls.some(isItemCall));
+  const dependent = dependentTests(execution.calls);
+  const dependentFiles = new Set(runs.filter(({ id }) => dependent.has(id)).map(({ file }) => file));
+  return runs.map((run) => ({ ...run, references: [], scope: dependentFiles.has(run.file) ? "file" : "test" }));
 }
 
 function causeText(message: string): string {

@@ -23,6 +23,8 @@ export class SuiteResults {
   readonly #testsByTarget = new Map<string, Set<string>>();
   readonly #turnByTarget = new Map<string, Promise<void>>();
   readonly #findingByKey = new Map<string, ExploreFinding>();
+  /** The ids of the call sites at which a fault has been judged, or has made a test suspect. */
+  readonly reachedSites = new Set<string>();
   readonly planned: SuiteFault[] = [];
   readonly tolerances: AppliedTolerance[] = [];
   /** The failures that are being confirmed. Those that remain when the search stops forbid a pass. */
@@ -59,6 +61,7 @@ export class SuiteResults {
   settle(fault: SuiteFault, evaluation: Evaluation): void {
     if ("tolerances" in evaluation) this.tolerances.push(...evaluation.tolerances ?? []);
     this.#attempts.set(fault, attempt(fault, evaluation));
+    if (evaluation.result !== "untested") this.reachedSites.add(fault.site.id);
   }
 
   /** Notes the tolerance once for the call site. */

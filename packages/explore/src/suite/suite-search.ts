@@ -6,27 +6,32 @@
 //
 // file-search.ts takes one file through the stages, and scheduler.ts lets the files share runs.
 import { CallSites } from "../calls/call-sites.ts";
-import { isItemCall, mayComeFrom, nameText, type Call } from "../calls/call.ts";
+import { isItemCall, nameText, type Call } from "../calls/call.ts";
 import { callTitle, describeCall } from "../calls/describe-call.ts";
 import { ExploreError } from "../explore-error.ts";
 import type { ExploreAttempt } from "../explore-types.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
-import { runNotes } from "../report/build-report.ts";
+import { listText, runNotes } from "../report/build-report.ts";
 import { plural } from "../report/wording.ts";
+import type { Execution } from "../sandbox/sandbox.ts";
 import { countFaults } from "../search/evaluation.ts";
 import type { Runner } from "../search/runner.ts";
 import type { SearchContext, SearchSummary } from "../search/search-context.ts";
+import { accountsOf, callReasons, type Accounts } from "./accounts.ts";
 import { writesWithCallerOptions } from "./caller-options.ts";
 import { mostLikely } from "./confirm.ts";
 import { describeTestFinding } from "./describe.ts";
+import { estimateSearch, type Estimate } from "./estimate.ts";
 import { FileSearch } from "./file-search.ts";
-import { planSuite, suiteFault, suiteKinds, type SuiteFault } from "./plan.ts";
-import type { Recording } from "./record.ts";
+import { isInScope, planSuite, suiteFault, suiteKinds, type PlanScope, type SuiteFault } from "./plan.ts";
+import type { RecordedTest, Recording } from "./record.ts";
 import { SuiteResults } from "./results.ts";
 import { runTests } from "./run.ts";
 import { Scheduler, type ScheduledRequest } from "./scheduler.ts";
 import { sitesPagedByCaller } from "./single-pages.ts";
 import { wholeSuite } from "./test-runs.ts";
+
+const filesShown = 20;
 
 export class SuiteSearch {
   readonly #context: SearchContext;
@@ -36,6 +41,7 @@ export class SuiteSearch {
   readonly #searchByFile: ReadonlyMap<string, FileSearch>;
   /** The faults that are tried only if a budget or a minimum coverage asks for more. */
   #reserve: readonly SuiteFault[] = [];
+  #ignoresSelection = false;
 
   constructor(context: SearchContext, recording: Recording, runners: readonly Runner[]) {
     const { clock, options } = context;
@@ -43,7 +49,7 @@ export class SuiteSearch {
     const names = new Set(sample.calls.flatMap(({ tableNames }) => tableNames));
     const hasFixedNames = tests.every(({ references }) => references.every(({ calls }) =>
       calls.every(({ tableNames }) => tableNames.every((name) => names.has(name)))));
-    const sites = new CallSites(sample.calls, sample.tests.files, hasFixedNames ? "name" : "schema");
+    const sites = new CallSites(sample.calls, sample.tests.files, hasFixedNames ? "name" : "schema", options.testCode);
     const results = new SuiteResults({
       onFinding: context.onFinding,
       describe: (comparison, symptom) => describeTestFinding({ ...context, sites }, comparison, symptom),
@@ -68,11 +74,11 @@ export class SuiteSearch {
   }
 
   async search(): Promise<void> {
-    const { changedFiles, options } = this.#context;
-    const [{ budgetMs, minCoverage = 0 }, kinds] = [options, suiteKinds(options)];
-    const { chosen, reserve } = planSuite(this.#recording.tests, this.#sites, { kinds, changedFiles });
+    const { budgetMs, minCoverage = 0 } = this.#context.options;
+    const { chosen, reserve } = planSuite(this.#recording.tests, this.#sites, scopeOf(this.#context));
     this.#results.planned.push(...chosen);
     this.#reserve = reserve;
+    await this.#inEachFile(chosen, (file, own) => file.survey(own));
     await this.#searchFiles(chosen);
     // A call that turned out not to be affected, or whose test was left out, is replaced by another.
     await this.#searchFiles(this.#substitutes());
@@ -102,20 +108,27 @@ export class SuiteSearch {
     const { sample, tests, mode } = this.#recording;
     const attemptsByCall = Map.groupBy(this.#attempts(pending), ([{ call }]) => call);
     const searched = new Set(tests.flatMap(({ calls }) => calls));
-    const { changedFiles, options: { replay, faults = [] } } = this.#context;
+    const { replay, faults = [] } = this.#context.options;
     const reached = sample.calls.filter((call) => isItemCall(call) && !call.origin.isFixture);
     // The calls of tests that were left out show which call sites were not tried.
     const missed = new Set(replay !== undefined ? [] : reached.filter((call) =>
-      !searched.has(call) && !this.#sites.isByTest(call) && mayComeFrom(call, changedFiles)));
+      !searched.has(call) && !this.#sites.isByTest(call) && isInScope(call, this.#sites, scopeOf(this.#context))));
     const byTests = reached.filter((call) => this.#sites.isByTest(call));
-    const files = [...new Set(byTests.map(({ origin }) => origin.frames[0]?.file))];
-    const helpers = files.filter((file) => !sample.tests.files.includes(file ?? ""));
+    const files = [...new Set(byTests.flatMap(({ origin }) => origin.frames[0]?.file ?? []))]
+      .sort((one, other) => Number(sample.tests.files.includes(one)) - Number(sample.tests.files.includes(other)));
+    const accounts = this.accounts(pending);
+    const listed = replay !== undefined ? [] : accounts.calls.omitted.filter(({ reason }) =>
+      reason === callReasons.fixture || reason === callReasons.leftOut || reason === callReasons.unknownTest);
     const others = faults.filter((kind) => !suiteKinds(this.#context.options).includes(kind));
     const notes: readonly (readonly [boolean, string])[] = [
       [tests[0]?.id === wholeSuite, "The runner does not say which test makes a call, so every run has all tests, " +
         "and fixtures receive faults too."],
       [byTests.length > 0, `${plural(byTests.length, "call")} received no faults, because the tests' own code makes ` +
-        `them${helpers.length === 0 ? "" : `, also in ${helpers.join(", ")}`}.`],
+        `them, in ${listText(files, filesShown)}. If one of these files is the application, use --test-code '!GLOB'.`],
+      ...listed.map(({ count, reason, subjects }) =>
+        [true, `${plural(count, "call")} received no faults, because ${reason}: ${listText(subjects)}.`] as const),
+      [this.#ignoresSelection, "The runner also ran tests that were not selected, which slows the search. JUnit 5 " +
+        "needs its launcher in version 1.7 or later, and so Surefire 3."],
       [others.length > 0, `The search of a test suite does not try these faults: ${others.join(", ")}.`],
     ];
     return {
@@ -128,8 +141,17 @@ export class SuiteSearch {
       suite: {
         runners: [...sample.tests.runners], tests: sample.tests.results.size, durationMs: Math.round(sample.durationMs),
         leftOut: [...this.#recording.leftOut, ...[...leftOut].map(([{ id }, reason]) => ({ test: id, reason }))],
+        ...(replay === undefined && { accounts: { tests: accounts.tests, calls: accounts.calls } }),
       },
     };
+  }
+
+  accounts(pending: string): Accounts {
+    const recording = this.#recording;
+    const ids =
+      [...recording.leftOut.map(({ test }) => test), ...[...this.#results.leftOut.keys()].map(({ id }) => id)];
+    const [scope, attempts] = [scopeOf(this.#context), this.#attempts(pending)];
+    return accountsOf({ recording, sites: this.#sites, scope, attempts, leftOut: new Set(ids) });
   }
 
   #attempts(pending: string): ReadonlyMap<SuiteFault, ExploreAttempt> {
@@ -149,9 +171,13 @@ export class SuiteSearch {
     return [...Map.groupBy(open, keyOf).values()].map((own) => own.at(-1) as SuiteFault);
   }
 
-  async #searchFiles(faults: readonly SuiteFault[], isEnough?: () => boolean): Promise<void> {
+  #searchFiles(faults: readonly SuiteFault[], isEnough?: () => boolean): Promise<void> {
+    return this.#inEachFile(faults, (file, own) => file.search(own, isEnough));
+  }
+
+  async #inEachFile(faults: readonly SuiteFault[], work: (file: FileSearch, own: SuiteFault[]) => Promise<void>) {
     const searches = [...Map.groupBy(faults, ({ test }) => test.file)]
-      .map(([file, own]) => (this.#searchByFile.get(file) as FileSearch).search(own, isEnough));
+      .map(([file, own]) => work(this.#searchByFile.get(file) as FileSearch, own));
     for (const result of await Promise.allSettled(searches)) if (result.status === "rejected") throw result.reason;
   }
 
@@ -165,6 +191,22 @@ export class SuiteSearch {
     this.#context.onProgress({ phase: "search", activity, done, total: results.planned.length, remainingMs: null });
     const run = await runTests(runner, this.#recording, requests);
     results.tolerances.push(...run.tolerances);
+    const files = new Set(requests.flatMap(({ tests }) => tests.map(({ file }) => file)));
+    this.#ignoresSelection ||= requests.every(({ scope }) => scope !== "suite") &&
+      [...run.tests.values()].some(({ file, status }) => status === "passed" && !files.has(file));
     return run;
   }
+}
+
+/** Estimates the search of the tests of the run `sample`, with the durations of the run `timed`. */
+export function estimateSuite(
+  context: SearchContext, tests: readonly RecordedTest[], sample: Execution, timed: Execution,
+): Estimate {
+  const { testCode, jobs = 1 } = context.options;
+  const sites = new CallSites(sample.calls, sample.tests.files, "schema", testCode);
+  return estimateSearch(planSuite(tests, sites, scopeOf(context)).chosen, tests, timed, jobs);
+}
+
+function scopeOf({ options, changedFiles }: SearchContext): PlanScope {
+  return { kinds: suiteKinds(options), changedFiles, shard: options.shard };
 }

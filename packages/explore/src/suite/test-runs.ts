@@ -41,6 +41,13 @@ export function wholeSuiteRun({ execution, written }: Observed, passing: readonl
   };
 }
 
+/** Returns whether the test has failed together with one of its subtests, whose names continue its own. */
+export function hasFailedSubtest({ id }: TestResult, results: ReadonlyMap<string, TestResult>): boolean {
+  const hasFailed = (test: TestResult | undefined) => test?.status === "failed" || test?.status === "unfinished";
+  return hasFailed(results.get(id)) && [...results.values()]
+    .some((other) => hasFailed(other) && (other.id.startsWith(`${id}/`) || other.id.startsWith(`${id} > `)));
+}
+
 function writesOf(written: WrittenItems): TestRun["writes"] {
   return [...written].map(([call, changes]) => ({ call, changes }));
 }

@@ -18,6 +18,8 @@ final class Channel {
   static final Path FOLDER = Paths.get(System.getenv("AZIMUTH_TESTS"));
   /** The selected names by file, where an empty list stands for all. Without a selection it is null. */
   static final Map<String, List<String>> SELECTION = readSelection();
+  /** The folder in which the search runs, or null if it is unknown. */
+  static final Path PROJECT = readProject();
 
   private Channel() {}
 
@@ -41,6 +43,14 @@ final class Channel {
       json.append(each < ' ' || each == '"' || each == '\\' ? String.format("\\u%04x", (int) each) : each);
     }
     return json.append('"').toString();
+  }
+
+  private static Path readProject() {
+    try {
+      return Paths.get(new String(Files.readAllBytes(FOLDER.resolve("project.txt")), UTF_8));
+    } catch (IOException error) {
+      return null;
+    }
   }
 
   /** Reads lines that have a file and its tests, separated by tabs, because the JDK has no parser for JSON. */

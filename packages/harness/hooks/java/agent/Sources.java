@@ -8,15 +8,18 @@ import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Finds the source file of a class, in the Maven module whose build folder the class is loaded from. */
+/** Finds the source file of a class, in the module whose build folder has the class, or else in the project. */
 final class Sources {
   private static final Map<String, Optional<String>> FOUND = new ConcurrentHashMap<>();
-  private static final Map<Path, List<Path>> FILES_BY_MODULE = new ConcurrentHashMap<>();
+  private static final Map<Path, List<Path>> FILES_BY_FOLDER = new ConcurrentHashMap<>();
+  private static final List<String> BUILD_FILES =
+      Arrays.asList("pom.xml", "build.gradle", "build.gradle.kts", "settings.gradle", "settings.gradle.kts");
 
   private Sources() {}
 
@@ -39,10 +42,19 @@ final class Sources {
       String ending = "/" + path.substring(0, path.lastIndexOf('/') + 1) + fileName;
       return Optional.ofNullable(ClassLoader.getSystemResource(path + ".class"))
           .flatMap(Sources::fileOf)
-          .map(Sources::moduleOf)
-          .flatMap(module -> FILES_BY_MODULE.computeIfAbsent(module, Sources::list).stream()
-              .map(Path::toString).filter(file -> file.replace('\\', '/').endsWith(ending)).findFirst());
+          .flatMap(origin -> {
+            Optional<String> own = findIn(moduleOf(origin), ending);
+            // The tests may use the application as a JAR file, from a repository or from another module.
+            return own.isPresent() || !origin.toString().endsWith(".jar") ? own : findIn(Channel.PROJECT, ending);
+          });
     });
+  }
+
+  /** Prefers the folder's own module, because a nested module may have a class of the same name. */
+  private static Optional<String> findIn(Path folder, String ending) {
+    return folder == null ? Optional.empty() : FILES_BY_FOLDER.computeIfAbsent(folder, Sources::list).stream()
+        .filter(file -> file.toString().replace('\\', '/').endsWith(ending))
+        .min(Comparator.comparing(file -> !folder.equals(moduleOf(file)))).map(Path::toString);
   }
 
   /** Returns the file of a resource, or the JAR file that contains it. */
@@ -56,17 +68,21 @@ final class Sources {
   }
 
   private static Path moduleOf(Path path) {
-    return path == null || Files.exists(path.resolve("pom.xml")) ? path : moduleOf(path.getParent());
+    return path == null || isModule(path.toFile()) ? path : moduleOf(path.getParent());
+  }
+
+  private static boolean isModule(File folder) {
+    return BUILD_FILES.stream().anyMatch(name -> new File(folder, name).exists());
   }
 
   private static List<Path> list(Path folder) {
     List<Path> files = new ArrayList<>();
     File[] entries = folder.toFile().listFiles((parent, name) -> !name.startsWith(".") && !name.equals("node_modules")
-        && !(name.equals("target") && new File(parent, "pom.xml").exists()));
+        && !((name.equals("target") || name.equals("build")) && isModule(parent)));
     for (File entry : entries == null ? new File[0] : entries) {
       if (entry.isFile()) {
         files.add(entry.toPath());
-      } else if (entry.isDirectory() && !Files.isSymbolicLink(entry.toPath()) && !new File(entry, "pom.xml").exists()) {
+      } else if (entry.isDirectory() && !Files.isSymbolicLink(entry.toPath())) {
         files.addAll(list(entry.toPath()));
       }
     }

@@ -30,6 +30,11 @@ const runner = "node:test";
 const nameTest = testNamer();
 /** @type {WeakMap<Test, State>} */
 const stateByTest = new WeakMap();
+/**
+ * The first instance. It is the root, except under --test-isolation=none, where the root is older than the preload.
+ * @type {Test | undefined}
+ */
+let first;
 
 function adaptNodeTest() {
   Object.defineProperty(AsyncResource.prototype, "subtests", {
@@ -38,6 +43,7 @@ function adaptNodeTest() {
       Object.defineProperty(this, "subtests", { value, configurable: true, enumerable: true, writable: true });
       if (this.constructor.name !== "Test") return;
       Reflect.deleteProperty(AsyncResource.prototype, "subtests");
+      first = this;
       attempt(runner, () => patchClass(this));
     },
   });
@@ -48,12 +54,14 @@ function patchClass(root) {
   const prototype = Object.getPrototypeOf(root);
   for (const name of ["coverage", "updateSnapshots", "randomize", "bail"]) Reflect.set(root.config ?? {}, name, false);
   Reflect.set(root, "subtestQueueRandom", null);
+  beforeCall(runner, prototype, "start", registerFirst);
   beforeCall(runner, prototype, "run", pauseParent);
   beforeCall(runner, prototype, "fail", endBody);
   beforeCall(runner, prototype, "postRun", finish);
   beforeCall(runner, prototype, "createHook", () => becomeTestProcess(runner));
   wrap(prototype, "createSubtest", (proceed) => {
     const test = /** @type {Test} */ (proceed());
+    attempt(runner, registerFirst);
     attempt(runner, () => register(test));
     return test;
   });
@@ -66,6 +74,13 @@ function patchClass(root) {
       throw error;
     }
   });
+}
+
+/** Registers a test whose creation began before the class was patched. */
+function registerFirst() {
+  const test = first;
+  first = undefined;
+  if (test?.parent) register(test);
 }
 
 /** @param {Test} test */

@@ -18,6 +18,7 @@ def install() -> None:
         "http.client": origin_header.patch_http_client,
         "aiohttp": origin_header.patch_aiohttp,
         "httpx": origin_header.patch_httpx,
+        "httpx2": origin_header.patch_httpx,
         "asyncio.base_events": frames.patch_event_loop,
     }
     for name, patch in patch_by_module.items():

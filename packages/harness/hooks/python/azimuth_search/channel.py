@@ -20,6 +20,7 @@ class Ref(NamedTuple):
 
 class Channel:
     def __init__(self, folder: str) -> None:
+        self.folder = folder
         self._events_path = os.path.join(folder, "events.jsonl")
         # Tests replace these functions, as pyfakefs does.
         self._open, self._write, self._close = os.open, os.write, os.close
@@ -39,6 +40,10 @@ class Channel:
             file = self._open(self._events_path, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600)
             self._write(file, f"{self.to_json({'event': event, **members})}\n".encode())
             self._close(file)
+
+    def use_own_file(self) -> None:
+        """Keeps a worker from overwriting the events of another, since appending is not atomic on Windows."""
+        self._events_path = os.path.join(self.folder, f"events-{os.getpid()}.jsonl")
 
     def is_file_selected(self, file: str) -> bool:
         return self.selection is None or file in self.selection

@@ -8,6 +8,8 @@ from contextvars import ContextVar
 from types import FrameType
 from typing import Any, NamedTuple
 
+from .installed import installed_path, source_of
+
 FRAMES_MAX = 20
 STACK_DEPTH_MAX = 300
 SDKS = ("botocore", "aiobotocore", "aiodynamo")
@@ -47,13 +49,16 @@ def uses_sdk(stack: tuple[Call, ...]) -> bool:
 
 
 def project_frames(stack: tuple[Call, ...]) -> list[dict[str, object]]:
-    own = [call for call in stack if is_project_file(call.file)][:FRAMES_MAX]
-    return [{"file": os.path.abspath(call.file), "line": call.line, "function": call.function} for call in own]
+    files = [(project_file(call.file), call) for call in stack]
+    return [{"file": file, "line": call.line, "function": call.function} for file, call in files if file][:FRAMES_MAX]
 
 
-def is_project_file(file: str) -> bool:
-    is_installed = not {"site-packages", "dist-packages"}.isdisjoint(file.split(os.sep))
-    return not is_installed and not file.startswith(("<", *FOREIGN_FOLDERS))
+def project_file(file: str) -> str | None:
+    """Returns the absolute path of the source, or None for code of the runtime or of a dependency."""
+    parts = installed_path(file)
+    if parts is not None:
+        return None if not parts or parts[0] in SDKS else source_of(file, parts)
+    return None if file.startswith(("<", *FOREIGN_FOLDERS)) else os.path.abspath(file)
 
 
 def patch_event_loop(base_events: Any) -> None:

@@ -46,6 +46,8 @@ def pytest_load_initial_conftests(early_config: Any) -> Generator[None, Any, Non
 @pytest.hookimpl(hookwrapper=True)
 def pytest_cmdline_main(config: Any) -> Generator[None, Any, None]:
     with attempt("pytest"):
+        if hasattr(config, "workerinput"):
+            channel.use_own_file()
         override(config.option)
         channel.emit("runner", runner="pytest")
     yield
@@ -82,6 +84,8 @@ def pytest_collection_modifyitems(items: list[Any]) -> Generator[None, Any, None
             ref = plain_ref(item)
             counts[ref] += 1
             item.azimuth_ref = ref if counts[ref] == 1 else Ref(ref.file, f"{ref.name} ({counts[ref]})")
+            if hasattr(item, "dtest"):
+                channel.emit("inline", test=item.azimuth_ref._asdict())
             for node in item.listchain():
                 node.own_markers[:] = [marker for marker in node.own_markers if marker.name != "flaky"]
     yield

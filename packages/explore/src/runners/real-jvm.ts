@@ -1,16 +1,16 @@
-// The adapter for JUnit under Maven. It loads the Java agent into the JVMs that Surefire and Failsafe start.
+// The adapter for JUnit under Maven and Gradle. It loads the Java agent into the JVMs that they start for the tests.
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadJavaAgent } from "@azimuth/harness/compiled/real-java-agent.ts";
 import type { OpenAdapter, Selection } from "./protocol.ts";
 import { openBuildTool } from "./real-build-tools.ts";
 
-export const openMavenAdapter: OpenAdapter = async (context) => {
+export const openJvmAdapter: OpenAdapter = async (context) => {
   const adapter = await openBuildTool({
-    name: "Maven",
-    projectFiles: ["pom.xml"],
+    name: "Maven or Gradle",
+    projectFiles: ["pom.xml", "build.gradle", "build.gradle.kts", "settings.gradle", "settings.gradle.kts"],
     requirement: "keep the value of JAVA_TOOL_OPTIONS, and run JUnit in a forked JVM with the system class loader",
-    runsTests: (program) => /^mvnw?(\.cmd)?$/.test(program),
+    runsTests: (program) => /^(mvn|gradle)w?$/.test(program),
     install: ({ folder, environment }, cwd) => loadJavaAgent({ folder, cwd, environment }),
   }, context);
   if (adapter.variables === undefined) return adapter;

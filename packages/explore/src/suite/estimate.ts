@@ -1,0 +1,67 @@
+// Estimates how long the search of a suite will take, from one run without faults. It counts the runs that the plan
+// needs if nothing fails. Each run costs the start of the runner, and an equal share of the rest for each of its tests.
+import { durationText } from "@azimuth/harness/duration.ts";
+import type { ExploreOptions } from "../explore-types.ts";
+import { plural } from "../report/wording.ts";
+import type { Execution } from "../sandbox/sandbox.ts";
+import { compatibleFaults, faultGroups, type SuiteFault } from "./plan.ts";
+import type { RecordedTest } from "./record.ts";
+
+export interface Estimate {
+  readonly sites: number;
+  readonly runs: number;
+  /** The time until every call site has had a fault. */
+  readonly firstFaultsMs: number;
+  readonly totalMs: number;
+}
+
+/** Confirmations, the back-off of the SDK and the load of the machine are unknown, so advice has this factor. */
+const margin = 2;
+
+/** `faults` are the planned ones, and `tests` all that take part. */
+export function estimateSearch(
+  faults: readonly SuiteFault[], tests: readonly RecordedTest[], { calls, durationMs }: Execution, jobs: number,
+): Estimate {
+  const busyMs = Math.min(durationMs, (calls.at(-1)?.ended ?? 0) - (calls[0]?.began ?? 0));
+  const testsByFile = Map.groupBy(tests, ({ file }) => file);
+  const testsOf = ({ test }: SuiteFault): readonly RecordedTest[] =>
+    (test.scope === "test" ? [test] : test.scope === "file" ? testsByFile.get(test.file) ?? [] : tests);
+  const costOf = (run: readonly SuiteFault[]): number =>
+    durationMs - busyMs + (busyMs * new Set(run.flatMap(testsOf)).size) / tests.length / jobs;
+  const untried = new Set(faults.map(({ site }) => site.id));
+  const estimate = { sites: untried.size, runs: 0, firstFaultsMs: 0, totalMs: 0 };
+  for (const group of faultGroups) {
+    let waiting = faults.filter(({ kind }) => group.kinds.includes(kind));
+    while (waiting.length > 0) {
+      const run = [...Map.groupBy(waiting, ({ test }) => test.file).values()]
+        .flatMap((own) => compatibleFaults(own, group));
+      if (run.filter(({ site }) => untried.delete(site.id)).length > 0) estimate.firstFaultsMs += costOf(run);
+      estimate.runs++;
+      estimate.totalMs += costOf(run);
+      const done = new Set(run);
+      waiting = waiting.filter((fault) => !done.has(fault));
+    }
+  }
+  return estimate;
+}
+
+/** `aheadMs` is the time of the clean runs that are still to come, and `leftMs` what remains of the budget. */
+export function estimateText(
+  estimate: Estimate, { budgetMs = 0 }: ExploreOptions, { aheadMs, leftMs }: { aheadMs: number; leftMs: number },
+): string {
+  const [firstMs, totalMs] = [aheadMs + estimate.firstFaultsMs, aheadMs + estimate.totalMs];
+  const fact = `The search of ${plural(estimate.sites, "call site")} will take about ${durationText(totalMs)} in ` +
+    `${plural(estimate.runs, "run")}, and longer if it has failures to confirm.`;
+  if (totalMs <= leftMs) return fact;
+  const budgetFor = (ms: number): string => budgetFlag(budgetMs - leftMs + margin * ms);
+  const shards = Math.ceil((margin * estimate.totalMs) / (leftMs - aheadMs));
+  const selection = shards > 1 && shards <= estimate.sites ? `--shard 1/${shards} to ${shards}/${shards}` : "--since";
+  const first = firstMs > leftMs ? `${budgetFor(firstMs)} gives every call site one fault, and ` : "";
+  return `${fact} The budget is too short: ${first}${budgetFor(totalMs)} completes the search. ` +
+    `You can also select fewer tests, or use ${selection}.`;
+}
+
+/** Returns the flag for a budget of at least this time. */
+export function budgetFlag(ms: number): string {
+  return `--budget ${ms > 120_000 ? `${Math.ceil(ms / 60_000)}min` : `${10 * Math.ceil(ms / 10_000)}s`}`;
+}

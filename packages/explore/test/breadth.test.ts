@@ -1,0 +1,75 @@
+// How the search spends its time: the order of faults, the budget, the estimate and the shards.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { ExploreOptions, ExploreReport } from "../src/explore-types.ts";
+import { startsTestRunner } from "../src/search/test-command.ts";
+import { placesOf, searchScripted, type ScriptedTest } from "./scripted-suite.ts";
+
+const lines = [1, 2, 3, 4, 5, 6];
+const reads: readonly ScriptedTest[] = [{
+  file: "a.js", name: "reads",
+  async body(via) {
+    for (const line of lines) await via(`app.js:${line}`).get("a");
+  },
+}];
+const errors = { faults: ["errors"] } as const;
+const slow = { startMs: 10_000 };
+
+test("every call site has its first fault before a suspect is confirmed", async () => {
+  const activities: string[] = [];
+  const report = await searchScripted([{ file: "a.js", name: "adds", body: (via) => via("app.js:9").update("ADD #n :1") }, ...reads],
+    { faults: ["lost-response", "errors"], onProgress: ({ phase, activity }) => void (phase === "search" && activities.push(activity)) });
+  assert.deepEqual(placesOf(report), ["app.js:9"]);
+  assert.equal(activities.findIndex((activity) => activity.startsWith("confirming")), 1 + lines.length, activities.join("\n"));
+});
+
+test("a budget that leaves a call site without a fault gives no verdict, and the budget that it advises does", async () => {
+  for (const oneAtATime of [false, true]) {
+    const options = { ...errors, oneAtATime, budgetMs: oneAtATime ? 75_000 : 45_000 };
+    const { exitCode, error } = await searchScripted(reads, options, slow);
+    assert.equal(exitCode, 2);
+    assert.match(error ?? "", /call sites received no fault: .*app.js:\d.* \(the budget ran out\)/);
+    assert.equal((await searchScripted(reads, { ...options, minCoverage: 0 }, slow)).exitCode, 0);
+    const [, amount, unit] = /--budget (\d+)(s|min)/.exec(error ?? "") ?? [];
+    const advised = await searchScripted(reads, { ...options, budgetMs: Number(amount) * (unit === "s" ? 1_000 : 60_000) }, slow);
+    assert.deepEqual([advised.exitCode, advised.stopped], [0, null]);
+  }
+});
+
+test("compilation does not count against the budget", async () => {
+  const { exitCode, stopped } = await searchScripted(reads, { ...errors, budgetMs: 15_000 }, { compileMs: 30_000 });
+  assert.deepEqual([exitCode, stopped], [0, null]);
+});
+
+test("the estimate follows the first clean run, is close, and says what to do about a short budget", async () => {
+  const search = async (options: Partial<ExploreOptions>) => {
+    const estimates: { estimate: string; remainingMs: number }[] = [];
+    const onProgress: ExploreOptions["onProgress"] = ({ estimate, remainingMs }) =>
+      void (estimate !== undefined && estimates.push({ estimate, remainingMs: Number(remainingMs) }));
+    return { estimates, report: await searchScripted(reads, { ...errors, ...options, onProgress }, slow) };
+  };
+  const { estimates: [whole], report } = await search({});
+  assert.match(whole?.estimate ?? "", /^The search of 6 call sites will take about 7\d s in 6 runs, and longer if .* confirm.$/);
+  assert.ok(Math.abs(slow.startMs + Number(whole?.remainingMs) - report.durationMs) < report.durationMs / 10);
+  const { estimates: [cut], report: { runs } } = await search({ budgetMs: 15_000 });
+  assert.equal(runs, 2);
+  assert.match(cut?.estimate ?? "", /The budget is too short: .*--budget 3min completes the search/);
+});
+
+test("the shards cover every call site once, and one without a site passes", async () => {
+  const triedIn = ({ sites }: ExploreReport) => sites.filter(({ result }) => result !== "untried").map(({ line }) => line);
+  for (const [oneAtATime, count] of [[false, 7], [true, 2]] as const) {
+    const reports: ExploreReport[] = [];
+    for (let number = 1; number <= count; number++) {
+      reports.push(await searchScripted(reads, { ...errors, oneAtATime, shard: `${number}/${count}` }));
+    }
+    assert.deepEqual(reports.flatMap(triedIn).sort(), lines);
+    assert.ok(reports.every(({ exitCode }) => exitCode === 0));
+  }
+  assert.match((await searchScripted(reads, { shard: "5/4" })).error ?? "", /such as 1\/4/);
+});
+
+test("a test runner is recognised behind any launcher", () => {
+  const commands = ["timeout 60 bundle exec rspec", "sh -c 'cd api; nice pytest'", "hatch run python -m pytest", "pnpm jest"];
+  assert.deepEqual(commands.filter(startsTestRunner), commands);
+});

@@ -1,5 +1,5 @@
 // Generates docs/reference/tolerances.md from the rules and the tolerances of fault search.
-import { tolerances } from "@azimuth/explore/compare/tolerances.ts";
+import { reviewed, tolerances } from "@azimuth/explore/compare/tolerances.ts";
 import { rules, type Rule } from "@azimuth/explore/judge/rules.ts";
 import { code, page, prose, table } from "./markdown.ts";
 
@@ -36,6 +36,8 @@ export function tolerancesPage(): string {
       "of its processes runs a runner that has an adapter. `--suite` and `--script` override that.",
     "A test that expects ten items from `listOrders()` fails after a short page. That is a finding if the function " +
       "drops the cursor. It is a `single-page` if another test passes the cursor back to `listOrders()`.",
+    "A failure quotes the injected error if it has the words `injected by Azimuth`, DynamoDB's words for a conflict " +
+      "or for throttling, or the runtime's words for a broken connection.",
   ]);
 }
 
@@ -44,6 +46,7 @@ function resultText({ outcome, continues }: Rule): string {
     case "suspect":
       return "finding";
     case "set-aside":
+      if (reviewed.includes(outcome.tolerance)) return "listed for review";
       return continues ? "tolerated; later rules still apply" : "tolerated";
     case "clean-failure":
       return "clean failure";

@@ -91,7 +91,7 @@ export const suiteSamples: readonly SuiteSample[] = [
   },
   {
     name: "a Query of one item that ignores its cursor, follows it, and has a limit", faults: "short-page",
-    expected: { 1: "unread-page", 2: "survived" },
+    expected: { 1: "short-page output-differs", 2: "survived" },
     suite: {
       "a.js ignores": async (at) => at(1).call("Query", await oneRevision(at, "One")),
       async "a.js follows"(at) {
@@ -114,7 +114,7 @@ export const suiteSamples: readonly SuiteSample[] = [
   },
   {
     name: "a helper whose cursor one caller returns and another drops", faults: "short-page",
-    expected: { 1: "single-page, unread-page" },
+    expected: { 1: "short-page command-failed" },
     suite: {
       "a.js returns": async (at) => assert.equal((await at(1, 10).call("Scan", old))["Count"], 4),
       "b.js continues": (at) => at(1, 10).call("Scan", { ...old, ExclusiveStartKey: key("a") }),
@@ -159,7 +159,7 @@ export const suiteSamples: readonly SuiteSample[] = [
   },
   {
     name: "a stale read of a fixture's item that is stored, guarded, required, only returned, and avoided", faults: "stale-read",
-    expected: {},
+    expected: { 1: "stale-read data-differs", 2: "read-own-write", 3: "read-own-write" },
     suite: {
       "a.js stores": (at) => increment(at(1), eventual),
       async "b.js guards"(at) {
@@ -180,7 +180,7 @@ export const suiteSamples: readonly SuiteSample[] = [
   },
   {
     name: "a failed write that is hidden from a weak test, from a strong one, passed on, and replaced", faults: "errors",
-    expected: { 1: "errors data-differs", 2: "survived", 3: "survived", 4: "survived" },
+    expected: { 1: "errors data-differs", 2: "errors data-differs", 3: "survived", 4: "handled-error" },
     suite: {
       "a.js weak": (at) => at(1).put("e").catch(ignore),
       "a.js strong": (at) => at(2).put("f").catch(ignore).then(() => at().get("f")).then(assert.ok),
@@ -190,7 +190,7 @@ export const suiteSamples: readonly SuiteSample[] = [
   },
   {
     name: "a failed read that becomes an absent item in a test that notices and one that does not, and a retry", faults: "errors",
-    expected: { 1: "survived", 2: "survived", 3: "survived" },
+    expected: { 1: "handled-error", 2: "unnoticed-error", 3: "survived" },
     suite: {
       "a.js notices": (at) => at(1).get("a").catch(ignore).then(assert.ok),
       "a.js misses": (at) => at(2).get("z").catch(ignore).then(equals(undefined)),
@@ -201,8 +201,22 @@ export const suiteSamples: readonly SuiteSample[] = [
     },
   },
   {
+    name: "errors that a Go test discards before it deletes the item and before it reads it, and a lost write", faults: "errors",
+    expected: { 1: "unnoticed-error", 2: "survived", 3: "handled-error", 4: "errors data-differs" },
+    suite: {
+      "a_test.go deletes": (at) => at(1).put("e").catch(ignore).then(() => at(2).call("DeleteItem", { Key: key("e") })),
+      "a_test.go reads": (at) => at(3).put("f").catch(ignore).then(() => at().get("f")).then(assert.ok),
+      "a_test.go loses": (at) => at(4).put("g").catch(ignore),
+    },
+  },
+  {
+    name: "a broken connection that is passed on, and one that becomes a refusal", faults: "lost-responses",
+    expected: { 1: "survived", 2: "handled-error" },
+    suite: { "a.js passes": (at) => at(1).put("e"), "a.js refuses": (at) => at(2).put("f").catch(() => assert.fail("taken")) },
+  },
+  {
     name: "a conflict that becomes a refusal, is passed on, and becomes a general failure", faults: "conflict",
-    expected: { 1: "survived", 2: "survived", 3: "survived" },
+    expected: { 1: "conflict command-failed", 2: "survived", 3: "handled-error" },
     suite: {
       "a.js refuses": (at) => book(at(1)).catch((error) => (error.cause.CancellationReasons ? "sold out" : Promise.reject(error)))
         .then(equals("booked")),

@@ -1,6 +1,7 @@
 // The search of whole test suites.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { summaryText } from "../src/report/explore-text.ts";
 import { shrink } from "../src/suite/shrink.ts";
 import { countAll, writeBatch, type Shop } from "./samples.ts";
 import { findingsOf, search, type Suite } from "./simulated-suite.ts";
@@ -316,4 +317,22 @@ test("shrinking finds the one or two faults that a failure needs, in few runs", 
     assert.ok(runs <= runsMax, `${runs} runs for ${needed.join()}`);
   }
   assert.equal(await shrink(faults, 63, async () => false), undefined);
+});
+
+test("an error that the application handled is listed with what the test saw, in both searches", async () => {
+  const suite: Suite = { "a.js lists": (at) => at(1).get("a").catch(() => assert.fail("expected 1 item, got none")) };
+  for (const oneAtATime of [false, true]) {
+    const report = await search(suite, { faults: ["errors"], oneAtATime });
+    assert.deepEqual([report.exitCode, report.sites.find(({ line }) => line === 1)?.result], [0, "noted"]);
+    assert.match(summaryText(report, { colour: false, replayCommand: String }),
+      /^To review.*\n +app.js:1 after errors in test\/a.js::lists: .*expected 1 item, got none$/m);
+  }
+});
+
+test("an ignored cursor gives way to the damage that it does at its line, and is ranked below other findings", async () => {
+  const report = await search({
+    "a.js weak": (at) => at(1).call("Scan"), "a.js alone": (at) => at(2).call("Scan"), "a.js creates": (at) => putNew(at(3)),
+    "a.js strong": async (at) => assert.ok((await at(1).call("Scan"))["Count"] >= 4),
+  }, { faults: ["short-page", "lost-response"] });
+  assert.deepEqual(findingsOf(report), ["1 short-page command-failed", "3 lost-response command-failed", "2 short-page output-differs"]);
 });

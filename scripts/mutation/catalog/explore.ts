@@ -63,8 +63,8 @@ export const mutationsOfExplore: readonly Mutation[] = [
   {
     name: "explore: excuse a failure after legal responses",
     file: `${source}/judge/rules.ts`,
-    from: "&& cause === \"error\"",
-    to: "&& cause !== \"retried\"",
+    from: "\"passed\" && cause === \"error\"",
+    to: "\"passed\" && cause !== \"retried\"",
     outOfSight,
     judgedBy: "packages/explore/test/decisions.test.ts",
   },

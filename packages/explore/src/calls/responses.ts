@@ -41,6 +41,9 @@ export function errorResponse(status: number, type: string, members: Json): Http
   return jsonResponse({ __type: `com.amazonaws.dynamodb.v20120810#${type}`, ...members }, status);
 }
 
+/** The message of an injected server error. If a test's failure contains it, the error has reached the test. */
+export const serverErrorMessage = "Internal server error, injected by Azimuth";
+
 /** For example "ok", "3 items, more to come" or "TransactionCanceledException [None, ConditionalCheckFailed]". */
 export function responseText(operation: string, status: number, document: Json = {}): string {
   if (status !== 200) {

@@ -29,11 +29,17 @@ export const tolerances = {
     "Callers that use the option must expect this.",
   "worker-order": "Concurrent calls ended in another order, with the same totals.",
   "failed-cleanup": "A test passed although the deletions at its end had failed.",
+  "handled-error": "A test failed after an error, but not with that error. Check that the application reports a " +
+    "failure, and not an answer such as an empty result.",
+  "unnoticed-error": "A test passed although a call had failed. Check that the error may be ignored.",
   "many-faults": "A test failed only under more than two faults at once, whose delays add up.",
   "not-repeated": "A difference did not recur when its run was repeated.",
 } as const;
 
 export type ToleranceName = keyof typeof tolerances;
+
+/** These tolerances mean that the outcome could not be judged, so the reports list each case for review. */
+export const reviewed: readonly string[] = ["handled-error", "unnoticed-error"] satisfies ToleranceName[];
 
 export interface AppliedTolerance {
   readonly name: ToleranceName;

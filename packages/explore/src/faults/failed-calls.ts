@@ -6,16 +6,22 @@ import { conflictError } from "@azimuth/operations/transact-plan.ts";
 import { transactionCancelled } from "@azimuth/operations/transactions/transact-reply.ts";
 import { createsTable, isItemCall, type Call } from "../calls/call.ts";
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
-import { errorResponse, parseJson, responseText } from "../calls/responses.ts";
+import { errorResponse, parseJson, responseText, serverErrorMessage } from "../calls/responses.ts";
+import { writeTerms } from "../calls/write-terms.ts";
 import type { HttpResponse, Reply } from "../explore-deps.ts";
 import type { FaultDefinition } from "./fault.ts";
 
 const isWrite = ({ access }: Call): boolean => access === "write";
 const isTransaction = ({ operation }: Call): boolean => /^(Transact|ExecuteTransaction)/.test(operation);
+/** A broken connection has no message, so these are the words of Node, botocore, Go and the SDKs for Java. */
+const brokenConnection = new RegExp([
+  "ECONNRESET|EPIPE|socket hang up", "Connection was closed before", "connection reset by peer|: EOF\\b",
+  "Unable to execute HTTP request", serverErrorMessage,
+].join("|"));
 
 export const lostResponse: FaultDefinition = {
   description: "the write is applied, its response is lost, and the SDK retries it",
-  visibility: "retry",
+  visibility: "retry", errorText: brokenConnection,
   appliesTo: (call) => isWrite(call) || createsTable(call),
   fix: retriedWriteFix,
   inject: ({ isTarget, injected }) => async (call, next, attempt) => {
@@ -27,7 +33,7 @@ export const lostResponse: FaultDefinition = {
 
 export const lostResponses: FaultDefinition = {
   description: "the write is applied once, and the connection breaks on every attempt until the SDK gives up",
-  visibility: "error",
+  visibility: "error", errorText: brokenConnection,
   appliesTo: isWrite,
   fix: (call) => (isTransaction(call)
     ? "A call that fails may still have been applied. Create one ClientRequestToken for the whole operation and send " +
@@ -41,10 +47,12 @@ export const lostResponses: FaultDefinition = {
   },
 };
 
-export const errors = failingEveryAttempt("InternalServerError", () =>
-  errorResponse(500, "InternalServerError", { message: "Internal server error" }));
+export const errors = failingEveryAttempt("InternalServerError", new RegExp(serverErrorMessage), () =>
+  errorResponse(500, "InternalServerError", { message: serverErrorMessage }));
 
-export const throttling = failingEveryAttempt("ProvisionedThroughputExceededException", () => {
+const throttledText = /provisioned ?throughput/i;
+
+export const throttling = failingEveryAttempt("ProvisionedThroughputExceededException", throttledText, () => {
   const { type, message } = throughputExceeded();
   return errorResponse(400, type, { message });
 });
@@ -67,18 +75,31 @@ export const kill: FaultDefinition = {
 
 export const conflict: FaultDefinition = {
   description: "the call is rejected once, because another transaction holds one of its items",
-  visibility: "error",
+  visibility: "error", errorText: /TransactionConflict|Transaction is ongoing for the item/,
   appliesTo: (call, calls) => isTransaction(call) || (/^(Put|Update|Delete)Item$/.test(call.operation) &&
     calls.some((other) => isTransaction(other) && other.tableNames.some((name) => call.tableNames.includes(name)))),
   fix: () => "Read CancellationReasons: only ConditionalCheckFailed means that a condition was false. The SDK does " +
     "not retry TransactionConflict, so retry it with back-off, or report the failure.",
   inject: ({ isTarget, injected }) => (call, next, attempt) => {
     if (!isTarget(call) || attempt > 1) return next();
-    const response = conflictResponse(call);
+    const response = rejection(call, 0, conflictError);
     injected(call, responseText(call.operation, response.status, parseJson(response.body)));
     return Promise.resolve(response);
   },
 };
+
+/** Rejects the call as if its first condition were false. A program must tell that from a `conflict`. */
+export const falseCondition: FaultDefinition["inject"] = ({ isTarget, injected }) => (call, next) => {
+  if (!isTarget(call)) return next();
+  injected(call);
+  const error = { type: "ConditionalCheckFailedException", message: "The conditional request failed" } as const;
+  return Promise.resolve(rejection(call, firstCondition(call), error));
+};
+
+/** Returns the position of the first action that has a condition, or -1. */
+export function firstCondition({ operation, request }: Call): number {
+  return partsOf(operation, request).findIndex(({ members }) => writeTerms(members).isConditional);
+}
 
 /** Every message of the leader takes this long, so the kill comes while the write is being replicated. */
 const leaderDelayMs = 40;
@@ -101,10 +122,10 @@ export const failover: FaultDefinition = {
   },
 };
 
-function failingEveryAttempt(error: string, respond: () => HttpResponse): FaultDefinition {
+function failingEveryAttempt(error: string, errorText: RegExp, respond: () => HttpResponse): FaultDefinition {
   return {
     description: `every attempt fails with ${error} until the SDK gives up; nothing is applied`,
-    visibility: "error",
+    visibility: "error", errorText,
     appliesTo: isItemCall,
     fix: (call) => (isWrite(call)
       ? "Do not report success after a failed write, and do not take every error for a failed condition. Put writes " +
@@ -119,9 +140,11 @@ function failingEveryAttempt(error: string, respond: () => HttpResponse): FaultD
   };
 }
 
-function conflictResponse(call: Call): HttpResponse {
-  if (!isTransaction(call)) return errorResponse(400, conflictError.type, { message: conflictError.message });
-  const reasons = partsOf(call.operation, call.request).map((_, at) => (at === 0 ? conflictError : undefined));
+type ActionError = NonNullable<Parameters<typeof transactionCancelled>[0][number]>;
+
+function rejection(call: Call, position: number, error: ActionError): HttpResponse {
+  if (!isTransaction(call)) return errorResponse(400, error.type, { message: error.message });
+  const reasons = partsOf(call.operation, call.request).map((_, at) => (at === position ? error : undefined));
   const { type, message, members } = transactionCancelled(reasons);
   return errorResponse(400, type, { ...members, Message: message });
 }

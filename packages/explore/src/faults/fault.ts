@@ -20,6 +20,8 @@ export interface FaultDefinition {
    * dies, so the command may fail. "response": the call succeeds, with a response that is unusual but legal.
    */
   readonly visibility: "retry" | "error" | "response";
+  /** Matches what DynamoDB, an SDK or a runtime says about the error that the fault causes. */
+  readonly errorText?: RegExp | undefined;
 }
 
 export interface FaultContext {

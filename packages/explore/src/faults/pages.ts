@@ -116,11 +116,6 @@ export function startsAtCursor(call: Call): boolean {
   return call.request[cursorNames(call).start] !== undefined;
 }
 
-/** Whether the call asks for every item of a table or an index. */
-export function isWholeScan(call: Call): boolean {
-  return call.operation === "Scan" && isUnbounded(call);
-}
-
 /** Whether the call asks for every item of a Scan, or of a range of the table's sort key. */
 export function isUnbounded(call: Call): boolean {
   const { operation, request, tables: [table] } = call;

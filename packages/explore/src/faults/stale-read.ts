@@ -20,6 +20,8 @@ interface Undo {
 
 /** The read goes back at most this many writes to find a state that gives another result. */
 const undosMax = 50;
+/** The stale reads of one run share what they read before each write. */
+const undosByCall = new WeakMap<Call, Promise<readonly Undo[]>>();
 
 export const staleRead: FaultDefinition = {
   description: "the read is served by a replica or index that lacks the latest write",
@@ -36,7 +38,11 @@ export const staleRead: FaultDefinition = {
     const undos: Undo[] = [];
     let isOver = false;
     return async (call, next) => {
-      if (call.access === "write" && !isOver) undos.push(...await readUndos(database, call));
+      if (call.access === "write" && !isOver) {
+        const reading = undosByCall.get(call) ?? readUndos(database, call);
+        undosByCall.set(call, reading);
+        undos.push(...await reading);
+      }
       if (!isTarget(call) || isOver) return next();
       isOver = true;
       const relevant = undos.filter((undo) => undo.call.response !== undefined && mayShareItem(undo.call, call));
@@ -53,7 +59,7 @@ export const staleRead: FaultDefinition = {
   },
 };
 
-function isEventual({ operation, access, request }: Call): boolean {
+export function isEventual({ operation, access, request }: Call): boolean {
   return access === "read" && /^(GetItem|Query|Scan|BatchGetItem|ExecuteStatement)$/.test(operation) &&
     partsOf(operation, request).every(({ members }) => members["ConsistentRead"] !== true) &&
     // A cursor of PartiQL is valid for one table only.

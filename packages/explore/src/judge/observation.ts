@@ -3,7 +3,7 @@
 import { requestIdentity, type Call } from "../calls/call.ts";
 import type { OutputComparison } from "../compare/output-model.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
-import { faultCatalog } from "../faults/fault-catalog.ts";
+import { causeOf, faultCatalog } from "../faults/fault-catalog.ts";
 
 /** "script": one run of the whole command is judged. "suite": one test of a run is judged. */
 export type JudgedMode = "script" | "suite";
@@ -26,11 +26,13 @@ export type Probe =
   /** Does a second run succeed and complete the work? */
   | "recovery-completes"
   /** Does the program stop repeating a read if its short page has no cursor? */
-  | "repeats-for-cursor";
+  | "repeats-for-cursor"
+  /** Does the test fail in the same way after a false condition, and in another way after a server error? */
+  | "takes-for-refusal";
 
 export type Answers = Readonly<Partial<Record<Probe, boolean>>>;
 
-export interface Observation extends Partial<ScriptFacts>, Partial<TestFacts> {
+export interface Observation extends Partial<ScriptFacts>, Partial<TestFacts>, Partial<ErrorFacts> {
   readonly mode: JudgedMode;
   /** The faults in the order of their calls. */
   readonly faults: readonly Readonly<{ kind: ExploreFaultKind } & Pick<Call, "operation" | "access">>[];
@@ -75,6 +77,22 @@ export interface TestFacts {
   readonly isCleanup: boolean;
   /** Whether a kill or an error left one of two writes that belong together. */
   readonly isHalfDone: boolean;
+  /** Whether the application returned from the faulty write, and the test's own code went on to read that item. */
+  readonly readsWriteBack: boolean;
+  /** Whether the faulty write has a condition. */
+  readonly hasCondition: boolean;
+  /** Whether the language returns errors as values, so that a test can discard one without a trace. */
+  readonly mayDiscardErrors: boolean;
+  /** Whether the test itself went on to replace or delete every item of the faulty write. */
+  readonly replacesWrite: boolean;
+}
+
+/** What became of an error under a test. A script needs none of this, because its exit code reports an error. */
+export interface ErrorFacts {
+  /** Whether the test's failure quotes the injected error. It is undefined after a kill, which causes none. */
+  readonly showsError: boolean | undefined;
+  /** Whether a call failed without effect, and the application made no further call in its place. */
+  readonly leavesCallFailed: boolean;
 }
 
 interface FaultAtCall {
@@ -89,6 +107,23 @@ export function faultFacts(faults: readonly FaultAtCall[], calls: readonly Call[
     faults: faults.map(({ kind, call: { operation, access } }) => ({ kind, operation, access })),
     cause: failing.length === 0 ? "legal" : failing.every((fault) => wasRetried(fault, calls)) ? "retried" : "error",
   } satisfies Partial<Observation>;
+}
+
+/** `clean` are the calls without faults, and `messages` the failures that the test runner has reported. */
+export function errorFacts(
+  faults: readonly FaultAtCall[], run: { calls: readonly Call[]; clean: readonly Call[]; messages: readonly string[] },
+): ErrorFacts {
+  const isQuoted = ({ kind }: FaultAtCall) => run.messages.some((text) => faultCatalog[kind].errorText?.test(text));
+  const isLeftFailed = ({ kind, call }: FaultAtCall): boolean => {
+    const alike = (calls: readonly Call[]) => calls.filter(({ operation }) => operation === call.operation);
+    const isRepeated = alike(run.calls).length > alike(run.clean).length &&
+      alike(run.calls).some(({ index, hasResponse }) => index > call.index && hasResponse);
+    return ["errors", "conflict"].includes(causeOf(kind)) && !isRepeated;
+  };
+  return {
+    showsError: faults.some(({ kind }) => kind === "kill") ? undefined : faults.some(isQuoted),
+    leavesCallFailed: faults.some(isLeftFailed),
+  };
 }
 
 /** Whether the SDK or the program itself sent the call again and received a response. */

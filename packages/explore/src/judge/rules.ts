@@ -68,8 +68,25 @@ export const rules: readonly Rule[] = [
     applies: (run) => run.isHalfDone === true && (isAfter(run, "kill") ? deviates(run) : run.status !== "passed"),
   },
   {
+    ...finding("hidden-write-error", "data-differs"), only: "suite",
+    when: "A write fails and the application returns. The test fails only after its own code has read the item. In " +
+      "Go the test may have discarded the error, so the next rules apply.",
+    applies: (run) => hidesError(run) && run.data === "different" && !!run.readsWriteBack && !run.mayDiscardErrors,
+  },
+  {
+    ...finding("conflict-as-refusal", "command-failed"), only: "suite", probe: "takes-for-refusal",
+    when: "The test fails with the same message after a conflict as after a false condition, and with another one " +
+      "after a server error.",
+    applies: (run) => hidesError(run) && isAfter(run, "conflict", "persistent-conflicts") && run.hasCondition === true,
+  },
+  {
+    ...tolerance("handled-error"),
+    when: "A test fails after a call that failed, and its failure does not quote the injected error.",
+    applies: hidesError,
+  },
+  {
     name: "reported-error", outcome: { result: "clean-failure" },
-    when: "The command or the test fails after a call that failed or a kill.",
+    when: "The command fails after a call that failed, a test fails with the injected error, or the process is killed.",
     applies: ({ status, cause }) => status !== "passed" && cause === "error",
   },
   {
@@ -85,18 +102,20 @@ export const rules: readonly Rule[] = [
   },
   {
     ...finding("ignored-cursor", "output-differs"), only: "suite",
-    when: "The test passes, but a Scan without a filter or `Limit` stops at its first page.",
+    when: "The test passes, but a read without a filter or `Limit` stops at its first page. The read is a Scan, or " +
+      "a Query of the table that does not name the whole key.",
     applies: (run) => !deviates(run) && run.ignoresCursor === true,
   },
   {
     ...tolerance("read-own-write"), only: "suite",
-    when: "The test fails after a stale read. The application wrote no other data, and did not hide an omitted write.",
+    when: "The test fails after a stale read. The application wrote no other data, and did not hide an omitted " +
+      "write. If the test or a fixture wrote the item, an omitted write is tolerated too.",
     applies: (run) => isAfter(run, "stale-read") && deviates(run) && !run.writesDiffer,
   },
   {
     ...tolerance("single-page"), only: "suite",
     when: "The test fails after a page that the application neither continued nor read again. The page lacked no " +
-      "item, or the read has a `Limit` and no filter, or a test asks the same code for a next page.",
+      "item, or the read has a `Limit` and no filter, or a test asks for a next page through the same stack.",
     applies: (run) =>
       isAfter(run, "short-page", "empty-page") && deviates(run) && run.returnsPage === true && !run.writesDiffer,
   },
@@ -115,6 +134,13 @@ export const rules: readonly Rule[] = [
     ...tolerance("failed-cleanup"), only: "suite",
     when: "The test passes although the deletions at its end failed.",
     applies: (run) => run.cause === "error" && deviates(run) && run.isCleanup === true,
+  },
+  {
+    ...tolerance("unnoticed-error"),
+    when: "A test passes with the same data, although a call failed and was not repeated. In Go it may also have " +
+      "other data in between, if it goes on to replace or delete the items of the failed write.",
+    applies: (run) => run.status === "passed" && run.leavesCallFailed === true &&
+      (run.data === "equal" || (run.mayDiscardErrors === true && run.replacesWrite === true)),
   },
   {
     ...tolerance("rejected-copy"), only: "script",
@@ -181,6 +207,10 @@ function isAfter({ faults }: Observation, ...kinds: readonly ExploreFaultKind[])
 
 function deviates({ status, data }: Observation): boolean {
   return status !== "passed" || data !== "equal";
+}
+
+function hidesError({ status, cause, showsError }: Observation): boolean {
+  return status === "failed" && cause === "error" && showsError === false;
 }
 
 function failsWithCorrectData({ status, data }: Observation): boolean {

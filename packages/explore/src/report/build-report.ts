@@ -27,10 +27,12 @@ export function outcomeOf(
 
 /** Violations come first, then wrong or lost data and results, then a failure reported for an applied write. */
 export function bySeverity(one: ExploreFinding, other: ExploreFinding): number {
-  const rank = ({ level, symptom, faults }: ExploreFinding): number => {
+  const rank = ({ level, symptom, faults, tests }: ExploreFinding): number => {
     if (level === "violation") return 0;
     if (symptom === "data-differs" || symptom === "not-recoverable") return 1;
     const causes = faults.map(({ kind }) => causeOf(kind));
+    // The test has passed, so an ignored cursor has done no damage yet.
+    if (symptom === "output-differs" && tests !== undefined && causes.includes("short-page")) return 5;
     if (symptom === "output-differs" || causes.includes("short-page") || causes.includes("partial-batch")) return 2;
     return causes.includes("lost-response") ? 3 : 4;
   };

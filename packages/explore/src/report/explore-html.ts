@@ -6,6 +6,7 @@ import { sequenceHtml, type SequenceMessage } from "@azimuth/harness/report/sequ
 import { durationText } from "@azimuth/harness/duration.ts";
 import { solutionCommand } from "@azimuth/harness/exercise-catalog.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
+import { reviewLines, reviewTitle } from "./review.ts";
 import { sitesHtml, sitesStyle, sourceHtml } from "./sites-html.ts";
 import {
   absentText, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, shownItems,
@@ -53,6 +54,7 @@ comparisons took ${durationText(overheadMs)}.</p>
 ${pre(error)}${resultsHtml(groups.map(summaryLine))}
 </section>
 ${cards.length === 0 ? "" : `<h2>Findings</h2>\n${cards.join("\n")}`}
+${listHtml(reviewTitle, reviewLines(report))}
 ${sitesHtml(report)}
 ${suite ? listHtml("Tests that were left out", leftOut) : coverageHtml(report)}
 ${listHtml("Tolerances that applied", toleranceLines(report))}

@@ -4,6 +4,7 @@ import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import { solutionCommand } from "@azimuth/harness/exercise-catalog.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { outputExcerpt } from "./output-excerpt.ts";
+import { reviewLines, reviewTitle } from "./review.ts";
 import {
   absentText, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, shownItems, sitesText,
   toleranceLines,
@@ -89,6 +90,7 @@ export function summaryText(report: ExploreReport, { colour }: TextOptions): str
     ...section("Set aside", suite ? [] : reasonsFor(report, "set-aside"), reasonsShown),
     ...section("Untested", reasonsFor(report, "untested"), reasonsShown),
     ...section("Notes", notes.flatMap(wrapped)),
+    ...section(reviewTitle, reviewLines(report), rowsShown),
     ...section("Findings", findings.map((finding) => {
       const same = finding.sameEffect.length === 0 ? "" : ` (and ${plural(finding.sameEffect.length, "similar run")})`;
       const level = (finding.isAccepted ? "accepted" : finding.level).padEnd(10);

@@ -1,5 +1,6 @@
 // Sentences and tables that the text, HTML and JUnit reports of a fault search share.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { reviewed } from "../compare/tolerances.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { notCompared } from "../search/evaluation.ts";
 
@@ -30,7 +31,7 @@ export function coverageText({ tried, planned }: ExploreReport["faultCounts"]): 
 export function toleranceLines({ tolerances }: ExploreReport, shown = Infinity): readonly string[] {
   const listed = (all: readonly string[]): string =>
     [...all.slice(0, shown), ...(all.length > shown ? ["…"] : [])].join("; ");
-  return tolerances.map(({ name, description, subjects }) =>
+  return tolerances.filter(({ name }) => !reviewed.includes(name)).map(({ name, description, subjects }) =>
     `${name}: ${description}${subjects.length === 0 ? "" : ` (${listed(subjects)})`}`);
 }
 

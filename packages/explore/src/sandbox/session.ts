@@ -5,7 +5,7 @@
 // its table. The fault "expired-item" switches that off, which is what DynamoDB does for up to a few days.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { isItemCall, type Call } from "../calls/call.ts";
-import { errorResponse, isRetryable, parseJson, responseText } from "../calls/responses.ts";
+import { errorResponse, isRetryable, parseJson, responseText, serverErrorMessage } from "../calls/responses.ts";
 import type { ChangeTracker } from "../data/change-tracker.ts";
 import { expiryOf, type Database } from "@azimuth/harness/data/database.ts";
 import { digest, type Item, type Json } from "@azimuth/harness/data/item.ts";
@@ -148,7 +148,7 @@ function backsOffForMinutes({ headers }: HttpRequest, reply: Reply): boolean {
 
 /** That SDK does not retry the status 501. */
 function finalServerError(): HttpResponse {
-  return errorResponse(501, "InternalServerError", { message: "Internal server error" });
+  return errorResponse(501, "InternalServerError", { message: serverErrorMessage });
 }
 
 /** Serialises a request with its idempotency token replaced. A token that is too long stays, to be rejected. */

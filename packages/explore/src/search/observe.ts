@@ -6,7 +6,7 @@ import { lostWrite } from "../compare/lost-write.ts";
 import type { OutputComparison } from "../compare/output-model.ts";
 import type { Change } from "../data/change-tracker.ts";
 import { timestampsIn } from "../data/timestamps.ts";
-import { faultFacts, type Observation } from "../judge/observation.ts";
+import { errorFacts, faultFacts, type Observation } from "../judge/observation.ts";
 import type { Baseline } from "./baseline.ts";
 import { leaseWaitMs } from "./recovery.ts";
 import type { Problem } from "./evaluation.ts";
@@ -22,7 +22,12 @@ export function observe(
   baseline: Baseline, { execution, faults }: Injection, changes: readonly Change[], now: number,
 ): ObservedRun {
   const { calls, code, hasHung } = execution;
-  const common = { mode: "script", ...faultFacts(faults, calls), canRunAgain: baseline.twice !== undefined } as const;
+  const messages = [...execution.tests.results.values()].map(({ message }) => message);
+  const common = {
+    mode: "script", ...faultFacts(faults, calls), canRunAgain: baseline.twice !== undefined,
+    ...(baseline.profile.isTestSuite &&
+      errorFacts(faults, { calls, clean: baseline.reference.execution.calls, messages })),
+  } as const;
   if (hasHung || code !== 0) {
     const observation = { ...common, status: hasHung ? "hung" : "failed" } as const;
     return { observation, items: () => baseline.data.differences(changes) };

@@ -1,16 +1,19 @@
 // Runs one plan (the faults of one run) of a script, answers the judge's probes, and describes the verdict.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { exitText } from "@azimuth/harness/programs/program.ts";
+import { lineOf } from "../calls/call-sites.ts";
 import type { Call } from "../calls/call.ts";
 import { callTitle } from "../calls/describe-call.ts";
 import { sameOutput } from "../compare/output-model.ts";
+import { reviewed } from "../compare/tolerances.ts";
 import type { Change } from "../data/change-tracker.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
 import { judge } from "../judge/judge.ts";
 import type { Answers, Observation, Probe } from "../judge/observation.ts";
+import { reviewText } from "../report/review.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { Baseline } from "./baseline.ts";
-import { callNotMade, executePlan, type InjectOptions } from "./inject.ts";
+import { callNotMade, executePlan, type InjectedFault, type InjectOptions } from "./inject.ts";
 import { isProblem, setAside, type Evaluation, type Problem, type Trial } from "./evaluation.ts";
 import { linesOf, observe } from "./observe.ts";
 import { ignoredExpiry, noticesExpiry } from "./probe-expiry.ts";
@@ -99,7 +102,9 @@ async function evaluate(run: FailedRun): Promise<Evaluation> {
   if (verdict.result === "clean-failure") return also ?? { result: "clean-failure" };
   if (verdict.result !== "suspect") {
     const others = also !== undefined && "tolerances" in also ? also.tolerances ?? [] : injection.tolerances;
-    return setAside([...verdict.tolerances, ...others]);
+    const own = verdict.tolerances.map((each) =>
+      (reviewed.includes(each.name) ? { ...each, subject: reviewSubject(run) } : each));
+    return setAside([...own, ...others]);
   }
   const { symptom } = verdict;
   if (symptom === "hang") return run.hang(execution, "The command", changes);
@@ -114,6 +119,13 @@ async function evaluate(run: FailedRun): Promise<Evaluation> {
     result: "difference", symptom, items: isData ? items() : [], lines: linesOf(observation.printed ?? sameOutput),
     summary: `The command reported success, but its ${isData ? "data" : "output"} differs from the clean runs.`,
   };
+}
+
+function reviewSubject({ baseline, injection: { faults, execution } }: FailedRun): string {
+  const { kind, call } = faults.at(-1) as InjectedFault;
+  const { frame } = baseline.profile.sites.siteOf(call);
+  const failed = [...execution.tests.results.values()].find(({ status }) => status === "failed");
+  return reviewText(frame ? lineOf(frame) : callTitle(call), kind, failed ?? { id: "", message: "" });
 }
 
 function failureReason({ cause, canRunAgain }: Observation): string {

@@ -10,9 +10,11 @@ import { judge, type Verdict } from "../judge/judge.ts";
 import { faultFacts, type Answers } from "../judge/observation.ts";
 import { halfDoneItems } from "./half-done.ts";
 import { precedesWrite } from "./plan.ts";
+import { readsPreparedData } from "./prepared-data.ts";
 import type { RecordedTest } from "./record.ts";
 import type { Injected, SuiteRun } from "./run.ts";
 import { ignoresCursor, rereadsPage, returnsPage, type PageContext } from "./single-pages.ts";
+import { swallowedErrorFacts } from "./swallowed-errors.ts";
 import type { TestRun } from "./test-runs.ts";
 import { dataAfter } from "./written-items.ts";
 
@@ -47,7 +49,7 @@ export function compareTest(
   const halfDone = halfDoneItems(last.planned, run, last.call, context.sites);
   const own = faults.filter(({ planned }) => planned.test === test);
   const decision = judge({
-    mode: "suite", ...faultFacts(faults, retries), answers,
+    mode: "suite", ...faultFacts(faults, retries), ...swallowedErrorFacts(faults, run, context.sites), answers,
     data: items.length > 0 ? "different" : "equal", isHalfDone: halfDone.length > 0,
     status: run.status === "passed" ? "passed" : run.status === "unfinished" && execution.hasHung ? "hung" : "failed",
     writesDiffer: writesDiffer(context.sites, last, run, items.length > 0),
@@ -108,7 +110,13 @@ function writesDiffer(sites: CallSites, fault: Injected, run: TestRun, dataDiffe
   const { kind, call, planned } = fault;
   const applied = ({ writes }: TestRun): number => writes.filter((write) => write.call.response !== undefined).length;
   if (kind === "hold") return applied(run) > applied(planned.test);
-  if (precedesWrite(call, run.calls, sites)) return dataDiffers;
+  const isPrepared = kind === "stale-read" && readsPreparedData(planned.call, planned.test.calls, sites);
+  // A write that its condition has rejected does no harm, unless the application hides that.
+  const hasWritten = run.writes.some(({ call: write }) =>
+    write.index > call.index && write.response !== undefined && !sites.isByTest(write));
+  if (precedesWrite(call, run.calls, sites)) return dataDiffers && (hasWritten || run.status === "passed");
+  // Prepared data stands for items that are long settled, so it is no fault to refuse work while they seem absent.
+  if (isPrepared) return false;
   // A missing write counts only if the application has hidden it, so that the test went on to a later line.
   const hasGoneOn = run.calls.some((other) =>
     other.index > call.index && other.access === "read" && sites.testLines(other) !== sites.testLines(call));

@@ -17,14 +17,19 @@ export interface DescribeContext {
   isAccepted(key: string): boolean;
 }
 
+const effectByRule: Readonly<Record<string, string>> = {
+  "hidden-write-error": "A write fails, and the application returns as if it had succeeded.",
+  "conflict-as-refusal": "A conflict with another transaction gets the same answer as a false condition.",
+};
+
 export function describeTestFinding(
   context: DescribeContext, comparison: TestComparison, symptom: ExploreSymptom,
 ): ExploreFinding {
-  const { test, run, faults, items } = comparison;
+  const { test, run, faults, items, decision } = comparison;
   const last = faults.at(-1) as Injected;
   const result = symptom === "hang" ? "violation" : "difference";
   const effect = rereadsPage(last, run) ? "The same page is read again, because its cursor is not sent."
-    : effectText(last, symptom, leavesPageUnread(last, run));
+    : effectByRule[decision.rule ?? ""] ?? effectText(last, symptom, leavesPageUnread(last, run));
   const summary = `${effect}${run.status === "passed" ? " The test does not notice." : ""}`;
   const problem: Problem = { result, symptom, summary, items: symptom === "output-differs" ? [] : items };
   const targets = faults.map(({ kind, planned }) => ({ kind, target: planned.call.nameInTest }));
@@ -34,13 +39,16 @@ export function describeTestFinding(
   const unusual = run.message.split("\n").filter((line) => test.id !== "" || !usual.has(withoutDigits(line)));
   const execution = { calls: run.calls, output: run.status === "passed" ? "" : unusual.join("\n") };
   const { frame, id } = last.planned.site;
-  const keyAt = (place: Frame | undefined): string => {
+  const keyAt = (place: Frame | undefined, seen = symptom): string => {
     const anchor = place ? anchorOf(place, context.sourceLines(place.file)) : id;
-    return digest(JSON.stringify([anchor, last.call.operation, causeOf(last.kind), symptom]), 10);
+    return digest(JSON.stringify([anchor, last.call.operation, causeOf(last.kind), seen]), 10);
   };
+  // Whoever has accepted the damage that an ignored cursor does has accepted the ignored cursor too.
+  const symptoms =
+    decision.rule === "ignored-cursor" ? [symptom, "command-failed", "data-differs"] as const : [symptom];
   // Which frame is the call site depends on the tests that run. A search of one fault at a time has other keys.
   const keys = [
-    keyAt(frame), ...context.sites.applicationFrames(last.call).map(keyAt),
+    ...[frame, ...context.sites.applicationFrames(last.call)].flatMap((at) => symptoms.map((seen) => keyAt(at, seen))),
     ...(["name", "schema"] as const).map((naming) => effectKey(faults,
       run.status === "passed" ? problem : { ...problem, symptom: "command-failed", items: [] }, naming)),
   ];
@@ -73,7 +81,7 @@ function effectText({ kind, call }: Injected, symptom: ExploreSymptom, isPageUnr
     case "partial-batch":
       return isData ? "Unprocessed items are dropped." : "A partial batch gives another result.";
     case "short-page":
-      if (symptom === "output-differs") return "Only the first page of the Scan is read, which ends at 1 MB.";
+      if (symptom === "output-differs") return "Only the first page is read, which ends at 1 MB.";
       if (isPageUnread) return `The next page is never read, so the ${isData ? "data" : "result"} is incomplete.`;
       return `The ${isData ? "data" : "result"} changes when the items arrive in several pages.`;
     case "lost-response":

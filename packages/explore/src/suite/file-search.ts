@@ -116,12 +116,15 @@ export class FileSearch {
       const comparison = compareTest(this.#context, test, run, causes);
       const result = comparison?.decision.result;
       if (comparison !== undefined && result === "suspect") results.noteSuspect(comparison);
-      if (isExplained && status !== "passed" && result !== "clean-failure") continue;
+      const hasOwnError = result === "clean-failure" || comparison?.decision.rule === "handled-error";
+      if (isExplained && status !== "passed" && !hasOwnError) continue;
       if (comparison === undefined && planned.length > 0 && status !== "passed") unexplained ??= test;
       if (comparison !== undefined && result === "suspect" && !isExplained) suspects.push(comparison);
       else if (comparison !== undefined && result !== "suspect") this.#settle(comparison, own);
       if (status === "passed" || own.length === 0) this.#settleMissed(planned, run);
-      hasFailure ||= result === "suspect" || status === "failed" || status === "unfinished";
+      // A test that has only ignored a cursor leaves the usual data, and so explains no later failure.
+      const isHarmful = result === "suspect" && comparison?.decision.rule !== "ignored-cursor";
+      hasFailure ||= isHarmful || status === "failed" || status === "unfinished";
       earlier.push(...own.filter(isSurvivable));
     }
     const scope = this.#scope;
@@ -130,6 +133,8 @@ export class FileSearch {
       const request = { tests: [unexplained], scope, faults: [] };
       this.#apply(await control(this.#confirming(), request, { test: unexplained }), unexplained, []);
     }
+    // An ignored cursor comes after proven damage, because a call site gets only one finding for each cause.
+    suspects.sort((one, other) => rankOf(one) - rankOf(other));
     if (this.#isSurveying && suspects.length > 0) return this.#defer(suspects, scope);
     for (const suspect of suspects) await this.#resolve(suspect, scope);
     if (scope === this.#scope && faults.every((fault) => results.isOpen(fault))) this.#countTry(faults);
@@ -154,7 +159,7 @@ export class FileSearch {
     results.tolerances.push(...tolerances);
     const last = own.at(-1);
     if (last === undefined) return;
-    if (decision.result === "set-aside") return results.setAside(last.planned, decision.tolerance);
+    if (decision.result === "set-aside") return results.setAside(last.planned, decision.tolerance, run.message);
     if (decision.result !== "passed") return results.settle(last.planned, { result: "clean-failure" });
     const applied = tolerances.filter(({ name }) => name === "higher-version" || name === "worker-order");
     for (const fault of own) {
@@ -225,6 +230,10 @@ export class FileSearch {
     const { scheduler } = this.#context;
     return { ...this.#context, scope: this.#scope, run: (request) => scheduler.run({ ...request, ...shared }) };
   }
+}
+
+function rankOf({ decision }: TestComparison): number {
+  return Number(decision.rule === "ignored-cursor");
 }
 
 /** A correct application leaves no trace of such a fault, so a later test must not notice it. */

@@ -10,6 +10,7 @@ import type { ExploreFaultKind, ExploreOptions } from "../explore-types.ts";
 import { causeOf, faultCatalog, persistentForms } from "../faults/fault-catalog.ts";
 import { hasOneItem, isUnbounded } from "../faults/pages.ts";
 import { beginsPair } from "./half-done.ts";
+import { readsPreparedData } from "./prepared-data.ts";
 import type { RecordedTest } from "./record.ts";
 
 export interface SuiteFault {
@@ -149,6 +150,7 @@ function applies(kind: ExploreFaultKind, call: Call, calls: readonly Call[], sit
   if (call.response === undefined && kind !== "expired-item") return false;
   // A cursor after the only item still shows whether the application would ask for a second page.
   if (kind === "short-page" && isUnbounded(call) && hasOneItem(call)) return true;
+  if (kind === "stale-read" && readsPreparedData(call, calls, sites)) return precedesWrite(call, calls, sites);
   // A table is a fixture, unless the application goes on to use it by itself.
   const isFixture =
     call.access === "definition" && (sites.testLines(call) === "" || !precedesWrite(call, calls, sites));
@@ -162,7 +164,7 @@ function usageOf(kind: ExploreFaultKind, call: Call, test: RecordedTest, sites: 
     case "short-page":
       return [request["Select"] === "COUNT", "Limit" in request].join();
     case "stale-read":
-      return String(precedesWrite(call, test.calls, sites));
+      return [precedesWrite(call, test.calls, sites), readsPreparedData(call, test.calls, sites)].join();
     case "errors":
       return String(beginsPair(test, test.writes.findIndex((write) => write.call === call) - 1, sites));
     case "lost-response": {

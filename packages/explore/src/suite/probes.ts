@@ -1,5 +1,7 @@
 // Answers the judge's probes about one test, with runs in which its faulty call receives another response.
+import { isGenerated } from "../compare/value-forms.ts";
 import { expiringItems } from "../faults/expiry.ts";
+import { errors, falseCondition } from "../faults/failed-calls.ts";
 import type { FaultDefinition } from "../faults/fault.ts";
 import { shortLastPage } from "../faults/pages.ts";
 import type { Probe } from "../judge/observation.ts";
@@ -31,7 +33,21 @@ export async function answer(context: ProbeContext, probe: Probe, comparison: Te
         if (injected !== undefined && own !== undefined && !repeatsRequest(injected, own)) return true;
       }
       return false;
+    case "takes-for-refusal": {
+      const failureAfter = async (inject: FaultDefinition["inject"]): Promise<string | undefined> => {
+        const { injected, own } = await runWith(last, inject);
+        return injected !== undefined && own?.status === "failed" ? withoutIds(own.message) : undefined;
+      };
+      const failure = withoutIds(run.message);
+      if (failure === "" || await failureAfter(falseCondition) !== failure) return false;
+      // A handler for all errors gives the same failure too, and does not claim that a condition was false.
+      return (await failureAfter(errors.inject) ?? failure) !== failure;
+    }
     default:
       throw new Error(`No rule for test suites has the probe ${probe}`);
   }
+}
+
+function withoutIds(message: string): string {
+  return message.replaceAll(/[\w:.-]+/g, (word) => (isGenerated(word) ? "*" : word));
 }

@@ -1,8 +1,9 @@
 // What the search of a suite has learnt so far. All files share it, so that a cause is confirmed once and then exempt.
 import { lineOf } from "../calls/call-sites.ts";
 import { callTitle } from "../calls/describe-call.ts";
-import type { AppliedTolerance, ToleranceName } from "../compare/tolerances.ts";
+import { reviewed, type AppliedTolerance, type ToleranceName } from "../compare/tolerances.ts";
 import type { ExploreAttempt, ExploreFinding, ExploreSymptom } from "../explore-types.ts";
+import { reviewText } from "../report/review.ts";
 import { attemptOf, setAside, type Evaluation } from "../search/evaluation.ts";
 import type { TestComparison } from "./compare.ts";
 import { mostLikely } from "./confirm.ts";
@@ -65,10 +66,11 @@ export class SuiteResults {
   }
 
   /** Notes the tolerance once for the call site. */
-  setAside(fault: SuiteFault, name: ToleranceName): void {
-    const { site: { frame }, call } = fault;
-    this.settle(fault, setAside([{ name, subject: frame ? lineOf(frame) : callTitle(call) }]));
-    if (name === "single-page") this.#exempt.set(fault.target, "this call site returns single pages");
+  setAside(fault: SuiteFault, name: ToleranceName, message = ""): void {
+    const { site: { frame }, call, kind, test } = fault;
+    const place = frame ? lineOf(frame) : callTitle(call);
+    const subject = reviewed.includes(name) ? reviewText(place, kind, { ...test, message }) : place;
+    this.settle(fault, setAside([{ name, subject }]));
   }
 
   leaveOut(test: RecordedTest, reason: string): void {

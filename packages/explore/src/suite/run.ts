@@ -1,5 +1,5 @@
 // Stage 3, run: executes selected tests once, with the faults of several requests. A fault sees only the calls of its
-// own test.
+// own test, unless it is a stale read of what a fixture or an earlier test has written.
 import type { Call } from "../calls/call.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import type { FaultDefinition } from "../faults/fault.ts";
@@ -10,6 +10,7 @@ import { measurePace, sequential } from "../search/concurrency.ts";
 import { executePlan, type InjectedFault } from "../search/inject.ts";
 import type { Runner } from "../search/runner.ts";
 import type { SuiteFault } from "./plan.ts";
+import { writesBefore } from "./prepared-data.ts";
 import type { RecordedTest, Recording, Scope } from "./record.ts";
 import { wholeSuite, type TestRun } from "./test-runs.ts";
 import { recordWrites, type WrittenItems } from "./written-items.ts";
@@ -43,8 +44,10 @@ const teardownMs = 10_000;
 export async function runTests(runner: Runner, recording: Recording, requests: readonly RunRequest[]) {
   const { mode, sample } = recording;
   const faults = requests.flatMap(({ faults: own, inject }) => own.map((fault) => ({ fault, inject })));
-  const planned = faults.map(({ fault: { kind, call, test }, inject }) =>
-    ({ kind, target: call.nameInTest, test: test.id === wholeSuite ? undefined : test.id, inject }));
+  const planned = faults.map(({ fault: { kind, call, test }, inject }) => {
+    const seesAll = test.id === wholeSuite || (kind === "stale-read" && writesBefore(call, test.calls).length === 0);
+    return { kind, target: call.nameInTest, test: seesAll ? undefined : test.id, inject };
+  });
   const held = faults.find(({ fault }) => fault.kind === "hold")?.fault.test.calls ?? [];
   const written: WrittenItems = new Map();
   const selection = selectionOf(requests);

@@ -4,22 +4,27 @@
 import { stackText, type CallSites } from "../calls/call-sites.ts";
 import { requestIdentity, type Call } from "../calls/call.ts";
 import { causeOf } from "../faults/fault-catalog.ts";
-import { hasOneItem, isFiltered, isWholeScan, startsAtCursor } from "../faults/pages.ts";
+import { hasOneItem, isFiltered, isUnbounded, startsAtCursor } from "../faults/pages.ts";
 import type { Injected } from "./run.ts";
 import type { TestRun } from "./test-runs.ts";
 
 export interface PageContext {
   readonly sites: CallSites;
-  /** The call sites at which some test asks for the next page. */
+  /** The stacks of the application through which some test asks for the next page. */
   readonly pagingSites: ReadonlySet<string>;
 }
 
-/** Returns the call sites at which a test, and not a loop of the application, asks for the next page. */
+/** Returns the stacks through which a test, and not a loop of the application, asks for the next page. */
 export function sitesPagedByCaller(calls: readonly Call[], sites: CallSites): ReadonlySet<string> {
   const isByCaller = (call: Call, previous: Call | undefined): boolean => startsAtCursor(call) &&
     (previous === undefined || sites.testLines(call) === "" || sites.testLines(call) !== sites.testLines(previous));
-  return new Set([...Map.groupBy(calls, (call) => sites.siteOf(call).id)]
-    .filter(([, own]) => own.some((call, at) => isByCaller(call, own[at - 1]))).map(([id]) => id));
+  return new Set([...Map.groupBy(calls, (call) => sites.siteOf(call).id).values()]
+    .flatMap((own) => own.filter((call, at) => isByCaller(call, own[at - 1]))).map((call) => callerOf(call, sites)));
+}
+
+/** One caller of a shared helper may return the cursor while another drops it. */
+function callerOf(call: Call, sites: CallSites): string {
+  return `${sites.siteOf(call).id} ${sites.applicationLines(call)}`;
 }
 
 export function returnsPage(context: PageContext, { kind, call, planned }: Injected, run: TestRun): boolean {
@@ -28,7 +33,7 @@ export function returnsPage(context: PageContext, { kind, call, planned }: Injec
   if (next !== undefined && startsAtCursor(next) && sites.testLines(next) === sites.testLines(call)) return false;
   // This page lacks no item, so the test can only have noticed its cursor.
   if (kind === "short-page" && hasOneItem(planned.call) && run.status !== "passed") return true;
-  return pagingSites.has(sites.siteOf(call).id) || ("Limit" in call.request && !isFiltered(call));
+  return pagingSites.has(callerOf(call, sites)) || ("Limit" in call.request && !isFiltered(call));
 }
 
 /** A test with weak assertions passes although the application never asked for the rest of the result. */
@@ -36,10 +41,10 @@ export function leavesPageUnread({ kind, call }: Injected, { calls }: TestRun): 
   return causeOf(kind) === "short-page" && !calls.some((other) => other.index > call.index && startsAtCursor(other));
 }
 
-/** A Scan of everything that stops at its first page is wrong once the table has 1 MB, whatever the test asserts. */
+/** A read of everything that stops at its first page is wrong once the items have 1 MB, whatever the test asserts. */
 export function ignoresCursor(context: PageContext, fault: Injected, run: TestRun): boolean {
   const { call, planned: { site } } = fault;
-  if (site.frame === undefined || context.sites.isInTestFile(call) || !isWholeScan(call)) return false;
+  if (site.frame === undefined || context.sites.isInTestFile(call) || !isUnbounded(call)) return false;
   // A loop that deletes what it reads needs no cursor.
   const startsAgain = run.calls.some((other) => other.index > call.index && stackText(other) === stackText(call));
   return !startsAgain && leavesPageUnread(fault, run) && !returnsPage(context, fault, run);

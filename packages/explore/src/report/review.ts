@@ -1,0 +1,20 @@
+// The list for review: errors that the application handled, where the search cannot tell whether it did so correctly.
+// They do not fail the search, and their call sites do not count as survived.
+import { shortened, visible } from "@azimuth/harness/data/item.ts";
+import { reviewed } from "../compare/tolerances.ts";
+import type { ExploreFaultKind, ExploreReport } from "../explore-types.ts";
+
+const messageLengthMax = 200;
+
+export const reviewTitle = "To review: errors that did not reach the test. Does the application hide them?";
+
+/** Returns one entry. The message is empty if the test passed or gave none. */
+export function reviewText(place: string, kind: ExploreFaultKind, test: { id: string; message: string }): string {
+  const saw = shortened(test.message.replaceAll(/\s+/g, " ").trim(), messageLengthMax);
+  return visible(`${place} after ${kind}${test.id === "" ? "" : ` in ${test.id}`}${saw === "" ? "" : `: ${saw}`}`);
+}
+
+export function reviewLines({ tolerances }: ExploreReport): readonly string[] {
+  return tolerances.filter(({ name }) => reviewed.includes(name)).flatMap(({ name, subjects }) =>
+    subjects.map((subject) => (name === "unnoticed-error" ? `${subject} (the test passed)` : subject)));
+}

@@ -1,0 +1,28 @@
+// Collects the evidence of whether the application passed an error on to its test, or hid it.
+import type { CallSites } from "../calls/call-sites.ts";
+import { isItemCall, mayShareItem, type Call } from "../calls/call.ts";
+import { firstCondition } from "../faults/failed-calls.ts";
+import { errorFacts, type Observation } from "../judge/observation.ts";
+import type { Injected } from "./run.ts";
+import { wholeSuite, type TestRun } from "./test-runs.ts";
+
+export function swallowedErrorFacts(faults: readonly Injected[], run: TestRun, sites: CallSites) {
+  const { call, planned } = faults.at(-1) as Injected;
+  const isWrite = call.access === "write";
+  // The first call from another line of the test shows that the application has returned.
+  const later = run.calls.filter((other) => other.index > call.index && isItemCall(other) &&
+    sites.testLines(other) !== sites.testLines(call) && sites.testLines(call) !== "");
+  const [next] = later;
+  const replaces = (other: Call, item: NonNullable<Call["items"]>[number]): boolean =>
+    /^(Put|Delete)Item$/.test(other.operation) && other.response !== undefined &&
+    mayShareItem(other, { ...call, items: [item] });
+  // Without results the message is the whole output, in which the application may have logged the error.
+  const messages = run.id === wholeSuite && run.name === "" ? [] : [run.message];
+  return {
+    ...errorFacts(faults, { calls: run.calls, clean: planned.test.calls, messages }),
+    readsWriteBack: isWrite && next?.access === "read" && sites.isByTest(next) && mayShareItem(next, call),
+    hasCondition: isWrite && firstCondition(call) >= 0,
+    mayDiscardErrors: call.origin.frames.some(({ file }) => file.endsWith(".go")),
+    replacesWrite: isWrite && call.items?.every((item) => later.some((other) => replaces(other, item))) === true,
+  } satisfies Partial<Observation>;
+}

@@ -5,7 +5,9 @@ import { test, type TestContext } from "node:test";
 import { Ajv } from "ajv";
 import { parse } from "yaml";
 import { commandSet } from "../src/commands/all-commands.ts";
-import { parseWords } from "../src/parser/parse-words.ts";
+import { replayCommand, type ExploreCommand } from "../src/explore/explore-command.ts";
+import { findInvocation } from "../src/invocation.ts";
+import { parseInput, parseWords } from "../src/parser/parse-words.ts";
 import { applySettings } from "../src/settings/apply-settings.ts";
 import { temporaryProject } from "./temporary-project.ts";
 
@@ -38,6 +40,17 @@ test("a section overrides the top level, and flags override both", (t) => {
   assert.deepEqual(merged(t, "no-auth: true\nserve: { no-auth: false }", "serve"), { program: [] });
   assert.deepEqual(merged(t, example, "run --port 0 --env A=x -- pytest"),
     { port: "0", "no-auth": true, env: ["B={port}", "A=x"], program: ["pytest"] });
+});
+
+test("the replay command names the settings file, and does not repeat its variables", (t) => {
+  const line = parseWords(commandSet, "explore --config ci.yaml --env A=1 -- app".split(" "));
+  assert.equal(line.kind, "command");
+  const { folder } = temporaryProject(t, { "ci.yaml": "env: { TOKEN: secret }" });
+  const { words } = applySettings(commandSet, { ...line, folder, file: "ci.yaml" });
+  const { options, typed } = parseInput(line.command, words) as ExploreCommand;
+  const invocation = findInvocation({ root: folder, isCheckout: true, workingDirectory: folder, environment: {}, platform: "linux" });
+  assert.deepEqual(options.variables, ["TOKEN=secret", "A=1"]);
+  assert.match(replayCommand(invocation, options, "id", typed), /explore --replay id --env A=1 --config ci.yaml -- app$/);
 });
 
 test("a flag overrides a setting that contradicts it", (t) => {

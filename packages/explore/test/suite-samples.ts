@@ -71,7 +71,7 @@ export const suiteSamples: readonly SuiteSample[] = [
   },
   {
     name: "deletes that are resent, and dropped, of items that the test did not write", faults: "partial-batch",
-    expected: { 1: "partial-batch data-differs", 2: "partial-batch data-differs" },
+    expected: { 1: "survived", 2: "partial-batch data-differs" },
     suite: Object.fromEntries(([[1, "ab", 99], [2, "cd", 1]] as const).map(([line, ids, rounds]) => [`a.js ${ids}`, async (at) => {
       const shop = at(line);
       let RequestItems = { Things: [...ids].map((id) => ({ DeleteRequest: { Key: key(id) } })) };

@@ -2,7 +2,7 @@
 import type { ExploreFaultKind } from "@azimuth/explore/explore-types.ts";
 import { UsageError } from "../command-error.ts";
 import type { ExploreCommand } from "../explore/explore-command.ts";
-import { defineCommand, type Flag } from "../parser/definition.ts";
+import { defineCommand, type Flag, type FlagValues } from "../parser/definition.ts";
 import { optionFlags, parseStartOptions } from "./cluster.ts";
 import { parseDurationFlag, parseProgram } from "./common.ts";
 import { parseProgramFlags, programFlags } from "./program-flags.ts";
@@ -81,7 +81,7 @@ export const explore = defineCommand({
     ["azimuth explore -- npm test", "Search an existing test suite"],
   ],
   errorExitCode: 2,
-  parse({ flags, program }): ExploreCommand {
+  parse({ flags, program, typedFlags = flags }): ExploreCommand {
     const { setup, check, replay, accept, html, json, junit, sarif, service, ready } = flags;
     if (flags.debug && replay === undefined) throw new UsageError("--debug needs --replay ID");
     if (flags.suite && flags.script) throw new UsageError("Give --suite or --script, not both");
@@ -90,7 +90,7 @@ export const explore = defineCommand({
     const { allowAws, redirect, env: variables } = parseProgramFlags(flags);
     const coverage = flags["min-coverage"];
     return {
-      kind: "explore", reports: flags.reports,
+      kind: "explore", reports: flags.reports, typed: { variables: typedFlags.env, config: configOf(flags) },
       files: Object.fromEntries(Object.entries({ html, json, junit, sarif }).filter(([, file]) => file !== undefined)),
       options: {
         command: parseProgram(program), setup, check, replay, accept, acceptedFile: flags.accepted,
@@ -111,3 +111,8 @@ export const explore = defineCommand({
   },
   run: async (context, input) => (await import("../explore/explore-command.ts")).runExploreCommand(context, input),
 });
+
+/** Returns the file of --config, false for --no-config, and otherwise undefined. */
+function configOf(flags: FlagValues): string | false | undefined {
+  return flags["no-config"] === true ? false : flags["config"] as string | undefined;
+}

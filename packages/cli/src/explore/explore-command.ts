@@ -26,6 +26,14 @@ export interface ExploreCommand {
   readonly reports: string | undefined;
   /** The paths of single reports, which take precedence over the folder. */
   readonly files: Partial<Readonly<Record<"json" | "html" | "junit" | "sarif", string>>>;
+  readonly typed: TypedSettings;
+}
+
+/** A replay reads the settings file again, so its command leaves out that file's variables, which may be secrets. */
+interface TypedSettings {
+  readonly variables: readonly string[] | undefined;
+  /** The file of --config, or false for --no-config. */
+  readonly config?: string | false | undefined;
 }
 
 const barWidth = 20;
@@ -36,7 +44,9 @@ const progressEveryMs = 15_000;
 export async function runExploreCommand(context: CommandContext, command: ExploreCommand): Promise<number> {
   const { invocation, environment, print, warn, colour } = context;
   const { options } = command;
-  const textOptions: TextOptions = { colour, replayCommand: (id) => replayCommand(invocation, options, id) };
+  const textOptions: TextOptions = {
+    colour, replayCommand: (id) => replayCommand(invocation, options, id, command.typed),
+  };
   const progress = progressLine(context);
   const interrupt = new AbortController();
   const removeHandlers = onInterrupt(() => interrupt.abort());
@@ -103,7 +113,10 @@ function pathInRepository(folder: string): string {
   return "";
 }
 
-export function replayCommand({ line, defaultData, shell }: Invocation, options: ExploreOptions, id: string): string {
+export function replayCommand(
+  { line, defaultData, shell }: Invocation, options: ExploreOptions, id: string,
+  { variables, config }: TypedSettings = { variables: options.variables },
+): string {
   const { setup, check, setupEachRun, timeoutMs, suite, command, parameters = {} } = options;
   const each = (flag: string, values: string | number | readonly string[] = []): readonly string[] =>
     [values].flat().flatMap((value) => [flag, String(value)]);
@@ -111,7 +124,8 @@ export function replayCommand({ line, defaultData, shell }: Invocation, options:
     "--replay", id, ...each("--setup", setup), ...each("--check", check), ...each("--tables", options.tables),
     ...each("--parameter", Object.entries(parameters).map((entry) => entry.join("="))),
     ...each("--service", options.service), ...each("--ready", options.ready), ...each("--copies", options.copies),
-    ...each("--port", options.port), ...each("--env", options.variables),
+    ...each("--port", options.port), ...each("--env", variables),
+    ...(config === false ? ["--no-config"] : each("--config", config)),
     ...each("--other-services", options.otherServices), ...(options.allowAws === true ? ["--allow-aws"] : []),
     ...(options.lenientTables === true ? ["--lenient-tables"] : []),
     ...(options.rejectGet === true ? ["--reject-get"] : []),

@@ -45,6 +45,8 @@ export interface ParsedWords<Declared extends Flags = Flags> {
   readonly args: readonly string[];
   /** The words after `--`, for a command that runs a program. */
   readonly program: readonly string[];
+  /** The flags of the command line alone, if a settings file has added others. */
+  readonly typedFlags?: FlagValues<Declared>;
 }
 
 export interface CommandDefinition<Input = unknown, Declared extends Flags = Flags> {

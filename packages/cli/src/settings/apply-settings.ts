@@ -25,7 +25,10 @@ export function applySettings(set: CommandSet, request: SettingsRequest): Applie
   const all = readSettings(settingsLayout(set), request.folder, request.file);
   const selected = selectSettings(request, all).map((setting) => withPathsFrom(dirname(request.file), setting));
   const settings = checkSettings(request, selected);
-  return { words: merge(request.words, settings), names: [...new Set(settings.map(({ name }) => name))] };
+  return {
+    words: { ...merge(request.words, settings), typedFlags: request.words.flags },
+    names: [...new Set(settings.map(({ name }) => name))],
+  };
 }
 
 /** Returns the settings that apply to the command and are not overridden, from the lowest precedence to the highest. */

@@ -38,6 +38,8 @@ export const lostResponses: FaultDefinition = {
   fix: (call) => (isTransaction(call)
     ? "A call that fails may still have been applied. Create one ClientRequestToken for the whole operation and send " +
       "it with every retry of your own; the SDK creates a new token for each call."
+    : isDelete(call)
+    ? "A delete that fails may still have been applied. When you retry it, treat a missing item as deleted."
     : "A call that fails may still have been applied. Before you retry or undo it, find out what happened: store a " +
       "unique operation id with the write, and make the retry or the compensation conditional on that id."),
   inject: ({ isTarget, injected }) => async (call, next, attempt) => {
@@ -154,7 +156,20 @@ function outcomeText({ operation }: Call, reply: Reply): string {
   return reply.status === 200 ? "applied" : responseText(operation, reply.status, parseJson(reply.body));
 }
 
-function retriedWriteFix({ operation, request, attempts }: Call): string {
+function isDelete({ operation, request }: Call): boolean {
+  return operation === "DeleteItem" || /^\s*delete\b/i.test(String(request["Statement"]));
+}
+
+function retriedWriteFix(call: Call): string {
+  const { operation, request, attempts } = call;
+  if (isDelete(call)) {
+    return "The retry finds no item, because the first attempt deleted it. If it does not matter who deleted the " +
+      "item, treat a missing one as deleted. Otherwise read what you need first, and send the conditional delete in " +
+      "a TransactWriteItems, whose ClientRequestToken makes the retry succeed.";
+  }
+  if (isTransaction(call) && request["ClientRequestToken"] === undefined) {
+    return "Send a ClientRequestToken with the transaction, so that its retry succeeds and changes nothing.";
+  }
   if (operation === "CreateTable") {
     return "The retry gets ResourceInUseException, because the first attempt created the table. Treat that error " +
       "as success, and wait until the table is ACTIVE.";

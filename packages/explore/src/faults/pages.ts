@@ -1,7 +1,7 @@
 // Faults that change how a read is divided into pages: a page that ends early, an empty page that is not the last, and
 // a batch of stream records that is delivered twice.
 import { parseStatement } from "@azimuth/partiql/statement-parser.ts";
-import type { Call } from "../calls/call.ts";
+import { mayShareItem, type Call } from "../calls/call.ts";
 import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
 import { canonical, type Item, type Json } from "@azimuth/harness/data/item.ts";
@@ -16,7 +16,8 @@ export const shortPage: FaultDefinition = {
   description: "the page ends early, as it does when the items reach 1 MB",
   visibility: "response",
   appliesTo: (call, calls) => isRangeRead(call) && scannedCount(call.response) > 1 && !isTopN(call, calls),
-  fix: (call) => `Repeat the read until the response has no ${cursorNames(call).next}, sending each one as ` +
+  fix: (call, later) => pagingFix(call, later) ??
+    `Repeat the read until the response has no ${cursorNames(call).next}, sending each one as ` +
     `${cursorNames(call).start}, or use the SDK's paginator. A page with fewer items than Limit need not be the last.`,
   inject({ isTarget, injected, skipped }) {
     let cursor: string | undefined;
@@ -52,7 +53,8 @@ export const emptyPage: FaultDefinition = {
   description: "the page is empty but is not the last, as when the filter rejects the first 1 MB",
   visibility: "response",
   appliesTo: (call) => isRangeRead(call) && isFiltered(call) && Number(matchCount(call.response)) > 0,
-  fix: (call) => "DynamoDB filters after it has read a page, so an empty page says nothing about the rest. Stop " +
+  fix: (call, later) => pagingFix(call, later) ??
+    "DynamoDB filters after it has read a page, so an empty page says nothing about the rest. Stop " +
     `only when the response has no ${cursorNames(call).next}.`,
   inject({ isTarget, injected, skipped }) {
     /** The cursor of the empty page stands for the position at which the targeted call began to read. */
@@ -102,6 +104,15 @@ export const duplicateRecords: FaultDefinition = {
     };
   },
 };
+
+/** Returns the advice for a program that does read to the last page, or undefined for any other. */
+function pagingFix(call: Call, later: readonly Call[]): string | undefined {
+  const isComplete = later.some((other) => other.operation === call.operation && startsAtCursor(other) &&
+    mayShareItem(other, call) && other.response !== undefined && !(cursorNames(call).next in other.response));
+  if (!isComplete) return undefined;
+  return "The code reads to the last page, but its result depends on where the pages end. Combine the items and " +
+    "counts of all pages before you use them. If a test expects pages of a fixed size, relax it or accept the finding.";
+}
 
 function isRangeRead({ operation, access }: Call): boolean {
   return access === "read" && /^(Query|Scan|ExecuteStatement)$/.test(operation);

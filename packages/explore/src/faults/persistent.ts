@@ -13,7 +13,7 @@ export function persistent(single: FaultDefinition, cause: string): FaultDefinit
     visibility: "error", errorText: single.errorText,
     // It is planned only after a run has shown that the program retries.
     appliesTo: () => false,
-    fix: (call) => `Report a failure when the last retry has failed. ${single.fix(call)}`,
+    fix: (call, later) => `Report a failure when the last retry has failed. ${single.fix(call, later)}`,
     inject(context) {
       const failed = new Set<object>();
       let first: { readonly shape: string; readonly began: number } | undefined;

@@ -24,7 +24,8 @@ export const hold: FaultDefinition = {
   appliesTo: isItemCall,
   fix: ({ access }) => (access === "write"
     ? "What was read or locked before this write may be out of date when the write arrives. Put the assumption into " +
-      "its ConditionExpression: a version number, attribute_not_exists, or the fencing token of the lease."
+      "its ConditionExpression: a version number, attribute_not_exists, or the fencing token of the lease. If " +
+      "the condition fails, read again or give up."
     : "Other clients can write between two reads. Read items that must agree with one TransactGetItems."),
   inject: (context) => async (call, next, attempt) => {
     if (!context.isTarget(call) || attempt > 1) return next();

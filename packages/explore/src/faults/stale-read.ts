@@ -33,7 +33,7 @@ export const staleRead: FaultDefinition = {
     ? "A global index always lags and has no consistent reads. Read the item from the table by its key with " +
       "ConsistentRead. To keep a value unique, write a marker item for it with a condition, in the same transaction."
     : "Set ConsistentRead on a read that must see an earlier write, or use the values that the write returns. If " +
-      "the read decides a later write, add a condition to that write."),
+      "the read decides a later write, add a condition to that write, and read again if it fails."),
   inject({ isTarget, injected, skipped, database }) {
     const undos: Undo[] = [];
     let isOver = false;

@@ -1,4 +1,5 @@
 // Stage 4, compare: holds the run of one test against its runs without faults, and passes the facts to the judge.
+import { canonical, type Item } from "@azimuth/harness/data/item.ts";
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { stackText, type CallSites } from "../calls/call-sites.ts";
 import { isItemCall, nameText, type Call } from "../calls/call.ts";
@@ -78,7 +79,7 @@ export function compareData(context: CompareContext, test: RecordedTest, run: Te
 type WriteFilter = (write: TestRun["writes"][number], at: number) => boolean;
 
 function compareWrites(context: CompareContext, test: RecordedTest, run: TestRun, isExpected: WriteFilter) {
-  const dataOf = (writes: TestRun["writes"]): readonly Change[] => dataAfter(writes.map(({ changes }) => changes))
+  const dataOf = (writes: TestRun["writes"]): readonly Change[] => dataAfter(withoutRepeatedDeletes(writes))
     .filter(({ after }) => after !== undefined || run.status === "passed");
   const found = dataOf(run.writes);
   const expected = test.references.map(({ writes }) => dataOf(writes.filter(isExpected)));
@@ -100,6 +101,19 @@ function compareWrites(context: CompareContext, test: RecordedTest, run: TestRun
     expected.some((changes) => size(changes) === size(found));
   if (isOtherWinner) return { items: [], tolerances: [...tolerances, { name: "worker-order" } as const] };
   return { items: model.differences(found), tolerances };
+}
+
+/** A delete that was not applied has only shown the item's old content. That is no write if a later one succeeds. */
+function withoutRepeatedDeletes(writes: TestRun["writes"]): readonly (readonly Change[])[] {
+  const idOf = (table: string | undefined, key: Item | undefined): string => `${table} ${canonical(key)}`;
+  const deletedAt = new Map(writes.flatMap(({ changes }, at) =>
+    changes.filter(({ after }) => after === undefined).map(({ table, key }) => [idOf(table.name, key), at] as const)));
+  return writes.map(({ call, changes }, at) => {
+    const asked = new Set(partsOf(call.operation, call.request).flatMap(({ action, table }, part) =>
+      (action.toLowerCase() === "delete" ? [idOf(table, call.items?.[part]?.key)] : [])));
+    return changes.filter(({ table, key }) =>
+      !(asked.has(idOf(table.name, key)) && Number(deletedAt.get(idOf(table.name, key))) > at));
+  });
 }
 
 function hasConcurrentWrites({ writes }: TestRun): boolean {

@@ -22,6 +22,8 @@ const effectByRule: Readonly<Record<string, string>> = {
   "conflict-as-refusal": "A conflict with another transaction gets the same answer as a false condition.",
 };
 
+const cursorFix = "If the function returns the cursor to its caller, add a test that sends it back.";
+
 export function describeTestFinding(
   context: DescribeContext, comparison: TestComparison, symptom: ExploreSymptom,
 ): ExploreFinding {
@@ -52,8 +54,10 @@ export function describeTestFinding(
     ...(["name", "schema"] as const).map((naming) => effectKey(faults,
       run.status === "passed" ? problem : { ...problem, symptom: "command-failed", items: [] }, naming)),
   ];
+  const finding = describeFinding(plan, { execution, faults }, problem, { naming: "schema", sites: context.sites });
+  const mayReturnCursor = last.kind === "short-page" && leavesPageUnread(last, run) && !rereadsPage(last, run);
   return {
-    ...describeFinding(plan, { execution, faults }, problem, { naming: "schema", sites: context.sites }),
+    ...finding, fix: mayReturnCursor ? `${finding.fix} ${cursorFix}` : finding.fix,
     key: keyAt(frame), isAccepted: result === "difference" && keys.some(context.isAccepted),
     tests: [test.id || run.name].filter((name) => name !== ""),
   };

@@ -53,7 +53,7 @@ export function diagnose(evidence: Evidence): string[] {
       "emulators accept definitions that DynamoDB does not.");
   } else if (missing.length > 0) {
     messages.push(`The program used ${missing.length === 1 ? "a table that does" : "tables that do"} not exist: ` +
-      `${listText(missing)}. You can create the tables with ${tableFlags}.`);
+      `${listText(missing)}. Unless a test expects that, create the tables with ${tableFlags}.`);
   }
   return messages;
 }

@@ -1,7 +1,7 @@
 // Checks that tests and frames survive an installed package, a build copy, a doctest and unusual options of runners.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import type { Call } from "@azimuth/explore/calls/call.ts";
@@ -9,11 +9,12 @@ import { openTestChannel } from "@azimuth/explore/runners/real-channel.ts";
 import { TestLog } from "@azimuth/explore/runners/test-log.ts";
 import { addBuiltFiles, changesSince } from "@azimuth/explore/search/changed-files.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
-import { createProject, markedLine, positionsOf, record } from "./recording.ts";
+import { createProject, markedLine, positionsOf, record, runnerModules } from "./recording.ts";
 
 const node = process.env["AZIMUTH_TEST_NODE"] ?? process.execPath;
 const skip = spawnSync("python3", ["-c", "import boto3, pytest, xdist"]).status !== 0 && "python3 needs boto3, pytest and xdist.";
 const lacksFlag = spawnSync(node, ["--test-isolation=none", "-e", ""]).status !== 0 && "This Node has no --test-isolation.";
+const lacksVitest = !existsSync(join(runnerModules, "vitest")) && "Run `npm install` in test/adapters.";
 
 function write(folder: string, textByFile: Readonly<Record<string, string>>): void {
   for (const [file, text] of Object.entries(textByFile)) {
@@ -54,6 +55,18 @@ test("an installed package has the lines of its source, a doctest makes no test 
     assert.doesNotMatch(readFileSync(join(folder, "../channel/events.jsonl"), "utf8"), /"result"/);
     assert.equal(readdirSync(join(folder, "../channel")).length, 2);
   });
+
+test("Vitest's tests in a source file do not make it a test file", { skip: lacksVitest }, async (context) => {
+  const folder = createProject(context);
+  write(folder, {
+    "vitest.config.mjs": 'export default { test: { globals: true, includeSource: ["likes.js"] } };',
+    "likes.js": 'if (import.meta.vitest) it("inside", () => {});', "a.test.js": 'it("outside", () => {});',
+  });
+  const { events, output } = await record(folder, [node, join(runnerModules, ".bin/vitest"), "run"]);
+  const log = new TestLog(folder, () => events);
+  log.update(true);
+  assert.deepEqual([log.results.size, log.files], [2, ["a.test.js"]], output);
+});
 
 test("a call through httpx2 has its line", { skip }, async (context) => {
   const folder = createProject(context);

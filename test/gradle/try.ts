@@ -1,5 +1,5 @@
 // Runs the adapter for JUnit under Gradle, on the sources of the Maven sample. The application is a module of its own,
-// which the tests use as a JAR file. It needs `gradle` and Maven Central, so only the nightly workflow runs it.
+// which the tests use as a JAR file outside the project. It needs `gradle`, so only the nightly workflow runs it.
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -19,8 +19,9 @@ const variables = {
 const [application, junit5] = ["app/src/main/java/shop/Orders.java", "checks/src/test/java/shop/OrdersTest.java"];
 
 test("JUnit under Gradle reports tests and lines, runs a selection, and goes on after a failure", async (context) => {
-  const project = realpathSync(mkdtempSync(join(tmpdir(), "azimuth-gradle-")));
-  context.after(() => rmSync(project, { recursive: true }));
+  const parent = realpathSync(mkdtempSync(join(tmpdir(), "azimuth-gradle-")));
+  context.after(() => rmSync(parent, { recursive: true }));
+  const project = join(parent, "shop");
   writeProject(project);
   const all = await runWithChannel(project, command, { variables });
   assert.deepEqual([all.hasPassed, ...all.log.notes, ...all.log.runners], [true, "JUnit"], `${[...all.log.notes]}\n${all.output}`);
@@ -43,6 +44,7 @@ function writeProject(project: string): void {
     repositories { mavenCentral() }
     dependencies { ${libraries.join("; ")} }
   }
+  project(":app") { jar { destinationDirectory = file("../../repository") } }
   project(":checks") {
     dependencies {
       testImplementation project(":app")

@@ -97,7 +97,7 @@ export interface ExploreProgress {
   /** This number grows when error handling makes new calls. */
   readonly total: number;
   readonly remainingMs: number | null;
-  /** After a clean run of a suite: how long the search will take, and what to do if the budget is too short. */
+  /** After a clean run: how long the search will take, and what to do if the budget is too short. */
   readonly estimate?: string;
 }
 

@@ -70,6 +70,7 @@ class Exploration {
   #search: ScriptSearch | SuiteSearch | undefined;
   /** The estimated budget for the whole search of a suite. */
   #neededMs = 0;
+  #hasWarned = false;
   #stopped: ExploreReport["stopped"] = null;
 
   constructor(deps: ExploreDeps, request: ExploreRequest) {
@@ -147,6 +148,15 @@ class Exploration {
     this.#request.onProgress?.({ phase: "baseline", activity: "planning", done: 0, total: 0, remainingMs, estimate });
   }
 
+  /** Says once that the budget is too short for a script, whose progress has the remaining time. */
+  #warnOfBudget({ remainingMs }: ExploreProgress): void {
+    const [{ budgetMs = 0, onProgress }, { leftMs }] = [this.#request, this.#budget];
+    if (this.#hasWarned || remainingMs === null || remainingMs <= leftMs) return;
+    this.#hasWarned = true;
+    const estimate = `The budget is too short: the search needs about ${budgetFlag(budgetMs - leftMs + remainingMs)}.`;
+    onProgress?.({ phase: "baseline", activity: "planning", done: 0, total: 0, remainingMs, estimate });
+  }
+
   /** Reads the input, and rejects what is invalid before a cluster starts. */
   async #readInputs(): Promise<void> {
     const { command, setup, check, cwd: folder, env: environment, allowAws, tables = [], parameters } = this.#request;
@@ -174,7 +184,11 @@ class Exploration {
       },
       sourceLines: (file) => this.#sourceLines(file),
       isAccepted: (key) => this.#accepted.some((entry) => entry.key === key),
-      onFinding: (finding) => onFinding?.(finding), onProgress: (progress) => onProgress?.(progress),
+      onFinding: (finding) => onFinding?.(finding),
+      onProgress: (progress) => {
+        this.#warnOfBudget(progress);
+        onProgress?.(progress);
+      },
     };
   }
 

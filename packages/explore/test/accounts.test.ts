@@ -37,6 +37,14 @@ test("a doctest, a test inside a module that other tests call, and a spy hide no
   assert.deepEqual(placesOf(report), ["app.py:3", "likes.py:1", "views.ts:2"]);
 });
 
+test("a helper stays test code, and a call site stays in place, when the command selects the tests of one folder", async () => {
+  const body = inTurn(adds("tests/support/seed.py:1"), adds("app.py:2"));
+  const suite = ["tests/unit/a.py", "tests/integration/b.py"].map((file) => ({ file, name: "orders", body }));
+  for (const tests of [suite, suite.slice(1)]) {
+    assert.deepEqual((await searchScripted(tests, lost)).sites.map(({ id }) => id), ["UpdateItem app.py:2"]);
+  }
+});
+
 test("--test-code corrects the guess in both directions, and the report names the files without faults", async () => {
   const suite = [{ file: "tests/a.py", name: "a", body: inTurn(adds("tests/app.py:1"), adds("tools/seed.py:2"), puts("app.py:3")) }];
   const guessed = await searchScripted(suite, lost);

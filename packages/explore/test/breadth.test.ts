@@ -23,6 +23,20 @@ test("every call site has its first fault before a suspect is confirmed", async 
   assert.equal(activities.findIndex((activity) => activity.startsWith("confirming")), 1 + lines.length, activities.join("\n"));
 });
 
+test("a script's call sites each have a fault before the later ones have their second, and a short budget is announced", async () => {
+  const body: ScriptedTest["body"] = async (via) => {
+    for (const line of lines) await via(`app.js:${line}`).update(`SET field${line} = :1`);
+    for (const line of [7, 8]) await via(`app.js:${line}`).get("a");
+  };
+  const events: string[] = [];
+  await searchScripted([{ file: "a.js", name: "writes and reads", body }], {
+    faults: ["lost-response", "lost-responses", "errors"], oneAtATime: true, budgetMs: 200_000,
+    onProgress: ({ phase, activity, estimate }) => void ((phase === "search" || estimate) && events.push(estimate ?? activity)),
+  }, slow);
+  assert.match(events[0] ?? "", /^The budget is too short: the search needs about --budget \d+min/);
+  assert.equal(events.slice(1, 11).filter((event) => event.startsWith("errors at GetItem")).length, 2, events.join("\n"));
+});
+
 test("a budget that leaves a call site without a fault gives no verdict, and the budget that it advises does", async () => {
   for (const oneAtATime of [false, true]) {
     const options = { ...errors, oneAtATime, budgetMs: oneAtATime ? 75_000 : 45_000 };

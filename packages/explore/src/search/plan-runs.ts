@@ -62,7 +62,16 @@ export function planRuns(
   // The reference runs of a concurrent program are serial, so its ordinary runs are checked too.
   const ordinary = Array.from({ length: isSerial && kinds.includes("hold") ? ordinaryRuns : 0 }, (): PlannedRun =>
     ({ faults: [], call: calls.find(isItemCall) as Call, priority: priorityOf("hold", rounds.urgent) + 0.5 }));
-  return [...runs, ...ordinary];
+  return [...breadthFirst(runs, baseline), ...ordinary];
+}
+
+/** Moves the earliest run of each call site into the first round, because a site without a fault forbids a pass. */
+function breadthFirst(runs: readonly PlannedRun[], { profile: { sites } }: Baseline): readonly PlannedRun[] {
+  const ordered =
+    runs.filter(({ omitted }) => omitted === undefined).sort((one, other) => one.priority - other.priority);
+  const firsts = new Set([...Map.groupBy(ordered, ({ call }) => sites.siteOf(call).id).values()].map(([run]) => run));
+  return runs.map((run) => (firsts.has(run)
+    ? { ...run, priority: Math.min(run.priority, priorityOf(run.faults[0]?.kind ?? "hold", rounds.first)) } : run));
 }
 
 /** Plans second faults at the calls that the error handling made after the fault of `run`. */

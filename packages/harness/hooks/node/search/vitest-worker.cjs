@@ -1,9 +1,10 @@
 // The part of Vitest's adapter that runs in a worker. It listens to the callbacks of the worker's `VitestRunner`.
 // @ts-check
 "use strict";
+const { readFileSync } = require("node:fs");
 const { resolve } = require("node:path");
 const vm = require("node:vm");
-const { isSelected } = require("./channel.cjs");
+const { emit, isSelected } = require("./channel.cjs");
 const { attempt, beforeCall, wrapped } = require("./patches.cjs");
 const { rememberCode, useRunnerMaps } = require("./source-maps.cjs");
 const { becomeTestProcess, currentTest, report, reportFile, start, stop, testNamer, trackBody } =
@@ -73,6 +74,7 @@ function listen(callbacks, bodies) {
  */
 function prepareTests(file, { getFn, setFn }) {
   const nameTest = testNamer();
+  const isInSource = hasInSourceTests(file.filepath ?? "");
   /** @type {(task: Task, titles: string[], isConcurrent: boolean) => void} */
   const visit = (task, titles, isConcurrent) => {
     Object.assign(task, { retry: 0, shuffle: false });
@@ -83,6 +85,7 @@ function prepareTests(file, { getFn, setFn }) {
     }
     const ref = nameTest(resolve(file.filepath ?? ""), titles);
     const body = getFn(task);
+    if (isInSource) emit({ event: "inline", test: ref });
     if (!isSelected(ref)) task.mode = "skip";
     else if (isSkipped(task) || body === undefined) report(ref, "skipped");
     else {
@@ -91,6 +94,19 @@ function prepareTests(file, { getFn, setFn }) {
     }
   };
   visit(file, file.projectName ? [file.projectName] : [], false);
+}
+
+/**
+ * Applies the rule by which Vitest finds tests in the files of `includeSource`.
+ * @param {string} path
+ */
+function hasInSourceTests(path) {
+  try {
+    return readFileSync(path, "utf8").includes("import.meta.vitest");
+  } catch {
+    // A plugin may have supplied the file.
+    return false;
+  }
 }
 
 /** @param {Task} task */

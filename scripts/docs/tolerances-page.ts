@@ -36,8 +36,8 @@ export function tolerancesPage(): string {
       "of its processes runs a runner that has an adapter. `--suite` and `--script` override that.",
     "A test that expects ten items from `listOrders()` fails after a short page. That is a finding if the function " +
       "drops the cursor. It is a `single-page` if another test passes the cursor back to `listOrders()`.",
-    "A failure quotes the injected error if it has the words `injected by Azimuth`, DynamoDB's words for a conflict " +
-      "or for throttling, or the runtime's words for a broken connection.",
+    "A failure quotes the injected error if it has the words `injected by Azimuth`, DynamoDB's name for the error, " +
+      "or the runtime's words for a broken connection.",
   ]);
 }
 

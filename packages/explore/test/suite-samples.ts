@@ -179,13 +179,14 @@ export const suiteSamples: readonly SuiteSample[] = [
     },
   },
   {
-    name: "a failed write that is hidden from a weak test, from a strong one, passed on, and replaced", faults: "errors",
-    expected: { 1: "errors data-differs", 2: "errors data-differs", 3: "survived", 4: "handled-error" },
+    name: "a failed write that is hidden from a weak test, from a strong one, passed on, replaced, and named", faults: "errors",
+    expected: { 1: "errors data-differs", 2: "errors data-differs", 3: "survived", 4: "handled-error", 5: "survived" },
     suite: {
       "a.js weak": (at) => at(1).put("e").catch(ignore),
       "a.js strong": (at) => at(2).put("f").catch(ignore).then(() => at().get("f")).then(assert.ok),
       "a.js passes": (at) => at(3).put("g").then(() => at().get("g")).then(assert.ok),
       "a.js replaces": (at) => at(4).put("h").then(() => 201, () => 500).then(equals(201)),
+      "a.js names": (at) => at(5).put("i").catch((error) => assert.fail(error.cause.__type)),
     },
   },
   {

@@ -49,7 +49,9 @@ export const lostResponses: FaultDefinition = {
   },
 };
 
-export const errors = failingEveryAttempt("InternalServerError", new RegExp(serverErrorMessage), () =>
+const serverErrorText = new RegExp(`InternalServerError|${serverErrorMessage}`);
+
+export const errors = failingEveryAttempt("InternalServerError", serverErrorText, () =>
   errorResponse(500, "InternalServerError", { message: serverErrorMessage }));
 
 const throttledText = /provisioned ?throughput/i;

@@ -150,7 +150,8 @@ test("every example in the help is a valid command line", () => {
   for (const { name, examples } of commandSet.commands) {
     assert.ok(examples.length > 0, name);
     for (const [example] of examples) {
-      const command = parse(/azimuth ([^|>)]*)/.exec(example)?.[1] ?? "");
+      const words = /azimuth ([^|>)]*)/.exec(example)?.[1]?.match(/'[^']*'|\S+/g) ?? [];
+      const command = parseCommandLine(words.map((word) => word.replace(/^'(.*)'$/, "$1")));
       assert.notEqual(command.kind, "usage-error", `${example}: ${JSON.stringify(command)}`);
     }
   }

@@ -33,6 +33,7 @@ const project = `services:
     container_name: my-web
     ports: ["8080:\${PORT:-3000}", "9229:9229"]
     links: ["store:ddb", queue]
+    environment: ["AWS_ACCESS_KEY_ID=made-up"]
     networks: { back: { aliases: [www] } }
   store:
     image: amazon/dynamodb-local:2.5.2
@@ -60,6 +61,8 @@ test("the load balancer and the cluster take the places of the service and the e
 test("without an emulator the instances get the cluster's key, and LocalStack keeps the other services", async () => {
   const alone = await compose("services:\n  web: { image: w, expose: [80] }", "web");
   assert.match(alone.services["web-3"].environment.AWS_ACCESS_KEY_ID, /AKIAAZIMUTHCOMPOSE00/);
+  const fromShell = await compose(project.replace("=made-up", "=${KEY}"), "web");
+  assert.match(fromShell.services["web-3"].environment.AWS_ACCESS_KEY_ID, /AKIAAZIMUTHCOMPOSE00/);
   assert.match(alone.output, /starts without tables/);
   const { services } = await compose("services:\n  web: { image: w, expose: [80] }\n  aws: { image: localstack/localstack }", "web");
   assert.deepEqual([services["aws-others"].extends.service, services["router-3"].environment.AZIMUTH_OTHER_SERVICES],

@@ -68,6 +68,8 @@ const recordingReserveMs = 120_000;
 export const recordingMsMax = 3_600_000;
 /** The delay between the end of the last fault and the final heal. */
 const healAfterMs = 250;
+/** A heal that takes longer is reported. */
+const slowHealMs = 3_000;
 /** How long a drill waits for the end of an outside fault, such as the return of a deleted pod. */
 const outsideFaultMsMax = 60_000;
 const progressEveryMs = 1_000;
@@ -362,7 +364,9 @@ class DrillRun {
 
   async #heal(): Promise<void> {
     await sleep(this.#deps.clock, healAfterMs, this.ending);
-    for (const problem of await this.#deps.heal()) this.#addNote(problem);
+    const notice = this.#deps.clock.after(slowHealMs, () =>
+      this.#emitNote("Waiting until all processes have started."));
+    for (const problem of await this.#deps.heal().finally(() => notice.cancel())) this.#addNote(problem);
   }
 
   /** Follows the request logs, and emits a progress event every second. */

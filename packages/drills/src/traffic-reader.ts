@@ -43,6 +43,8 @@ export class TrafficReader {
   hasResponded = false;
   /** Periods whose requests may be missing, in milliseconds since 1970 by this process's clock. */
   readonly gaps: Silence[] = [];
+  /** The position in `gaps` of each router's last restart, while the log of its new process is complete. */
+  readonly #restartGapByRouter = new Map<string, number>();
   /** The start of the last successful poll of each router. */
   readonly #polledAtByRouter = new Map<string, number>();
   /** Periods in which no router responded, in milliseconds since 1970 by this process's clock. */
@@ -70,6 +72,7 @@ export class TrafficReader {
     await this.read();
     this.#silences.length = 0;
     this.gaps.length = 0;
+    this.#restartGapByRouter.clear();
     this.requests.length = 0;
     this.missed = 0;
   }
@@ -181,7 +184,9 @@ export class TrafficReader {
     }
     this.#polledAtByRouter.set(router, read.sentAt);
     this.#runIdByRouter.set(router, run);
+    if (missed > 0) this.#restartGapByRouter.delete(router);
     if (isNew) {
+      this.#restartGapByRouter.set(router, this.gaps.length - 1);
       this.#restarts++;
       // A restarted router counts from 1 again, so this response may lack its first requests.
       this.#after[router] = 0;
@@ -199,6 +204,12 @@ export class TrafficReader {
     }
     const shift = clockZero - zero;
     for (const request of requests) this.#keep(request, shift);
+    const position = this.#restartGapByRouter.get(router) ?? -1;
+    const gap = this.gaps[position];
+    if (gap !== undefined) {
+      const resumed = requests.reduce((first, { began }) => Math.min(first, began - shift), gap.resumed ?? gap.ended);
+      this.gaps[position] = { ...gap, resumed };
+    }
     const last = requests.at(-1);
     if (last !== undefined) this.#after[router] = last.number;
   }

@@ -32,7 +32,7 @@ export function historySince({ at, traffic, users, seenFaults, outsideFaults }, 
   return {
     seconds: [...history?.traffic.filter((second) => second.from < recent) ?? [], ...traffic],
     users: [
-      ...history?.users.filter((second) => second.from < recent) ?? [],
+      ...history?.users?.filter((second) => second.from < recent) ?? [],
       ...users.filter((second) => second.from >= recent),
     ],
     faults: [...earlier.filter(({ ended }) => ended !== null && ended < recent), ...faults],

@@ -118,12 +118,14 @@ test("the page draws a service's instances in their zones, and its users above t
   const { page, errors } = await openPage(context);
   await page.waitForSelector(".zone");
   assert.equal(await page.isVisible("#users"), false);
-  const members = [{ name: "<b>one</b>", zone: "az-1", state: "running" }, { name: "two", zone: "az-2", state: "killed", isRemoved: true }];
+  const members = [
+    { name: "<img src=x>", zone: "az-1", state: "running" }, { name: "two", zone: "az-2", state: "killed", isRemoved: true },
+  ];
   const report = () => page.request.post(new URL("/api/service", page.url()).href,
     { data: { members, seconds: [{ from: Date.now() - 2_000, answered: 20, failed: 10, p99Ms: 2_000 }, null] } });
   assert.equal((await report()).status(), 200);
   await page.waitForSelector("#timeline .users .failed");
-  assert.deepEqual(await page.locator(".zone .instance").allTextContents(), ["<b>one</b>running", "twokilledout of rotation"]);
+  assert.deepEqual(await page.locator(".zone .instance").allTextContents(), ["<img src=x>running", "twokilledout of rotation"]);
   assert.match(await page.textContent("#summary") ?? "", /^10 requests of users just failed/);
   // A service that stops reporting is not shown as it last was.
   await page.waitForSelector(".instance:has-text('unknown')");

@@ -113,7 +113,7 @@ function definitionOf({ name, ready, requests = [], verify, rate }: ComposeComma
     (verify === undefined || isReading(parseMessage(send)) ? send : { send, verify }));
   const rest = stringify({ ...(requests.length > 0 && { traffic: { rate: Number(rate ?? 30), requests: entries } }) },
     { lineWidth: 0 });
-  const service = stringify({ service: { compose: name, ready, startup: "5min" } });
+  const service = stringify({ service: { compose: name, ready, startup: "2min" } });
   const escaped = (text: string): string => text.replaceAll("$", "$$$$");
   return `${escaped(service)}  port: ${port}\n${requests.length > 0 ? escaped(rest) : ""}`;
 }
@@ -153,13 +153,16 @@ function choicesOf({ name, port, emulator, zones, consolePort }: OverrideRequest
   ];
 }
 
-function warningsOf({ name, emulator }: OverrideRequest, { requests, tables }: ComposeCommand, path: string) {
+function warningsOf({ name, emulator, services }: OverrideRequest, { requests, tables }: ComposeCommand, path: string) {
   const override = basename(path).replace(/(\.ya?ml)$/, ".override$1");
+  const { volumes, build } = services.get(emulator?.name ?? "") ?? {};
+  const mayHaveScripts = build !== undefined || /init/.test(JSON.stringify(volumes ?? []));
   const warnings: readonly (readonly [applies: boolean, text: string])[] = [
     [requests === undefined, `${name} has no traffic, so each drill needs its own, such as --request 'GET /path'.`],
     [emulator === undefined && tables.length === 0, `The cluster starts without tables, unless ${name} creates ` +
       "them; see --tables. If its code names an endpoint or a profile, it may still reach AWS."],
-    [emulator?.servesOthers === true && tables.length === 0, `Scripts that run inside ${emulator?.name} create their ` +
+    [emulator?.servesOthers === true && tables.length === 0 &&
+      mayHaveScripts, `Scripts that run inside ${emulator?.name} create their ` +
       "tables there, and not in the cluster; see --tables."],
     [existsSync(join(dirname(path), override)), `${override} is not used. To include it, save the output of ` +
       "`docker compose config` in this folder, and name that with --file."],

@@ -6,7 +6,9 @@
 import { expandVariables } from "@azimuth/harness/environment/variable-templates.ts";
 import { defaultZones } from "@azimuth/model/topology.ts";
 import { consoleName, sharedNetwork, type OwnService } from "./cluster-services.ts";
-import { hostNamesOf, listOf, networksOf, portsOf, type Emulator, type ServiceDefinition } from "./user-project.ts";
+import {
+  hostNamesOf, listOf, networksOf, portsOf, variableOf, type Emulator, type ServiceDefinition,
+} from "./user-project.ts";
 
 export interface OverrideRequest {
   /** The user's compose file, from the folder of the project, and its services. */
@@ -84,8 +86,9 @@ function planInstances(request: OverrideRequest, node: OwnService, endpointName:
   // The port may be a variable of Compose, which is no valid part of a URL.
   const variables = Object.entries(expandVariables(env, `http://${agentName}:65535`))
     .map(([variable, value = ""]) => [variable, value.replaceAll("$", "$$$$").replaceAll("65535", () => port)]);
-  // A service without an emulator has credentials for AWS, which must not reach it.
-  const key = emulator === undefined && {
+  // Other credentials may be missing, or be valid on AWS. A key that stands in the file beside an emulator is made up.
+  const hasOwnKey = /^[^$]+$/.test(variableOf(service, "AWS_ACCESS_KEY_ID") ?? "");
+  const key = (emulator === undefined || !hasOwnKey) && {
     AWS_ACCESS_KEY_ID: node.environment?.["AZIMUTH_INITIAL_ACCESS_KEY_ID"], AWS_SESSION_TOKEN: "",
     AWS_SECRET_ACCESS_KEY: node.environment?.["AZIMUTH_INITIAL_SECRET_ACCESS_KEY"],
   };

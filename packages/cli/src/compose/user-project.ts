@@ -71,6 +71,12 @@ export function containerPortsOf({ ports, expose }: ServiceDefinition): readonly
   return [...new Set([...listOf(ports), ...listOf(expose)].map((entry) => portsOf(entry).target))];
 }
 
+/** Returns the value that the service's `environment` gives to a variable. */
+export function variableOf({ environment }: ServiceDefinition, name: string): string | undefined {
+  if (isJson(environment)) return environment[name]?.toString();
+  return listOf(environment).map(String).find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1);
+}
+
 /** Returns the service's networks with their settings. */
 export function networksOf({ networks }: ServiceDefinition): Readonly<Record<string, unknown>> {
   const named = isJson(networks) ? networks : Object.fromEntries(listOf(networks).map((name) => [String(name), null]));

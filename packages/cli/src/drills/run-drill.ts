@@ -152,7 +152,10 @@ export async function runOnce(
     // A running cluster may have --lenient-tables, so the requests are read after a success too.
     const source = { control: { controlUrl, login }, isLenient: true };
     const tableFlags = `${temporary === undefined ? "" : "--tables FILE or "}--setup COMMAND`;
-    await explainOutcome(context, { ...source, since, hasFailed, events: takeEvents(), tableFlags, redirect });
+    const noRequestText = drill.service?.compose && "The cluster received no DynamoDB request. " +
+      `\`docker compose logs ${drill.service.compose}-1\` shows the output of an instance.`;
+    const advice = { tableFlags, redirect, noRequestText };
+    await explainOutcome(context, { ...source, ...advice, since, hasFailed, events: takeEvents() });
     return code;
   });
 }

@@ -69,7 +69,8 @@ function requestsOf({ requests: texts = [], verify: verifyText }: ServiceOptions
   }
   const unknown = requests.map((request) => findUnknownPlaceholder(request, new Set(arrivalNames))).find(Boolean);
   if (unknown === undefined) return requests;
-  throw new CommandError(`A request on the command line knows {id}, {number} and {env.NAME}, but not {${unknown}}.`);
+  throw new CommandError(`A request on the command line knows {id}, {number} and {env.NAME}, but not {${unknown}}. ` +
+    "In a drill file, `save` takes a value from a response.");
 }
 
 function checked<Value>(

@@ -10,6 +10,8 @@ export interface Silence {
   /** The router or the region whose records are missing, if not all are. */
   readonly router?: string;
   readonly region?: string;
+  /** If the router restarted, the time before which its new process served no request. */
+  readonly resumed?: number;
 }
 
 /** Returns the segments. Requests that overlap a gap are left out. */

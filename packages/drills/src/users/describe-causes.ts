@@ -32,7 +32,7 @@ const raisedLoadFactor = 1.2;
 const describers: Readonly<Record<Cause, (subject: Subject) => string>> = {
   "dead instance": describeDeadInstance,
   "dead dependency": (subject) => `${downDependenciesText(subject)}, and no DynamoDB call of those requests to ` +
-    `${subject.names} failed or was slow.`,
+    `${subject.names} got an error or was slow.`,
   "crash"(subject) {
     const crashes = periodsOf(subject, ["crashed"]);
     return `${subject.names} ${crashes[0]?.detail}${crashes.length > 1 ? ` (${crashes.length} crashes)` : ""}, ` +

@@ -131,8 +131,10 @@ function causeOf(
   if (isOwnError && activity.rejectedCalls.ends.countIn(request) > 0 && (request.status < 500 || !hasFailedCall)) {
     return "rejected calls";
   }
+  // An instance cancels the calls of a request whose time its dependency has used up.
+  const blamesDatabase = activity.errorCalls.ends.countIn(request) + activity.slowCalls.countOverlapping(request) > 0;
+  if (lacksDependency && !blamesDatabase) return "dead dependency";
   if (hasFailedCall) return "failed calls";
-  if (lacksDependency && activity.slowCalls.countOverlapping(request) === 0) return "dead dependency";
   if (activity.periodIn(["slow network"], request)) return "slow network";
   if (activity.slowCalls.countOverlapping(request) > 0) return "slow calls";
   if (isStorm) return "retry storm";

@@ -60,6 +60,8 @@ export class InstanceActivity {
   readonly slowSuccesses: Spans;
   readonly calls: Spans;
   readonly failedCalls: Spans;
+  /** The failed calls that got an error, and not just no response. */
+  readonly errorCalls: Spans;
   readonly rejectedCalls: Spans;
   readonly slowCalls: Spans;
   readonly #periodsByState: ReadonlyMap<InstanceState, { readonly list: readonly InstancePeriod[]; starts: Times }>;
@@ -71,6 +73,7 @@ export class InstanceActivity {
     this.slowSuccesses = new Spans(successes.filter((request) => durationOf(request) > slowRequestMs));
     this.calls = new Spans(calls);
     this.failedCalls = new Spans(calls.filter(isFailedCall));
+    this.errorCalls = new Spans(calls.filter((call) => call.status > 0 && isFailedCall(call)));
     this.rejectedCalls = new Spans(calls.filter(isRejectedCall));
     this.#periodsByState = new Map([...Map.groupBy(periods, ({ state }) => state)]
       .map(([state, list]) => [state, { list, starts: new Times(list.map(({ began }) => began)) }]));

@@ -13,13 +13,17 @@ const settleMs = 1_000;
 /** An outside fault is dated from the last response to a poll, and may have begun this much later. */
 const noticeMs = 500;
 
-/** A router serves nothing while the drill keeps it down, so only the ends of such a gap can hide a request. */
+/**
+ * A router serves nothing while the drill keeps it down, nor while it starts again. Only the ends of such a gap can
+ * hide a request: one that it had not reported, and one whose body it did not record yet.
+ */
 export function narrowGaps(gaps: readonly Silence[], faults: readonly LoggedFault[]): readonly Silence[] {
   return gaps.flatMap((gap) => {
     const { injectedAt = Infinity, ended = 0 } = faults.find((fault) => /^(kill|stop)$/.test(fault.spec.kind) &&
       fault.processes.includes(gap.router ?? "") && fault.began < gap.ended && fault.ended > gap.began) ?? {};
     const isDown = injectedAt + settleMs < ended && ended <= gap.ended;
-    return isDown ? [{ ...gap, ended: injectedAt + settleMs }, { ...gap, began: ended }] : [gap];
+    return isDown ? [{ ...gap, ended: injectedAt + settleMs }, { ...gap, began: Math.max(ended, gap.resumed ?? 0) }]
+      : [gap];
   });
 }
 
@@ -35,7 +39,7 @@ export function narrowOutsideGaps(
   return gaps.flatMap((gap) => {
     const fault = faults.find(({ outside, processes, began, ended }) => outside?.hasRestarted === true &&
       processes.includes(gap.router ?? "") && began < gap.ended && ended > gap.began);
-    const [from, to] = [Math.max(gap.began, fault?.began ?? Infinity) + noticeMs + settleMs, gap.ended];
+    const [from, to] = [Math.max(gap.began, fault?.began ?? Infinity) + noticeMs + settleMs, gap.resumed ?? 0];
     const answered = relayed.filter(({ began, ended, status }) => status > 0 && began >= from && ended <= to).length;
     const known = recorded.filter(({ began, ended }) => ended >= from && began <= to).length;
     return answered > 0 && known >= answered ? [{ ...gap, ended: from }, { ...gap, began: to }] : [gap];

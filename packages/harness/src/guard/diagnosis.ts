@@ -3,6 +3,8 @@
 import type { GuardEvents } from "./guard.ts";
 
 export interface Evidence {
+  /** Replaces the advice for a run without requests, for a program that the guard has not started. */
+  readonly noRequestText?: string | undefined;
   readonly hasFailed: boolean;
   readonly events: GuardEvents;
   /** The requests that the cluster received; undefined if they are not known. */
@@ -32,7 +34,7 @@ export function diagnose(evidence: Evidence): string[] {
   const { hasFailed, events, calls, tableFlags = "--tables FILE" } = evidence;
   const { refusedHosts, closedPorts } = events;
   const messages = refusedHosts.length > 0 ? [refusalText(refusedHosts)] : [];
-  if (calls?.length === 0) return [...messages, noRequestText(evidence)];
+  if (calls?.length === 0) return [...messages, evidence.noRequestText ?? noRequestText(evidence)];
   if (!hasFailed) return messages;
   const correctable = calls?.find(({ problems, error }) => problems !== undefined && error === "ValidationException");
   if (correctable !== undefined) {

@@ -196,7 +196,8 @@ export class Fleet {
       }
       if (!hasReported && clock.now() - began >= slowStartMs) {
         hasReported = true;
-        report(`${name} is not ready yet: ${problem}.`);
+        const limit = `The limit is ${durationText(this.#spec.startupMs)}.`;
+        report([`${name} is not ready yet: ${problem}.`, limit, this.#deps.startHint ?? []].flat().join(" "));
       }
       await sleep(clock, pollMs, ending);
     }

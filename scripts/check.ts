@@ -26,7 +26,7 @@ const types = (name: string, folder: string): Step => {
 
 const pythonFiles = sourceFiles().map(({ path }) => path).filter((path) => path.endsWith(".py"));
 const workflows = globSync("{.github/workflows,examples/github}/*.yml", { cwd: root });
-const ciScripts = globSync(".ci/*", { cwd: root }).filter((path) => !path.endsWith(".txt"));
+const ciScripts = globSync([".ci/*", "deploy/compose/*"], { cwd: root }).filter((path) => !path.includes(".", 1));
 /** mypy needs pytest's types, so it runs in the interpreter that has them. */
 const optionalSteps = [
   { name: "ruff", command: "ruff", words: ["check", "--quiet", ...pythonFiles], probe: ["--version"], needs: "ruff" },

@@ -45,7 +45,8 @@ jobs:
         include:
           # Jest 27 starts concurrent tests while their file loads, and Mocha 5 has no parallel mode.
           - { name: oldest, runners: jest@27 mocha@5 vitest@1, skipped: "Jest tells concurrent|Mocha --parallel" }
-          - { name: latest, runners: jest@latest mocha@latest vitest@latest, skipped: "^$" }
+          # This pattern matches nothing. An empty one would skip every test.
+          - { name: latest, runners: jest@latest mocha@latest vitest@latest, skipped: "(?!)" }
     env:
       RUNNERS: ${{ matrix.runners }}
       SKIPPED: ${{ matrix.skipped }}

@@ -36,10 +36,13 @@ function checkShop(folder: string): Promise<void> {
 
     const zone = blockOf("docs/guides/compose.md", "docker compose kill").replace("sleep 10", "sleep 5");
     let faults: Promise<string> | undefined;
-    await project.run("docker compose run --rm azimuth drill observe --for 20s", 0, (output) => {
+    let interruption: Promise<string> | undefined;
+    // The observation ends when the zone is back, however long that takes on this machine.
+    await project.run("docker compose run --rm --name azimuth-observer azimuth drill observe --for 2min", 0, (output) => {
       if (output.includes("Observing")) faults ??= project.run(zone);
+      if (output.includes("Ended: az-2")) interruption ??= project.run("docker kill --signal INT azimuth-observer");
     });
-    await faults;
+    await Promise.all([faults, interruption]);
     assert.match(reportIn(folder, "observe").users?.causes[0]?.message ?? "", /^instance-2 was killed/);
 
     await project.run(upFlawed);

@@ -28,6 +28,7 @@ x-internal-routes:
   - POST /api/drills/judge
   - GET /api/drills/runs
   - POST /api/drills/progress
+  - POST /api/service
   - POST /api/drills/upload
 
 paths:

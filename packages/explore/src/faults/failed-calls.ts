@@ -113,7 +113,7 @@ export const failover: FaultDefinition = {
   description: "the node that leads the table loses power while it replicates the write",
   visibility: "retry",
   appliesTo: (call) => isWrite(call) && call.tables.length > 0,
-  fix: (call) => "A failover delays a call by about a second, and can make the SDK retry it. Allow for that in " +
+  fix: (call) => "A failover delays a call by up to a second, and can make the SDK retry it. Allow for that in " +
     `timeouts and leases. ${retriedWriteFix(call)}`,
   inject: ({ isTarget, injected, cluster, clock }) => async (call, next, attempt) => {
     if (!isTarget(call) || attempt > 1) return next();

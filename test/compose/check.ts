@@ -97,6 +97,10 @@ async function check(): Promise<void> {
   const since = (status: ClusterStatus) => status.nodes.map((node) => [node.name, node.pid]);
   assert.deepEqual(since(whole), since(started), "no process had to be started again");
   await runDrills();
+  // Without the profile `shop`, a drill in a container has its built-in load.
+  const drilled = compose("run", "--rm", "-T", "azimuth", "drill", "run", "zone-loses-power", "--time-scale", "0.5", "--reports", "/tmp");
+  assert.match(drilled, /Starting the load shop.*^zone-loses-power: passed/ms);
+  say(drilled.match(/^ +(\d+ calls:|\S+ was unavailable).*/gm)?.join("\n") ?? "");
 }
 
 /** Leaves the volumes with a table and an item. Returns the lines with the access key. */

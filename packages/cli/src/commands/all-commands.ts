@@ -46,8 +46,9 @@ export const commandSet: CommandSet = {
     "Inspect": ["status", "logs", "explain", "capacity", "cost"],
     "Inject faults": ["kill", "restart", "pause", "resume", "cut", "fault", "faults", "heal"],
     "Test an application": ["init", "explore", "drill", "compose", "run", "serve", "exercise"],
-    "Move data": ["import", "export", "replicate"],
-    "Operate": ["split", "add-node", "drain", "remove-node", "encrypt", "scrub", "recover"],
+    "Manage data and nodes": [
+      "import", "export", "replicate", "split", "add-node", "drain", "remove-node", "encrypt", "scrub", "recover",
+    ],
     "Control access": ["explain-access", "trail", "certificate", "replace-root-key"],
   },
   commonFlags: whereFlags,

@@ -128,6 +128,7 @@ async function pack(): Promise<string> {
   const own = [
     ...exercises.trim().split("\n"),
     "LICENSE", "README.md", "package.json", "azimuth.schema.json", "packages/cli/bin/azimuth.js", "proto/azimuth.proto",
+    "docker-compose.yml",
     ...hooks.trim().split("\n").map((path) => `dist/${path}`),
   ];
   const built = /^dist\/(lib\/[\w-]+\.(js|cjs|d\.c?ts)|(page|lab)\/[\w-]+\.(html|css|js|svg)|licences\.txt)$/;

@@ -7,7 +7,7 @@ import { json } from "node:stream/consumers";
 import { parseFlags, parseListen, wholeNumber } from "@azimuth/foundation/flags.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createServer } from "@azimuth/foundation/real-http.ts";
-import { joinSockets, listen } from "@azimuth/harness/guard/real-listeners.ts";
+import { joinSockets, listen, socketOptions } from "@azimuth/harness/guard/real-listeners.ts";
 import { failure } from "@azimuth/operator/http.ts";
 import { placeInstances } from "@azimuth/zonal-service/instances/placement.ts";
 import { AgentApi } from "./agent-api.ts";
@@ -16,7 +16,6 @@ import { markReady, runMain } from "./main.ts";
 import { createProcessTable } from "./process-table.ts";
 
 const bodyBytesMax = 10_000;
-const socketOptions = { allowHalfOpen: true, noDelay: true };
 
 export function parseAgentFlags(words: readonly string[]) {
   const required = { kind: "text", required: true } as const;

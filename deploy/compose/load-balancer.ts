@@ -7,7 +7,7 @@ import { readComposeService } from "@azimuth/cli/compose/compose-service.ts";
 import { withConsoleLogin } from "@azimuth/cli/where.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
-import { joinSockets, listen } from "@azimuth/harness/guard/real-listeners.ts";
+import { joinSockets, listen, socketOptions } from "@azimuth/harness/guard/real-listeners.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import type { Holder } from "@azimuth/zonal-service/containers/protocol.ts";
 import { openContainerDeployment } from "@azimuth/zonal-service/real-deployment.ts";
@@ -20,7 +20,6 @@ const retryMs = 1_000;
 const consoleMs = 3_000;
 /** A service that has never been ready gets this long, in which another container may create its tables. */
 const firstStartMsMax = 60_000;
-const socketOptions = { allowHalfOpen: true, noDelay: true };
 
 await runMain("load balancer", async () => {
   const { env: environment } = process;

@@ -10,13 +10,13 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
-import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import type { ClusterStatus, ZoneView } from "@azimuth/operator/cluster-status.ts";
 import { drillsToTry, runDrill, summaryOf } from "../drills/drill-command.ts";
+import { freePort } from "./project.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 const project = "azimuth-check";
@@ -37,7 +37,7 @@ if (missing !== undefined) {
 const [port, consolePort] = [await freePort(), await freePort()];
 const endpoint = `http://127.0.0.1:${port}`;
 const environment: NodeJS.ProcessEnv = {
-  ...process.env, COMPOSE_PROJECT_NAME: project, AZIMUTH_PORT: String(port), AZIMUTH_CONSOLE_PORT: String(consolePort),
+  ...process.env, COMPOSE_PROJECT_NAME: project, AZIMUTH_PORT: port, AZIMUTH_CONSOLE_PORT: consolePort,
   AZIMUTH_CONSOLE: `http://127.0.0.1:${consolePort}`, AWS_PAGER: "",
 };
 /** The lines by which a user's shell finds the cluster. */
@@ -240,14 +240,6 @@ function run(command: string, ...words: readonly string[]): string {
     const { stderr, message } = error as Error & { readonly stderr?: string };
     throw new Error(`${[command, ...words].join(" ")}: ${stderr?.trim() || message}`);
   }
-}
-
-function freePort(): Promise<number> {
-  const server = createServer();
-  return new Promise((resolve) => server.listen(0, "127.0.0.1", () => {
-    const { port: free } = server.address() as AddressInfo;
-    server.close(() => resolve(free));
-  }));
 }
 
 function say(line: string): void {

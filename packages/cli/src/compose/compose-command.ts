@@ -15,7 +15,8 @@ import { readOwnServices } from "./cluster-services.ts";
 import { overrideText } from "./override-text.ts";
 import { planOverride, type OverrideRequest } from "./plan-override.ts";
 import {
-  asEmulator, composeFileNames, containerPortsOf, listOf, portsOf, readServices, type Emulator, type ServiceDefinition,
+  asEmulator, asLiteral, composeFileNames, containerPortsOf, listOf, portsOf, readServices, type Emulator,
+  type ServiceDefinition,
 } from "./user-project.ts";
 
 export interface ComposeCommand extends ServiceOptions, Pick<OverrideRequest, "name" | "zones" | "env"> {
@@ -114,8 +115,7 @@ function definitionOf({ name, ready, requests = [], verify, rate }: ComposeComma
   const rest = stringify({ ...(requests.length > 0 && { traffic: { rate: Number(rate ?? 30), requests: entries } }) },
     { lineWidth: 0 });
   const service = stringify({ service: { compose: name, ready, startup: "2min" } });
-  const escaped = (text: string): string => text.replaceAll("$", "$$$$");
-  return `${escaped(service)}  port: ${port}\n${requests.length > 0 ? escaped(rest) : ""}`;
+  return `${asLiteral(service)}  port: ${port}\n${requests.length > 0 ? asLiteral(rest) : ""}`;
 }
 
 /** Reads the files now, so that an error does not wait for `up`. The endpoint has the project's folder at /work. */
@@ -129,7 +129,7 @@ async function tableFlagsOf(context: CommandContext, { tables, parameters }: Com
   return [
     ...paths.map((path) => `--tables=/work/${relative(project, path).replaceAll("\\", "/")}`),
     ...Object.entries(parameters).map(([name, value]) => `--parameter=${name}=${value}`),
-  ].map((flag) => flag.replaceAll("$", "$$$$"));
+  ].map(asLiteral);
 }
 
 function freePortsOf(services: Services, emulator: Emulator | undefined) {

@@ -7,7 +7,7 @@ import { expandVariables } from "@azimuth/harness/environment/variable-templates
 import { defaultZones } from "@azimuth/model/topology.ts";
 import { consoleName, sharedNetwork, type OwnService } from "./cluster-services.ts";
 import {
-  hostNamesOf, listOf, networksOf, portsOf, variableOf, type Emulator, type ServiceDefinition,
+  asLiteral, hostNamesOf, listOf, networksOf, portsOf, variableOf, type Emulator, type ServiceDefinition,
 } from "./user-project.ts";
 
 export interface OverrideRequest {
@@ -85,7 +85,7 @@ function planInstances(request: OverrideRequest, node: OwnService, endpointName:
   const port = emulator?.port ?? "8000";
   // The port may be a variable of Compose, which is no valid part of a URL.
   const variables = Object.entries(expandVariables(env, `http://${agentName}:65535`))
-    .map(([variable, value = ""]) => [variable, value.replaceAll("$", "$$$$").replaceAll("65535", () => port)]);
+    .map(([variable, value = ""]) => [variable, asLiteral(value).replaceAll("65535", () => port)]);
   // Other credentials may be missing, or be valid on AWS. A key that stands in the file beside an emulator is made up.
   const hasOwnKey = /^[^$]+$/.test(variableOf(service, "AWS_ACCESS_KEY_ID") ?? "");
   const key = (emulator === undefined || !hasOwnKey) && {

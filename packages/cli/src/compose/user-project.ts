@@ -55,6 +55,11 @@ function servicesIn(path: string, shown: string): ServiceDefinition {
   throw new CommandError(`${shown} has no "services".`);
 }
 
+/** Escapes text so that Compose takes nothing in it for a variable. */
+export function asLiteral(text: string): string {
+  return text.replaceAll("$", () => "$$");
+}
+
 export function listOf(value: unknown): readonly unknown[] {
   return value === undefined || value === null ? [] : [value].flat();
 }

@@ -12,7 +12,8 @@ export interface Listener {
   close(): Promise<void>;
 }
 
-const socketOptions = { allowHalfOpen: true, noDelay: true };
+/** The options of a socket that is joined to another, so that each direction can end by itself. */
+export const socketOptions = { allowHalfOpen: true, noDelay: true };
 
 /** Forwards `port` of both loopback addresses, unless it is the endpoint's own. Throws a GuardError if it is taken. */
 export async function forwardPort(port: number, endpoint: string): Promise<readonly Listener[]> {

@@ -2,10 +2,9 @@
 // relays run in this process, as for local instances. The container agent signals the containers, and sends their
 // DynamoDB connections to the relays (protocol.ts).
 import { connect, Socket } from "node:net";
+import { socketOptions } from "@azimuth/harness/guard/real-listeners.ts";
 import type { DeploymentRequest } from "../deployment.ts";
-import {
-  openInstances, socketOptions, type InstanceHost, type NetworkDeps, type Targets,
-} from "../instances/real-instances.ts";
+import { openInstances, type InstanceHost, type NetworkDeps, type Targets } from "../instances/real-instances.ts";
 import { ContainerClaim, type CallAgent } from "./container-claim.ts";
 import { Dependencies } from "./dependencies.ts";
 import type { Claim } from "./protocol.ts";

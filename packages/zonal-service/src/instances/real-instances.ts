@@ -7,7 +7,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { Agent } from "@azimuth/foundation/real-http.ts";
 import type { GuardSpec } from "@azimuth/harness/guard/guard.ts";
-import { portOf, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
+import { portOf, socketOptions, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import type { RunningProgram } from "@azimuth/harness/programs/program.ts";
 import type { Ending } from "@azimuth/harness/sleep.ts";
 import type { BalancerServerDeps, Upstream } from "../balancer/real-balancer.ts";
@@ -58,7 +58,6 @@ interface Wiring extends Upstream {
 
 /** Servers close idle connections after two seconds or more. Reusing one at that moment would give a user a 502. */
 export const idleConnectionMs = 1_000;
-export const socketOptions = { allowHalfOpen: true, noDelay: true };
 
 export async function openInstances(
   deps: NetworkDeps, host: InstanceHost, request: DeploymentRequest,

@@ -2,12 +2,12 @@
 import { connect, createServer, type Socket } from "node:net";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { GuardError, type Guard, type GuardSpec } from "@azimuth/harness/guard/guard.ts";
-import { listen } from "@azimuth/harness/guard/real-listeners.ts";
+import { listen, socketOptions } from "@azimuth/harness/guard/real-listeners.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { ServiceError, type ServiceSpec } from "../spec.ts";
 import { localZone } from "./placement.ts";
-import { socketOptions, type InstanceHost, type NetworkDeps } from "./real-instances.ts";
+import type { InstanceHost, NetworkDeps } from "./real-instances.ts";
 
 export interface ProcessDeps extends NetworkDeps {
   readonly folder: string;

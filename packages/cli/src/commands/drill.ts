@@ -45,7 +45,8 @@ export const drillRun = defineCommand({
   summary: "Run a drill against a running cluster",
   details: "With --service, your HTTP service runs in each zone, and its users decide the verdict. With PROGRAM, " +
     "only your application's DynamoDB calls are measured. Ctrl-C ends the drill and heals its faults. " +
-    "A drill with `variants` or `repeat` starts a temporary cluster for each run, and compares the runs.\n\n" +
+    "A drill with `variants` or `repeat` compares its runs. Each has a temporary cluster, except with a Compose " +
+    "service.\n\n" +
     "Exit codes: 0 passed, 1 failed, 2 no verdict.",
   arguments: [drillArgument],
   program: "optional",

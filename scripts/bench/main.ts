@@ -13,7 +13,7 @@
 //   npm run bench -- --tls [--starts 5] [--only mutual]      the cost of Unix sockets and mutual TLS over plain TCP
 //   npm run bench -- --traces [--starts 5]                   the cost of tracing every request on the nodes
 //   npm run bench -- --equal [--starts 5]                    the control for those three: two equal clusters
-//   npm run bench -- --start                                 the time from `npm start` to a first write
+//   npm run bench -- --start [--against COMMIT]              the time from `npm start` to a first write, beside etcd
 //   npm run bench -- --regions [--seconds 10]                three regions beside one: memory, and the cost of a put
 //   npm run bench -- --repair 1024                           the time to rebuild so many MB, and the cost of scrubs
 //   npm run bench -- --suite [--rounds 6] [--only in-memory,dyn]   a test suite's costs: start, memory, a test, reset
@@ -48,8 +48,8 @@ import { profileTable, sumProfile, type ProfileSum } from "./profile-summary.ts"
 import { inspectorAddress, inspectorOptions, Profiler } from "./profiler.ts";
 import { recordCostLines, setDetail } from "./record-cost.ts";
 import { measureRegions } from "./regions.ts";
-import { median, resultTable, spread, type Cell, type Latency } from "./report.ts";
-import { secondsToFirstWrite } from "./start-time.ts";
+import { resultTable, type Cell, type Latency } from "./report.ts";
+import { measureStart } from "./start-time.ts";
 import { subjectNames } from "./suite/subjects.ts";
 import {
   MissingSystemError, systemNames, type ClusterShape, type System, type SystemName,
@@ -89,7 +89,7 @@ const flagTypes = {
 } as const;
 /** The flags that replace the comparison of systems with another measurement. */
 const otherModes = [
-  "record", "access", "encryption", "tls", "traces", "equal", "start", "regions", "search", "suite", "soak", "repair",
+  "record", "access", "encryption", "tls", "traces", "equal", "regions", "search", "suite", "soak", "repair",
   "service", "long-drill",
 ] as const;
 const flags = readFlags();
@@ -192,7 +192,7 @@ function pick<Name extends string>(names: readonly Name[], list: string | undefi
 
 async function bench(): Promise<void> {
   say(`on Node ${process.versions.node}`);
-  if (flags.start) return measureStart();
+  if (flags.start) return reportStart();
   if (flags.failover !== undefined) return reportFailover();
   if (flags.suite) return reportSuite();
   if (flags.search) return (await import("./suite/search-cost.ts")).measureSearchCost(directory);
@@ -319,19 +319,22 @@ async function costsOfThisStart(): Promise<readonly PairedCost[]> {
   return costs;
 }
 
-async function measureStart(): Promise<void> {
-  // The first start fills the cache of compiled sources.
-  say(`first start: ${(await secondsToFirstWrite(directory)).toFixed(2)} s`);
-  const times: number[] = [];
-  for (let round = 0; round < rounds; round++) if (!interrupted) times.push(await secondsToFirstWrite(directory));
-  say(`from npm start to a first write: ${median(times).toFixed(2)} s (${spread(times, 2)})`);
+async function reportStart(): Promise<void> {
+  const checkouts = [workingTree, ...await installedCommits()];
+  const withEtcd = chosenSystems.includes("etcd");
+  await measureStart({ checkouts, withEtcd, rounds, directory, say, isInterrupted: () => interrupted });
+}
+
+async function installedCommits(): Promise<{ label: string; root: string }[]> {
+  const checkouts = [];
+  for (const commit of commits) checkouts.push({ label: commit.label, root: await installedCommit(commit, say) });
+  return checkouts;
 }
 
 async function reportFailover(): Promise<void> {
   const { measureFailover } = await import("./failover/failover.ts");
   const kills = Math.ceil(numberOf("failover", 50));
-  const checkouts = [];
-  for (const commit of commits) checkouts.push({ label: commit.label, root: await installedCommit(commit, say) });
+  const checkouts = await installedCommits();
   await measureFailover({ kills, directory, checkouts, say, isInterrupted: () => interrupted });
 }
 

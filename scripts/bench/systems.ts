@@ -141,7 +141,8 @@ function emulator(name: SystemName, child: Child, port: number, operations: read
   });
 }
 
-async function startEtcd(directory: string): Promise<System> {
+/** Starts the three members of etcd, without waiting for them. Throws `MissingSystemError`. */
+export async function launchEtcd(directory: string): Promise<{ children: Child[]; endpoints: string[] }> {
   const program = ["/usr/bin/etcd", "/usr/local/bin/etcd"].find((path) => existsSync(path));
   if (program === undefined) throw new MissingSystemError("etcd is not installed (Debian: etcd-server)");
   const ports = await freePorts(6);
@@ -157,8 +158,12 @@ async function startEtcd(directory: string): Promise<System> {
     "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
     "--initial-cluster", cluster, "--initial-cluster-state", "new", "--log-level", "error",
   ]));
+  return { children, endpoints: ports.slice(0, 3).map((port) => `${host}:${port}`) };
+}
+
+async function startEtcd(directory: string): Promise<System> {
+  const { children, endpoints } = await launchEtcd(directory);
   return withChildren(children, async () => {
-    const endpoints = ports.slice(0, 3).map((port) => `${host}:${port}`);
     const clients = endpoints.map((endpoint) => new EtcdClient(endpoint));
     for (const client of clients) await untilSuccess("etcd", () => client.range(Buffer.from("ready"), false));
     await inParallel(itemCount, async (position) => {
@@ -183,7 +188,7 @@ async function withChildren(children: readonly Child[], start: () => Promise<Sys
   }
 }
 
-async function stopAll(children: readonly Child[]): Promise<void> {
+export async function stopAll(children: readonly Child[]): Promise<void> {
   await Promise.all(children.map((child) => child.stop()));
 }
 

@@ -144,6 +144,32 @@ test("a second request that cannot be made faithful leaves its call site unteste
   }
 });
 
+test("a write is untested, and has not survived, if its operation is too long", async () => {
+  const long = async (store: Store, id: string) => {
+    const { n } = (await store.get(1, id))!;
+    for (let count = 0; count < 100; count++) await store.get(2, "other");
+    await store.update(3, id, `SET #n = :${n + 1}`);
+    return "done";
+  };
+  for (const form of ["test", "script"] as const) {
+    assert.deepEqual(reasonsOf(await searchRaces({ form, tests: [[[long, "done"]]] })),
+      ["its operation has more than 100 calls, so no second request is replayed"]);
+  }
+});
+
+test("a write is untested, and has not survived, if the order in which the other request is late has no verdict", async () => {
+  const summarize = async (store: Store, id: string) => {
+    const total = (await store.update(1, id, "ADD #n :1"))!["Attributes"].n.N;
+    // The old value is part of the response, and differs from the recorded one only if the other write comes first.
+    await store.at(2).call("PutItem", { ...store.putOf(`summary#${id}`, { n: Number(total) }), ReturnValues: "ALL_OLD" });
+    await store.put(3, `log#${id}`, { t: "new" });
+    return "counted";
+  };
+  const { error, exitCode } = await searchRaces({ form: "test", tests: [[[summarize, "counted"]]] });
+  assert.match(error ?? "", /^1 call site received no fault: app.js:2 \(the second request could not be replayed/);
+  assert.equal(exitCode, 2);
+});
+
 test("an operation is recognised without the test's line, and a long one shows its deciding read", async () => {
   const register = async (store: Store, id: string) => {
     // The resolver returns the promise of the operation, so it leaves the stack at the first await.

@@ -30,6 +30,8 @@ export interface RaceTarget {
 export interface RacePlan {
   readonly invocation: Invocation;
   readonly targets: readonly RaceTarget[];
+  /** The reason why the targets are only reported, and not tried. */
+  readonly obstacle?: string;
 }
 
 export interface RaceScope {
@@ -74,7 +76,23 @@ export function planRaces(invocations: readonly Invocation[], scope: RaceScope):
       chosen.push(waiting.shift() as RacePlan);
     }
   }
-  return chosen;
+  return [...chosen, ...untriedPlans(invocations.filter(({ calls }) => calls.length > callsMax), plans, scope)];
+}
+
+/** Returns one target for each call site that writes after a read only in invocations that are too long. */
+function untriedPlans(long: readonly Invocation[], plans: readonly RacePlan[], scope: RaceScope): readonly RacePlan[] {
+  if (!scope.kinds.includes("race")) return [];
+  const covered = new Set(plans.flatMap(({ targets }) => targets.map(({ write }) => scope.sites.siteOf(write).id)));
+  return long.filter(({ calls }) => !hasConcurrentWorkers(calls)).flatMap((invocation) =>
+    firstWrites(invocation.calls, scope).flatMap((write): RacePlan[] => {
+      const { id } = scope.sites.siteOf(write);
+      const read = covered.has(id) ? undefined
+        : invocation.calls.findLast((call) => call.index < write.index && isRead(call) && mayShareItem(call, write));
+      if (read === undefined) return [];
+      covered.add(id);
+      const obstacle = `its operation has more than ${callsMax} calls, so no second request is replayed`;
+      return [{ invocation, targets: [{ kind: "race", write, read }], obstacle }];
+    }));
 }
 
 /** Returns the strings of the key of an item that is put after a query, unless the query has them or finds the item. */
@@ -123,7 +141,8 @@ function targetsOf(
 /** Invocations differ in use if their writes have other callers, or if a read finds nothing in only one of them. */
 function usageOf({ targets }: RacePlan, sites: CallSites): string {
   return targets.map(({ kind, write, read }) => {
-    const isEmpty = /^(no item|0 items)/.test(read.attempts.at(-1) ?? "");
+    const { Item, Items, Responses, Records } = read.response ?? {};
+    const isEmpty = valuesIn([Item, Items, Responses, Records]).length === 0;
     return [kind, sites.siteOf(write).id, sites.applicationLines(write), isEmpty].join();
   }).join();
 }

@@ -81,13 +81,15 @@ export class RaceSearch {
     this.#recording = recording;
   }
 
-  async *outcomes({ invocation, targets }: RacePlan, runner: RaceRunner): AsyncIterable<[RaceTarget, RaceOutcome]> {
+  async *outcomes(plan: RacePlan, runner: RaceRunner): AsyncIterable<[RaceTarget, RaceOutcome]> {
+    const { invocation, targets, obstacle } = plan;
     const serialRuns = new Map<string, ScheduleRun>();
     let known: ExploreFinding | undefined;
     for (const target of targets) {
       const site = this.#recording.sites.siteOf(target.write).id;
       const outcome: RaceOutcome = this.#settled.has(`${target.kind} ${site}`)
         ? { evaluation: { result: "untested", reason: "this call site already has a race", isNeedless: true } }
+        : obstacle !== undefined ? { evaluation: { result: "untested", reason: obstacle } }
         : await this.#try({ runner, invocation, target, serialRuns }, target.kind === "race" ? known : undefined);
       if (outcome.finding !== undefined) this.#settled.add(`${target.kind} ${site}`);
       // Two winners may be harmless where an erased change is not.
@@ -157,7 +159,8 @@ export class RaceSearch {
     }
     const isOpen = first.outcome.result === "passed" && first.serial !== undefined && hasEarlierWrite(trial);
     const late = isOpen ? await this.#judge(trial, "late") : undefined;
-    return late?.outcome.result === "suspect" ? late : first;
+    // A write has survived only if it has in both orders.
+    return late === undefined || late.outcome.result === "passed" ? first : late;
   }
 
   async #judge(trial: Trial, order: Order): Promise<Judged> {

@@ -77,6 +77,18 @@ const steps = {
     await expectNoProcess();
   },
 
+  async "a drill kills one of a service's instances, and fails the service that loses orders"() {
+    for (const [status, flags] of [[0, []], [1, ["--env", "WRITE_BEHIND=1"]]]) {
+      const output = azimuth(status, "run", ...options, "--drill", "service.yaml", ...setup, ...flags);
+      const { verification } = JSON.parse(readFileSync("drill-reports/service.json", "utf8")).users;
+      assert.equal(verification.lost > 0, status === 1, output);
+      assert.match(output, /instance-2 was killed/);
+      // Three instances and one restart have each recorded two processes.
+      assert.equal(readFileSync("pids", "utf8").trim().split("\n").length, 8);
+      await expectNoProcess();
+    }
+  },
+
   async "the kill fault finds a transfer that is half done, and leaves no process"() {
     azimuth(1, "explore", "--faults", "kill", ...setup, "--check", "node main.mjs check", "--",
       "npm", "run", "--silent", "main", "transfer");

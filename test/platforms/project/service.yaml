@@ -1,0 +1,20 @@
+name: service
+description: A zone loses power, and with it one of the service's three instances.
+service:
+  run: npm run --silent main shop
+  ready: /health
+  startup: 5min
+  balancer: { timeout: 5s }
+traffic:
+  rate: 6
+  timeout: 20s
+  requests:
+    - send: PUT /orders/{id}
+      verify: GET /orders/{id}
+steady: 5s
+steps:
+  - { at: 0s, fault: kill, target: az-2, for: 5s }
+recovery: 5s
+assertions:
+  - user errors: 30%
+  - lost: 0

@@ -1,14 +1,18 @@
 // Speeds up module resolution in the processes that a checkout starts. For each import, Node would check the disk and
 // package.json files, which takes a third of a process's startup time. This hook asks Node once per package, and
-// derives all other imports of TypeScript files from their specifiers.
+// derives all other imports of TypeScript files from their specifiers. It also turns on the cache of compiled code,
+// without a variable that the user's programs would inherit.
 "use strict";
 const { readFileSync } = require("node:fs");
-const { registerHooks } = require("node:module");
+const { enableCompileCache, registerHooks } = require("node:module");
+const { join } = require("node:path");
 const { fileURLToPath } = require("node:url");
 const { isMainThread } = require("node:worker_threads");
 
 const ownModule = /^(@azimuth\/[^/]+\/)(.+)$/;
 const folderByPackage = new Map();
+
+enableCompileCache(join(__dirname, "..", "node_modules", ".cache", "azimuth"));
 
 // The worker threads of users' functions inherit this file, but keep the default resolution.
 if (isMainThread) registerHooks({ resolve, load });

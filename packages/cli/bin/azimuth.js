@@ -19,10 +19,11 @@ else if (major < 18) fail(`Node 18 or newer is needed and this is ${process.vers
 else await runCompiled();
 
 function runSources() {
-  // A container has neither scripts/ nor a Node of its own.
+  // A container has neither this script nor a Node of its own.
   const prepare = join(root, "scripts", "prepare.cjs");
   const { node } = existsSync(prepare) ? load(prepare) : { node: process.execPath };
-  const words = ["--disable-warning=ExperimentalWarning", sources, ...process.argv.slice(2)];
+  const finder = join(root, "scripts", "find-sources.cjs");
+  const words = ["--disable-warning=ExperimentalWarning", "--require", finder, sources, ...process.argv.slice(2)];
   const child = spawn(node, words, { stdio: "inherit" });
   // The child handles signals and decides the exit status; this process only forwards both.
   const forward = (signal) => child.kill(signal);

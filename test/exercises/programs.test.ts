@@ -30,6 +30,15 @@ describe("the programs of the exercises", { concurrency: 3 }, () => {
   }
 });
 
+test("a program whose calls cannot be sent again has no grade", { timeout }, async (context) => {
+  const newTable = `await db.createTable({ TableName: crypto.randomUUID(), BillingMode: "PAY_PER_REQUEST",
+    KeySchema: [{ AttributeName: "id", KeyType: "HASH" }], AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }] });`;
+  const program = programText("payment", "javascript", "solution").replace("const account =", `${newTable} $&`);
+  const { outcome, output } = await check(context, { name: "payment", language: "javascript", program, scenarios: /share nothing/ });
+  assert.equal(outcome, "none", output);
+  assert.match(output, /has no result: whenever the calls of worker 2 were sent again/);
+});
+
 function declareTests(name: ExerciseName): void {
   for (const language of ["python", "javascript"] as const) {
     const options = { timeout, skip: language === "python" && !hasBoto3 && "it needs python3 with boto3" };

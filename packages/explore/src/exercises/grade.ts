@@ -97,18 +97,24 @@ export async function grade(
 async function search(deps: GradeDeps, testbed: Testbed, scenario: Scenario): Promise<ScenarioResult> {
   const { name } = scenario;
   const plans: (readonly TrialFault[])[] = [[]];
-  let [clean, faults]: [Trial | undefined, number] = [undefined, 0];
+  let [clean, faults, hasInconclusivePlay]: [Trial | undefined, number, boolean] = [undefined, 0, false];
   for (const plan of plans) {
-    let { trial, violation } = await play(deps, testbed, scenario, plan);
-    if (violation instanceof SuspectedViolation) ({ trial, violation } = await play(deps, testbed, scenario, plan));
+    let played = await play(deps, testbed, scenario, plan);
+    if (played.violation instanceof SuspectedViolation) played = await play(deps, testbed, scenario, plan);
+    const { trial, violation, isInconclusive } = played;
     if (violation !== undefined) return { name, kind: "failed", failure: failureOf(trial, violation) };
-    if (trial.injected.size > 0 && plan.every((fault) => trial.injected.has(fault))) faults++;
+    if (isInconclusive === true) hasInconclusivePlay = true;
+    else if (trial.injected.size > 0 && plan.every((fault) => trial.injected.has(fault))) faults++;
     const [first, second] = plan;
     clean ??= trial;
     if (first === undefined) plans.push(...planFaults(scenario.faults, clean).map((fault) => [fault]));
     else if (second === undefined) {
       plans.push(...planSecondFaults(scenario.faults, first, { clean, faulty: trial }).map((fault) => [first, fault]));
     }
+  }
+  if (hasInconclusivePlay && faults === 0) {
+    throw new ExploreError(`The scenario "${name}" has no result: whenever the calls of worker 2 were sent again, ` +
+      "they got other responses.");
   }
   return { name, kind: "passed", faults };
 }
@@ -121,10 +127,7 @@ async function play(deps: GradeDeps, testbed: Testbed, scenario: Scenario, plan:
     await scenario.play(trial);
     return { trial, violation: undefined };
   } catch (error) {
-    if (error instanceof InconclusivePlay) {
-      trial.injected.clear();
-      return { trial, violation: undefined };
-    }
+    if (error instanceof InconclusivePlay) return { trial, violation: undefined, isInconclusive: true };
     if (!(error instanceof Violation) || deps.stopping.isOver) throw error;
     if (!testbed.hasUndoneRequest) return { trial, violation: error };
     // A correct worker may remember a request that was undone, so new processes must repeat the violation.

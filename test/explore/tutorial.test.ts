@@ -9,10 +9,10 @@ import { test } from "node:test";
 import { root } from "../../scripts/source-files.ts";
 
 const page = readFileSync(join(root, "docs", "tutorial.md"), "utf8");
-const hasBoto = spawnSync("python3", ["-c", "import boto3"]).status === 0;
+const hasBoto = spawnSync("python3", ["-c", "import boto3, pytest"]).status === 0;
 const skips = {
   JavaScript: false,
-  Python: process.env["AZIMUTH_EXPLORE"] !== "all" ? "it needs AZIMUTH_EXPLORE=all" : !hasBoto && "it needs boto3",
+  Python: process.env["AZIMUTH_EXPLORE"] !== "all" ? "it needs AZIMUTH_EXPLORE=all" : !hasBoto && "it needs boto3 and pytest",
 };
 
 for (const [language, skip] of Object.entries(skips)) {
@@ -31,7 +31,7 @@ for (const [language, skip] of Object.entries(skips)) {
       } else if (kind === "text") assert.ok(runs.at(-1)?.stdout.includes(code.trimEnd()), runs.at(-1)?.stdout);
       else writeFileSync(join(folder, /`([\w.]+)`:$/.exec(before)?.[1] as string), code);
     }
-    assert.deepEqual(runs.map(({ status }) => status), [3, 3, 0], runs.map(({ stdout }) => stdout).join("\n"));
+    assert.deepEqual(runs.map(({ status }) => status), [3, 3, 3, 0], runs.map(({ stdout }) => stdout).join("\n"));
     assert.match(readFileSync(join(folder, "explore-reports", "explore.xml"), "utf8"), /<testsuite [^>]*failures="0"/);
   });
 }

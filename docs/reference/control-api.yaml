@@ -857,7 +857,7 @@ components:
                 required: [table, ms]
                 properties: { table: { type: string }, ms: { type: number } }
         resilience:
-          description: The application's retries, timeouts and backlog. The guide to drills describes the members.
+          description: The application's retries, timeouts and backlog.
           type: object
           required: [retries, timedOut, stillWaiting, refusedConnections, backlog]
           properties:

@@ -1,5 +1,5 @@
-// Generates docs/reference/commands.md from the definitions of the commands. An option that several commands have with
-// the same meaning is described once.
+// Generates docs/reference/commands.md from the definitions of the commands. An option or an argument that several
+// commands have with the same meaning is described once, here or on the page that it belongs to.
 import { commandSet } from "@azimuth/cli/commands/all-commands.ts";
 import { optionFlags } from "@azimuth/cli/commands/cluster.ts";
 import { findCommand, subcommandsOf, type CommandDefinition, type Flags } from "@azimuth/cli/parser/definition.ts";
@@ -8,23 +8,59 @@ import { code, page, prose, table } from "./markdown.ts";
 
 /** The commands that only inject the fault of their name, which the fault reference describes. */
 const faultCommands = new Set(["kill", "restart", "pause", "cut"]);
+/** The links that replace the details of a command, because another page gives them in full. */
+const linksByCommand: Readonly<Record<string, string>> = {
+  "init": "[what it looks for](settings.md#what-init-looks-for)",
+  "run": "[the launcher](launcher.md#azimuth-run)",
+  "serve": "[the launcher](launcher.md#azimuth-serve)",
+  "drill run": "[drill files](drill-files.md) and [exit codes](verdicts.md#exit-codes-and-reports)",
+  "drill compare": "[comparisons](comparisons.md#saved-reports)",
+};
+
+interface OptionSet {
+  readonly name: string;
+  /** The link to the page that describes `fieldFlags`. */
+  readonly fields: string;
+  readonly fieldFlags: readonly string[];
+  readonly otherFlags: readonly string[];
+}
+
+/** The shared options that commands take together, and that the page lists under one name. */
+const optionSets: readonly OptionSet[] = [
+  {
+    name: "Drill options", fields: "[fields of a drill file](drill-files.md)",
+    fieldFlags: ["--setup", "--may-exit", "--seed", "--global-table", "--consistency"],
+    otherFlags: ["--time-scale", "--skip", "--reports"],
+  },
+  {
+    name: "Service options", fields: "[fields of a service and its traffic](services.md)",
+    fieldFlags: ["--service", "--service-url", "--ready", "--request", "--verify", "--rate", "--traffic"],
+    otherFlags: ["--service-from", "--allow-remote"],
+  },
+];
+const defaultNote = / \(default: [^)]*\)$/;
+const describedCommands = Object.values(commandSet.groups).flat()
+  .filter((name) => name !== "fault" && !faultCommands.has(name))
+  .flatMap((name) => findCommand(commandSet, name) ?? subcommandsOf(commandSet, name));
 const sharedRows = findSharedRows();
+const sharedArguments = findSharedArguments();
 
 export function commandsPage(): string {
   return page("Commands", "packages/cli/src/commands", [
-    "`azimuth --help` lists the commands, and `azimuth COMMAND --help` describes one, with examples. In a " +
-      "checkout, or a project that has [installed the package](../install.md), run them as `npx azimuth`. In a " +
-      "checkout, `npm start`, `npm run stop` and `npm run reset` are the first three; put their options after `--`.",
-    table(["Group", "Commands"], Object.entries(commandSet.groups).map(([title, names]) =>
-      [title, names.map((name) => `[${name}](#${name})`).join(", ")])),
+    "`azimuth COMMAND --help` describes a command, with examples, and `azimuth --version` prints the version. In a " +
+      "checkout, or a project that has [installed the package](../install.md), the command is `npx azimuth`. A " +
+      "checkout also has `npm start`, `npm run stop` and `npm run reset`; put their options after `--`.",
     "Options may stand before or after the command. An unknown option is an error. Under *Also*, a command lists " +
-      "the [shared options](#shared-options) that it takes.",
-    "`--version` prints the version. Output is coloured on a terminal, unless `NO_COLOR` is set.",
+      "its [shared options](#shared-options). That section also has the shared arguments.",
     "The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line or an unusable data " +
-      "directory (1 under `npm start`, `npm run stop` and `npm run reset`). `explore` and `drill run` list their own.",
+      "directory (1 under `npm start`, `npm run stop` and `npm run reset`). Some commands list their own.",
     ...Object.entries(commandSet.groups).flatMap(([title, names]) => [`## ${title}`, ...names.flatMap(sectionOf)]),
     "## Shared options",
-    rowTable("Option", [...rowsOf(commandSet.commonFlags), ...sharedRows.values()]),
+    rowTable("Argument", [
+      ...sharedArguments.values(), ...rowsOf(commandSet.commonFlags),
+      ...[...sharedRows.values()].filter((row) => !optionSets.flatMap(flagsOfSet).includes(flagOf(row))),
+    ]),
+    ...optionSets.flatMap(setBlocks),
   ]);
 }
 
@@ -44,27 +80,69 @@ function sectionOf(name: string): readonly string[] {
 
 function commandBlocks(command: CommandDefinition): readonly string[] {
   const rows = ownRows(command);
-  const isShared = (row: HelpRow): boolean => sharedRows.get(flagOf(row))?.[1] === row[1];
+  const link = linksByCommand[command.name];
+  const shared = rows.filter(isShared).map(flagOf);
+  const sets = optionSets.filter((set) => flagsOfSet(set).every((flag) => shared.includes(flag)));
+  const startFlags = Object.keys(optionFlags).filter((name) => isStartOption(command, name));
   const others = [
-    ...rows.filter(isShared).map((row) => code(flagOf(row))),
+    ...rows.filter((row) => isShared(row) && !sets.flatMap(flagsOfSet).includes(flagOf(row))).map(sharedMention),
     ...Object.keys(commandSet.commonFlags).filter((name) => name in command.flags).map((name) => code(`--${name}`)),
-    ...(takesStartOptions(command) ? ["the [start options](options.md)"] : []),
+    ...sets.map(({ name }) => name.toLowerCase()).map((name) => `the [${name}](#${name.replace(" ", "-")})`),
+    ...(takesStartOptions(command) ? ["the [start options](options.md)"]
+      : startFlags.map((name) => `[${code(`--${name}`)}](options.md)`)),
   ];
   return [
     code(usageOf(command).replace(" [options]", "")),
-    prose(`${command.summary}. ${command.details ?? ""}`.trimEnd()),
+    prose(`${command.summary}. ${link === undefined ? command.details ?? "" : `See ${link}.`}`.trimEnd()),
     rowTable("Argument", [
-      ...(command.arguments ?? []).map(({ name, description }): HelpRow => [name, description]),
+      ...argumentRows(command).filter(([name, description]) => sharedArguments.get(name)?.[1] !== description),
       ...rows.filter((row) => !isShared(row)),
     ]),
     others.length === 0 ? "" : `Also: ${others.join(", ")}.`,
   ];
 }
 
+/** Tells whether the row differs from the shared row of its flag at most in the default. */
+function isShared(row: HelpRow): boolean {
+  const description = sharedRows.get(flagOf(row))?.[1];
+  return description === row[1]
+    || (defaultNote.test(row[1]) && description?.replace(defaultNote, "") === row[1].replace(defaultNote, ""));
+}
+
+function sharedMention(row: HelpRow): string {
+  const note = sharedRows.get(flagOf(row))![1] === row[1] ? "" : defaultNote.exec(row[1])![0];
+  return `${code(flagOf(row))}${prose(note)}`;
+}
+
+function setBlocks({ name, fields, fieldFlags, otherFlags }: OptionSet): readonly string[] {
+  const terms = fieldFlags.map((flag) => sharedRows.get(flag)!)
+    .map(([term, description]) => `${code(term)}${description.endsWith("(repeatable)") ? " (repeatable)" : ""}`);
+  return [
+    `### ${name}`,
+    `These options correspond to ${fields}: ${terms.join(", ")}. The others are:`,
+    rowTable("Option", otherFlags.map((flag) => sharedRows.get(flag)!)),
+  ];
+}
+
+function flagsOfSet({ fieldFlags, otherFlags }: OptionSet): readonly string[] {
+  return [...fieldFlags, ...otherFlags];
+}
+
+/** Returns, by name, the arguments that are repeated, with the same description in most commands that have them. */
+function findSharedArguments(): ReadonlyMap<string, HelpRow> {
+  const rows = describedCommands.flatMap(argumentRows);
+  const shared = [...Map.groupBy(rows, (row) => row.join(" ")).values()]
+    .filter((equal) => equal.length > Math.max(1, rows.filter(([name]) => name === equal[0]![0]).length / 2));
+  return new Map(shared.map((equal) => [equal[0]![0], equal[0]!]));
+}
+
+function argumentRows(command: CommandDefinition): readonly HelpRow[] {
+  return (command.arguments ?? []).map(({ name, description }) => [name, description]);
+}
+
 /** Returns, by flag, the description that most commands give it, if at least two do. */
 function findSharedRows(): ReadonlyMap<string, HelpRow> {
-  const rows = Object.values(commandSet.groups).flat().filter((name) => name !== "fault" && !faultCommands.has(name))
-    .flatMap((name) => findCommand(commandSet, name) ?? subcommandsOf(commandSet, name)).flatMap(ownRows);
+  const rows = describedCommands.flatMap(ownRows);
   const repeated = [...Map.groupBy(rows, (row) => row.join(" ")).values()].filter(({ length }) => length > 1);
   // The most frequent description of a flag comes last, and so replaces the others.
   const sorted = repeated.toSorted((one, other) => one.length - other.length).map((equal) => equal[0]!);
@@ -74,9 +152,12 @@ function findSharedRows(): ReadonlyMap<string, HelpRow> {
 
 /** Omits the common flags, and the start options unless the command gives them another meaning or default. */
 function ownRows(command: CommandDefinition): readonly HelpRow[] {
-  const isStart = takesStartOptions(command);
   return rowsOf(Object.fromEntries(Object.entries(command.flags)
-    .filter(([name, flag]) => !(name in commandSet.commonFlags) && !(isStart && flag === optionFlags[name]))));
+    .filter(([name]) => !(name in commandSet.commonFlags) && !isStartOption(command, name))));
+}
+
+function isStartOption({ flags }: CommandDefinition, name: string): boolean {
+  return name in flags && flags[name]?.description === optionFlags[name]?.description;
 }
 
 function takesStartOptions({ flags }: CommandDefinition): boolean {

@@ -9,8 +9,8 @@ const processNames = { "storage-node": "nodes", "request-router": "routers" };
 
 export function environmentPage(): string {
   return page("Environment variables", source, [
-    "The internals list the [variables of single processes](../internals/process-variables.md), and those of the " +
-      "[test suite](../internals/testing.md).",
+    "[Single processes](../internals/process-variables.md) and the [test suite](../internals/testing.md) have " +
+      "further variables.",
     ...variableSections.filter(({ isInternal }) => !isInternal).flatMap((section) => blocksOf(section, "reference")),
   ]);
 }
@@ -30,6 +30,8 @@ export function processVariablesPage(): string {
 }
 
 function blocksOf({ title, introduction, variables }: VariableSection, folder: string): readonly string[] {
-  const rows = Object.entries(variables).map(([name, text]) => [code(name), prose(text, folder)]);
-  return [`## ${title}`, prose(introduction, folder), table(["Variable", "Description"], rows)];
+  // Variables with one description, such as the two parts of an access key, share a row.
+  const rows = [...Map.groupBy(Object.entries(variables), ([, text]) => text)]
+    .map(([text, entries]) => [entries.map(([name]) => code(name)).join(", "), prose(text, folder)]);
+  return [`## ${title}`, prose(introduction ?? "", folder), table(["Variable", "Description"], rows)];
 }

@@ -4,32 +4,32 @@
 
 export interface VariableSection {
   readonly title: string;
-  readonly introduction: string;
+  readonly introduction?: string;
   /** Whether the section is on the page for maintainers. */
   readonly isInternal?: true;
-  /** The description of each variable, by name. */
+  /** The description of each variable, by name. Variables with the same description share a row. */
   readonly variables: Readonly<Record<string, string>>;
 }
 
 export const variableSections: readonly VariableSection[] = [
   {
     title: "Commands",
-    introduction: "`azimuth` reads these.",
     variables: {
       AZIMUTH_CONSOLE: "The console of a remote cluster, used when neither --console nor --data is given.",
       AWS_ENDPOINT_URL_DYNAMODB:
         "The endpoint of a remote cluster, for commands that act as a client, such as `import` and `drill run`.",
       AWS_ACCESS_KEY_ID: "The access key for that endpoint.",
-      AWS_SECRET_ACCESS_KEY: "The secret key for that endpoint.",
+      AWS_SECRET_ACCESS_KEY: "The access key for that endpoint.",
       AWS_REGION: "The region of that endpoint, and of the temporary clusters of `explore`. Default: us-east-1.",
       AWS_DEFAULT_REGION: "The region for `explore` if `AWS_REGION` is not set.",
       AZIMUTH_TO_ACCESS_KEY_ID: "The access key for the endpoint of `replicate --to URL`.",
-      AZIMUTH_TO_SECRET_ACCESS_KEY: "The secret key for that endpoint.",
+      AZIMUTH_TO_SECRET_ACCESS_KEY: "The access key for the endpoint of `replicate --to URL`.",
       AZIMUTH_TO_REGION: "The region of that endpoint. Default: us-east-1.",
       AZIMUTH_ALLOW_AWS: "`1` has the effect of --allow-aws, also on test helpers. See docs/reference/aws-guard.md.",
-      AZIMUTH_ALLOW_HOSTS: "The AWS hosts that a guarded program may reach, separated by commas.",
+      AZIMUTH_ALLOW_HOSTS: "The AWS hosts that a guarded program may reach, separated by commas, such as a " +
+        "CodeArtifact registry. Your credentials stay hidden.",
       AZIMUTH_MOTO: "`0` leaves the DynamoDB calls of a moto mock in moto, instead of sending them to the cluster.",
-      NO_COLOR: "Any non-empty value turns colour off, as does `TERM=dumb`.",
+      NO_COLOR: "Any non-empty value turns off colour on a terminal, as does `TERM=dumb`.",
       TMPDIR: "The folder for temporary clusters, temporary files and Unix sockets.",
     },
   },
@@ -41,15 +41,15 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_LOGIN: "`NAME:PASSWORD` that the console requires of every caller. Commands send it to a remote " +
         "console whose URL has no login.",
       AZIMUTH_ROOT_ACCESS_KEY_ID: "The root access key, instead of a generated one. See docs/guides/access.md.",
-      AZIMUTH_ROOT_SECRET_ACCESS_KEY: "Its secret key.",
-      AZIMUTH_TLS_CERT: "The absolute path of your own PEM certificate for the endpoint and the console.",
-      AZIMUTH_TLS_KEY: "The absolute path of its private key.",
+      AZIMUTH_ROOT_SECRET_ACCESS_KEY: "The root access key, instead of a generated one. See docs/guides/access.md.",
+      AZIMUTH_TLS_CERT: "The absolute paths of your PEM certificate and key for the endpoint and the console.",
+      AZIMUTH_TLS_KEY: "The absolute paths of your PEM certificate and key for the endpoint and the console.",
       AZIMUTH_HTTP_NAMES: "More host names of the endpoint, the console and the admin ports, separated by commas.",
       AZIMUTH_PLAIN_PEERS: "`1` turns off TLS between nodes and routers.",
       AZIMUTH_TCP_PEERS: "`1` makes processes on one machine use TCP instead of Unix sockets.",
-      AZIMUTH_S3_ACCESS_KEY_ID: "The access key for --s3-endpoint.",
-      AZIMUTH_S3_SECRET_ACCESS_KEY: "Its secret key.",
-      AZIMUTH_S3_SESSION_TOKEN: "Its session token, if it has one.",
+      AZIMUTH_S3_ACCESS_KEY_ID: "The credentials for --s3-endpoint.",
+      AZIMUTH_S3_SECRET_ACCESS_KEY: "The credentials for --s3-endpoint.",
+      AZIMUTH_S3_SESSION_TOKEN: "Their session token, if any.",
       AZIMUTH_S3_REGION: "The region of that endpoint. Default: us-east-1.",
       AZIMUTH_NODE_DEAD_AFTER_MS: "The time for which a node may be unreachable before its replicas are replaced.",
     },
@@ -73,7 +73,7 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_CONSOLE_PORT: "The published port of the console. Default: 8080.",
       AZIMUTH_SHOP_PORT: "The published port of the example shop. Default: 8081.",
       AZIMUTH_INITIAL_ACCESS_KEY_ID: "The root access key of a new cluster. An existing one keeps its own.",
-      AZIMUTH_INITIAL_SECRET_ACCESS_KEY: "Its secret key.",
+      AZIMUTH_INITIAL_SECRET_ACCESS_KEY: "The root access key of a new cluster. An existing one keeps its own.",
     },
   },
   {
@@ -115,11 +115,10 @@ export const variableSections: readonly VariableSection[] = [
   },
   {
     title: "Set by Azimuth",
-    introduction: "Azimuth sets these for programs that it starts. [`azimuth env`](commands.md#env) prints the " +
-      "variables for AWS tools.",
+    introduction: "Programs that Azimuth starts get these, beside the [variables for AWS tools](commands.md#env).",
     variables: {
-      AZIMUTH_REGIONS: "The names of the cluster's regions, separated by commas, if it has several.",
-      AZIMUTH_ENDPOINT_US_EAST_2: "The endpoint of us-east-2 in such a cluster. Each region has a variable like it.",
+      AZIMUTH_REGIONS: "The cluster's regions, separated by commas, if it has several.",
+      AZIMUTH_ENDPOINT_US_EAST_2: "The endpoint of us-east-2 in such a cluster, and likewise for each region.",
       PORT: "For an instance of a drill's service: the port on which it must listen.",
       AZIMUTH_ZONE: "Its zone, such as az-2.",
       AZIMUTH_INSTANCE: "Its name, such as instance-2.",

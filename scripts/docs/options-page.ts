@@ -4,13 +4,15 @@ import { code, page, prose, table } from "./markdown.ts";
 
 export function optionsPage(): string {
   const tableOf = (group: ClusterOption["group"]): string => table(
-    ["Flag", "Description", "Values", "Default", "`startCluster`"],
+    ["Flag", "Description", "Values", "Default"],
     clusterOptions.filter((option) => option.group === group).map(rowOf),
   );
   return page("Start options", "packages/operator/src/options.ts", [
-    "Pass these options to `azimuth start`, to `npm start --`, or by the name in the last column to " +
-      "[`startCluster`](../guides/package.md), which has a few defaults of its own. Options take effect when the " +
-      "cluster starts: stop a running cluster first.",
+    "Pass these options to `azimuth start` or to `npm start --`. They take effect when the cluster starts, so stop " +
+      "a running cluster first.",
+    "[`startCluster`](../guides/package.md) takes them in camel case, and has a few defaults of its own: " +
+      "`--console-port` is `consolePort`, `--in-memory` is `inMemory: true`, and `--no-auth` is `auth: false`. " +
+      `These names are plural: ${clusterOptions.filter(isPlural).map(({ name }) => code(name)).join(", ")}.`,
     "An option that is *remembered* keeps its value when a later start omits it. Every other option returns to its " +
       "default. Processes that are started by hand or in containers also read " +
       "[environment variables](../internals/process-variables.md#start-options).",
@@ -19,14 +21,21 @@ export function optionsPage(): string {
   ]);
 }
 
+/** Tells whether the name is the plural of the flag. Throws if it follows neither that nor the page's rule. */
+function isPlural({ name, flag }: ClusterOption): boolean {
+  const expected = flag.replace(/^no-/, "").replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+  if (name !== expected && name !== `${expected}s`) throw new Error(`No rule derives ${name} from --${flag}.`);
+  return name !== expected;
+}
+
 function rowOf(option: ClusterOption): readonly string[] {
-  const { name, flag, help, remembered, negatedFlag, defaultText = "" } = option;
+  const { flag, help, remembered, negatedFlag, defaultText = "" } = option;
   const until = negatedFlag === undefined ? "" : ` until --${negatedFlag}`;
   const isBoolean = option.type === "boolean";
   return [
     code(isBoolean ? `--${flag}` : `--${flag} ${option.placeholder}`),
     prose(`${help}.${remembered ? ` Remembered${until}.` : ""}`),
-    valuesOf(option), prose(defaultText), code(isBoolean ? `${name}: ${!option.default}` : name),
+    valuesOf(option), prose(defaultText),
   ];
 }
 

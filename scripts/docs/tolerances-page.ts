@@ -8,9 +8,9 @@ export function tolerancesPage(): string {
   const others = Object.entries(tolerances)
     .filter(([name]) => ![...rules, ...raceRules].some((rule) => rule.name === name));
   return page("Rules and tolerances of fault search", "packages/explore/src/judge/rules.ts", [
-    "[Fault search](../guides/explore.md) judges each run by one table of rules. A tolerance lets a run differ from " +
-      "the clean runs without being a finding. No rule depends on your source text, on the name of a table or an " +
-      "attribute, or on your own words in the output. The reports list every tolerance that applied.",
+    "A tolerance lets a run of [fault search](../guides/explore.md) differ from the clean runs without being a " +
+      "finding. The reports list every tolerance that applied. No rule depends on your source text, on the name of " +
+      "a table or an attribute, or on your own words in the output.",
     "## Rules",
     "The first rule that applies decides, and a run to which none applies has passed. A suite that is searched with " +
       "`--one-at-a-time` or `--check` has the rules for scripts.",
@@ -29,18 +29,15 @@ export function tolerancesPage(): string {
     "- **Optimistic locking.** A write requires the old number and adds 1, and the number protects a change to " +
       "another attribute that is not a timestamp.\n- **Fencing.** A conditional write adds 1, and a later write " +
       "stores the result on the condition that it is the highest, or checks that it is unchanged.",
-    "`--version-attribute NAME` declares another one, such as a count of attempts. `--exact-attribute NAME` does the " +
-      "opposite, for a business counter that also serves as the lock. Both accept `TABLE.NAME`, and can be repeated.",
+    "`--version-attribute` declares another version, such as a count of attempts. `--exact-attribute` does the " +
+      "opposite, for a business counter that also serves as the lock.",
     "## Output",
-    "The last 5,000 lines of standard output are compared as a multiset, without the text that matches " +
-      "`--ignore-output REGEX`. In a line with a random value, only the other words count, and not its punctuation. " +
-      "If only numbers differ, the search makes a run in which the call is merely slow. A number that changes there " +
-      "too is a duration, and is masked.",
+    "The last 5,000 lines of standard output are compared as a multiset. In a line with a random value, only the " +
+      "other words count, and not its punctuation. If only numbers differ, the search makes a run in which the call " +
+      "is merely slow. A number that changes there too is a duration, and is masked.",
     "## Test suites",
     "A command is a test suite if its executable is a known test runner or a build tool's `test` command, or if one " +
       "of its processes runs a runner that has an adapter. `--suite` and `--script` override that.",
-    "A test that expects ten items from `listOrders()` fails after a short page. That is a finding if the function " +
-      "drops the cursor. It is a `single-page` if another test passes the cursor back to `listOrders()`.",
     "A failure quotes the injected error if it has the words `injected by Azimuth`, DynamoDB's name for the error, " +
       "or the runtime's words for a broken connection.",
   ]);

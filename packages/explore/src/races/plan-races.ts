@@ -31,7 +31,7 @@ export interface RacePlan {
   readonly invocation: Invocation;
   readonly targets: readonly RaceTarget[];
   /** The reason why the targets are only reported, and not tried. */
-  readonly obstacle?: string;
+  readonly untriedReason?: string;
 }
 
 export interface RaceScope {
@@ -90,8 +90,8 @@ function untriedPlans(long: readonly Invocation[], plans: readonly RacePlan[], s
         : invocation.calls.findLast((call) => call.index < write.index && isRead(call) && mayShareItem(call, write));
       if (read === undefined) return [];
       covered.add(id);
-      const obstacle = `its operation has more than ${callsMax} calls, so no second request is replayed`;
-      return [{ invocation, targets: [{ kind: "race", write, read }], obstacle }];
+      const untriedReason = `its operation has more than ${callsMax} calls, so no second request is replayed`;
+      return [{ invocation, targets: [{ kind: "race", write, read }], untriedReason }];
     }));
 }
 

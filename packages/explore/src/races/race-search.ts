@@ -82,14 +82,14 @@ export class RaceSearch {
   }
 
   async *outcomes(plan: RacePlan, runner: RaceRunner): AsyncIterable<[RaceTarget, RaceOutcome]> {
-    const { invocation, targets, obstacle } = plan;
+    const { invocation, targets, untriedReason } = plan;
     const serialRuns = new Map<string, ScheduleRun>();
     let known: ExploreFinding | undefined;
     for (const target of targets) {
       const site = this.#recording.sites.siteOf(target.write).id;
       const outcome: RaceOutcome = this.#settled.has(`${target.kind} ${site}`)
         ? { evaluation: { result: "untested", reason: "this call site already has a race", isNeedless: true } }
-        : obstacle !== undefined ? { evaluation: { result: "untested", reason: obstacle } }
+        : untriedReason !== undefined ? { evaluation: { result: "untested", reason: untriedReason } }
         : await this.#try({ runner, invocation, target, serialRuns }, target.kind === "race" ? known : undefined);
       if (outcome.finding !== undefined) this.#settled.add(`${target.kind} ${site}`);
       // Two winners may be harmless where an erased change is not.

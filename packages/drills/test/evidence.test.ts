@@ -6,8 +6,11 @@ import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { Drill } from "../src/drill.ts";
 import type { DrillDeps } from "../src/drill-deps.ts";
+import type { ServiceClient } from "../src/load/service-client.ts";
+import { defineTables, type TableDescription } from "../src/traffic/table-definitions.ts";
 import { TrafficReader } from "../src/traffic-reader.ts";
 import { buildVerdict } from "../src/verdict/build-verdict.ts";
+import { itemsMax, readWrittenItems } from "../src/verdict/read-back.ts";
 import { key, lostThenRepeated, put, request, start, type Passed } from "./fixtures.ts";
 
 const Table = {
@@ -80,12 +83,25 @@ test("a request that was too large to record, or was not recorded at all, preven
   assert.equal((await verdictOf([small], { missed: 7 })).why, "Untested: 7 requests exceeded the recording limit.");
 });
 
-test("a verdict names the tolerances that applied, and the items that it did not read back", async () => {
+test("a verdict names the tolerances that applied", async () => {
   const RequestItems = { Things: [{ PutRequest: { Item: { id: { S: "b" } } } }] };
   const batch = request(100, "BatchWriteItem", { RequestItems },
     { output: { UnprocessedItems: RequestItems }, tables: ["Things", "Others"], keys: ['{"id":{"S":"b"}}'] });
   const verdict = await verdictOf([lostThenRepeated(0, "UpdateItem", add), batch], { ignore: [{ attribute: "n" }] });
   assert.deepEqual(verdict.tolerances,
     [{ name: "end-of-traffic", subjects: ["Things"] }, { name: "ignore-rule", subjects: ["applied twice on Things"] }]);
-  assert.match(verdict.notes.join(), /1 of the items were not read back/);
+});
+
+test("the items of a request for several tables are read back from each table that their key fits, up to a limit", async () => {
+  const numbered = { ...Table, TableName: "Numbers", AttributeDefinitions: [{ AttributeName: "id", AttributeType: "N" }] };
+  const tables = defineTables([Table, { ...Table, TableName: "Others" }, numbered] as TableDescription[]);
+  const reads: string[] = [];
+  const callWithRetries = async (_operation: string, { TableName, Key }: { TableName: string; Key: { id: object } }) =>
+    (reads.push(`${TableName} ${Object.values(Key.id)}`), { kind: "ok" });
+  const client = { inRegion: () => ({ callWithRetries }) } as unknown as ServiceClient;
+  const written = (...keys: string[]) => request(0, "TransactWriteItems", {}, { tables: ["Things", "Others", "Numbers"], keys });
+  assert.deepEqual(await readWrittenItems(client, [written('{"id":{"S":"a"}}', '{"id":{"N":"1"}}')], tables, 0), { found: 3, gaps: [] });
+  assert.deepEqual(reads.sort(), ["Numbers 1", "Others a", "Things a"]);
+  const many = Array.from({ length: itemsMax + 1 }, (_, at) => written(`{"id":{"N":"${at}"}}`));
+  assert.match((await readWrittenItems(client, many, tables, 0)).gaps.join(), /^1 of the items were not read back/);
 });

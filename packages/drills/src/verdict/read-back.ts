@@ -70,16 +70,17 @@ function describeDeleted(
 export async function readWrittenItems(
   client: ServiceClient, records: readonly RequestRecord[], tables: ReadonlyMap<string, TableDefinition>, until: number,
 ): Promise<ReadBack<number>> {
-  const written = new Map<string, { region: string | undefined; key: string; input: object }>();
+  const written = new Map<string, { region: string | undefined; input: object }>();
   const omitted = new Set<string>();
-  for (const { operation, region, tables: [TableName = "", ...more], keys } of records.toReversed()) {
+  for (const { operation, region, tables: names, keys } of records.toReversed()) {
     if (!/^(Put|Update|Delete)Item$|^Batch|^Transact|^Execute/.test(operation)) continue;
-    if (!tables.has(tableKey(region, TableName))) continue;
-    for (const key of keys) {
-      const input = { TableName, Key: JSON.parse(key) as JsonObject, ConsistentRead: true };
-      // A record does not say to which of several tables a key belongs.
-      if (more.length > 0 || written.size >= itemsMax) omitted.add(key);
-      else written.set(`${tableKey(region, TableName)} ${key}`, { region, key, input });
+    for (const [TableName, key] of names.flatMap((name) => keys.map((each) => [name, each] as const))) {
+      const [table, Key] = [tables.get(tableKey(region, TableName)), JSON.parse(key) as JsonObject];
+      // A record does not say to which of several tables a key belongs, so it is read from each that it fits.
+      if (table === undefined || (names.length > 1 && !isKeyOf(table, Key))) continue;
+      const id = `${tableKey(region, TableName)} ${key}`;
+      if (written.size < itemsMax) written.set(id, { region, input: { TableName, Key, ConsistentRead: true } });
+      else if (!written.has(id)) omitted.add(id);
     }
   }
   const failures: string[] = [];
@@ -90,12 +91,17 @@ export async function readWrittenItems(
   const gap = `${failures.length} of ${written.size} written items could not be read back (${failures[0]}), so the ` +
     "loss of one of their last writes would not have been seen.";
   const gaps = failures.length === 0 ? [] : [gap];
-  for (const { key } of written.values()) omitted.delete(key);
   if (omitted.size > 0) {
     gaps.push(`${omitted.size} of the items were not read back, so the loss of a last write may not have been seen. ` +
-      `The read covers the latest ${itemsMax} items of requests that name one table.`);
+      `The read covers the latest ${itemsMax} items.`);
   }
   return { found: written.size - failures.length, gaps };
+}
+
+function isKeyOf({ key: { partition, sort } }: TableDefinition, key: JsonObject): boolean {
+  const attributes = sort === undefined ? [partition] : [partition, sort];
+  return attributes.length === Object.keys(key).length &&
+    attributes.every(({ name, type }) => Object.hasOwn(key, name) && type in (key[name] as JsonObject));
 }
 
 /** Calls `read` for each value, from the last to the first, with a limit on the concurrent calls. */

@@ -100,7 +100,7 @@ async function check(): Promise<void> {
   // Without the profile `shop`, a drill in a container has its built-in load.
   const drilled = compose("run", "--rm", "-T", "azimuth", "drill", "run", "zone-loses-power", "--time-scale", "0.5", "--reports", "/tmp");
   assert.match(drilled, /Starting the load shop.*^zone-loses-power: passed/ms);
-  say(drilled.match(/^ +(\d+ calls:|\S+ was unavailable).*/gm)?.join("\n") ?? "");
+  say(drilled.match(/^ +(\d+ calls:|The table \S+ was unavailable).*/gm)?.join("\n") ?? "");
 }
 
 /** Leaves the volumes with a table and an item. Returns the lines with the access key. */

@@ -288,7 +288,10 @@ class Exploration {
     if (counts.tried === 0 && !hasFindings) {
       const isForRaces = counts.planned === 0 && this.#request.faults?.includes("race") === true;
       const hint = isForRaces ? " A race needs an operation that reads an item or a table, and then writes to it." : "";
-      return isOutOfTime ? "The budget ran out before any fault was tried." : `No fault applied to any call.${hint}`;
+      const advice = this.#counts.runs === 0 ? "" : " The runs without faults took all of it: raise --budget, or " +
+        "give a command with fewer tests.";
+      return isOutOfTime ? `The budget ran out before any fault was tried.${advice}`
+        : `No fault applied to any call.${hint}`;
     }
     if (100 * counts.tried >= minCoverage * counts.planned) return null;
     return `The search tried ${coverageText(counts)}, and --min-coverage is ${minCoverage}%.` +

@@ -225,7 +225,8 @@ async function openDeps(context: CommandContext, { where }: Pick<RunDrill, "wher
   }
   const cluster = readLocalCluster(directory);
   if (cluster === undefined) {
-    throw new CommandError(`No local cluster was started here: \`${invocation.line("start", directory)}\` starts one.`);
+    throw new CommandError(`No local cluster was started here: \`${invocation.line("start", directory)}\` starts ` +
+      "one. `azimuth run --drill DRILL` uses a temporary one instead.");
   }
   const reply = await own.fetchJson(`http://${cluster.agents[0]}/processes`, { timeoutMs: agentTimeoutMs });
   if (reply.kind === "unreachable" || stringAt(reply.body, "run") !== cluster.run) {

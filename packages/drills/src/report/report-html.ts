@@ -100,7 +100,8 @@ ${verdict.users?.requests ? "" : timelineHtml(verdict)}
 <table><thead><tr>${columns.join("")}</tr></thead>
 <tbody>${(["before", "during", "after"] as const).map((time) => latencyRow(time, stats[time])).join("")}</tbody></table>
 ${listHtml(outages.map(({ table, ms, since }) =>
-    `${table} was unavailable for ${durationText(ms)}, ${durationText(since - times.began)} after the start.`))}`;
+    `The table ${table} was unavailable for ${durationText(ms)}, ` +
+      `${durationText(since - times.began)} after the start.`))}`;
 }
 
 function resiliencePart({ resilience }: DrillVerdict): string {

@@ -75,7 +75,7 @@ function trafficLines(verdict: DrillVerdict): readonly string[] {
     `${name.padEnd(8)}${String(count).padStart(7)} ${[medianMs, p99Ms, longestMs].map(padded).join("")}`;
   return [
     `${calls} calls: ${failed} failed after retries, ${retried} retried.`,
-    ...outages.map(({ table: name, ms }) => `${name} was unavailable for ${durationText(ms)}.`),
+    ...outages.map(({ table: name, ms }) => `The table ${name} was unavailable for ${durationText(ms)}.`),
     ...recoveryText(verdict),
     `${"".padEnd(8)}${"calls".padStart(7)} ${["p50", "p99", "max"].map((name) => name.padStart(9)).join("")}`,
     table("before", before), table("during", during), table("after", after),

@@ -64,5 +64,7 @@ export function cleanRunError(
   const test = [...failed.tests.results.values()].find(({ status }) => status === "failed");
   const cause = test === undefined ? "" : `\nThe first test that failed is ${test.id}: ${lastLines(test.message, 5)}`;
   const output = outputExcerpt(failed.output, 20).join("\n");
-  return new ExploreError(`${subject} ${end} without any fault.${hint}${cause}\n${output}`.trim());
+  // If the program made no call, its own output is more likely to have the cause than the hint is.
+  const details = failed.calls.length === 0 ? `${cause}\n${output}\n${hint.trim()}` : `${hint}${cause}\n${output}`;
+  return new ExploreError(`${subject} ${end} without any fault.${details}`.trim());
 }

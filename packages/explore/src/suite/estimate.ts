@@ -59,7 +59,7 @@ export function estimateText(
   const [firstMs, totalMs] = [aheadMs + estimate.firstFaultsMs, aheadMs + estimate.totalMs];
   const fact = `The search of ${plural(estimate.sites, "call site")} will take about ${durationText(totalMs)} in ` +
     `${plural(estimate.runs, "run")}, and longer if it has failures to confirm.`;
-  if (totalMs <= leftMs) return fact;
+  if (totalMs <= leftMs) return budgetMs === 0 ? fact : `${fact} Further calls may use the rest of the budget.`;
   const budgetFor = (ms: number): string => budgetFlag(budgetMs - leftMs + margin * ms);
   const shards = Math.ceil((margin * estimate.totalMs) / (leftMs - aheadMs));
   const selection = shards > 1 && shards <= estimate.sites ? `--shard 1/${shards} to ${shards}/${shards}` : "--since";

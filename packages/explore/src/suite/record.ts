@@ -31,7 +31,7 @@ export interface Recording {
   split(observed: Observed): ReadonlyMap<string, TestRun>;
 }
 
-const causeLengthMax = 120;
+const causeLengthMax = 300;
 
 export async function record(runner: Runner, given: FirstRun): Promise<Recording> {
   let { mode } = given;

@@ -22,23 +22,40 @@ const testGuides: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns the site's pages, with paths relative to its root. A link to a source file points below `sourceUrl`, or
- * without that becomes plain text.
+ * Returns the site's pages, with paths relative to its root. A link to a source file points below `sourceUrl`.
+ * Without that, the file gets a page of its own, and a link to a folder becomes its path.
  */
 export function sitePages(files: readonly SourceFile[], sourceUrl: string | undefined): readonly SourceFile[] {
   const written = files.filter(({ path }) => pagePath.test(path));
   const pages = [...written, decisionIndex(written)];
   const paths = new Set(pages.map(({ path }) => path));
-  return pages.map(({ path, text }) => {
+  const shown = new Set<SourceFile>();
+  const converted = pages.map(({ path, text }) => {
     const linked = text.replaceAll(/^```[^]*?^```|\[([^[\]]*)\]\((?![a-z]+:|#)([^)\s]+)\)/gm,
       (whole, label: string, link: string | undefined) => {
         if (link === undefined || link.includes("images/")) return whole;
         const [target, anchor] = targetOf(path, link);
         if (paths.has(target)) return `[${label}](/${sitePath(target)}${anchor})`;
-        return sourceUrl === undefined ? label : `[${label}](${sourceUrl}/${target}${anchor})`;
+        if (sourceUrl !== undefined) return `[${label}](${sourceUrl}/${target}${anchor})`;
+        const file = files.find((each) => each.path === target);
+        if (file === undefined) return label.includes(target) ? label : `${label} (\`${target}\`)`;
+        shown.add(file);
+        return `[${label}](/${sourcePagePath(target)})`;
       });
     return { path: sitePath(path), text: withPageTabs(path, withSectionTabs(linked)) };
   });
+  return [...converted, ...Array.from(shown, sourcePage)];
+}
+
+function sourcePage({ path, text }: SourceFile): SourceFile {
+  const fence = "`".repeat(Math.max(2, ...Array.from(text.matchAll(/`+/g), ([marks]) => marks.length)) + 1);
+  const code = `${fence}${posix.extname(path).slice(1).replace("mjs", "js")}\n${text.trimEnd()}\n${fence}`;
+  return { path: sourcePagePath(path), text: `---\nsearch: false\n---\n\n# \`${path}\`\n\n${code}\n` };
+}
+
+/** VitePress takes a link with a known extension for a file, and not for a page. */
+function sourcePagePath(path: string): string {
+  return `source/${path.replaceAll(".", "-")}.md`;
 }
 
 /** Returns a group for each heading of a table of contents that a list of links follows. */

@@ -10,8 +10,15 @@ const converted = (text: string, sourceUrl?: string): string | undefined =>
 test("a link leads to a page of the site or to the repository, and code stays as it is", () => {
   const code = "\n```js\nall[0](one)\n```\n";
   const text = `[top](../README.md#top) [source](../drills/a.yaml) [here](#here)${code}`;
-  assert.equal(converted(text), `[top](/index.md#top) source [here](#here)${code}`);
+  assert.equal(converted(text), `[top](/index.md#top) source (\`drills/a.yaml\`) [here](#here)${code}`);
   assert.match(converted(text, "https://example.com/main") ?? "", /\[source\]\(https:\/\/example.com\/main\/drills\/a.yaml\)/);
+});
+
+test("without the repository's address, a linked file is shown on a page that the search omits", () => {
+  const pages = sitePages([{ path: "docs/one.md", text: "[job](../ci/job.yml)" }, { path: "ci/job.yml", text: "run: ```\n" }], undefined);
+  assert.equal(pages[0]?.text, "[job](/source/ci/job-yml.md)");
+  assert.deepEqual(pages.at(-1),
+    { path: "source/ci/job-yml.md", text: "---\nsearch: false\n---\n\n# `ci/job.yml`\n\n````yml\nrun: ```\n````\n" });
 });
 
 test("consecutive sections for languages become tabs", () => {

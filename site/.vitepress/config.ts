@@ -35,7 +35,17 @@ export default defineConfig({
     },
   },
   themeConfig: {
-    search: { provider: "local" },
+    search: {
+      provider: "local",
+      options: {
+        // VitePress sends this function's text to the browser, so it can use nothing else of this file.
+        miniSearch: {
+          searchOptions: {
+            boostDocument: (id: string) => (/docs\/(guides|reference|install|tutorial)/.test(id) ? 1 : 0.1),
+          },
+        },
+      },
+    },
     outline: [2, 3],
     nav: [
       { text: "Manual", link: "/docs/" },

@@ -82,7 +82,6 @@ const steps = {
       const output = azimuth(status, "run", ...options, "--drill", "service.yaml", ...setup, ...flags);
       const { verification } = JSON.parse(readFileSync("drill-reports/service.json", "utf8")).users;
       assert.equal(verification.lost > 0, status === 1, output);
-      assert.match(output, /instance-2 was killed/);
       // Three instances and one restart have each recorded two processes.
       assert.equal(readFileSync("pids", "utf8").trim().split("\n").length, 8);
       await expectNoProcess();

@@ -20,8 +20,10 @@ const commands = {
     leaveProcess();
     for (let count = 0; ; count++) await Promise.all([set(`order-${count}`, 1), wait(100)]);
   },
-  shop() {
+  async shop() {
     leaveProcess();
+    // The first calls take seconds on an emulated processor.
+    for (let count = 0; count < 20; count++) await set("warm-up", count);
     createServer(async ({ method, url }, response) => {
       response.statusCode = await statusOf(method, url).catch(() => 503);
       response.end();
@@ -35,7 +37,7 @@ async function statusOf(method, path) {
   if (path === "/health") return 200;
   if (method === "GET") return await get(path) === 1 ? 200 : 404;
   // With WRITE_BEHIND, an order is acknowledged before it is stored.
-  if (process.env.WRITE_BEHIND) wait(3000).then(() => set(path, 1)).catch(() => {});
+  if (process.env.WRITE_BEHIND) wait(5000).then(() => set(path, 1)).catch(() => {});
   else await set(path, 1);
   return 200;
 }

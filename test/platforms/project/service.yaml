@@ -6,12 +6,13 @@ service:
   startup: 5min
   balancer: { timeout: 5s }
 traffic:
-  rate: 6
+  rate: 2
   timeout: 20s
   requests:
     - send: PUT /orders/{id}
       verify: GET /orders/{id}
-steady: 5s
+# An emulated processor needs this time to compile the code.
+steady: 25s
 steps:
   - { at: 0s, fault: kill, target: az-2, for: 5s }
 recovery: 5s

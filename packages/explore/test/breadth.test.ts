@@ -81,6 +81,8 @@ test("the estimate follows the first clean run, is close, and says what to do ab
   const { estimates: [cut], report: { runs } } = await search({ budgetMs: 15_000 });
   assert.equal(runs, 2);
   assert.match(cut?.estimate ?? "", /The budget is too short: .*--budget 3min completes the search/);
+  assert.match((await search({ budgetMs: 3_000 })).report.error ?? "", /runs without faults took all of it: raise --budget/);
+  assert.match((await search({ budgetMs: 600_000 })).estimates[0]?.estimate ?? "", /Further calls may use the rest of the budget.$/);
 });
 
 test("the shards cover every call site once, and one without a site passes", async () => {

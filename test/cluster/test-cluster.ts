@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
+import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
@@ -58,6 +59,7 @@ export async function startTestCluster(options: ClusterOptions = {}): Promise<Te
   });
   if (credentials === undefined) throw new Error("the cluster has no credentials");
   const nodes = cluster.nodes.map(({ name }) => name);
+  const [fetchJson, failureByNode] = [createFetchJson(), new Map<string, string>()];
 
   async function act(action: SwitchAction, target: string): Promise<void> {
     // Who is on the other side of a cut is worked out by the console.
@@ -72,12 +74,10 @@ export async function startTestCluster(options: ClusterOptions = {}): Promise<Te
 
   async function status(node: string): Promise<{ groups: StatusGroup[] } | undefined> {
     const address = cluster.nodes.find(({ name }) => name === node)?.http;
-    try {
-      const response = await fetch(`http://${address}/status`, { signal: AbortSignal.timeout(1000) });
-      return (await response.json()) as { groups: StatusGroup[] };
-    } catch {
-      return undefined;
-    }
+    const result = await fetchJson(`http://${address}/status`, { timeoutMs: 1000 });
+    if (result.kind === "reply") return result.body as { groups: StatusGroup[] };
+    failureByNode.set(node, `${address}: ${result.reason}`);
+    return undefined;
   }
 
   async function overview(): Promise<ClusterStatus> {
@@ -111,7 +111,8 @@ export async function startTestCluster(options: ClusterOptions = {}): Promise<Te
     const isBehind = ({ group, applied, initialised }: StatusGroup): boolean =>
       !initialised || !committed.has(group) || applied < (before.get(group) ?? committed.get(group)!);
     const behind = nodes.flatMap((node, at) =>
-      statuses[at]?.groups.filter(isBehind).map(({ group }) => `group ${group} on ${node}`) ?? [`${node} does not answer`]);
+      statuses[at]?.groups.filter(isBehind).map(({ group }) => `group ${group} on ${node}`)
+        ?? [`${node} does not answer (${failureByNode.get(node)})`]);
     return { committed, behind };
   }
 

@@ -38,7 +38,8 @@ export class PortTakenError extends Error {
   override readonly name = "PortTakenError";
 }
 
-const randomPorts = { first: 10_000, end: 32_000 };
+/** Browsers and `fetch` refuse some ports, of which 10080 is the highest (Fetch Standard, "Port blocking"). */
+export const randomPorts = { first: 10_081, end: 32_000 };
 const portMax = 65_535;
 const randomTries = 50;
 const connectTimeoutMs = 250;

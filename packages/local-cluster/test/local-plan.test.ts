@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createServer, type AddressInfo } from "node:net";
 import { test } from "node:test";
-import { choosePorts, PortTakenError } from "../src/local-ports.ts";
+import { choosePorts, PortTakenError, randomPorts } from "../src/local-ports.ts";
 import { unappliedOptions } from "../src/unapplied-options.ts";
 import { planWith } from "./sample-plan.ts";
 
@@ -101,4 +101,10 @@ test("nodes and routers get the buckets, and a running cluster reports which it 
   }
   const requested = { buckets: { exports: "/srv/out", others: "/srv" } };
   assert.deepEqual(unappliedOptions(requested, cluster), ["--bucket others=/srv (it has no such bucket)"]);
+});
+
+test("random ports lie above the highest port that browsers and fetch refuse", async () => {
+  const refused = 10_080;
+  await assert.rejects(fetch(`http://127.0.0.1:${refused}/`), ({ cause }: Error) => (cause as Error).message === "bad port");
+  assert.ok(randomPorts.first > refused);
 });

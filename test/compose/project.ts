@@ -28,13 +28,21 @@ export async function withProject(
   const ports: Record<string, string> = {};
   for (const variable of ["AZIMUTH_PORT", "AZIMUTH_CONSOLE_PORT", "AZIMUTH_SHOP_PORT", "API_PORT"]) ports[variable] = await freePort();
   const env = { ...process.env, ...ports, COMPOSE_PROJECT_NAME: name, COMPOSE_PROGRESS: "quiet", PATH: bin };
-  const run: Project["run"] = async (line, code = 0, onOutput = () => {}) => {
+  const execute = async (line: string, onOutput: (output: string) => void): Promise<{ actual: number; output: string }> => {
     const began = performance.now();
     const child = spawn("/bin/sh", ["-ec", line], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"], timeout: commandLimitMs });
     let output = "";
     for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => onOutput((output += chunk)));
     const [actual] = await once(child, "close");
     process.stdout.write(`${((performance.now() - began) / 1000).toFixed(0).padStart(4)} s  ${line.split("\n")[0]}\n`);
+    return { actual, output };
+  };
+  const run: Project["run"] = async (line, code = 0, onOutput = () => {}) => {
+    const first = await execute(line, onOutput);
+    // A drill that has no verdict because of the machine shows nothing about the product, so it is run once more.
+    const isOverloaded = line.includes(" drill run ") && first.actual === 2 &&
+      /no verdict\..*machine (is|was) overloaded/.test(first.output);
+    const { actual, output } = isOverloaded ? await execute(line, onOutput) : first;
     assert.equal(actual, code, `${line} exited with ${actual}:\n${output}`);
     return output;
   };

@@ -51,7 +51,10 @@ export function programArguments(program: string, folder: string = root): readon
   return [...flags, ...(isOld ? ["--require", join(lib, "older-language.cjs")] : []), join(lib, `${program}.js`)];
 }
 
-/** Caches compiled code, which saves up to a third of each start. packages/cli/bin/azimuth.js uses the same folder. */
+/**
+ * Caches compiled code, which saves up to a third of each start. packages/cli/bin/azimuth.js, scripts/run.cjs and
+ * scripts/find-sources.cjs use the same folder.
+ */
 export const compileCache: Readonly<Record<string, string>> =
   { NODE_COMPILE_CACHE: join(root, "node_modules", ".cache", "azimuth") };
 

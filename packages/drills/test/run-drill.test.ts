@@ -50,6 +50,8 @@ interface MockOptions {
   readonly runCommand?: DrillDeps["runCommand"];
   readonly error?: string | null;
   readonly injectionError?: string;
+  /** The processes that each fault affects. */
+  readonly processes?: readonly string[];
   /** Whether the checker's own requests fail at this time. */
   readonly failsAt?: (ms: number, operation: string) => boolean;
   /** Whether the router fails to return its request log at this time. */
@@ -67,7 +69,7 @@ interface MockOptions {
 function cluster({
   isUsed = true, error = null, injectionError = "", failsAt = () => false, isMuteAt = () => false,
   isGoneAt = () => false, runAt = () => "1", diesAt = Infinity, startApplication, cutOffAt = Infinity, alarmAt = () => "OK",
-  watched = metric("SystemErrors"), runCommand,
+  watched = metric("SystemErrors"), runCommand, processes = ["node-1"],
 }: MockOptions = {}) {
   const clock = new ManualClock();
   const actions: string[] = [];
@@ -92,7 +94,7 @@ function cluster({
     async inject({ forMs: _for, ...fault }) {
       if (fault.target === "az-9") return { hasBegun: false, faults: [], problems: [injectionError] };
       actions.push(`${clock.now()} ${fault.kind} ${fault.target}`);
-      return { hasBegun: true, faults: [{ id: "x", fault, processes: ["node-1"], since: clock.wallNow(), until: null }], problems: [] };
+      return { hasBegun: true, faults: [{ id: "x", fault, processes, since: clock.wallNow(), until: null }], problems: [] };
     },
     heal: async () => (actions.push(`${clock.now()} heal`), []),
     listFaults: async () => others,
@@ -266,10 +268,20 @@ test("while no router runs, the tables that are in use are unavailable", async (
 test("a router that restarted is asked again to record bodies", async () => {
   const { asked, run } = cluster({ runAt: (ms) => (ms < 2_000 ? "1" : "2") });
   const { notes } = await run(drillOf());
-  assert.match(notes.join(), /^A router restarted, or its request log overflowed\./);
+  assert.match(notes.join(), /^The request log of router-1 has a gap that no fault explains/);
   const [first, second, ...more] = asked;
   assert.equal(first, 0);
   assert.ok(second !== undefined && second >= 2_000 && second < 3_000 && more.length === 0, asked.join());
+});
+
+test("the note on a router's restart says whether the drill caused it, and what the result leaves out", async () => {
+  const notesOf = async (processes: readonly string[], restartMs: number) => {
+    const { run } = cluster({ processes, runAt: (ms) => (ms < restartMs ? "1" : "2") });
+    return (await run({ ...drillOf({ atMs: 0, fault: kill("az-1", 2_000) }), recoveryMs: 8_000 })).notes.join();
+  };
+  assert.match(await notesOf(["router-1"], 3_000), /^The drill itself took router-1 down, which is not a failure\..*leaves out/);
+  assert.match(await notesOf(["router-2"], 3_000), /^The request log of router-1 has a gap that no fault explains/);
+  assert.match(await notesOf(["router-1"], 9_000), /^The request log of router-1 has a gap that no fault explains/);
 });
 
 test("a router that is too busy to return its log does not count as down", async () => {

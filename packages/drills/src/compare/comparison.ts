@@ -148,7 +148,8 @@ function notesOf(variant: VariantRuns): readonly string[] {
   return counted([
     ...runs.filter(({ outcome }) => outcome === "none").map(({ why }) => `No verdict, so not measured. ${why}`),
     ...measured.filter(({ values }) => values.readUnits === undefined)
-      .map(() => "The consumed capacity is unknown: a router restarted, or an earlier version wrote the report."),
+      .map(() => "The consumed capacity is unknown: a router lost its counts, as it does when a fault takes it down, " +
+        "or an earlier version wrote the report."),
     ...measured.flatMap(({ notes }) => notes),
   ]);
 }

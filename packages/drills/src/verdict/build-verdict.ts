@@ -42,7 +42,7 @@ import { describeOverload } from "./overload.ts";
 import type { DrillTimes } from "./drill-times.ts";
 import { computeCallStats } from "./call-stats.ts";
 import { describeTolerance, Tolerances, type Tolerate } from "./tolerances.ts";
-import { findUncheckedPeriod, narrowGaps, narrowOutsideGaps } from "./unchecked-calls.ts";
+import { describeGaps, findUncheckedPeriod, narrowGaps, narrowOutsideGaps } from "./unchecked-calls.ts";
 import { findMissingAnalysis, findUntestedFaults } from "./untested.ts";
 
 export interface DrillRecord {
@@ -324,7 +324,7 @@ function describeOmittedPages(segments: readonly Traffic[]): readonly string[] {
 }
 
 /** `lost` are the gaps that have a note of their own. */
-function limitsOf({ traffic, hasLostConsole }: DrillRecord, lost: readonly Silence[]): readonly string[] {
+function limitsOf({ traffic, faults, hasLostConsole }: DrillRecord, lost: readonly Silence[]): readonly string[] {
   const { missed, hasDroppedBodies, silent, unserved } = traffic;
   const gaps = traffic.gaps.filter((gap) => !lost.includes(gap));
   const unservedMs = unserved.reduce((sum, { began, ended }) => sum + ended - began, 0);
@@ -334,8 +334,6 @@ function limitsOf({ traffic, hasLostConsole }: DrillRecord, lost: readonly Silen
     [missed > 0, `${missed} requests exceeded the recording limit, and were not checked.`],
     [hasDroppedBodies, "The traffic exceeded the memory limit, so some requests were checked without their bodies."],
     [silent.length > 0, `${silent.join(" and ")} did not respond at the end, so the last requests there are missing.`],
-    [gaps.length > 0, "A router restarted, or its request log overflowed. The requests just before that are missing, " +
-      "so the periods before and after were checked separately."],
   ];
-  return limits.flatMap(([applies, note]) => (applies ? [note] : []));
+  return [...limits.flatMap(([applies, note]) => (applies ? [note] : [])), ...describeGaps(gaps, faults)];
 }

@@ -2,6 +2,7 @@
 // This file shortens the gaps to what is really unknown, and finds a fault period that is still mostly unchecked.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { RelayedCall } from "@azimuth/zonal-service/evidence.ts";
+import { endsProcess } from "@azimuth/zonal-service/instances/conditions.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import type { Silence } from "../traffic/segments.ts";
 import type { Traffic } from "../traffic/traffic.ts";
@@ -56,4 +57,21 @@ export function findUncheckedPeriod(
   const { length } = during.filter(({ attempts }) => attempts.some(({ requestId }) => ids.has(requestId)));
   return 2 * length >= during.length ? undefined
     : `only ${length} of the ${during.length} calls during the faults were checked, because a router's log is missing`;
+}
+
+/** Returns one note for each cause of the gaps: the drill's own faults, faults that others injected, and neither. */
+export function describeGaps(gaps: readonly Silence[], faults: readonly LoggedFault[]): readonly string[] {
+  const byCause = Map.groupBy(gaps, ({ router = "", began, ended }) => {
+    const fault = faults.find((each) => endsProcess(each.spec.kind) && each.processes.includes(router) &&
+      each.began < ended && each.until > began);
+    return fault && (fault.injectedAt === undefined ? "An injected fault" : "The drill itself");
+  });
+  return [...byCause].map(([cause, own]) => {
+    const routers = [...new Set(own.map(({ router }) => router))].join(" and ");
+    const event = cause === undefined
+      ? `The request log of ${routers} has a gap that no fault explains, from a restart or an overflow.`
+      : `${cause} took ${routers} down, which is not a failure. A router that goes down loses its newest records.`;
+    return `${event} The result therefore leaves out the last requests there, and the periods before and after ` +
+      "were checked separately.";
+  });
 }

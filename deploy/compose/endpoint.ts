@@ -2,7 +2,6 @@
 // other services may start. It is ready when a signed request has succeeded and the tables of --tables exist. It also
 // keeps the root access key in a file, because a cluster on older volumes has a key that no compose file knows.
 //   node deploy/compose/endpoint.ts --listen 0.0.0.0:8000 --to router-1:8000/7400,… [--tables FILE] [--parameter N=V]
-import { renameSync, writeFileSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
 import type { Credentials } from "@azimuth/auth/sign-request.ts";
 import { parseFlags } from "@azimuth/foundation/flags.ts";
@@ -17,6 +16,7 @@ import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { parametersIn } from "@azimuth/operator/options/template-parameters.ts";
 import { parseBalancerArguments, startBalancer, type Target } from "../balancer.ts";
+import { CredentialsFile } from "./credentials-file.ts";
 import { markReady, runMain, say } from "./main.ts";
 
 const credentialsFile = "/credentials/aws";
@@ -48,26 +48,25 @@ if (import.meta.main) await runMain("endpoint", async () => {
   startBalancer(balancer);
   const fetchJson = createFetchJson(tls);
   let credentials: Credentials | undefined;
-  while ((credentials = await saveCredentials(fetchJson, balancer.targets)) === undefined) await wait(pollMs);
+  while ((credentials = await findCredentials(fetchJson, balancer.targets)) === undefined) await wait(pollMs);
+  const file = new CredentialsFile(credentialsFile, say);
+  file.write(credentials);
   const deps = { clock: createRealClock(), random: createRealRandom(), fetchJson };
   const client = openForDeclaredTables(deps, { endpoint: `http://127.0.0.1:${balancer.port}`, region, credentials });
   await client.send("ListTables", {});
   for (const name of await createTables(tables, client.send, client)) say(`Created the table ${name}.`);
   markReady();
   say("The cluster serves requests.");
-  setInterval(() => void saveCredentials(fetchJson, balancer.targets), refreshMs);
+  setInterval(() => void file.refresh(() => findCredentials(fetchJson, balancer.targets)), refreshMs);
 });
 
-/** Writes the key as a shared credentials file of AWS. Returns undefined if no router has it. */
-async function saveCredentials(fetchJson: FetchJson, routers: readonly Target[]): Promise<Credentials | undefined> {
+/** Returns the root access key, or undefined if no router has it. */
+async function findCredentials(fetchJson: FetchJson, routers: readonly Target[]): Promise<Credentials | undefined> {
   for (const { host, healthPort } of routers) {
     const reply = await fetchJson(`http://${host}:${healthPort}/bootstrap-credentials`, { timeoutMs: askMs });
     const body = reply.kind === "reply" ? reply.body : undefined;
     const [accessKeyId, secretAccessKey] = [stringAt(body, "accessKeyId"), stringAt(body, "secretAccessKey")];
     if (accessKeyId === null || secretAccessKey === null) continue;
-    writeFileSync(`${credentialsFile}.new`,
-      `[default]\naws_access_key_id=${accessKeyId}\naws_secret_access_key=${secretAccessKey}\n`);
-    renameSync(`${credentialsFile}.new`, credentialsFile);
     return { accessKeyId, secretAccessKey };
   }
   return undefined;

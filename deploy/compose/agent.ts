@@ -38,7 +38,7 @@ if (import.meta.main) await runMain("agent", async () => {
   await listen(createTcpServer(socketOptions, (client) => {
     const name = containers.nameAt(client.remoteAddress ?? "");
     const { host, relayPorts = {} } = api.holder ?? {};
-    const relayPort = relayPorts[name ?? ""];
+    const relayPort = name !== undefined && Object.hasOwn(relayPorts, name) ? relayPorts[name] : undefined;
     nameBySocket.set(client.once("close", () => nameBySocket.delete(client)), name);
     joinSockets(client, connect({ ...socketOptions, ...(relayPort ? { host, port: relayPort } : cluster) }));
   }), "0.0.0.0", port);

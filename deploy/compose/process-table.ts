@@ -71,7 +71,7 @@ export function parseStat(text: string): Pick<ContainerProcess, "isTop" | "start
 }
 
 export function parseMark(mountInfo: string): Mark | undefined {
-  const [, zone, name] = /^(?:\S+ ){4}\/\.azimuth\/([\w-]+)\/([\w.-]+) /m.exec(mountInfo) ?? [];
+  const [, zone, name] = /^(?:\S+ ){4}\/\.azimuth\/([\w-]+)\/([\w.@-]+) /m.exec(mountInfo) ?? [];
   return zone === undefined || name === undefined ? undefined : { zone, name };
 }
 

@@ -5,7 +5,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { ContainerClaim } from "@azimuth/zonal-service/containers/container-claim.ts";
 import { Dependencies } from "@azimuth/zonal-service/containers/dependencies.ts";
-import { claimMsMax, type Claim } from "@azimuth/zonal-service/containers/protocol.ts";
+import { claimMsMax, dependencyName, type Claim } from "@azimuth/zonal-service/containers/protocol.ts";
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import { AgentApi } from "../compose/agent-api.ts";
 import { Containers } from "../compose/containers.ts";
@@ -68,6 +68,19 @@ for (const [kind, during, after] of [
     assert.deepEqual(world.processes(), [after], "the end of a drill stops no container");
   });
 }
+
+test("a container fails with its zone and with nothing else, whatever the user has named it", async () => {
+  const marked = parseMark(`9 2 0:7 / /.azimuth/az-2/${dependencyName("instance-2")} rw - tmpfs\n`)?.name ?? assert.fail();
+  const names = [marked, "instance-7", "az-1", "console"];
+  const world = createWorld(["instance-2", ...names]);
+  const [claim, evidence] = [await world.claim("a"), new ServiceEvidence(world.clock)];
+  const dependencies = new Dependencies({ clock: world.clock, evidence, claim }, "us-east-1");
+  await world.pass(300);
+  for (const target of ["instance-2", "az-1", "console"]) assert.deepEqual(dependencies.inject({ kind: "pause", target }).instances, []);
+  await world.pass(300);
+  assert.doesNotMatch(world.processes().join(), /frozen/);
+  assert.deepEqual(dependencies.inject({ kind: "pause", target: "az-2" }).instances, names);
+});
 
 test("a drill takes the containers from the load balancer, but not from another drill", async () => {
   const world = createWorld(["instance-2"]);

@@ -58,6 +58,12 @@ test("the load balancer and the cluster take the places of the service and the e
   assert.match(output, /console will be at http:\/\/127.0.0.1:8090/);
 });
 
+test("a service in a zone that has the name of an instance is told apart from that instance", async () => {
+  const { services } = await compose(`${project}  instance-2: { image: redis }`, "web", "--zone", "instance-2=az-1");
+  assert.deepEqual([services["web-2"].tmpfs, services["instance-2"].tmpfs],
+    [["/.azimuth/az-2/instance-2"], ["/.azimuth/az-1/instance-2@dependency"]]);
+});
+
 test("without an emulator the instances get the cluster's key, and LocalStack keeps the other services", async () => {
   const alone = await compose("services:\n  web: { image: w, expose: [80] }", "web");
   assert.match(alone.services["web-3"].environment.AWS_ACCESS_KEY_ID, /AKIAAZIMUTHCOMPOSE00/);
@@ -86,6 +92,8 @@ test("a request that cannot work gets one sentence, and writes nothing", async (
     [project, ["web", "--request", "fetch it"], /--request must be a method and a path/],
     [project, ["web", "--tables", "../t.json"], /must be in the folder of the compose file/],
     [`${project}  web-2: { image: w }`, ["web"], /has a service web-2, and Azimuth needs that name/],
+    [`${project}  web-2: { image: w }`, ["web", "--zone", "web-2=az-1"], /needs the name web-2 .*: rename web-2 in/],
+    ["services:\n  node: { image: w, expose: [80] }", ["node"], /needs the name node-1 .*: rename node in/],
     [`${project}  second: { image: dynalite }`, ["web"], /store and second look like DynamoDB/],
     ["services:\n  web: { network_mode: host }", ["web"], /web has a "network_mode"/],
     ["services: [", ["web"], /^docker-compose.yml cannot be read: [^\n]*$/],

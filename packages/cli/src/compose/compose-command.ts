@@ -61,6 +61,11 @@ export async function writeOverride(context: CommandContext, command: ComposeCom
   const taken = planned.find((each) =>
     services.has(each.name) && !each.replaces && !zones.some((zone) => zone.name === each.name));
   if (taken !== undefined) throw new CommandError(`${given} has a service ${taken.name}, and Azimuth needs that name.`);
+  const twice = planned.find((each, at) => planned.findIndex((other) => other.name === each.name) !== at)?.name;
+  if (twice !== undefined) {
+    const own = services.has(twice) ? twice : name;
+    throw new CommandError(`Azimuth needs the name ${twice} for another container: rename ${own} in ${given}.`);
+  }
   const next = [`${compose} up -d --build`, `${request.command} drill run zone-loses-power`]
     .map((line) => `  ${line}\n`);
   const header =

@@ -5,6 +5,7 @@
 // agent instead.
 import { expandVariables } from "@azimuth/harness/environment/variable-templates.ts";
 import { defaultZones } from "@azimuth/model/topology.ts";
+import { dependencyName } from "@azimuth/zonal-service/containers/protocol.ts";
 import { consoleName, sharedNetwork, type OwnService } from "./cluster-services.ts";
 import {
   asLiteral, hostNamesOf, listOf, networksOf, portsOf, variableOf, type Emulator, type ServiceDefinition,
@@ -64,7 +65,7 @@ export function planOverride(request: OverrideRequest, own: Readonly<Record<stri
     },
     ...instances,
     ...request.zones.map(({ name: other, zone }) =>
-      ({ name: other, comment: `This service fails with ${zone}.`, fields: inZone(zone, other) })),
+      ({ name: other, comment: `This service fails with ${zone}.`, fields: inZone(zone, dependencyName(other)) })),
     { name: "azimuth", comment: "The command line.", fields: { ...of("azimuth"), environment } },
     {
       name: agentName, comment: "It signals the containers that join it, and passes on their DynamoDB calls.",

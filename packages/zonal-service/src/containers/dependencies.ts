@@ -7,7 +7,7 @@ import {
 } from "../instances/conditions.ts";
 import type { InjectedFault } from "../instances/fleet.ts";
 import { Instance } from "../instances/instance.ts";
-import { isInstanceName, type Placement } from "../instances/placement.ts";
+import { placeInstances, type Placement } from "../instances/placement.ts";
 import type { ContainerClaim } from "./container-claim.ts";
 
 export interface DependenciesDeps {
@@ -36,7 +36,8 @@ export class Dependencies {
     const fault: InstanceFault = given.kind === "cut" && given.from === undefined
       ? { kind: "pause", target: given.target } : given;
     const stops = fault.kind === "pause" || endsProcess(fault.kind);
-    const affected = [...this.#instanceByName.values()].filter(({ placement }) => stops && affects(fault, placement));
+    const affected = [...this.#instanceByName.values()]
+      .filter(({ placement }) => stops && affects(fault, zoneOf(placement)));
     const active = { fault, since: this.#deps.clock.wallNow() };
     this.#faults.add(active);
     this.#apply();
@@ -59,14 +60,20 @@ export class Dependencies {
   #apply(): void {
     const { clock, evidence, claim } = this.#deps;
     if (claim.ending.isOver) return;
-    for (const { name, zone, run } of claim.containers.filter((each) => !isInstanceName(each.name))) {
+    const instances = placeInstances([this.#region], this.#region).map(({ name }) => name);
+    for (const { name, zone, run } of claim.containers.filter((each) => !instances.includes(each.name))) {
       const instance = this.#instanceByName.get(name) ?? new Instance({
         clock, evidence: { setState() {} }, launch: () => claim.launch(name), async drain() {}, onCrash() {},
       }, { name, zone, region: this.#region });
       this.#instanceByName.set(name, instance);
-      const condition = processCondition([...this.#faults], instance.placement);
+      const condition = processCondition([...this.#faults], zoneOf(instance.placement));
       evidence.setState(name, "down", condition !== "running" || run === null, zone);
       instance.set(condition);
     }
   }
+}
+
+/** Returns the place in which faults reach a dependency. Its own name is the user's, and may be that of any target. */
+function zoneOf(placement: Placement): Placement {
+  return { ...placement, name: placement.zone };
 }

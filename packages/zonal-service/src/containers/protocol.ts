@@ -5,6 +5,7 @@
 //   POST /act       an ActRequest                     → the same
 //   POST /release   { id }
 //   POST /holder                                      → the Holder, or {}
+import { isInstanceName } from "../instances/placement.ts";
 
 export interface Claim {
   readonly id: string;
@@ -49,3 +50,11 @@ export interface ContainersReply {
 
 /** A claim ends if it is not repeated within this time, as when a drill is killed. */
 export const claimMsMax = 5_000;
+
+/**
+ * Returns the name under which the agent and the reports know a user's other service in a zone. The name of a Compose
+ * service cannot contain "@", so the result is neither that of an instance nor that of another service.
+ */
+export function dependencyName(service: string): string {
+  return isInstanceName(service) ? `${service}@dependency` : service;
+}

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
+import { Ending } from "@azimuth/harness/sleep.ts";
 import { ContainerClaim } from "@azimuth/zonal-service/containers/container-claim.ts";
 import { Dependencies } from "@azimuth/zonal-service/containers/dependencies.ts";
 import { claimMsMax, dependencyName, type Claim } from "@azimuth/zonal-service/containers/protocol.ts";
@@ -32,7 +33,8 @@ function createWorld(names: readonly string[], held: readonly string[] = []) {
   const disconnected: string[] = [];
   const api = new AgentApi({ clock, containers, disconnect: (name) => void disconnected.push(name) });
   return {
-    clock, api, containers, disconnected,
+    clock, api, containers, disconnected, start,
+    exit: (pid: number) => void running.delete(pid),
     processes: () => [...running].map(([pid, { name, isFrozen }]) => `${name} ${pid}${isFrozen ? " frozen" : ""}`),
     async pass(ms: number) {
       for (let passed = 0; passed < ms; passed += 10) {
@@ -81,6 +83,34 @@ test("a container fails with its zone and with nothing else, whatever the user h
   assert.doesNotMatch(world.processes().join(), /frozen/);
   assert.deepEqual(dependencies.inject({ kind: "pause", target: "az-2" }).instances, names);
 });
+
+for (const behaviour of ["never starts", "keeps exiting", "starts late", "exits later"] as const) {
+  test(`a drill notices a service of a zone that ${behaviour}`, async () => {
+    const world = createWorld([]);
+    const [claim, evidence] = [await world.claim("a"), new ServiceEvidence(world.clock)];
+    const dependencies = new Dependencies({ clock: world.clock, evidence, claim }, "us-east-1", [{ name: "cache", zone: "az-2" }]);
+    await world.pass(300);
+    const result = dependencies.requireRunning(new Ending(), 3_000, () => {}).then(() => "running", String);
+    await world.pass(1_000);
+    if (behaviour !== "never starts") world.start("cache");
+    for (let pid = 1; pid <= 8; pid++) {
+      await world.pass(500);
+      if (behaviour !== "keeps exiting") continue;
+      world.exit(pid);
+      world.start("cache");
+    }
+    if (behaviour === "never starts" || behaviour === "keeps exiting") {
+      return assert.match(await result, /The service cache in az-2 did not start and keep running within 3 s/);
+    }
+    assert.equal(await result, "running");
+    if (behaviour === "exits later") world.exit(1);
+    await world.pass(500);
+    dependencies.inject({ kind: "kill", target: "az-2" });
+    await world.pass(500);
+    dependencies.inject({ kind: "pause", target: "az-2" });
+    assert.match(dependencies.gap ?? "none", behaviour === "exits later" ? /^the service cache in az-2 was not running/ : /^none$/);
+  });
+}
 
 test("a drill takes the containers from the load balancer, but not from another drill", async () => {
   const world = createWorld(["instance-2"]);

@@ -134,6 +134,7 @@ export const variableSections: readonly VariableSection[] = [
     introduction: "Azimuth sets these for its hooks, its containers and its processes.",
     variables: {
       AZIMUTH_COMPOSE_SERVICE: "In a Compose project: `service` and `traffic` of the service in the zones, as YAML.",
+      AZIMUTH_COMPOSE_DEPENDENCIES: "Its `--zone` services, as `NAME=ZONE` with spaces between them.",
       AZIMUTH_CONTAINER_AGENT: "The agent of its containers, as `HOST:PORT`. If it is empty, drills leave them alone.",
       AZIMUTH_COMPOSE_OPTIONAL: "`1` if that service is in a profile, so that drills use it only while it runs.",
       AZIMUTH_COMMAND: "The command line that runs `azimuth` in that project, for messages.",

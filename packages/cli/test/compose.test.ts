@@ -64,6 +64,13 @@ test("a service in a zone that has the name of an instance is told apart from th
     [["/.azimuth/az-2/instance-2"], ["/.azimuth/az-1/instance-2@dependency"]]);
 });
 
+test("a drill knows which services must run in a zone before any has started", async () => {
+  const { services } = await compose(project, "web", "--port", "80", "--zone", "queue=az-3");
+  const { environment } = services.azimuth;
+  assert.deepEqual(readComposeService(environment)?.dependencies, [{ name: "queue", zone: "az-3" }]);
+  assert.throws(() => readComposeService({ ...environment, AZIMUTH_COMPOSE_DEPENDENCIES: "queue" }), /must list NAME=ZONE/);
+});
+
 test("without an emulator the instances get the cluster's key, and LocalStack keeps the other services", async () => {
   const alone = await compose("services:\n  web: { image: w, expose: [80] }", "web");
   assert.match(alone.services["web-3"].environment.AWS_ACCESS_KEY_ID, /AKIAAZIMUTHCOMPOSE00/);

@@ -4,6 +4,7 @@ import type { Drill } from "@azimuth/drills/drill.ts";
 import { readDrillFile } from "@azimuth/drills/file/drill-file.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import type { CallAgent } from "@azimuth/zonal-service/containers/container-claim.ts";
+import type { ZonedContainer } from "@azimuth/zonal-service/containers/protocol.ts";
 import type { ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import { CommandError } from "../command-error.ts";
 import type { Environment } from "../context.ts";
@@ -11,6 +12,8 @@ import type { Environment } from "../context.ts";
 export interface ComposeService extends Pick<Drill, "traffic"> {
   readonly service: ServiceSpec;
   readonly call: CallAgent;
+  /** The services that `--zone` has placed. */
+  readonly dependencies: readonly ZonedContainer[];
 }
 
 const agentTimeoutMs = 3_000;
@@ -31,7 +34,15 @@ export function readComposeService(environment: Environment): ComposeService | u
       await fetchJson(`http://${agent}${path}`, { method: "POST", body, keepAlive: true, timeoutMs: agentTimeoutMs });
     return reply.kind === "reply" ? reply : undefined;
   };
-  return { service, traffic, call };
+  return { service, traffic, call, dependencies: readDependencies(environment["AZIMUTH_COMPOSE_DEPENDENCIES"] ?? "") };
+}
+
+function readDependencies(text: string): readonly ZonedContainer[] {
+  return text.split(/\s+/).filter(Boolean).map((entry) => {
+    const [, name, zone] = /^([^=]+)=([^=]+)$/.exec(entry) ?? [];
+    if (name !== undefined && zone !== undefined) return { name, zone };
+    throw new CommandError(`AZIMUTH_COMPOSE_DEPENDENCIES must list NAME=ZONE, not ${entry}.`);
+  });
 }
 
 /** Like `readComposeService`, but a service that belongs to a profile counts only while it runs. */

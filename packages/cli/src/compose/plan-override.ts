@@ -48,9 +48,10 @@ export function planOverride(request: OverrideRequest, own: Readonly<Record<stri
   const endpointName = emulator?.name ?? "azimuth-endpoint";
   const endpoint = `${endpointName}:${emulator?.port ?? 8000}`;
   const { AZIMUTH_COMPOSE_OPTIONAL: _optional, ...inherited } = of("azimuth").environment ?? {};
+  const dependencies = request.zones.map((each) => `${dependencyName(each.name)}=${each.zone}`);
   const environment = {
     ...inherited, AZIMUTH_COMPOSE_SERVICE: request.definition, AWS_ENDPOINT_URL_DYNAMODB: `http://${endpoint}`,
-    AZIMUTH_COMMAND: command,
+    AZIMUTH_COMMAND: command, ...(dependencies.length > 0 && { AZIMUTH_COMPOSE_DEPENDENCIES: dependencies.join(" ") }),
   };
   const instances = planInstances(request, of("node-1"), endpointName);
   const { profiles: _shop, ports: _ports, ...balancer } = of("shop");

@@ -46,7 +46,7 @@ export function hostService(
       const { openRealDeployment } = await import("@azimuth/zonal-service/real-deployment.ts");
       return openRealDeployment({
         clock, random, folder, environment, commandEnvironment: guard.environment, target, openGuard: openOwnGuard,
-        allowsRemote: allowRemote, containers: composed && { call: composed.call, kind: "drill", restarts },
+        allowsRemote: allowRemote, containers: composed && { ...composed, kind: "drill", restarts },
       }, request);
     },
     takeEvents() {

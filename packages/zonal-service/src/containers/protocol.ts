@@ -44,6 +44,8 @@ export interface ContainerState {
   readonly address: string | null;
 }
 
+export type ZonedContainer = Pick<ContainerState, "name" | "zone">;
+
 export interface ContainersReply {
   readonly containers: readonly ContainerState[];
 }

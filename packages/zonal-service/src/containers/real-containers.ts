@@ -7,22 +7,24 @@ import type { DeploymentRequest } from "../deployment.ts";
 import { openInstances, type InstanceHost, type NetworkDeps, type Targets } from "../instances/real-instances.ts";
 import { ContainerClaim, type CallAgent } from "./container-claim.ts";
 import { Dependencies } from "./dependencies.ts";
-import type { Claim } from "./protocol.ts";
+import type { Claim, ZonedContainer } from "./protocol.ts";
 
 export interface ContainerAccess {
   readonly call: CallAgent;
   readonly kind: Claim["kind"];
   /** Whether the instances start anew. Otherwise they are used as they run. */
   readonly restarts: boolean;
+  /** The other services that must run in a zone. The agent knows only those that have started. */
+  readonly dependencies: readonly ZonedContainer[];
 }
 
 export async function openContainers(
-  deps: NetworkDeps, { call, kind, restarts }: ContainerAccess, request: DeploymentRequest,
+  deps: NetworkDeps, { call, kind, restarts, dependencies: expected }: ContainerAccess, request: DeploymentRequest,
 ): Promise<Targets> {
   const { clock, random } = deps;
-  const { service: { compose, port = 0 }, placements, evidence } = request;
+  const { service: { compose, port = 0, startupMs }, placements, evidence, report } = request;
   const claim = new ContainerClaim(clock, call);
-  const dependencies = new Dependencies({ clock, evidence, claim }, placements[0]?.region ?? "");
+  const dependencies = new Dependencies({ clock, evidence, claim }, placements[0]?.region ?? "", expected);
   const relayPorts: Record<string, number> = {};
   const host: InstanceHost = {
     listenHost: "0.0.0.0",
@@ -41,12 +43,14 @@ export async function openContainers(
   return {
     ...targets,
     dependencies: () => dependencies.placements,
-    findGap: () => (claim.isLost ? "the drill lost control of the service's containers" : undefined),
+    findGap: () => (claim.isLost ? "the drill lost control of the service's containers" : dependencies.gap),
     async start(ending, balancerPort) {
       await claim.acquire({ id: Buffer.from(random.bytes(8)).toString("hex"), kind, balancerPort, relayPorts });
       claim.ending.onEnd(() => claim.isLost && request.onLost?.());
       if (restarts) await Promise.all(placements.map(({ name }) => claim.act(name, "kill")));
       await targets.start(ending, balancerPort);
+      // A dependency may itself wait for the load balancer, so only a drill waits for it.
+      if (kind === "drill") await dependencies.requireRunning(ending, startupMs, report);
     },
     inject(fault) {
       const parts = [targets.inject(fault), dependencies.inject(fault)];

@@ -33,7 +33,7 @@ export class AgentApi {
   }
 
   get #state(): HttpReply {
-    return { status: 200, body: { containers: this.#deps.containers.list() } };
+    return { status: 200, body: { containers: this.#deps.containers.list(), failure: this.#deps.containers.failure } };
   }
 
   get #refusal(): HttpReply {
@@ -69,6 +69,7 @@ export class AgentApi {
 
   #hand(holder: Holder | undefined): void {
     this.#expiry?.cancel();
+    this.#deps.containers.failure = undefined;
     this.#deps.containers.releaseAll();
     // Connections that were opened without a holder pass no relay, and would escape the faults.
     if (this.holder === undefined) for (const name of Object.keys(holder?.relayPorts ?? {})) {

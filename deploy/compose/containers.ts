@@ -33,11 +33,18 @@ export class Containers {
   readonly #byName = new Map<string, Container>();
   #watch: Timer | undefined;
   #actedAt: number;
+  /** The first error of the process table since this was cleared. A fault may then have missed its container. */
+  failure: string | undefined;
 
   /** The containers of `held` are frozen until their first start, so that the first instance can start alone. */
   constructor(clock: Clock, table: ProcessTable, held: readonly string[]) {
     this.#clock = clock;
-    this.#table = table;
+    // The containers share the agent's PID namespace, so an exception that ended the agent would end them all.
+    this.#table = {
+      list: () => this.#attempt(() => table.list()) ?? [...this.#byName.values()].flatMap(({ processes }) => processes),
+      signal: (pid, signal) => this.#attempt(() => table.signal(pid, signal)),
+      addressesOf: (pid) => this.#attempt(() => table.addressesOf(pid)) ?? [],
+    };
     this.#actedAt = clock.now();
     for (const name of held) Object.assign(this.#container(name), { isFrozen: true, isNew: true });
     this.#scan();
@@ -95,6 +102,15 @@ export class Containers {
     const isWaiting = [...this.#byName.values()].some((container) => container.isFrozen && isAwaited(container));
     if (isWaiting && this.#clock.now() - this.#actedAt < watchMsMax) {
       this.#watch = this.#clock.after(watchMs, () => this.#scan());
+    }
+  }
+
+  #attempt<Result>(call: () => Result): Result | undefined {
+    try {
+      return call();
+    } catch (error) {
+      this.failure ??= (error as Error).message;
+      return undefined;
     }
   }
 

@@ -147,6 +147,20 @@ test("a new instance waits for its first start, whoever holds the claim meanwhil
   assert.deepEqual(world.processes(), ["instance-1 1", "instance-2 2 frozen"]);
 });
 
+test("the agent survives a signal that the system refuses, and the drill learns of it", async () => {
+  const clock = new ManualClock();
+  const containers = new Containers(clock, {
+    list: () => [{ pid: 1, name: "cache", id: "1", isTop: true, startedAt: 1, zone: "az-2" }],
+    addressesOf: () => [], signal: () => assert.fail("kill EPERM"),
+  }, []);
+  const api = new AgentApi({ clock, containers, disconnect() {} });
+  const claim = new ContainerClaim(clock, async (path, body) => api.serve(path, body, "10.0.0.99"));
+  await claim.acquire({ id: "a", kind: "drill", balancerPort: 1, relayPorts: {} });
+  const before = claim.gap;
+  await claim.act("cache", "pause");
+  assert.deepEqual([before, claim.gap], [undefined, "the agent could not control the service's containers (kill EPERM)"]);
+});
+
 test("the agent rejects malformed requests", () => {
   const { api } = createWorld([]);
   const claims = [undefined, { id: "a" }, { id: "a", balancerPort: 1, relayPorts: { x: 70_000 } }];

@@ -29,6 +29,8 @@ export class ContainerClaim {
   containers: readonly ContainerState[] = [];
   /** Whether the claim has ended without `release`. */
   isLost = false;
+  /** A clause, if the agent may not have applied a fault. */
+  gap: string | undefined;
 
   constructor(clock: Clock, call: CallAgent) {
     this.#clock = clock;
@@ -105,7 +107,9 @@ export class ContainerClaim {
         this.isLost ||= !this.ending.isOver;
         this.ending.end();
       } else if (reply?.status === 200) {
-        this.containers = (reply.body as ContainersReply).containers;
+        const { containers, failure } = reply.body as ContainersReply;
+        this.containers = containers;
+        if (failure !== undefined) this.gap ??= `the agent could not control the service's containers (${failure})`;
         for (const listener of this.#listeners) listener();
       }
       return reply?.status;

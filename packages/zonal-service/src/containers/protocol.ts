@@ -48,6 +48,8 @@ export type ZonedContainer = Pick<ContainerState, "name" | "zone">;
 
 export interface ContainersReply {
   readonly containers: readonly ContainerState[];
+  /** The error, if the agent could not find or signal a process during this claim. */
+  readonly failure?: string | undefined;
 }
 
 /** A claim ends if it is not repeated within this time, as when a drill is killed. */

@@ -43,7 +43,8 @@ export async function openContainers(
   return {
     ...targets,
     dependencies: () => dependencies.placements,
-    findGap: () => (claim.isLost ? "the drill lost control of the service's containers" : dependencies.gap),
+    findGap: () => (claim.isLost ? "the drill lost control of the service's containers"
+      : claim.gap ?? dependencies.gap),
     async start(ending, balancerPort) {
       await claim.acquire({ id: Buffer.from(random.bytes(8)).toString("hex"), kind, balancerPort, relayPorts });
       claim.ending.onEnd(() => claim.isLost && request.onLost?.());

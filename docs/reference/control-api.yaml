@@ -28,6 +28,7 @@ x-internal-routes:
   - POST /api/drills/judge
   - GET /api/drills/runs
   - POST /api/drills/progress
+  - GET /api/service
   - POST /api/service
   - POST /api/drills/upload
 
@@ -776,6 +777,10 @@ components:
               quorum: { type: boolean }
               items: { type: integer }
         problems: { $ref: "#/components/schemas/Strings" }
+        service:
+          type: object
+          properties:
+            members: { type: array, items: { type: object, required: [name, zone, state, isRemoved] } }
     Process:
       type: object
       required: [name, zone, state]

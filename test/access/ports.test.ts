@@ -141,6 +141,11 @@ test("the strict setting is remembered, and then only the endpoint answers witho
   assert.equal(closed.length, 8);
   for (const port of closed) for (const scheme of ["http", "https"]) await assert.rejects(statusOf(`${scheme}://127.0.0.1:${port}/health`));
   assert.equal(await statusOf(`${console}/api/status`), 401);
+  // Only the console knows a user's service, so the local `status` must log in there.
+  const members = [{ name: "instance-1", zone: "az-1", state: "running", isRemoved: false }];
+  const headers = { ...json, authorization: `Basic ${btoa(login ?? "")}` };
+  await fetch(`${console}/api/service`, { method: "POST", headers, body: JSON.stringify({ members }) });
+  assert.equal(JSON.parse(await azimuth("status", "--json")).service?.members[0].name, "instance-1");
   assert.equal(await azimuth("kill", "node-2", "--console", console.replace("http://", `https://${login}@`)), "node-2 killed\n");
 });
 

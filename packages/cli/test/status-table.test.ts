@@ -92,3 +92,12 @@ test("partitioned processes are listed with the other side, whole zones once, an
     "", "The agent at host:1 does not respond: ECONNREFUSED.", "",
   ].join("\n")));
 });
+
+test("the instances of a service follow the processes", () => {
+  const members = [
+    { name: "instance-1", zone: "az-1", state: "running", isRemoved: false },
+    { name: "instance-2", zone: "az-2", state: "killed", isRemoved: true },
+  ];
+  assert.match(statusTable({ ...status, service: { members } }, { colour: false, now: 0 }),
+    /42\n\nZONE  SERVICE     STATE\naz-1  instance-1  running\naz-2  instance-2  killed, out of rotation\n\n/);
+});

@@ -119,6 +119,19 @@ export interface ClusterStatus {
   /** All regions, the first region first, and the links between them. Absent in a cluster of one region. */
   readonly regions?: readonly RegionView[];
   readonly links?: readonly LinkView[];
+  /** The user's service in the zones, which only the console knows; absent if none runs. */
+  readonly service?: ServiceView;
+}
+
+export interface ServiceView {
+  /** The instances, and the service's dependencies that are in a zone. */
+  readonly members: readonly {
+    readonly name: string;
+    readonly zone: string;
+    readonly state: string;
+    /** Whether the load balancer has taken it out of rotation. */
+    readonly isRemoved: boolean;
+  }[];
 }
 
 /** The status of one region's processes and data. */

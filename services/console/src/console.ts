@@ -6,7 +6,7 @@
 //   GET  /api/now      a ClusterNow: status, faults, traffic and events from one poll, as the page shows them
 //   GET  /api/history  a ClusterHistory: the faults, the events and the last hour of traffic
 //   GET  /api/outside-faults  OutsideFaults: the hosts that went down without an injected fault
-//   GET  /api/status   a ClusterStatus
+//   GET  /api/status   a ClusterStatus;  GET /api/service  only its `service`
 //   GET  /api/capacity  a CapacityReport: what tables have used; with `sentences` on exceeded limits
 //   POST /api/heat { table?, minutes? } → a HeatMap: what partitions served over time, and their splits
 //   POST /api/split    { partition, at? };  POST /api/scrub  a ScrubRequest → { results }
@@ -150,7 +150,8 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     "/api/now": async () => ({ status: 200, body: await watch.now() }),
     "/api/history": async () => ({ status: 200, body: await watch.history() }),
     "/api/outside-faults": async () => ({ status: 200, body: await deps.listOutsideFaults?.() }),
-    "/api/status": async () => ({ status: 200, body: await status() }),
+    "/api/status": async () => ({ status: 200, body: { ...await status(), ...watch.service.status() } }),
+    "/api/service": () => ({ status: 200, body: watch.service.status() }),
     "/api/capacity": async () => {
       const report = await collectCapacity(deps.fetchJson, config);
       return { status: 200, body: { ...report, sentences: capacityMessages(report) } };

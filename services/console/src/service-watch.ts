@@ -2,6 +2,7 @@
 // the states of its instances, and an hour of its users' requests. The console only listens, and calls no service.
 import { shownStates, type LiveMember, type UserSecond } from "@azimuth/drills/service/live-report.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { secondsKept, secondsShown } from "./traffic-line.ts";
 
@@ -51,6 +52,12 @@ export class ServiceWatch {
       : this.#members.map((member) => ({ ...member, state: "unknown" as const }));
     const seconds = this.history(this.#clock.wallNow() - secondsShown * 1_000);
     return members.length + seconds.length === 0 ? undefined : { members, seconds };
+  }
+
+  /** Returns the service's part of the cluster's status. */
+  status(): Pick<ClusterStatus, "service"> {
+    const { members = [] } = this.now() ?? {};
+    return members.length === 0 ? {} : { service: { members } };
   }
 
   history(since: number): readonly UserSecond[] {

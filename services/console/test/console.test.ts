@@ -279,3 +279,13 @@ test("the fault catalog is served with each kind's parameters", async () => {
   const { body } = await handler({ method: "GET", path: "/api/fault-kinds", headers: {}, body: undefined });
   assert.match(JSON.stringify(body), /"name":"responses".*"legacyName":"answers".*"effect":\{"type":"choice"/);
 });
+
+test("the status has the instances of a service only while one reports them", async () => {
+  const handler = setUp().handler([]);
+  const services = () => Promise.all(["/api/status", "/api/service"].map(async (path) =>
+    ((await handler({ method: "GET", path, headers: {}, body: undefined })).body as { service?: unknown }).service));
+  assert.deepEqual(await services(), [undefined, undefined]);
+  const members = [{ name: "instance-1", zone: "az-1", state: "killed", isRemoved: true }];
+  await handler({ method: "POST", path: "/api/service", headers: {}, body: { members } });
+  assert.deepEqual(await services(), [{ members }, { members }]);
+});

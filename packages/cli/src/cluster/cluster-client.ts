@@ -3,15 +3,16 @@
 // calls the console's routes.
 import type { NodeAction } from "@azimuth/cluster/control/commands.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
-import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
+import { readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
 import { collectCapacity, type CapacityReport } from "@azimuth/operator/capacity-report.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
 import { heatMap, type HeatMap } from "@azimuth/operator/heat/heat-map.ts";
-import type { FetchJson, FetchResult } from "@azimuth/operator/http.ts";
+import { loginHeaders, type FetchJson, type FetchResult } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
 import { requestScrub } from "@azimuth/operator/scrub/request-scrub.ts";
@@ -55,6 +56,8 @@ export interface NodeManager {
 export interface ClusterClient {
   readonly isLocal: boolean;
   status(): Promise<ClusterStatus>;
+  /** Returns the status with the user's service, unless the console, which knows the service, does not respond. */
+  statusWithService(): Promise<ClusterStatus>;
   capacity(): Promise<CapacityReport>;
   /** Returns the traffic of each partition of a table over time. */
   heat(table: string, minutes: number | undefined): Promise<HeatMap>;
@@ -88,7 +91,9 @@ export function errorOf({ status, body }: Response): string {
   return stringAt(body, "error") ?? `The cluster responded with status ${status}.`;
 }
 
-function localClient({ invocation, now }: CommandContext, fetchJson: FetchJson, directory: string): ClusterClient {
+function localClient(
+  { invocation, environment, now }: CommandContext, fetchJson: FetchJson, directory: string,
+): ClusterClient {
   const cluster = readLocalCluster(directory);
   const start = invocation.line("start", directory);
   if (cluster === undefined) {
@@ -109,6 +114,15 @@ function localClient({ invocation, now }: CommandContext, fetchJson: FetchJson, 
   return {
     isLocal: true,
     status,
+    async statusWithService() {
+      const found = await status();
+      const login = cluster.inherited?.hasLogin ? environment["AZIMUTH_LOGIN"]
+        : cluster.tls?.isStrict ? makeLogin(tlsFolder(directory)) : undefined;
+      const reply =
+        await fetchJson(`${cluster.console}/api/service`, { headers: loginHeaders(login), timeoutMs: statusTimeoutMs });
+      const { service } = (reply.kind === "reply" && reply.body || {}) as Pick<ClusterStatus, "service">;
+      return { ...found, ...(service && { service }) };
+    },
     capacity: () => whenRunning(() => collectCapacity(fetchJson, sources)),
     heat: (table, minutes) => whenRunning(async () =>
       heatMap(await collectHeat(fetchJson, sources, table), { now: now(), rowsMax: heatRowsMax, minutes })),
@@ -143,13 +157,15 @@ function remoteClient(fetchJson: FetchJson, console: string): ClusterClient {
     if (response.status === 200 && Array.isArray((response.body as Body)[list])) return response.body as Body;
     throw failure(response, "it is an older console");
   };
+  const status = async (): Promise<ClusterStatus> => {
+    const response = await get("status");
+    if (response.status === 200 && stringAt(response.body, "cluster") !== null) return response.body as ClusterStatus;
+    throw failure(response, "it is not a console");
+  };
   return {
     isLocal: false,
-    async status() {
-      const response = await get("status");
-      if (response.status === 200 && stringAt(response.body, "cluster") !== null) return response.body as ClusterStatus;
-      throw failure(response, "it is not a console");
-    },
+    status,
+    statusWithService: status,
     capacity: async () => bodyWithList<CapacityReport>(await get("capacity"), "tables"),
     heat: async (table, minutes) => bodyWithList<HeatMap>(await post("heat", { table, minutes }), "blocks"),
     act: ({ action, from }, target) => post(action, { target, from }),

@@ -25,6 +25,7 @@ export function statusTable(status: ClusterStatus, options: TableOptions): strin
     ...regionTables(status, options.colour),
     nodeTable(nodes, options),
     processTable([...status.routers, ...status.others], options),
+    serviceTable(status, options),
     regions.length === 0 ? "" : `The tables and partitions of ${regions[0]?.name}:`,
     sizeTable(status.partitions),
     partitionTable(status.partitions, options),
@@ -76,6 +77,16 @@ function processTable(processes: readonly ProcessView[], options: TableOptions):
     String(process.pid ?? "-"),
   ]);
   return textTable(["ZONE", "PROCESS", "STATE", "FOR", "PID"], rows);
+}
+
+/** Returns a row for each instance of the user's service, and for each of its dependencies in a zone. */
+function serviceTable({ service }: ClusterStatus, { colour }: TableOptions): string {
+  if (service === undefined) return "";
+  const rows = service.members.map(({ zone, name, state, isRemoved }) => {
+    const text = isRemoved ? `${state}, out of rotation` : state;
+    return [zone, name, styled(text, text === "running" ? undefined : "yellow", colour)];
+  });
+  return textTable(["ZONE", "SERVICE", "STATE"], rows);
 }
 
 /** Returns a row for each table and global index. */

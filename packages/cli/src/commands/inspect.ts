@@ -11,7 +11,7 @@ const tailMax = 1_000_000;
 
 export const status = defineCommand({
   name: "status",
-  summary: "Show zones, nodes, routers, partitions and leaders",
+  summary: "Show zones, nodes, routers, instances, partitions and leaders",
   flags: { ...jsonFlag, ...whereFlags },
   examples: [
     ["azimuth status", "Show the local cluster"],
@@ -20,7 +20,7 @@ export const status = defineCommand({
   parse: ({ flags }) => ({ kind: "status", json: flags.json === true, where: parseWhere(flags) }),
   async run(context, { json, where }) {
     const { statusTable } = await import("../cluster/status-table.ts");
-    const found = await (await connect(context, where)).status();
+    const found = await (await connect(context, where)).statusWithService();
     context.print(json ? jsonText(found) : statusTable(found, { colour: context.colour, now: context.now() }));
   },
 });

@@ -111,7 +111,15 @@ export interface ExploreCall {
   readonly details: readonly string[];
   /** What happened to each attempt, for example "applied, response lost". */
   readonly attempts: readonly string[];
+  /** What the program received for each attempt. Reports before version 0.3.0 lack this and the next two members. */
+  readonly outcomes?: readonly ExploreCallOutcome[];
+  readonly operation?: string;
+  /** The name of the secondary index that the call reads. */
+  readonly index?: string | null;
 }
+
+/** "rejected": a condition was false, or an INSERT found its item. "lost": no response arrived. */
+export type ExploreCallOutcome = "ok" | "rejected" | "error" | "lost";
 
 /** The calls of one operation from one line of the application, or with one shape if their line is unknown. */
 export interface ExploreSite extends Pick<ExploreCall, "title" | "details"> {

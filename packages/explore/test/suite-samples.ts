@@ -66,6 +66,17 @@ export const suiteSamples: readonly SuiteSample[] = [
     suite: { "a.js creates": (at) => at(1).put("e", absent).catch(ignore) },
   },
   {
+    name: "a retry that is rejected in a transaction, an INSERT or a batch of statements", faults: "lost-response",
+    expected: { 1: "rejected-retry", 2: "rejected-retry", 3: "rejected-retry" },
+    suite: {
+      "a.js transacts": (at) => at(1).db("TransactWriteItems", {
+        TransactItems: [{ Put: at(1).input({ Item: { id: { S: "e" } }, ...absent }) }], ClientRequestToken: undefined,
+      }).catch(ignore),
+      "b.js inserts": (at) => at(2).db("ExecuteStatement", { Statement: "INSERT INTO Things VALUE {'id': 'f'}" }).catch(ignore),
+      "c.js batches": (at) => at(3).db("BatchExecuteStatement", { Statements: [{ Statement: "INSERT INTO Things VALUE {'id': 'g'}" }] }),
+    },
+  },
+  {
     name: "unprocessed items that are dropped, and resent", faults: "partial-batch",
     expected: { 1: "partial-batch data-differs", 2: "survived" },
     suite: { "a.js drops": (at) => writeBatch(at(1), 1), "b.js resends": (at) => writeBatch(at(2), 99) },

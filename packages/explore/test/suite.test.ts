@@ -1,7 +1,8 @@
 // The search of whole test suites.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { summaryText } from "../src/report/explore-text.ts";
+import { exploreHtml } from "../src/report/explore-html.ts";
+import { findingText, summaryText } from "../src/report/explore-text.ts";
 import { shrink } from "../src/suite/shrink.ts";
 import { countAll, writeBatch, type Shop } from "./samples.ts";
 import { findingsOf, search, type Suite } from "./simulated-suite.ts";
@@ -341,4 +342,19 @@ test("an id from a search that did not know the tests replays once their runner 
   const suite: Suite = { "a.js adds": (at) => at(1).update("ADD #n :1") };
   const { findings: [finding] } = await search(suite, { faults: ["lost-response"], suite: true }, { isKnown: false });
   assert.deepEqual(findingsOf(await search(suite, { replay: finding!.id })), ["1 lost-response data-differs"]);
+});
+
+test("a retry that returns an item has succeeded, and a report without outcomes can still be shown", async () => {
+  const Statement = "UPDATE Things SET t = 'new' WHERE id = 'a' RETURNING ALL OLD *";
+  const report = await search({
+    "a.js swaps": async (at) => assert.equal((await at(1).db("ExecuteStatement", { Statement }))["Items"][0].t.S, "old"),
+  }, { faults: ["lost-response"] });
+  assert.equal(report.findings[0]?.summary, "A retried write gives another result than a single one.");
+  assert.partialDeepStrictEqual(report.findings[0]?.faults[0]?.call,
+    { attempts: ["applied, response lost", "1 item"], outcomes: ["lost", "ok"] });
+  const earlier: typeof report =
+    JSON.parse(JSON.stringify(report, (name, value) => (["outcomes", "operation", "index"].includes(name) ? undefined : value)));
+  const options = { colour: false, replayCommand: String };
+  assert.equal(findingText(earlier.findings[0]!, options), findingText(report.findings[0]!, options));
+  assert.match(exploreHtml(earlier, options), /applied, response lost/);
 });

@@ -3,6 +3,7 @@ import type { Table } from "@azimuth/harness/data/database.ts";
 import { canonical, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import type { Access } from "@azimuth/harness/data/request-parts.ts";
 import type { Reply } from "../explore-deps.ts";
+import type { ExploreCallOutcome } from "../explore-types.ts";
 import type { Frame } from "../runners/protocol.ts";
 
 /**
@@ -60,14 +61,22 @@ export interface Call {
   ended: number;
   /** Another call that was waiting for its response when this one arrived. */
   readonly overlaps: Call | undefined;
-  /** What happened to each attempt, in words. */
-  readonly attempts: string[];
+  readonly attempts: CallAttempt[];
   /** The last successful response of the cluster. */
   response: Json | undefined;
   /** Whether the program received a response other than an injected error. */
   hasResponse: boolean;
   /** Whether expired items were removed from one of its tables just before it. */
   followsExpiry: boolean;
+}
+
+/** What the program received for one request of a call. */
+export interface CallAttempt {
+  outcome: ExploreCallOutcome;
+  /** The exception's name, such as "ResourceNotFoundException". */
+  error?: string | undefined;
+  /** The words for a report, which no rule may read. Undefined until a fault or the response has supplied them. */
+  text?: string;
 }
 
 export function nameText({ operation, shape, occurrence }: CallName): string {
@@ -82,6 +91,17 @@ export function isItemCall({ access, isExempt }: Call): boolean {
 /** Whether the call is a write that the cluster has executed. */
 export function isApplied({ access, response }: Call): boolean {
   return access === "write" && response !== undefined;
+}
+
+/** Returns what the program received for the call's last attempt. */
+export function lastOutcome({ attempts }: Call): ExploreCallOutcome {
+  return attempts.at(-1)?.outcome ?? "lost";
+}
+
+/** Gives the call's current attempt the words of a fault. */
+export function describeAttempt({ attempts }: Call, text: string | undefined): void {
+  const attempt = attempts.at(-1);
+  if (attempt !== undefined && text !== undefined) attempt.text = text;
 }
 
 /** Whether the program under test created a table with this call. */

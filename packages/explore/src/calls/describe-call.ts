@@ -27,7 +27,9 @@ export function describeCall(call: Call, sites: CallSites): ExploreCall {
   const { id, frame } = sites.siteOf(call);
   return {
     site: { id, file: frame?.file ?? null, line: frame?.line ?? null },
-    number: call.index + 1, title: callTitle(call), attempts: [...call.attempts],
+    number: call.index + 1, title: callTitle(call), operation: call.operation, index: indexOf(call),
+    attempts: call.attempts.map(({ text = "no response yet" }) => text),
+    outcomes: call.attempts.map(({ outcome }) => outcome),
     details: details.filter((detail) => detail !== ""),
   };
 }
@@ -35,6 +37,10 @@ export function describeCall(call: Call, sites: CallSites): ExploreCall {
 export function callTitle({ operation, tableNames, request }: Call): string {
   const index = typeof request["IndexName"] === "string" ? ` (index ${request["IndexName"]})` : "";
   return tableNames.length === 0 ? operation : `${operation} on ${tableNames.join(", ")}${index}`;
+}
+
+function indexOf({ request: { IndexName } }: Call): string | null {
+  return typeof IndexName === "string" ? IndexName : null;
 }
 
 function partWords(part: RequestPart, keyNames: readonly string[]): readonly string[] {

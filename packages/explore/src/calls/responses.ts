@@ -3,7 +3,7 @@ import type { Table } from "@azimuth/harness/data/database.ts";
 import { canonical, isJson, keyOf, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import type { HttpResponse, Reply } from "../explore-deps.ts";
 import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
-import type { Call } from "./call.ts";
+import type { Call, CallAttempt } from "./call.ts";
 
 export function parseJson(body: Buffer): Json | undefined {
   try {
@@ -53,11 +53,30 @@ export function errorResponse(status: number, type: string, members: Json): Http
 /** The message of an injected server error. If a test's failure contains it, the error has reached the test. */
 export const serverErrorMessage = "Internal server error, injected by Azimuth";
 
+const rejections = new Set<unknown>([
+  "ConditionalCheckFailedException", "DuplicateItemException", "ConditionalCheckFailed", "DuplicateItem",
+]);
+
+/** Classifies a reply by its exception, and by the codes of a transaction's actions or of a batch's statements. */
+export function outcomeOf(reply: Reply): Pick<CallAttempt, "outcome" | "error"> {
+  if (reply === "reset") return { outcome: "lost" };
+  const document = parseJson(reply.body) ?? {};
+  const error = reply.status === 200 ? undefined : errorName(reply.status, document);
+  const parts = [...objectsIn(document["CancellationReasons"]),
+    ...objectsIn(objectsIn(document["Responses"]).map((response) => response["Error"]))];
+  const isRejected = [error, ...parts.map(({ Code }) => Code)].some((code) => rejections.has(code));
+  return { outcome: isRejected ? "rejected" : error === undefined ? "ok" : "error", error };
+}
+
+function errorName(status: number, document: Json): string {
+  return String(document["__type"] ?? `HTTP ${status}`).split("#").at(-1) as string;
+}
+
 /** For example "ok", "3 items, more to come" or "TransactionCanceledException [None, ConditionalCheckFailed]". */
 export function responseText(operation: string, status: number, document: Json = {}): string {
   if (status !== 200) {
     const reasons = objectsIn(document["CancellationReasons"]).map(({ Code }) => Code);
-    const type = String(document["__type"] ?? `HTTP ${status}`).split("#").at(-1) as string;
+    const type = errorName(status, document);
     return reasons.length === 0 ? type : `${type} [${reasons.join(", ")}]`;
   }
   if (operation === "GetItem") return document["Item"] === undefined ? "no item" : "1 item";

@@ -4,7 +4,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Item } from "@azimuth/harness/data/item.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
-import { isItemCall, type Call } from "../calls/call.ts";
+import { describeAttempt, isItemCall, type Call } from "../calls/call.ts";
 import { ChangeTracker } from "../data/change-tracker.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { faultCatalog } from "../faults/fault-catalog.ts";
@@ -248,7 +248,7 @@ export class Trial {
       injected: (call, attempt) => {
         this.injected.add(fault);
         this.transcript.markFault(call, description);
-        if (attempt !== undefined) call.attempts[call.attempts.length - 1] = attempt;
+        describeAttempt(call, attempt);
       },
       skipped: () => undefined, tolerated: () => undefined, kill: () => this.#current?.station.worker.kill(),
     }))(...words);

@@ -176,7 +176,7 @@ function retriedWriteFix(call: Call): string {
     return "The retry gets ResourceInUseException, because the first attempt created the table. Treat that error " +
       "as success, and wait until the table is ACTIVE.";
   }
-  if (attempts.some((attempt) => /ConditionalCheckFailed|DuplicateItem/.test(attempt))) {
+  if (attempts.some(({ outcome }) => outcome === "rejected")) {
     return "The retry failed the condition because the first attempt had succeeded. Store a unique id of this " +
       "operation in the item. When the condition fails, read the item (ReturnValuesOnConditionCheckFailure: " +
       "ALL_OLD, or a consistent read), and treat your own id as success.";

@@ -10,7 +10,7 @@ import { raceHtml, raceStyle } from "./race-report.ts";
 import { reviewLines, reviewTitle } from "./review.ts";
 import { sitesHtml, sitesStyle, sourceHtml } from "./sites-html.ts";
 import {
-  absentText, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, shownItems,
+  absentText, arrowOf, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, shownItems,
   toleranceLines,
   type ReportOptions,
 } from "./wording.ts";
@@ -134,14 +134,13 @@ ${diagram}${more(followingCount - following.length, "call")}
 function messagesOf({ faults, following }: ExploreFinding): readonly SequenceMessage[] {
   const callByNumber = new Map([...faults.map(({ call }) => call), ...following].map((call) => [call.number, call]));
   const calls = [...callByNumber.values()].toSorted((one, other) => one.number - other.number);
-  return calls.flatMap(({ number, title, details, attempts }) => attempts.flatMap((result, position) => {
+  return calls.flatMap(({ number, title, details, attempts, outcomes }) => attempts.flatMap((result, position) => {
     if (position >= attemptsShown - 1 && position < attempts.length - 1) return [];
     const injected = faults.filter(({ call }) => call.number === number).map(({ kind }) => ["fault", kind] as const);
     const request = position === 0
       ? { margin: `call ${number}`, title, terms: [...details.map((detail) => ["", detail] as const), ...injected] }
       : { margin: "", title: `${title}, attempt ${position + 1}`, terms: [] };
-    const kind = /response lost|connection reset|killed|no response/.test(result) ? "lost"
-      : /Exception|Error|^HTTP|LimitExceeded|Unavailable/.test(result) ? "error" : "response";
+    const kind = arrowOf(outcomes?.[position]);
     return [
       { ...request, side: "left", kind: "request" }, { margin: "", side: "left", kind, title: result, terms: [] },
     ] as const;

@@ -3,7 +3,7 @@ import { shortened } from "@azimuth/harness/data/item.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { sequenceHtml, type SequenceMessage } from "@azimuth/harness/report/sequence-html.ts";
 import type { ExploreRace, ExploreSchedule } from "../explore-types.ts";
-import { placeText, plural } from "./wording.ts";
+import { arrowOf, placeText, plural } from "./wording.ts";
 
 const columnWidth = 48;
 const titles = ["In turn", "At once"] as const;
@@ -53,13 +53,13 @@ export function raceHtml({ other, serial, interleaved }: ExploreRace): string {
 }
 
 function messagesOf(
-  { by, call: { title, details, attempts, site } }: ExploreSchedule["steps"][number],
+  { by, call: { title, details, attempts, outcomes, site } }: ExploreSchedule["steps"][number],
 ): SequenceMessage[] {
   const [side, result = ""] = [by === "own" ? "left" : "right", attempts.at(-1)] as const;
   const terms = [placeText(site), ...details].filter(Boolean).map((text) => ["", text] as const);
   return [
     { margin: "", side, kind: "request", title, terms },
-    { margin: "", side, kind: result.includes("Exception") ? "error" : "response", title: result, terms: [] },
+    { margin: "", side, kind: arrowOf(outcomes?.at(-1)), title: result, terms: [] },
   ];
 }
 

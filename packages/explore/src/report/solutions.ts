@@ -20,9 +20,9 @@ export function exerciseFor({ faults, symptom, race }: ExploreFinding): Exercise
   const last = faults.at(-1);
   // Without a fault, the workers race or the user's check is wrong.
   if (last === undefined) return symptom === "check-failed" ? undefined : "lease";
-  const { kind, call: { title, attempts } } = last;
-  if (title.startsWith("CreateTable")) return undefined;
+  const { kind, call: { operation, index, outcomes = [] } } = last;
+  if (operation === "CreateTable") return undefined;
   if (symptom === "hang" && exerciseByKind[kind] === "payment") return "lease";
-  const isOwnCondition = kind === "lost-response" && attempts.some((attempt) => /ConditionalCheckFailed/.test(attempt));
-  return isOwnCondition || (kind === "stale-read" && title.includes(" (index ")) ? "unique-name" : exerciseByKind[kind];
+  const isOwnCondition = kind === "lost-response" && outcomes.includes("rejected");
+  return isOwnCondition || (kind === "stale-read" && typeof index === "string") ? "unique-name" : exerciseByKind[kind];
 }

@@ -1,7 +1,9 @@
 // Sentences and tables that the text, HTML and JUnit reports of a fault search share.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { reviewed } from "../compare/tolerances.ts";
-import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
+import type {
+  ExploreAttempt, ExploreCall, ExploreCallOutcome, ExploreFinding, ExploreReport,
+} from "../explore-types.ts";
 import { notCompared } from "../search/evaluation.ts";
 
 export interface ReportOptions {
@@ -99,6 +101,11 @@ export function sitesText({ sites }: ExploreReport): string {
     return length === 0 ? [] : [`${length} ${length === 1 ? one : many}`];
   });
   return `${plural(sites.length, "call site")}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}`;
+}
+
+/** Returns the kind of arrow for an attempt in a sequence diagram. */
+export function arrowOf(outcome: ExploreCallOutcome = "ok"): "response" | "error" | "lost" {
+  return ({ ok: "response", rejected: "error", error: "error", lost: "lost" } as const)[outcome];
 }
 
 export function attemptName({ faults }: ExploreAttempt): string {

@@ -23,6 +23,6 @@ export function causesOf({ code, calls, events, redirect }: Observed): readonly 
 }
 
 export function seenCallOf({ operation, tableNames, request, response, attempts }: Call): SeenCall {
-  const error = response === undefined ? attempts.at(-1) ?? "no response" : null;
+  const error = response === undefined ? attempts.at(-1)?.error ?? "no response" : null;
   return { operation, tables: tableNames, error, problems: correctDefinition(operation, request)?.problems };
 }

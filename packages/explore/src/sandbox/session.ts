@@ -4,8 +4,10 @@
 // It also simulates the earliest possible deletion by time to live: an expired item is removed before the next call on
 // its table. The fault "expired-item" switches that off, which is what DynamoDB does for up to a few days.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { isItemCall, type Call, type CallOrigin } from "../calls/call.ts";
-import { errorResponse, isRetryable, parseJson, responseText, serverErrorMessage } from "../calls/responses.ts";
+import { isItemCall, type Call, type CallAttempt, type CallOrigin } from "../calls/call.ts";
+import {
+  errorResponse, isRetryable, outcomeOf, parseJson, responseText, serverErrorMessage,
+} from "../calls/responses.ts";
 import type { ChangeTracker } from "../data/change-tracker.ts";
 import { unsignedRequest } from "../data/open-database.ts";
 import { expiryOf, type Database } from "@azimuth/harness/data/database.ts";
@@ -80,8 +82,8 @@ export class Session {
     const call = await new CallLog(this.#deps.database).enter(arrival);
     const send = async (): Promise<Reply> => {
       const reply = await this.#forward(call, unsignedRequest(operation, request), request);
-      call.attempts.push(reply === "reset" ? "no response"
-        : responseText(operation, reply.status, parseJson(reply.body)));
+      const text = reply === "reset" ? "no response" : responseText(operation, reply.status, parseJson(reply.body));
+      call.attempts.push({ ...outcomeOf(reply), text });
       return reply;
     };
     return { call, send };
@@ -106,7 +108,8 @@ export class Session {
     const given = parseOrigin(http.headers[originHeader]?.toString());
     const origin = { ...tests.originOf(given), serviceRequest: this.serviceRequests.current };
     const call = await this.log.enter({ operation, request, invocation, isExempt, origin, at: clock.now() });
-    const attempt = call.attempts.push("no response yet");
+    const current: CallAttempt = { outcome: "lost" };
+    const attempt = call.attempts.push(current);
     const pass = (position: number, document: Json): Promise<Reply> => {
       const interceptor = call.isExempt ? undefined : this.interceptors[position];
       if (interceptor === undefined) return this.#forward(call, http, document);
@@ -114,11 +117,12 @@ export class Session {
     };
     try {
       const reply = await pass(0, request);
+      Object.assign(current, outcomeOf(reply));
       if (tests.runners.size > 0 && attempt > 1 && backsOffForMinutes(http, reply)) return finalServerError();
       if (invocation === undefined && isRetryable(reply)) this.log.expectRetry(call);
       if (reply === "reset") return reply;
-      if (call.attempts[attempt - 1] === "no response yet") {
-        call.attempts[attempt - 1] = responseText(operation, reply.status, parseJson(reply.body));
+      if (current.text === undefined) {
+        current.text = responseText(operation, reply.status, parseJson(reply.body));
         call.hasResponse = true;
       }
       return reply;

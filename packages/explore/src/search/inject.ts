@@ -1,7 +1,7 @@
 // Executes the command once with the faults of a plan, and reports which of them took effect. It also decides when the
 // command counts as hung: the limit runs from the last effect of a fault, and is extended while a lease that the
 // command has written is about to expire.
-import { nameText, type Call } from "../calls/call.ts";
+import { describeAttempt, nameText, type Call } from "../calls/call.ts";
 import type { AppliedTolerance, ToleranceName } from "../compare/tolerances.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { faultCatalog, type RunPlan } from "../faults/fault-catalog.ts";
@@ -67,7 +67,7 @@ export async function executePlan(runner: Runner, plan: RunPlan, options: Inject
       if (state.call !== undefined) backOffMs = Math.max(backOffMs, clock.now() - lastEffect);
       state.call ??= call;
       lastEffect = clock.now();
-      if (attempt !== undefined) call.attempts[call.attempts.length - 1] = attempt;
+      describeAttempt(call, attempt);
     },
     skipped: (reason) => void (state.reason = reason),
     tolerated: (name) => void tolerated.add(name),

@@ -1,6 +1,7 @@
 // Turns a suspect test into a finding, or clears it. The failure must recur with at most two faults, and must not occur
 // in a control run, which has the same tests and only the delay that those faults caused.
 import { sleep } from "@azimuth/harness/sleep.ts";
+import { lastOutcome } from "../calls/call.ts";
 import type { ToleranceName } from "../compare/tolerances.ts";
 import type { FaultDefinition } from "../faults/fault.ts";
 import type { Answers } from "../judge/observation.ts";
@@ -61,7 +62,7 @@ export async function confirm(context: ConfirmContext, suspect: TestComparison):
 export function mostLikely(faults: readonly Injected[]): Injected {
   const last = faults.at(-1) as Injected;
   return faults.filter(({ planned }) => planned.test === last.planned.test).find(({ kind, call }) =>
-    kind === "partial-batch" || (kind === "lost-response" && call.attempts.at(-1) !== "ok")) ?? last;
+    kind === "partial-batch" || (kind === "lost-response" && lastOutcome(call) !== "ok")) ?? last;
 }
 
 /** Returns undefined if the test passes in the control run. */

@@ -1,6 +1,7 @@
 // Stage 6, report: describes a confirmed failure of a test as a finding at its call site.
 import { digest } from "@azimuth/harness/data/item.ts";
 import { anchorOf, type CallSites } from "../calls/call-sites.ts";
+import { lastOutcome } from "../calls/call.ts";
 import type { ExploreFinding, ExploreSymptom } from "../explore-types.ts";
 import { causeOf, faultCatalog } from "../faults/fault-catalog.ts";
 import type { Frame } from "../runners/protocol.ts";
@@ -85,7 +86,7 @@ function effectText({ kind, call }: Injected, symptom: ExploreSymptom, isPageUnr
       return `The ${isData ? "data" : "result"} changes when the items arrive in several pages.`;
     case "lost-response":
       if (isData) return "A retried write leaves other data than a single one.";
-      return call.attempts.at(-1) === "ok" ? "A retried write gives another result than a single one."
+      return lastOutcome(call) === "ok" ? "A retried write gives another result than a single one."
         : "A write that was applied is reported as a failure.";
     case "stale-read":
       return "A stale read changes what the application writes.";

@@ -1,7 +1,7 @@
 // Collects the evidence of whether the application passed an error on to its test, or hid it.
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import type { CallSites } from "../calls/call-sites.ts";
-import { isItemCall, mayShareItem, type Call } from "../calls/call.ts";
+import { isItemCall, lastOutcome, mayShareItem, type Call } from "../calls/call.ts";
 import { firstCondition } from "../faults/failed-calls.ts";
 import { errorFacts, type Observation } from "../judge/observation.ts";
 import type { Injected } from "./run.ts";
@@ -33,8 +33,7 @@ export function swallowedErrorFacts(faults: readonly Injected[], run: TestRun, s
 
 /** Whether the retry of an applied write failed its condition, and the application cannot have learnt why. */
 export function hasUncheckedRejection({ kind, call }: Injected, { calls }: TestRun, sites: CallSites): boolean {
-  const isRejected = kind === "lost-response" && call.response !== undefined &&
-    call.attempts.at(-1)?.includes("ConditionalCheckFailed") === true;
+  const isRejected = kind === "lost-response" && call.response !== undefined && lastOutcome(call) === "rejected";
   const asksForItem = partsOf(call.operation, call.request)
     .some(({ members }) => members["ReturnValuesOnConditionCheckFailure"] === "ALL_OLD");
   const next = calls.find((other) => other.index > call.index && isItemCall(other));

@@ -87,6 +87,19 @@ for (const runner of runners) {
   });
 }
 
+test("pytest reports what an assertion compared, and no other argument", { skip: lacksPython("pytest") }, async (context) => {
+  const folder = createProject(context);
+  writeFileSync(join(folder, "asserts.py"), [
+    "import unittest",
+    "def test_compares(): assert len('argument') == 2",
+    "def test_truth(): assert str.isdigit('argument')",
+    "def test_raises(): assert len('') == 0; raise AssertionError('own')",
+    "def test_method(): unittest.TestCase().assertEqual(1, 2)",
+  ].join("\n"));
+  const { events, output } = await record(folder, ["python3", "-m", "pytest", "asserts.py"]);
+  assert.deepEqual([...logOf(events).results.values()].map(({ operands }) => operands), [["8", "2"], [], undefined, undefined], output);
+});
+
 function writeSuites(folder: string, { header, suite }: Runner, names: readonly string[]): void {
   if (header === undefined) return;
   for (const name of names) {

@@ -208,9 +208,12 @@ export interface RaceProgram {
   /** The service handles one request at a time. */
   readonly hasOneWorker?: boolean;
   readonly files?: Map<string, string>;
+  /** Replaces what the adapter reports about a failed test. */
+  readonly failure?: { readonly message: string; readonly operands?: readonly string[] };
 }
 
-export function searchRaces({ tests, form, hasOneWorker = false, files = new Map() }: RaceProgram, options: Partial<ExploreOptions> = {}) {
+export function searchRaces(program: RaceProgram, options: Partial<ExploreOptions> = {}) {
+  const { tests, form, hasOneWorker = false, files = new Map(), failure } = program;
   const caller = form === "script" ? "/main.js" : "/test/a.js";
   let busy: Promise<unknown> = Promise.resolve();
   const runTest = async (process: Process, number: number): Promise<void> => {
@@ -239,7 +242,8 @@ export function searchRaces({ tests, form, hasOneWorker = false, files = new Map
         if (process.selection !== undefined && process.selection[caller]?.includes(test.name) === false) continue;
         process.emit({ event: "start", test });
         const message = await runTest(process, number).then(() => undefined, String);
-        process.emit({ event: "result", test, ...(message === undefined ? { status: "passed" } : { status: "failed", message }) });
+        const result = message === undefined ? { status: "passed" } as const : { status: "failed", message, ...failure } as const;
+        process.emit({ event: "result", test, ...result });
       }
     },
   }, { faults: ["race"], ...(form === "service" && { service: "service", ready: "http://127.0.0.1:3/" }), ...options });

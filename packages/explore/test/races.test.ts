@@ -199,3 +199,13 @@ test("the races of many tests share their runs", async () => {
   const report = await searchRaces({ form: "test", tests: Array.from({ length: 10 }, (_, number) => [[at(2 * number + 1), "done"]]) });
   assert.deepEqual([report.findings.length, report.runs], [10, 6]);
 });
+
+test("a deleted value counts wherever the output has it, but in an assertion only if it was compared", async () => {
+  const secret = racePairs.find(({ finding }) => finding?.[0] === "consumed-twice")!;
+  const run: RacePair["run"] = async (...given) => `1 + where ${await secret.run(...given)}`;
+  assert.deepEqual(racesOf(await searchRaces(programOf({ ...secret, run }, false, "script"))), [["consumed-twice", 2]]);
+  const failing = async (operands: readonly string[]) =>
+    racesOf(await searchRaces({ ...programOf(secret, false, "test"), failure: { message: "open sesame", operands } }));
+  assert.deepEqual(await failing(["'gone'", "'open sesame'"]), [["consumed-twice", 2]]);
+  assert.deepEqual(await failing(["False", "True"]), []);
+});

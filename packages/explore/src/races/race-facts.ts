@@ -17,6 +17,8 @@ export interface RunResult {
   readonly isUsual: boolean;
   /** The output of a script, or the failure of a test. */
   readonly text: string;
+  /** The values that the test's failed assertion compared, if its adapter knows them. */
+  readonly operands?: readonly string[] | undefined;
   readonly isOfTest: boolean;
   /** The calls of the test or the script. */
   readonly calls: readonly Call[];
@@ -135,10 +137,10 @@ function generatesKey({ schedule: { target: { read }, recording }, result: { cal
     second.some((value) => !first.includes(value) && !recording.constants.has(value));
 }
 
-/** A test shows the value only by expecting it, in the failure of its serial run. pytest goes on to print arguments. */
+/** A test shows the value only by expecting it, in the failure of its serial run. */
 function showsDeletedValue(run: ScheduleRun): boolean {
   const reply = ownReply(run);
-  const text = reply === undefined ? run.result.text.replace(/\s\+\s+where .*/s, "") : replyText(reply);
+  const text = reply === undefined ? run.result.operands?.join("\n") ?? run.result.text : replyText(reply);
   const sent = new Set(run.schedule.invocation.calls.flatMap(({ request }) => valuesIn(request)));
   return run.data.changes.some(({ before, after, key }) => valuesIn(before).some((value) =>
     value.length >= valueLengthMin && !valuesIn(after).includes(value) &&

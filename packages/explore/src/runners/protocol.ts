@@ -28,7 +28,11 @@ export type TestEvent =
   /** The test's own code has ended, and its teardown follows. A result implies this event. */
   | { readonly event: "stop"; readonly test: TestRef }
   /** A test may have several results, as when it is retried. It has failed if one of them has. */
-  | { readonly event: "result"; readonly test: TestRef; readonly status: TestStatus; readonly message?: string }
+  | {
+    readonly event: "result"; readonly test: TestRef; readonly status: TestStatus; readonly message?: string;
+    /** The values that the failed assertion compared. An adapter sends them if its message has other values too. */
+    readonly operands?: readonly string[];
+  }
   /** The test lies in a file that has other code too, as a doctest does. It does not make that file test code. */
   | { readonly event: "inline"; readonly test: TestRef }
   /** A sentence for the report about something that the adapter cannot do here. */

@@ -9,6 +9,8 @@ export interface TestResult extends TestRef {
   /** "unfinished": the test began and has no result, because its process crashed or was killed. */
   readonly status: TestStatus | "unfinished";
   readonly message: string;
+  /** The values that the failed assertion compared, if the adapter knows them. */
+  readonly operands?: readonly string[] | undefined;
 }
 
 export class TestLog {
@@ -65,8 +67,10 @@ export class TestLog {
     if (event.event === "start") this.#running.add(id);
     else this.#running.delete(id);
     if (event.event === "stop" || this.results.get(id)?.status === "failed") return;
-    const { status, message = "" } = event.event === "result" ? event : { status: "unfinished" } as const;
-    this.results.set(id, { file: event.test.file, name: event.test.name, id, status, message });
+    const { status, message = "", operands }: Partial<TestResult> & Pick<TestResult, "status"> =
+      event.event === "result" ? event : { status: "unfinished" };
+    const { file, name } = event.test;
+    this.results.set(id, { file, name, id, status, message, ...(operands && { operands }) });
   }
 
   #idOf({ file, name }: TestRef): string {

@@ -49,8 +49,8 @@ export function scriptRaceRunner(
 function resultOf(baseline: Baseline, { origin }: Call, execution: Execution): Omit<RunResult, "calls" | "isShared"> {
   const { code, stdout, output, tests } = execution;
   if (origin.test !== undefined) {
-    const { status, message = "" } = tests.results.get(origin.test) ?? {};
-    return { isUsual: status === "passed", text: message, isOfTest: true };
+    const { status, message = "", operands } = tests.results.get(origin.test) ?? {};
+    return { isUsual: status === "passed", text: message, operands, isOfTest: true };
   }
   const { missing, additional, repeated } = baseline.compareOutput(stdout);
   // A script may report a conflict on its standard error, which is otherwise not compared.

@@ -69,9 +69,9 @@ export class SuiteRaces {
           // Two schedules cannot share a test. Alone, a schedule does not share its file either.
           exclusive: isolation === "shared" ? test.id : test.file,
         });
-        const { status, message = "", calls = [] } = tests.get(test.id) ?? {};
+        const { status, message = "", operands, calls = [] } = tests.get(test.id) ?? {};
         const isShared = isolation === "shared" && effects.size > 1;
-        return { isUsual: status === "passed", text: message, isOfTest: true, calls, isShared };
+        return { isUsual: status === "passed", text: message, operands, isOfTest: true, calls, isShared };
       },
     };
   }

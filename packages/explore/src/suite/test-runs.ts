@@ -36,7 +36,7 @@ export function wholeSuiteRun({ execution, written }: Observed, passing: readonl
   return {
     id: wholeSuite, file: "", name: failed?.name ?? "",
     status: hasPassed ? "passed" : hasHung ? "unfinished" : "failed",
-    message: failed?.message || lastLines(output, outputLines),
+    message: failed?.message || lastLines(output, outputLines), operands: failed?.operands,
     calls: calls.filter(({ isExempt, origin }) => !isExempt && !origin.isFixture), writes: writesOf(written),
   };
 }

@@ -67,8 +67,10 @@ class Channel:
             self.emit("start" if is_in_body else "stop", test=self.test._asdict())
         self.is_in_body = is_in_body
 
-    def report(self, test: Ref, status: str, message: str = "") -> None:
-        self.emit("result", test=test._asdict(), status=status, message=" ".join(message.split())[:MESSAGE_LENGTH_MAX])
+    def report(self, test: Ref, status: str, message: str = "", operands: list[str] | None = None) -> None:
+        message = " ".join(message.split())[:MESSAGE_LENGTH_MAX]
+        more = {} if operands is None else {"operands": [text[:MESSAGE_LENGTH_MAX] for text in operands]}
+        self.emit("result", test=test._asdict(), status=status, message=message, **more)
 
 
 channel = Channel(os.environ["AZIMUTH_TESTS"])

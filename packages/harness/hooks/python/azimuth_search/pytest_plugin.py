@@ -6,8 +6,9 @@ PYTEST_DONT_REWRITE
 from __future__ import annotations
 
 import os
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Generator
+from contextlib import suppress
 from typing import Any
 
 import pytest
@@ -16,6 +17,7 @@ from .channel import WHOLE_FILE, Ref, attempt, channel
 from .unittest_adapter import has_tracked_body
 
 NAME_LENGTH_MAX = 300
+OPERANDS_MAX = 8
 NO_TESTS_COLLECTED = 5
 # The options of pytest, xdist, pytest-cov, pytest-rerunfailures, pytest-randomly, pytest-random-order and syrupy.
 OVERRIDES = {
@@ -33,6 +35,9 @@ OVERRIDES = {
     "random_order_bucket": "none",
     "update_snapshots": False,
 }
+
+# The values that failed assert statements have compared since the last report.
+operands: deque[str] = deque(maxlen=OPERANDS_MAX)
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -109,16 +114,24 @@ def pytest_fixture_setup() -> Generator[None, Any, None]:
         yield
 
 
+def pytest_assertrepr_compare(left: object, right: object) -> None:
+    for value in (left, right):
+        with suppress(Exception):
+            operands.append(repr(value))
+
+
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
-def pytest_runtest_makereport(item: Any) -> Generator[None, Any, None]:
+def pytest_runtest_makereport(item: Any, call: Any) -> Generator[None, Any, None]:
     outcome = yield
     with attempt("pytest"):
         report = outcome.get_result()
         if report.failed:
-            channel.report(ref_of(item), "failed", message_of(report))
+            compared = list(operands) if is_rewritten_assertion(call.excinfo) else None
+            channel.report(ref_of(item), "failed", message_of(report), compared)
         # A report during the body is that of a subtest.
         elif not channel.is_in_body and (report.skipped or report.when == "call"):
             channel.report(ref_of(item), "skipped" if report.skipped else "passed")
+    operands.clear()
 
 
 def pytest_sessionfinish(session: Any) -> None:
@@ -137,6 +150,17 @@ def plain_ref(item: Any) -> Ref:
 
 def file_of(node: Any) -> str:
     return os.fspath(getattr(node, "path", None) or str(node.fspath))
+
+
+def is_rewritten_assertion(excinfo: Any) -> bool:
+    """Tells whether pytest wrote the failure's message, which then also has the arguments of the statement's calls."""
+    if excinfo is None or excinfo.type is not AssertionError:
+        return False
+    last = excinfo.tb
+    while last.tb_next is not None:
+        last = last.tb_next
+    # A rewritten statement that fails builds its message in variables whose names no source code can have.
+    return any(name.startswith("@py_format") for name in last.tb_frame.f_locals)
 
 
 def message_of(report: Any) -> str:

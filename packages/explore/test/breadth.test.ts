@@ -12,6 +12,13 @@ const reads: readonly ScriptedTest[] = [{
     for (const line of lines) await via(`app.js:${line}`).get("a");
   },
 }];
+const repeats: readonly ScriptedTest[] = [{
+  file: "a.js", name: "repeats",
+  async body(via) {
+    for (let count = 0; count < 16; count++) await via("app.js:1").get("a");
+    await via("app.js:2").put("e");
+  },
+}];
 const errors = { faults: ["errors"] } as const;
 const slow = { startMs: 10_000 };
 
@@ -60,6 +67,15 @@ test("a budget that leaves a call site without a fault gives no verdict, and the
     const [, amount, unit] = /--budget (\d+)(s|min)/.exec(error ?? "") ?? [];
     const advised = await searchScripted(reads, { ...options, budgetMs: Number(amount) * (unit === "s" ? 1_000 : 60_000) }, slow);
     assert.deepEqual([advised.exitCode, advised.stopped], [0, null]);
+  }
+});
+
+test("the progress counts the further calls that a budget or a minimum coverage asks for", async () => {
+  for (const options of [{}, { budgetMs: 600_000 }, { minCoverage: 50 }, { minCoverage: 100, oneAtATime: true }]) {
+    const steps: (readonly [done: number, total: number])[] = [];
+    const { faultCounts: { tried } } = await searchScripted(repeats,
+      { ...errors, ...options, onProgress: ({ phase, done, total }) => void (phase === "search" && steps.push([done, total])) });
+    assert.deepEqual(steps, Array.from({ length: tried }, (_, done) => [done, tried]), JSON.stringify(options));
   }
 });
 

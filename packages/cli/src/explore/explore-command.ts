@@ -148,7 +148,7 @@ function progressLine({ print, columns }: CommandContext) {
   return {
     clear: (): void => print(erase),
     show({ phase, activity, done, total, remainingMs }: ExploreProgress): void {
-      const filled = Math.round((barWidth * done) / Math.max(1, total));
+      const filled = Math.floor((barWidth * done) / Math.max(1, total));
       const left = remainingMs === null ? ""
         : `, about ${durationText(Math.max(1_000, Math.round(remainingMs / 1_000) * 1_000))} left`;
       const line = phase === "search"

@@ -108,8 +108,10 @@ export class Search {
     return [...this.#findingByKey.values()];
   }
 
+  /** The number of runs, with the omitted ones that the minimum coverage needs. */
   get total(): number {
-    return this.planned.length - this.#omitted.length;
+    const { length } = this.planned;
+    return Math.max(length - this.#omitted.length, Math.ceil((this.#minCoverage * length) / 100));
   }
 
   /** Resolves when no run is waiting. Several jobs may work at the same time, each with its own runner. */

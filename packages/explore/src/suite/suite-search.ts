@@ -211,14 +211,26 @@ export class SuiteSearch {
     const kinds = [...new Set(faults.map(({ kind }) => kind))].join(", ");
     const activity = faults.length === 0 ? "a run without faults" : requests[0]?.isConfirmation === true
       ? `confirming ${kinds}` : `${plural(faults.length, "fault")} in one run: ${kinds}`;
-    const done = results.planned.filter((fault) => !results.isOpen(fault)).length;
-    this.#context.onProgress({ phase: "search", activity, done, total: results.planned.length, remainingMs: null });
+    this.#context.onProgress({ phase: "search", activity, ...this.#progress(faults), remainingMs: null });
     const run = await runTests(runner, this.#recording, requests);
     results.tolerances.push(...run.tolerances);
     const files = new Set(requests.flatMap(({ tests }) => tests.map(({ file }) => file)));
     this.#ignoresSelection ||= requests.every(({ scope }) => scope !== "suite") &&
       [...run.tests.values()].some(({ file, status }) => status === "passed" && !files.has(file));
     return run;
+  }
+
+  /** The total includes the further calls that a budget or a minimum coverage asks for, and those of `running`. */
+  #progress(running: readonly SuiteFault[]): { done: number; total: number } {
+    const [results, { budgetMs, minCoverage = 0 }] = [this.#results, this.#context.options];
+    const all = [...results.planned, ...this.#reserve];
+    const open = all.filter((fault) => results.isOpen(fault));
+    const done = all.length - open.length;
+    if (budgetMs !== undefined) return { done, total: all.length };
+    const due = new Set([...results.planned, ...running]);
+    const { tried, planned } = countFaults(minCoverage === 0 ? [] : [...this.#attempts("").values()]);
+    const lacking = Math.min(open.length, Math.ceil((minCoverage * planned) / 100) - tried);
+    return { done, total: done + Math.max(lacking, open.filter((fault) => due.has(fault)).length) };
   }
 }
 

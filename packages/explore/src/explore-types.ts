@@ -247,6 +247,8 @@ export interface ExploreReport {
   readonly exitCode: 0 | 1 | 2 | 3;
   readonly error: string | null;
   readonly stopped: "budget" | "interrupt" | null;
+  /** The sentence that names a sufficient budget, if the given one ran out. `error` or `notes` has it too. */
+  readonly advice?: string;
   readonly findings: readonly ExploreFinding[];
   /** Each call of a clean run, with the faults that were planned for it. */
   readonly coverage: readonly { readonly call: ExploreCall; readonly attempts: readonly ExploreAttempt[] }[];

@@ -25,7 +25,7 @@ import type { ExploreOptions, ExploreProgress, ExploreReport } from "./explore-t
 import { parsePlanId, type RunPlan } from "./faults/fault-catalog.ts";
 import { bySeverity, listText, outcomeOf, scriptGaps, tolerancesOf } from "./report/build-report.ts";
 import { sitesOf } from "./report/sites.ts";
-import { coverageText } from "./report/wording.ts";
+import { coverageText, stopReasons } from "./report/wording.ts";
 import { Budget } from "./sandbox/budget.ts";
 import { testShapeLength } from "./sandbox/call-log.ts";
 import { Sandbox, sdkAttempts } from "./sandbox/sandbox.ts";
@@ -225,12 +225,12 @@ class Exploration {
   #report(failure: string | null, durationMs: number): ExploreReport {
     const { command, accept = false, faults, replay: id, since, shard, copies, env } = this.#request;
     const stopped = this.#stopped;
-    const pending = stopped === "budget" ? "the budget ran out" : "the search ended early";
+    const pending = stopped === "budget" ? stopReasons.budget : stopReasons.other;
     const summary = this.#search?.summary(pending) ?? emptySummary;
     const faultCounts = countFaults(summary.coverage.flatMap(({ attempts }) => attempts));
     let findings = summary.findings.toSorted(bySeverity);
     const sites = sitesOf(summary.coverage, (file) => this.#sourceLines(file));
-    const [gaps, advice] = [this.#gaps(sites, pending), this.#budgetAdvice(faultCounts)];
+    const [gaps, advice] = [this.#gaps(sites, pending), this.#budgetAdvice(faultCounts, sites)];
     // A suite's coverage also has the changed calls of tests that were left out.
     const hasNoCall = summary.suite === undefined ? faultCounts.planned === 0 : summary.coverage.length === 0;
     const isUnchanged = (since ?? shard) !== undefined && stopped === null && hasNoCall;
@@ -259,7 +259,7 @@ class Exploration {
       version: 1, command: commandText(command), ...outcomeOf(findings, error), error, stopped, ...summary, findings,
       sites, refusedHosts, faultCounts, tolerances: tolerancesOf(summary.tolerances), notes, runs: this.#counts.runs,
       durationMs: Math.round(durationMs), commandMs: Math.round(this.#times.commandMs),
-      overheadMs: Math.round(this.#times.overheadMs),
+      overheadMs: Math.round(this.#times.overheadMs), ...(advice[0] !== undefined && { advice: advice[0] }),
     };
   }
 
@@ -269,13 +269,16 @@ class Exploration {
     return this.#search instanceof SuiteSearch ? this.#search.accounts(pending).gaps : scriptGaps(sites);
   }
 
-  #budgetAdvice({ tried, planned }: ExploreReport["faultCounts"]): readonly string[] {
+  #budgetAdvice({ tried, planned }: ExploreReport["faultCounts"], sites: ExploreReport["sites"]): readonly string[] {
     const { budgetMs = 0 } = this.#request;
     if (this.#stopped !== "budget") return [];
-    // A script has one run for each fault. A suite has an estimate, and spends what remains on further calls.
-    const neededMs = this.#search instanceof SuiteSearch ? 2 * this.#neededMs : (budgetMs * planned) / tried;
+    // The estimate of a suite leaves out further calls. For those and for a script, the pace so far is the measure.
+    const isEstimated = this.#search instanceof SuiteSearch && 2 * this.#neededMs > budgetMs &&
+      sites.some(({ faults }) => faults.some(({ result }) => result === "untested"));
+    const neededMs = isEstimated ? 2 * this.#neededMs : (budgetMs * planned) / tried;
+    const goal = isEstimated ? "every kind of fault at every call site" : "all faults";
     return neededMs > budgetMs && neededMs < Infinity
-      ? [`The whole search needs about ${budgetFlag(neededMs)}; --shard divides it among machines.`] : [];
+      ? [`To try ${goal}, use about ${budgetFlag(neededMs)}, or divide the search among machines with --shard.`] : [];
   }
 
   /** Returns why the search has tested too little for a result, or null. */

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ExploreOptions, ExploreReport } from "../src/explore-types.ts";
+import { summaryText } from "../src/report/explore-text.ts";
 import { startsTestRunner } from "../src/search/test-command.ts";
 import { placesOf, searchScripted, type ScriptedTest } from "./scripted-suite.ts";
 
@@ -68,6 +69,24 @@ test("a budget that leaves a call site without a fault gives no verdict, and the
     const advised = await searchScripted(reads, { ...options, budgetMs: Number(amount) * (unit === "s" ? 1_000 : 60_000) }, slow);
     assert.deepEqual([advised.exitCode, advised.stopped], [0, null]);
   }
+});
+
+test("the summary of a partial search says what was tried, what was not, and which budget would do", async () => {
+  const summary = async (budgetMs: number) => {
+    const report = await searchScripted(repeats, { faults: ["lost-response", "errors"], budgetMs }, slow);
+    const text = summaryText(report, { colour: false, replayCommand: String });
+    assert.doesNotMatch(text, /^Untested/m);
+    return `${text.slice(text.indexOf("The search is partial"))}${report.error ?? ""}`.replaceAll(/\s+/g, " ").trim();
+  };
+  assert.match(await summary(35_000), new RegExp("^The search is partial, because the budget ran out " +
+    "It tried 1 of 18 faults .5%., at 1 of 17 calls. It did not try 16 faults at call sites that received no fault: app.js:1. " +
+    "It did not try 1 fault at call sites that received only other kinds: app.js:2 .errors.. 2 call sites: .* " +
+    "To try every kind of fault at every call site, use about --budget 110s"));
+  assert.equal(await summary(105_000), "The search is partial, because the budget ran out " +
+    "It tried 8 of 18 faults (44%), at 7 of 17 calls. " +
+    "It did not try 10 faults that it had tried at other calls of the same call site. The untried calls may still fail. " +
+    "To try all faults, use about --budget 4min, or divide the search among machines with --shard. 2 call sites: 2 have only notes. " +
+    "No violation and no difference in 8 of 18 faults (44%): 11 runs in 105 s.");
 });
 
 test("the progress counts the further calls that a budget or a minimum coverage asks for", async () => {

@@ -6,6 +6,7 @@ import { sequenceHtml, type SequenceMessage } from "@azimuth/harness/report/sequ
 import { durationText } from "@azimuth/harness/duration.ts";
 import { solutionCommand } from "@azimuth/harness/exercise-catalog.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
+import { partialSearch } from "./partial-search.ts";
 import { raceHtml, raceStyle } from "./race-report.ts";
 import { reviewLines, reviewTitle } from "./review.ts";
 import { sitesHtml, sitesStyle, sourceHtml } from "./sites-html.ts";
@@ -42,6 +43,7 @@ export function exploreHtml(report: ExploreReport, options: ReportOptions): stri
   const { command, outcome, error, findings, masked, notes, sites, suite, commandMs, overheadMs } = report;
   const groups = groupsOf(findings);
   const leftOut = suite?.leftOut.map(({ test, reason }) => `${test}: ${reason}`) ?? [];
+  const partial = partialSearch(report);
   const cards = groups.map((group, position) => groupHtml(group, position, { ...options, sites }));
   return htmlPage({ title: `Fault search: ${resultText(report)}`, style }, `<header>
 <h1>Fault search</h1>
@@ -55,6 +57,7 @@ comparisons took ${durationText(overheadMs)}.</p>
 ${pre(error)}${resultsHtml(groups.map(summaryLine))}
 </section>
 ${cards.length === 0 ? "" : `<h2>Findings</h2>\n${cards.join("\n")}`}
+${partial ? listHtml(partial.title, partial.lines) : ""}
 ${listHtml(reviewTitle, reviewLines(report))}
 ${sitesHtml(report)}
 ${suite ? listHtml("Tests that were left out", leftOut) : coverageHtml(report)}
@@ -62,7 +65,7 @@ ${listHtml("Tolerances that applied", toleranceLines(report))}
 ${listHtml("Masked, because clean runs differ there", masked)}
 ${listHtml("Set aside", reasonsFor(report, "set-aside"))}
 ${listHtml("Untested", reasonsFor(report, "untested"))}
-${listHtml("Notes", notes)}
+${listHtml("Notes", notes.filter((note) => !partial?.lines.includes(note)))}
 </main>`);
 }
 

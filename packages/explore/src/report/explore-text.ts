@@ -1,9 +1,11 @@
 // Writes findings and the summary of a fault search for a terminal.
 import { visible } from "@azimuth/harness/data/item.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import { solutionCommand } from "@azimuth/harness/exercise-catalog.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { outputExcerpt } from "./output-excerpt.ts";
+import { partialSearch } from "./partial-search.ts";
 import { raceSections } from "./race-report.ts";
 import { reviewLines, reviewTitle } from "./review.ts";
 import {
@@ -82,6 +84,8 @@ export function summaryText(report: ExploreReport, { colour }: TextOptions): str
     return lines.length === 0 ? [] : [paint(title, "bold"), ...[...lines.slice(0, shown), ...more].map(indented), ""];
   };
   const { findings, notes, outcome, suite } = report;
+  const partial = partialSearch(report);
+  const effort = partial ? `${plural(report.runs, "run")} in ${durationText(report.durationMs)}` : effortText(report);
   const tone = ({ passed: "green", violations: "red", differences: "yellow", error: "yellow" } as const)[outcome];
   return [
     ...section(suite ? "Call sites and faults (! violation, ~ difference, * noted as a tolerance, ? untested)"
@@ -92,7 +96,7 @@ export function summaryText(report: ExploreReport, { colour }: TextOptions): str
     ...section("Tolerances that applied", toleranceLines(report, reasonsShown).flatMap(wrapped)),
     ...section("Set aside", suite ? [] : reasonsFor(report, "set-aside"), reasonsShown),
     ...section("Untested", reasonsFor(report, "untested"), reasonsShown),
-    ...section("Notes", notes.flatMap(wrapped)),
+    ...section("Notes", notes.filter((note) => !partial?.lines.includes(note)).flatMap(wrapped)),
     ...section(reviewTitle, reviewLines(report), rowsShown),
     ...section("Findings", findings.map((finding) => {
       const same = finding.sameEffect.length === 0 ? "" : ` (and ${plural(finding.sameEffect.length, "similar run")})`;
@@ -100,8 +104,9 @@ export function summaryText(report: ExploreReport, { colour }: TextOptions): str
       const text = `${faultsText(finding)}${suite ? `: ${finding.summary}` : same}`;
       return [level, placeText(finding.faults.at(-1)?.call.site), text].filter(Boolean).join("  ");
     })),
+    ...(partial ? section(partial.title, partial.lines.flatMap(wrapped)) : []),
     ...(suite ? [`${sitesText(report)}.`] : []),
-    `${paint(resultText(report), tone)}: ${effortText(report)}.\n`,
+    `${paint(resultText(report), tone)}: ${effort}.\n`,
   ].join("\n");
 }
 

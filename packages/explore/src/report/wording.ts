@@ -11,6 +11,9 @@ export interface ReportOptions {
   readonly replayCommand: (id: string) => string;
 }
 
+/** The reasons of the faults that a stopped search did not reach. */
+export const stopReasons = { budget: "the budget ran out", other: "the search ended early" } as const;
+
 export function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
@@ -114,8 +117,11 @@ export function attemptName({ faults }: ExploreAttempt): string {
 
 /** Returns one sentence for each reason why attempts have this result, with the faults concerned. */
 export function reasonsFor(report: ExploreReport, result: "set-aside" | "untested"): readonly string[] {
-  const own = report.coverage.flatMap(({ call, attempts }) =>
-    attempts.filter((attempt) => attempt.result === result).map((attempt) => ({ call, attempt })));
+  // The section about a partial search has the faults that it did not reach.
+  const explained: readonly unknown[] = report.stopped === null ? [] : Object.values(stopReasons);
+  const own = report.coverage.flatMap(({ call, attempts }) => attempts
+    .filter((attempt) => attempt.result === result && !explained.includes(attempt.reason))
+    .map((attempt) => ({ call, attempt })));
   return [...Map.groupBy(own, ({ attempt }) => attempt.reason)].map(([reason, [first, ...more]]) => {
     const others = more.length === 0 ? "" : ` and ${more.length} more`;
     const place = (report.suite && placeText(first?.call.site)) || `call ${first?.call.number}`;

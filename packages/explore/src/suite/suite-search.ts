@@ -182,10 +182,9 @@ export class SuiteSearch {
   #attempts(pending: string): ReadonlyMap<SuiteFault, ExploreAttempt> {
     const entries = (faults: readonly SuiteFault[], reason: string) =>
       faults.map((fault) => [fault, this.#results.attemptOf(fault, reason)] as const);
-    return new Map([
-      ...entries(this.#results.planned, pending),
-      ...entries(this.#reserve, "other calls of this call site come first; --budget gives time for more"),
-    ]);
+    const postponed = this.#context.options.budgetMs !== undefined ? pending
+      : "other calls of this call site come first; --budget gives time for more";
+    return new Map([...entries(this.#results.planned, pending), ...entries(this.#reserve, postponed)]);
   }
 
   #substitutes(): readonly SuiteFault[] {

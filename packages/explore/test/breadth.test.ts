@@ -5,6 +5,7 @@ import type { ExploreOptions, ExploreReport } from "../src/explore-types.ts";
 import { summaryText } from "../src/report/explore-text.ts";
 import { startsTestRunner } from "../src/search/test-command.ts";
 import { placesOf, searchScripted, type ScriptedTest } from "./scripted-suite.ts";
+import { simulatedSearch } from "./simulated-search.ts";
 
 const lines = [1, 2, 3, 4, 5, 6];
 const reads: readonly ScriptedTest[] = [{
@@ -136,4 +137,10 @@ test("the shards cover every call site once, and one without a site passes", asy
 test("a test runner is recognised behind any launcher", () => {
   const commands = ["timeout 60 bundle exec rspec", "sh -c 'cd api; nice pytest'", "hatch run python -m pytest", "pnpm jest"];
   assert.deepEqual(commands.filter(startsTestRunner), commands);
+});
+
+test("a program that fails before its first call has its own error shown before the hints", async () => {
+  const { exitCode, error } = await simulatedSearch({ run: () => Promise.reject(new Error("no module named shop")) });
+  assert.equal(exitCode, 2);
+  assert.match(error ?? "", /without any fault\.\nError: no module named shop\nThe cluster received no DynamoDB request/);
 });

@@ -115,7 +115,7 @@ services:
     depends_on: []
     command: >-
       services/host-agent/src/main.ts --name node-1 --zone az-1 --kind storage-node --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7201 -- node --disable-warning=ExperimentalWarning services/storage-node/src/main.ts --name node-1
+      --admin 127.0.0.1:7201 -- deploy/entrypoint services/storage-node/src/main.ts --name node-1
       --zone az-1 --listen 0.0.0.0:7101 --advertise node-1:7101 --data /data/node --http 0.0.0.0:7201
     volumes: ["node-1:/data", "archive:/archive", "tls:/tls"]
     networks: [az-1, backbone]
@@ -123,7 +123,7 @@ services:
     <<: *node
     command: >-
       services/host-agent/src/main.ts --name node-2 --zone az-2 --kind storage-node --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7201 -- node --disable-warning=ExperimentalWarning services/storage-node/src/main.ts --name node-2
+      --admin 127.0.0.1:7201 -- deploy/entrypoint services/storage-node/src/main.ts --name node-2
       --zone az-2 --listen 0.0.0.0:7101 --advertise node-2:7101 --data /data/node --http 0.0.0.0:7201
     volumes: ["node-2:/data", "archive:/archive", "tls:/tls"]
     networks: [az-2, backbone]
@@ -131,7 +131,7 @@ services:
     <<: *node
     command: >-
       services/host-agent/src/main.ts --name node-3 --zone az-3 --kind storage-node --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7201 -- node --disable-warning=ExperimentalWarning services/storage-node/src/main.ts --name node-3
+      --admin 127.0.0.1:7201 -- deploy/entrypoint services/storage-node/src/main.ts --name node-3
       --zone az-3 --listen 0.0.0.0:7101 --advertise node-3:7101 --data /data/node --http 0.0.0.0:7201
     volumes: ["node-3:/data", "archive:/archive", "tls:/tls"]
     networks: [az-3, backbone]
@@ -139,7 +139,7 @@ services:
     <<: *node
     command: >-
       services/host-agent/src/main.ts --name node-4 --zone az-1 --kind storage-node --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7201 -- node --disable-warning=ExperimentalWarning services/storage-node/src/main.ts --name node-4
+      --admin 127.0.0.1:7201 -- deploy/entrypoint services/storage-node/src/main.ts --name node-4
       --zone az-1 --listen 0.0.0.0:7101 --advertise node-4:7101 --data /data/node --http 0.0.0.0:7201
     volumes: ["node-4:/data", "archive:/archive", "tls:/tls"]
     networks: [az-1, backbone]
@@ -147,7 +147,7 @@ services:
     <<: *node
     command: >-
       services/host-agent/src/main.ts --name node-5 --zone az-2 --kind storage-node --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7201 -- node --disable-warning=ExperimentalWarning services/storage-node/src/main.ts --name node-5
+      --admin 127.0.0.1:7201 -- deploy/entrypoint services/storage-node/src/main.ts --name node-5
       --zone az-2 --listen 0.0.0.0:7101 --advertise node-5:7101 --data /data/node --http 0.0.0.0:7201
     volumes: ["node-5:/data", "archive:/archive", "tls:/tls"]
     networks: [az-2, backbone]
@@ -155,7 +155,7 @@ services:
     <<: *node
     command: >-
       services/host-agent/src/main.ts --name node-6 --zone az-3 --kind storage-node --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7201 -- node --disable-warning=ExperimentalWarning services/storage-node/src/main.ts --name node-6
+      --admin 127.0.0.1:7201 -- deploy/entrypoint services/storage-node/src/main.ts --name node-6
       --zone az-3 --listen 0.0.0.0:7101 --advertise node-6:7101 --data /data/node --http 0.0.0.0:7201
     volumes: ["node-6:/data", "archive:/archive", "tls:/tls"]
     networks: [az-3, backbone]
@@ -164,21 +164,21 @@ services:
     <<: *router
     command: >-
       services/host-agent/src/main.ts --name router-1 --zone az-1 --kind request-router --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7400 -- node --disable-warning=ExperimentalWarning services/request-router/src/main.ts --name router-1
+      --admin 127.0.0.1:7400 -- deploy/entrypoint services/request-router/src/main.ts --name router-1
       --zone az-1 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
     networks: [az-1, backbone]
   router-2:
     <<: *router
     command: >-
       services/host-agent/src/main.ts --name router-2 --zone az-2 --kind request-router --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7400 -- node --disable-warning=ExperimentalWarning services/request-router/src/main.ts --name router-2
+      --admin 127.0.0.1:7400 -- deploy/entrypoint services/request-router/src/main.ts --name router-2
       --zone az-2 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
     networks: [az-2, backbone]
   router-3:
     <<: *router
     command: >-
       services/host-agent/src/main.ts --name router-3 --zone az-3 --kind request-router --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7400 -- node --disable-warning=ExperimentalWarning services/request-router/src/main.ts --name router-3
+      --admin 127.0.0.1:7400 -- deploy/entrypoint services/request-router/src/main.ts --name router-3
       --zone az-3 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
     networks: [az-3, backbone]
 

@@ -1,5 +1,5 @@
-// Speeds up module resolution in the processes that a checkout starts. For each import, Node would check the disk and
-// package.json files, which takes a third of a process's startup time. This hook asks Node once per package, and
+// Speeds up module resolution in the processes of a checkout or the image. For each import, Node would check the disk
+// and package.json files, which takes a third of a process's startup time. This hook asks Node once per package, and
 // derives all other imports of TypeScript files from their specifiers. It also turns on the cache of compiled code,
 // without a variable that the user's programs would inherit.
 "use strict";

@@ -38,10 +38,12 @@ export default defineConfig({
     search: {
       provider: "local",
       options: {
-        // VitePress sends this function's text to the browser, so it can use nothing else of this file.
+        // VitePress sends the text of these functions to the browser, so they can use nothing else of this file.
         miniSearch: {
           searchOptions: {
             boostDocument: (id: string) => (/docs\/(guides|reference|install|tutorial)/.test(id) ? 1 : 0.1),
+            // One wrong letter in a short word makes another word: "seed" would find "send".
+            fuzzy: (term: string) => term.length > 5 && 0.2,
           },
         },
       },

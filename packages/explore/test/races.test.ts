@@ -200,6 +200,16 @@ test("the races of many tests share their runs", async () => {
   assert.deepEqual([report.findings.length, report.runs], [10, 6]);
 });
 
+test("a stored value that the program also prints without the item is no evidence that it was returned", async () => {
+  const secret = racePairs.find(({ finding }) => finding?.[0] === "consumed-twice")!;
+  const printing = async (describe: (result: string) => string) => {
+    const run: RacePair["run"] = async (...given) => `open sesame: ${describe(String(await secret.run(...given)))}`;
+    return racesOf(await searchRaces(programOf({ ...secret, run }, false, "script")));
+  };
+  assert.deepEqual(await printing((result) => (result === "gone" ? "not found" : "removed")), []);
+  assert.deepEqual(await printing((result) => result), [["consumed-twice", 2]]);
+});
+
 test("a deleted value counts wherever the output has it, but in an assertion only if it was compared", async () => {
   const secret = racePairs.find(({ finding }) => finding?.[0] === "consumed-twice")!;
   const run: RacePair["run"] = async (...given) => `1 + where ${await secret.run(...given)}`;

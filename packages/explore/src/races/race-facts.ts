@@ -74,7 +74,7 @@ export function serialFacts(run: ScheduleRun, serial: ScheduleRun, roles: Attrib
     writesInTurn: callsBy(serial.log, "own").some((call) => isSameLine(call, target.write) && !isRejected(call)),
     hasUsualResultInTurn: hasUsualResult(serial),
     onlyDeletes: data.changes.every((change) => onlyRemoves(change, now)),
-    returnsDeletedValue: showsDeletedValue(run.result.isOfTest && ownReply(run) === undefined ? serial : run),
+    returnsDeletedValue: returnsDeletedValue(run, serial),
     keepsChangeInTurn: changedAttributes(serial).some(({ name, isKept }) =>
       isKept && changedAttributes(run).some((each) => each.name === name && !each.isKept)),
   };
@@ -137,13 +137,21 @@ function generatesKey({ schedule: { target: { read }, recording }, result: { cal
     second.some((value) => !first.includes(value) && !recording.constants.has(value));
 }
 
-/** A test shows the value only by expecting it, in the failure of its serial run. */
-function showsDeletedValue(run: ScheduleRun): boolean {
+/**
+ * A test shows the value only by expecting it, in the failure of its serial run. Any other result must have it more
+ * often than in the serial run, where the item is gone and the value can only be a word of the program's own.
+ */
+function returnsDeletedValue(run: ScheduleRun, serial: ScheduleRun): boolean {
+  const inTurn = countDeletedValues(serial);
+  return run.result.isOfTest && ownReply(run) === undefined ? inTurn > 0 : countDeletedValues(run) > inTurn;
+}
+
+function countDeletedValues(run: ScheduleRun): number {
   const reply = ownReply(run);
   const text = reply === undefined ? run.result.operands?.join("\n") ?? run.result.text : replyText(reply);
   const sent = new Set(run.schedule.invocation.calls.flatMap(({ request }) => valuesIn(request)));
-  return run.data.changes.some(({ before, after, key }) => valuesIn(before).some((value) =>
+  const deleted = run.data.changes.flatMap(({ before, after, key }) => valuesIn(before).filter((value) =>
     value.length >= valueLengthMin && !valuesIn(after).includes(value) &&
-    !sent.has(value) && !valuesIn(key).some((part) => part.includes(value)) &&
-    text.includes(value.slice(0, valueLengthMax))));
+    !sent.has(value) && !valuesIn(key).some((part) => part.includes(value))));
+  return deleted.reduce((count, value) => count + text.split(value.slice(0, valueLengthMax)).length - 1, 0);
 }

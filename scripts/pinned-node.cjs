@@ -21,7 +21,7 @@ function findNode(root, say, own = { path: process.execPath, version: process.ve
     failure = withInstallLock(root, say, () => {
       // The command that held the lock may have installed it.
       if (runErrorOf(pinned) === undefined) return undefined;
-      say(`installing Node ${majorMin} (once)`);
+      say(`downloading Node ${majorMin} from npm's registry (once)`);
       return reinstall(folder, pinned);
     });
   }

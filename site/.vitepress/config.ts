@@ -40,6 +40,11 @@ export default defineConfig({
       options: {
         // VitePress sends the text of these functions to the browser, so they can use nothing else of this file.
         miniSearch: {
+          options: {
+            // Without the endings, "throttle" finds "throttling". Without the common words, a question finds its topic.
+            processTerm: (term: string) => (/^(a|an|the|is|are|do|does|how|what|i|my|to|of|with)$/i.test(term) ? null
+              : term.toLowerCase().replace(/(?<=.{4})(ing|ed|es|e|(?<!s)s)$/, "")),
+          },
           searchOptions: {
             boostDocument: (id: string) => (/docs\/(guides|reference|install|tutorial)/.test(id) ? 1 : 0.1),
             // One wrong letter in a short word makes another word: "seed" would find "send".

@@ -39,7 +39,7 @@ export function tolerancesPage(): string {
     "A command is a test suite if its executable is a known test runner or a build tool's `test` command, or if one " +
       "of its processes runs a runner that has an adapter. `--suite` and `--script` override that.",
     "A failure quotes the injected error if it has the words `injected by Azimuth`, DynamoDB's name for the error, " +
-      "or the runtime's words for a broken connection.",
+      "or the runtime's words for a broken connection. In Python, any exception from the call's connection counts.",
   ]);
 }
 

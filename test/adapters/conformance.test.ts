@@ -100,6 +100,28 @@ test("pytest reports what an assertion compared, and no other argument", { skip:
   assert.deepEqual([...logOf(events).results.values()].map(({ operands }) => operands), [["8", "2"], [], undefined, undefined], output);
 });
 
+for (const runner of ["pytest", "unittest"]) {
+  const skip = lacksPython(`boto3, ${runner}`);
+  test(`${runner} reports the call whose connection error failed a test, and no other exception`, { skip }, async (context) => {
+    const folder = createProject(context);
+    writeFileSync(join(folder, "broken.py"), [
+      "import unittest, boto3, botocore.config, botocore.httpsession",
+      "def hang_up(*_): raise RuntimeError('any words')",
+      "botocore.httpsession.URLLib3Session.send = hang_up",
+      "client = boto3.client('dynamodb', endpoint_url='http://127.0.0.1:1')",
+      "def send(**input): client.list_tables(**input)",
+      "class Tests(unittest.TestCase):",
+      "    def test_1_raised(self): send()",
+      "    def test_2_invalid(self): send(Unknown=1)",
+      "    def test_3_replaced(self):",
+      "        try: send()",
+      "        except RuntimeError as error: raise KeyError('not found') from error",
+    ].join("\n"));
+    const { events, output } = await record(folder, ["python3", "-m", runner, "broken.py"]);
+    assert.deepEqual([...logOf(events).results.values()].map(({ brokenCall }) => brokenCall?.line), [5, undefined, undefined], output);
+  });
+}
+
 function writeSuites(folder: string, { header, suite }: Runner, names: readonly string[]): void {
   if (header === undefined) return;
   for (const name of names) {

@@ -1,7 +1,7 @@
 // A test suite on virtual time whose files, stacks and results are given as data.
 import assert from "node:assert/strict";
 import type { ExploreOptions, ExploreReport } from "../src/explore-types.ts";
-import { originHeader } from "../src/runners/protocol.ts";
+import { originHeader, type Frame } from "../src/runners/protocol.ts";
 import { shopOf, type Shop } from "./samples.ts";
 import { simulatedSearch, type Process } from "./simulated-search.ts";
 
@@ -17,6 +17,8 @@ export interface ScriptedTest {
   /** "crash" ends the process without a result. */
   readonly end?: "failed" | "skipped" | "crash";
   readonly isInline?: boolean;
+  /** The call whose connection error the adapter reports if the test fails. */
+  readonly brokenCall?: Frame;
 }
 
 export interface ScriptedRunner {
@@ -54,7 +56,8 @@ export function searchScripted(
   }, options);
 }
 
-async function runTest(process: Process, { file, name, body, fixture, subtests = [], end, isInline }: ScriptedTest): Promise<boolean> {
+async function runTest(process: Process, scripted: ScriptedTest): Promise<boolean> {
+  const { file, name, body, fixture, subtests = [], end, isInline, brokenCall } = scripted;
   const test = { file: `/${file}`, name };
   let testLine = 100;
   const via: Via = (...places) => {
@@ -70,7 +73,8 @@ async function runTest(process: Process, { file, name, body, fixture, subtests =
   assert.notEqual(end, "crash");
   process.emit({ event: "stop", test });
   for (const subtest of subtests) hasPassed = await runTest(process, subtest) && hasPassed;
-  process.emit({ event: "result", test, status: end === "skipped" ? end : hasPassed ? "passed" : "failed" });
+  const status = end === "skipped" ? end : hasPassed ? "passed" : "failed";
+  process.emit({ event: "result", test, status, ...(!hasPassed && brokenCall && { brokenCall }) });
   return hasPassed;
 }
 

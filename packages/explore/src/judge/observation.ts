@@ -4,6 +4,7 @@ import { requestIdentity, type Call } from "../calls/call.ts";
 import type { OutputComparison } from "../compare/output-model.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { causeOf, faultCatalog } from "../faults/fault-catalog.ts";
+import type { TestResult } from "../runners/test-log.ts";
 
 /** "script": one run of the whole command is judged. "suite": one test of a run is judged. */
 export type JudgedMode = "script" | "suite";
@@ -100,6 +101,8 @@ export interface ErrorFacts {
   readonly leavesCallFailed: boolean;
 }
 
+type Failure = Pick<TestResult, "message" | "brokenCall">;
+
 interface FaultAtCall {
   readonly kind: ExploreFaultKind;
   readonly call: Call;
@@ -114,11 +117,13 @@ export function faultFacts(faults: readonly FaultAtCall[], calls: readonly Call[
   } satisfies Partial<Observation>;
 }
 
-/** `clean` are the calls without faults, and `messages` the failures that the test runner has reported. */
+/** `clean` are the calls without faults, and `failures` those that the test runner has reported. */
 export function errorFacts(
-  faults: readonly FaultAtCall[], run: { calls: readonly Call[]; clean: readonly Call[]; messages: readonly string[] },
+  faults: readonly FaultAtCall[],
+  run: { calls: readonly Call[]; clean: readonly Call[]; failures: readonly Failure[] },
 ): ErrorFacts {
-  const isQuoted = ({ kind }: FaultAtCall) => run.messages.some((text) => faultCatalog[kind].errorText?.test(text));
+  const isQuoted = ({ kind, call }: FaultAtCall) => run.failures.some((failure) =>
+    faultCatalog[kind].errorText?.test(failure.message) === true || isBrokenConnectionOf(call, failure));
   const isLeftFailed = ({ kind, call }: FaultAtCall): boolean => {
     const alike = (calls: readonly Call[]) => calls.filter(({ operation }) => operation === call.operation);
     const isRepeated = alike(run.calls).length > alike(run.clean).length &&
@@ -129,6 +134,11 @@ export function errorFacts(
     showsError: faults.some(({ kind }) => kind === "kill") ? undefined : faults.some(isQuoted),
     leavesCallFailed: faults.some(isLeftFailed),
   };
+}
+
+/** Each HTTP client has its own words for a broken connection, but the origin of the exception identifies it. */
+function isBrokenConnectionOf({ hasResponse, origin: { frames: [frame] } }: Call, { brokenCall }: Failure): boolean {
+  return !hasResponse && frame !== undefined && frame.file === brokenCall?.file && frame.line === brokenCall.line;
 }
 
 /** Whether the SDK or the program itself sent the call again and received a response. */

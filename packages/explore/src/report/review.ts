@@ -11,7 +11,8 @@ const remarkByTolerance: Readonly<Record<string, string>> = {
   "ignored-conflict": " after race (a second request made the write fail, and the test passed)",
 };
 
-export const reviewTitle = "To review: errors that did not reach the test. Does the application hide them?";
+export const reviewTitle =
+  "To review: errors that the search did not find in the test's result. Does the application hide them?";
 
 /** Returns one entry. The message is empty if the test passed or gave none. */
 export function reviewText(place: string, kind: ExploreFaultKind, test: { id: string; message: string }): string {

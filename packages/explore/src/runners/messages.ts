@@ -5,8 +5,8 @@ import type { Frame, RequestOrigin, TestEvent, TestRef } from "./protocol.ts";
 
 export function parseEvent(line: string): TestEvent | undefined {
   const document = parseObject(() => line);
-  const { event, test, runner, status, message = "", operands = [] } = document;
-  if (typeof message !== "string") return undefined;
+  const { event, test, runner, status, message = "", operands = [], brokenCall } = document;
+  if (typeof message !== "string" || (brokenCall !== undefined && !isFrame(brokenCall))) return undefined;
   if (!Array.isArray(operands) || operands.some((operand) => typeof operand !== "string")) return undefined;
   const isResult = event === "result" && ["passed", "failed", "skipped"].includes(status as string);
   const isValid = event === "note" || (event === "runner" && typeof runner === "string") ||

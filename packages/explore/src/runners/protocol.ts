@@ -11,6 +11,9 @@ export const keepGoingVariable = "AZIMUTH_KEEP_GOING";
 /** Its value is a RequestOrigin as percent-encoded JSON. */
 export const originHeader = "x-azimuth-origin";
 
+/** The name under which an adapter reports a failure that belongs to no test, such as an error in an import. */
+export const wholeFile = "(file)";
+
 export interface TestRef {
   /** The test's file, or the folder of a Go package. Tests of different files do not depend on each other. */
   readonly file: string;
@@ -32,6 +35,8 @@ export type TestEvent =
     readonly event: "result"; readonly test: TestRef; readonly status: TestStatus; readonly message?: string;
     /** The values that the failed assertion compared. An adapter sends them if its message has other values too. */
     readonly operands?: readonly string[];
+    /** The innermost frame of an SDK's call, if the test failed with the exception of that call's connection. */
+    readonly brokenCall?: Frame;
   }
   /** The test lies in a file that has other code too, as a doctest does. It does not make that file test code. */
   | { readonly event: "inline"; readonly test: TestRef }

@@ -1,7 +1,7 @@
 // Follows the tests of one execution by the events of their runner, and finds the test that a request belongs to.
 import { relative } from "node:path";
 import type { CallOrigin } from "../calls/call.ts";
-import type { RequestOrigin, TestEvent, TestRef, TestStatus } from "./protocol.ts";
+import type { Frame, RequestOrigin, TestEvent, TestRef, TestStatus } from "./protocol.ts";
 
 export interface TestResult extends TestRef {
   /** The file, relative to the project, and the name. */
@@ -11,6 +11,8 @@ export interface TestResult extends TestRef {
   readonly message: string;
   /** The values that the failed assertion compared, if the adapter knows them. */
   readonly operands?: readonly string[] | undefined;
+  /** The innermost frame of an SDK's call, if the test failed with the exception of that call's connection. */
+  readonly brokenCall?: Frame | undefined;
 }
 
 export class TestLog {
@@ -53,7 +55,7 @@ export class TestLog {
     return {
       test: running.length === 1 ? running[0] : undefined,
       isFixture: running.length === 0 && this.runners.size > 0,
-      frames: frames.map((frame) => ({ ...frame, file: this.pathOf(this.#sourceOf(frame.file)) })),
+      frames: frames.map((frame) => this.#inProject(frame)),
     };
   }
 
@@ -67,10 +69,17 @@ export class TestLog {
     if (event.event === "start") this.#running.add(id);
     else this.#running.delete(id);
     if (event.event === "stop" || this.results.get(id)?.status === "failed") return;
-    const { status, message = "", operands }: Partial<TestResult> & Pick<TestResult, "status"> =
+    const { status, message = "", operands, brokenCall }: Partial<TestResult> & Pick<TestResult, "status"> =
       event.event === "result" ? event : { status: "unfinished" };
     const { file, name } = event.test;
-    this.results.set(id, { file, name, id, status, message, ...(operands && { operands }) });
+    this.results.set(id, {
+      file, name, id, status, message, ...(operands && { operands }),
+      ...(brokenCall && { brokenCall: this.#inProject(brokenCall) }),
+    });
+  }
+
+  #inProject(frame: Frame): Frame {
+    return { ...frame, file: this.pathOf(this.#sourceOf(frame.file)) };
   }
 
   #idOf({ file, name }: TestRef): string {

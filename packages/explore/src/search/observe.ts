@@ -22,11 +22,11 @@ export function observe(
   baseline: Baseline, { execution, faults }: Injection, changes: readonly Change[], now: number,
 ): ObservedRun {
   const { calls, code, hasHung } = execution;
-  const messages = [...execution.tests.results.values()].map(({ message }) => message);
+  const failures = [...execution.tests.results.values()];
   const common = {
     mode: "script", ...faultFacts(faults, calls), canRunAgain: baseline.twice !== undefined,
     ...(baseline.profile.isTestSuite &&
-      errorFacts(faults, { calls, clean: baseline.reference.execution.calls, messages })),
+      errorFacts(faults, { calls, clean: baseline.reference.execution.calls, failures })),
   } as const;
   if (hasHung || code !== 0) {
     const observation = { ...common, status: hasHung ? "hung" : "failed" } as const;

@@ -18,8 +18,8 @@ export function swallowedErrorFacts(faults: readonly Injected[], run: TestRun, s
     /^(Put|Delete)Item$/.test(other.operation) && other.response !== undefined &&
     mayShareItem(other, { ...call, items: [item] });
   // Without results the message is the whole output, in which the application may have logged the error.
-  const messages = run.id === wholeSuite && run.name === "" ? [] : [run.message];
-  const facts = errorFacts(faults, { calls: run.calls, clean: planned.test.calls, messages });
+  const failures = run.id === wholeSuite && run.name === "" ? [] : [run];
+  const facts = errorFacts(faults, { calls: run.calls, clean: planned.test.calls, failures });
   const [status, usual] = [call, planned.call].map(serviceStatusOf) as [number, number];
   return {
     ...facts, showsError: facts.showsError === undefined ? undefined : facts.showsError || status >= 500,

@@ -37,6 +37,7 @@ export function wholeSuiteRun({ execution, written }: Observed, passing: readonl
     id: wholeSuite, file: "", name: failed?.name ?? "",
     status: hasPassed ? "passed" : hasHung ? "unfinished" : "failed",
     message: failed?.message || lastLines(output, outputLines), operands: failed?.operands,
+    brokenCall: failed?.brokenCall,
     calls: calls.filter(({ isExempt, origin }) => !isExempt && !origin.isFixture), writes: writesOf(written),
   };
 }

@@ -67,9 +67,20 @@ class Channel:
             self.emit("start" if is_in_body else "stop", test=self.test._asdict())
         self.is_in_body = is_in_body
 
-    def report(self, test: Ref, status: str, message: str = "", operands: list[str] | None = None) -> None:
+    def report(
+        self,
+        test: Ref,
+        status: str,
+        message: str = "",
+        operands: list[str] | None = None,
+        broken_call: dict[str, object] | None = None,
+    ) -> None:
         message = " ".join(message.split())[:MESSAGE_LENGTH_MAX]
-        more = {} if operands is None else {"operands": [text[:MESSAGE_LENGTH_MAX] for text in operands]}
+        more: dict[str, object] = {}
+        if operands is not None:
+            more["operands"] = [text[:MESSAGE_LENGTH_MAX] for text in operands]
+        if broken_call is not None:
+            more["brokenCall"] = broken_call
         self.emit("result", test=test._asdict(), status=status, message=message, **more)
 
 
@@ -82,4 +93,8 @@ def attempt(subject: str) -> Iterator[None]:
     try:
         yield
     except Exception as error:
-        channel.emit("note", message=f"Fault search does not fully support this version of {subject} ({error!r}).")
+        channel.emit(
+            "note",
+            message=f"Fault search does not fully support this version of {subject}, so it may miss tests or the "
+            f"lines of calls. Its adapter failed with {type(error).__name__}: {error}",
+        )

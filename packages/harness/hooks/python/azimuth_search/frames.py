@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import sys
 from contextvars import ContextVar
-from types import FrameType
+from types import FrameType, TracebackType
 from typing import Any, NamedTuple
 
 from .installed import installed_path, source_of
@@ -13,6 +13,8 @@ from .installed import installed_path, source_of
 FRAMES_MAX = 20
 STACK_DEPTH_MAX = 300
 SDKS = ("botocore", "aiobotocore", "aiodynamo")
+# These modules send an SDK's requests. An error response and an invalid parameter are raised elsewhere.
+TRANSPORTS = ("botocore.endpoint", "aiobotocore.endpoint", "aiodynamo.http.aiohttp", "aiodynamo.http.httpx")
 # The callers of these modules only started the runner or the event loop.
 OUTERMOST_MODULES = ("_pytest.config", "unittest.main", "asyncio.events")
 FOREIGN_FOLDERS = (
@@ -46,6 +48,19 @@ def current_stack() -> tuple[Call, ...]:
 
 def uses_sdk(stack: tuple[Call, ...]) -> bool:
     return any(call.module.split(".")[0] in SDKS for call in stack)
+
+
+def broken_call(traceback: TracebackType | None) -> dict[str, object] | None:
+    """Returns the project's innermost frame, if the exception arose while an SDK was sending a request for it."""
+    calls: list[Call] = []
+    while traceback is not None:
+        frame = traceback.tb_frame
+        module = str(frame.f_globals.get("__name__"))
+        if module in TRANSPORTS:
+            return next(iter(project_frames(tuple(reversed(calls)))), None)
+        calls.append(Call(module, frame.f_code.co_filename, traceback.tb_lineno, frame.f_code.co_name))
+        traceback = traceback.tb_next
+    return None
 
 
 def project_frames(stack: tuple[Call, ...]) -> list[dict[str, object]]:

@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 from .channel import WHOLE_FILE, Ref, attempt, channel
+from .frames import broken_call
 from .unittest_adapter import has_tracked_body
 
 NAME_LENGTH_MAX = 300
@@ -127,7 +128,8 @@ def pytest_runtest_makereport(item: Any, call: Any) -> Generator[None, Any, None
         report = outcome.get_result()
         if report.failed:
             compared = list(operands) if is_rewritten_assertion(call.excinfo) else None
-            channel.report(ref_of(item), "failed", message_of(report), compared)
+            broken = broken_call(call.excinfo.tb) if call.excinfo else None
+            channel.report(ref_of(item), "failed", message_of(report), compared, broken)
         # A report during the body is that of a subtest.
         elif not channel.is_in_body and (report.skipped or report.when == "call"):
             channel.report(ref_of(item), "skipped" if report.skipped else "passed")

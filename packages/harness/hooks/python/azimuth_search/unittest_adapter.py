@@ -10,6 +10,7 @@ from functools import partial
 from typing import Any
 
 from .channel import WHOLE_FILE, Ref, attempt, channel
+from .frames import broken_call
 
 # unittest and pytest leave the frames of a module with this name out of tracebacks.
 __unittest = True
@@ -106,8 +107,10 @@ class Run:
             if name == "startTest":
                 channel.test = self._ref_by_id.get(id(test))
             elif name != "addSubTest" or error:
+                message = f"{error[0].__name__}: {error[1]}" if error else ""
+                broken = broken_call(error[2]) if error else None
                 for ref in self._affected(test):
-                    channel.report(ref, STATUS_BY_METHOD[name], f"{error[0].__name__}: {error[1]}" if error else "")
+                    channel.report(ref, STATUS_BY_METHOD[name], message, broken_call=broken)
         return original(test, *args, **kwargs)
 
     def _affected(self, subject: Any) -> list[Ref]:

@@ -101,3 +101,13 @@ test("a build's copy stands for its source, and --since counts its other output 
   write(folder, { "src/built.js": "4" });
   assert.deepEqual(await changedFiles(), ["src/built.js", "dist/built.js"]);
 });
+
+test("a call through httpx 0.16, which has no transport class, has its origin and causes no note", { skip }, async (context) => {
+  const folder = createProject(context);
+  writeFileSync(join(folder, "httpx.py"), '__version__ = "0.16.1"\n' +
+    "class Client:\n    def send(self, request): print(*request.headers)\nclass AsyncClient:\n    def send(self, request): pass\n");
+  writeFileSync(join(folder, "send.py"), "from types import SimpleNamespace as Of\nimport httpx\n" +
+    'httpx.Client().send(Of(headers={"x-amz-target": "DynamoDB"}, url=Of(host="localhost")))\n');
+  const { events, output } = await record(folder, ["python3", "send.py"]);
+  assert.deepEqual([events, output.trim()], [[], "x-amz-target x-azimuth-origin"]);
+});

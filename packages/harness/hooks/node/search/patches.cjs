@@ -48,7 +48,8 @@ function attempt(subject, action) {
   try {
     return action();
   } catch (error) {
-    note(`Fault search does not fully support this version of ${subject} (${String(error).split("\n")[0]}).`);
+    note(`Fault search does not fully support this version of ${subject}, so it may miss tests or the ` +
+      `lines of calls. Its adapter failed with ${String(error).split("\n")[0]}`);
     return undefined;
   }
 }

@@ -38,6 +38,11 @@ def patch_aiohttp(aiohttp: Any) -> None:
 
 
 def patch_httpx(httpx: Any) -> None:
+    # Before version 0.20, only the clients have a method that receives a request object.
+    if re.match(r"0\.1?\d\.", getattr(httpx, "__version__", "")):
+        for client in (httpx.Client, httpx.AsyncClient):
+            before_call(client, "send", lambda _, request=None: None if request is None else add_to(request))
+        return
     before_call(httpx.HTTPTransport, "handle_request", lambda _, request: add_to(request))
     before_call(httpx.AsyncHTTPTransport, "handle_async_request", lambda _, request: add_to(request))
 

@@ -87,3 +87,11 @@ test("an id names its run", () => {
   }
   assert.equal(parsePlanId("typo.PutItem.90a366.1"), undefined);
 });
+
+test("items with random keys are paired by similarity, and the attributes in a finding's key stay the same", () => {
+  const run = (id: string) => [change("Wallets", { id: `${id}1`, type: "deposit" }), change("Wallets", { id: `${id}2`, balance: 500 })];
+  const items = modelOf([run("a"), run("b"), run("c")]).differences([change("Wallets", { id: "d2", balance: 0 })]);
+  assert.deepEqual(items.map(({ expected, found }) => [expected, found]),
+    [['{id: *, type: "deposit"}', null], ["{id: *, balance: 500}", "{id: *, balance: 0}"]]);
+  assert.deepEqual(items.flatMap(({ attributes }) => attributes).sort(), ["Wallets", "Wallets.balance", "Wallets.type"]);
+});

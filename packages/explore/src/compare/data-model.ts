@@ -18,15 +18,21 @@ export interface DataComparison {
 }
 
 export interface ItemDifference extends ExploreItemChange {
-  /** The top-level attributes that differ, as "Table.attribute", or "Table" for a whole item. */
+  /**
+   * The top-level attributes that differ, as "Table.attribute", or "Table" for a whole item. The keys of accepted
+   * findings depend on them, so for items with random keys they come from the pairs in the order of the writes.
+   */
   readonly attributes: readonly string[];
 }
 
+type Pair = readonly [expected: Change | undefined, found: Change | undefined];
 type Features = ReadonlyMap<string, number>;
 
 /** Sums are compared to this many digits, because their terms are added in varying order. */
 const sumDigits = 13;
 const itemLengthMax = 120;
+/** Items with the same masked key are paired in batches of this size, because each is compared with every other. */
+const candidatesMax = 50;
 
 export class DataModel {
   readonly masks: Masks;
@@ -109,25 +115,61 @@ export class DataModel {
     const keyText = (change: Change): string => `${masks.tableId(change)} ${canonical(show(change, change.key))}`;
     const text = (change: Change): string => `${keyText(change)} ${canonical(show(change, change.after))}`;
     const [missing, extra] = [without(reference, changes, text), without(changes, reference, text)];
-    const extraByKey = Map.groupBy(extra, keyText);
-    const pairs = missing.map((change) => [change, extraByKey.get(keyText(change))?.shift()] as const);
-    return [...pairs, ...[...extraByKey.values()].flat().map((change) => [undefined, change] as const)]
-      .map(([one, other]) => {
-        const change = (other ?? one) as Change;
-        // An item that one of the runs did not change is as the setup left it.
-        const expected = show(change, one === undefined ? change.before : one.after);
-        const found = show(change, other === undefined ? change.before : other.after);
-        const table = masks.pathText(masks.tableId(change));
-        const names = expected === undefined || found === undefined ? [] : Object.keys({ ...expected, ...found })
-          .filter((name) => canonical({ name: expected[name] ?? {} }) !== canonical({ name: found[name] ?? {} }));
-        const shown = (item: Item | undefined) => (item ? briefText(item, change.table.keyNames, names) : null);
-        const owner = change.table.name === table ? table : wildcard;
-        return {
-          table: change.table.name, expected: shown(expected), found: shown(found),
-          attributes: names.length === 0 ? [owner] : names.map((name) => `${owner}.${name}`),
-        };
-      });
+    const likeness = (one: Change, other: Change): number => {
+      const [expected = {}, found = {}] = [show(one, one.after), show(other, other.after)];
+      const shared = Object.keys(expected).filter((name) => Object.hasOwn(found, name));
+      const equal = shared.length - differingNames(keyOf(expected, shared), keyOf(found, shared)).length;
+      return (shared.length + equal) / Math.max(1, Object.keys({ ...expected, ...found }).length);
+    };
+    const inOrder = paired(missing, extra, keyText, () => 0).map((pair) => this.#difference(pair));
+    return paired(missing, extra, keyText, likeness)
+      .map((pair, at) => ({ ...this.#difference(pair), attributes: (inOrder[at] as ItemDifference).attributes }));
   }
+
+  #difference([one, other]: Pair): ItemDifference {
+    const { masks } = this;
+    const change = (other ?? one) as Change;
+    // An item that one of the runs did not change is as the setup left it.
+    const [expected, found] = [one, other].map((own) => (own === undefined ? change.before : own.after))
+      .map((item) => item && masks.shown(change, item));
+    const table = masks.pathText(masks.tableId(change));
+    const names = expected === undefined || found === undefined ? [] : differingNames(expected, found);
+    const shown = (item: Item | undefined) => (item ? briefText(item, change.table.keyNames, names) : null);
+    const owner = change.table.name === table ? table : wildcard;
+    return {
+      table: change.table.name, expected: shown(expected), found: shown(found),
+      attributes: names.length === 0 ? [owner] : names.map((name) => `${owner}.${name}`),
+    };
+  }
+}
+
+/** Pairs as many changes with equal keys as possible: the most similar ones first, and otherwise in their order. */
+function paired(
+  missing: readonly Change[], extra: readonly Change[], keyText: (change: Change) => string,
+  likeness: (one: Change, other: Change) => number,
+): readonly Pair[] {
+  const extraByKey = Map.groupBy(extra, keyText);
+  const partners = new Map<Change, Change>();
+  const taken = new Set<Change>();
+  for (const [key, all] of Map.groupBy(missing, keyText)) {
+    for (let from = 0; from < all.length; from += candidatesMax) {
+      const others = extraByKey.get(key)?.slice(from, from + candidatesMax) ?? [];
+      const candidates = all.slice(from, from + candidatesMax)
+        .flatMap((one) => others.map((other) => ({ one, other, score: likeness(one, other) })));
+      for (const { one, other } of candidates.sort((first, second) => second.score - first.score)) {
+        if (partners.has(one) || taken.has(other)) continue;
+        partners.set(one, other);
+        taken.add(other);
+      }
+    }
+  }
+  const unpaired = [...extraByKey.values()].flat().filter((change) => !taken.has(change));
+  return missing.map((one): Pair => [one, partners.get(one)]).concat(unpaired.map((other): Pair => [undefined, other]));
+}
+
+function differingNames(expected: Item, found: Item): readonly string[] {
+  return Object.keys({ ...expected, ...found })
+    .filter((name) => canonical({ name: expected[name] ?? {} }) !== canonical({ name: found[name] ?? {} }));
 }
 
 /** A long item is shown with only its key and the attributes that differ. */

@@ -4,6 +4,8 @@ import { commandText, exitText, lastLines } from "@azimuth/harness/programs/prog
 import { isItemCall } from "../calls/call.ts";
 import { ExploreError } from "../explore-error.ts";
 import { outputExcerpt } from "../report/output-excerpt.ts";
+import { wholeFile } from "../runners/protocol.ts";
+import type { TestLog, TestResult } from "../runners/test-log.ts";
 import { causesOf } from "../sandbox/causes.ts";
 import { recordWrites, type WrittenItems } from "../suite/written-items.ts";
 import type { Mode, Outcome, Runner } from "./runner.ts";
@@ -57,14 +59,23 @@ export function cleanRunError(
   const [subject, failed] = execution.code === 0 && check !== undefined
     ? [`The check \`${settings.check}\``, check] : [`\`${commandText(settings.command)}\``, execution];
   const end = failed.hasHung ? "did not exit (--timeout sets the limit)" : exitText(failed);
-  const hint = hasPassedBefore
-    ? " It passed in an earlier run: it is flaky, or it keeps state outside DynamoDB that --setup must reset."
-    : causesOf(failed).map((cause) => ` ${cause}`).join("");
   // The end of a runner's output is usually a stack or a summary, and not the cause.
   const test = [...failed.tests.results.values()].find(({ status }) => status === "failed");
-  const cause = test === undefined ? "" : `\nThe first test that failed is ${test.id}: ${lastLines(test.message, 5)}`;
+  const { refusedHosts, closedPorts } = failed.events;
+  // A file that cannot be loaded explains the absence of calls, unless the program has tried another address.
+  const isExplained = test?.name === wholeFile && failed.calls.length + refusedHosts.length + closedPorts.length === 0;
+  const hint = hasPassedBefore
+    ? " It passed in an earlier run: it is flaky, or it keeps state outside DynamoDB that --setup must reset."
+    : (isExplained ? [] : causesOf(failed)).map((cause) => ` ${cause}`).join("");
+  const cause = test === undefined ? "" : `\n${failureText(test, failed.tests)}: ${lastLines(test.message, 5)}`;
   const output = outputExcerpt(failed.output, 20).join("\n");
   // If the program made no call, its own output is more likely to have the cause than the hint is.
   const details = failed.calls.length === 0 ? `${cause}\n${output}\n${hint.trim()}` : `${hint}${cause}\n${output}`;
   return new ExploreError(`${subject} ${end} without any fault.${details}`.trim());
+}
+
+function failureText({ id, file, name }: TestResult, log: TestLog): string {
+  if (name !== wholeFile) return `The first test that failed is ${id}`;
+  const path = log.pathOf(file);
+  return `The test runner failed outside any test${path === "." ? "" : `, in ${path}`}`;
 }

@@ -97,6 +97,8 @@ export interface ExploreProgress {
   /** This number grows when error handling makes new calls. */
   readonly total: number;
   readonly remainingMs: number | null;
+  /** The budget, and what remains of it. It may end before `done` reaches `total`. */
+  readonly budget?: { readonly totalMs: number; readonly leftMs: number };
   /** After a clean run: how long the search will take, and what to do if the budget is too short. */
   readonly estimate?: string;
 }
@@ -247,7 +249,7 @@ export interface ExploreReport {
   readonly exitCode: 0 | 1 | 2 | 3;
   readonly error: string | null;
   readonly stopped: "budget" | "interrupt" | null;
-  /** The sentence that names a sufficient budget, if the given one ran out. `error` or `notes` has it too. */
+  /** The sentence that suggests a larger budget, if the given one ran out. `error` or `notes` has it too. */
   readonly advice?: string;
   readonly findings: readonly ExploreFinding[];
   /** Each call of a clean run, with the faults that were planned for it. */

@@ -25,7 +25,7 @@ import type { ExploreOptions, ExploreProgress, ExploreReport } from "./explore-t
 import { parsePlanId, type RunPlan } from "./faults/fault-catalog.ts";
 import { bySeverity, listText, outcomeOf, scriptGaps, tolerancesOf } from "./report/build-report.ts";
 import { sitesOf } from "./report/sites.ts";
-import { coverageText, stopReasons } from "./report/wording.ts";
+import { coverageText, stopReasons, suspectsOf } from "./report/wording.ts";
 import { Budget } from "./sandbox/budget.ts";
 import { testShapeLength } from "./sandbox/call-log.ts";
 import { Sandbox, sdkAttempts } from "./sandbox/sandbox.ts";
@@ -36,8 +36,10 @@ import { runFirst } from "./search/first-run.ts";
 import { usesDebugger } from "./search/replay.ts";
 import { Runner, type Mode } from "./search/runner.ts";
 import { ScriptSearch } from "./search/script-search.ts";
-import { emptySummary, type SearchContext } from "./search/search-context.ts";
-import { budgetFlag, estimateText, type Estimate } from "./suite/estimate.ts";
+import { emptySummary, type SearchContext, type SearchSummary } from "./search/search-context.ts";
+import {
+  advisedMs, budgetFlag, estimateText, runsPerConfirmation, withoutBudgetText, type Estimate,
+} from "./suite/estimate.ts";
 import { suiteKinds } from "./suite/plan.ts";
 import { record, testsOfFirstRun } from "./suite/record.ts";
 import { estimateSuite, SuiteSearch } from "./suite/suite-search.ts";
@@ -69,8 +71,8 @@ class Exploration {
   #changes: Changes | undefined;
   #tables: readonly TableSetup[] = [];
   #search: ScriptSearch | SuiteSearch | undefined;
-  /** The estimated budget for the whole search of a suite. */
-  #neededMs = 0;
+  /** The budget that the latest estimate has advised. The summary never advises less. */
+  #advisedMs = 0;
   #hasWarned = false;
   #stopped: ExploreReport["stopped"] = null;
 
@@ -129,7 +131,6 @@ class Exploration {
     // The first run may have compiled the project, or spent its time on files that do not use DynamoDB.
     const estimate = estimateSuite(context, recording.tests, recording.sample, recording.second);
     if (plan === undefined && foreseen.totalMs > 2 * estimate.totalMs) this.#announce(estimate, 0);
-    this.#neededMs = (this.#request.budgetMs ?? 0) - this.#budget.leftMs + estimate.totalMs;
     const others = await Promise.all(Array.from({ length: jobs - 1 }, () => context.addRunner(runner)));
     const suite = (this.#search = new SuiteSearch(context, recording, [runner, ...others]));
     return plan === undefined ? suite.search() : suite.replay(plan, isInteractive);
@@ -146,6 +147,7 @@ class Exploration {
     if (figures.sites === 0) return;
     const estimate = estimateText(figures, this.#request, { aheadMs, leftMs: this.#budget.leftMs });
     const remainingMs = Math.round(aheadMs + figures.totalMs);
+    this.#advisedMs = advisedMs((this.#request.budgetMs ?? 0) - this.#budget.leftMs, remainingMs);
     this.#request.onProgress?.({ phase: "baseline", activity: "planning", done: 0, total: 0, remainingMs, estimate });
   }
 
@@ -154,7 +156,9 @@ class Exploration {
     const [{ budgetMs = 0, onProgress }, { leftMs }] = [this.#request, this.#budget];
     if (this.#hasWarned || remainingMs === null || remainingMs <= leftMs) return;
     this.#hasWarned = true;
-    const estimate = `The budget is too short: the search needs about ${budgetFlag(budgetMs - leftMs + remainingMs)}.`;
+    this.#advisedMs = budgetMs - leftMs + remainingMs;
+    const estimate = `The budget is too short: the search needs about ${budgetFlag(this.#advisedMs)}, and more if ` +
+      `it has failures to confirm. ${withoutBudgetText}`;
     onProgress?.({ phase: "baseline", activity: "planning", done: 0, total: 0, remainingMs, estimate });
   }
 
@@ -188,7 +192,8 @@ class Exploration {
       onFinding: (finding) => onFinding?.(finding),
       onProgress: (progress) => {
         this.#warnOfBudget(progress);
-        onProgress?.(progress);
+        const [{ budgetMs: totalMs }, { leftMs }] = [this.#request, this.#budget];
+        onProgress?.({ ...progress, ...(totalMs !== undefined && { budget: { totalMs, leftMs } }) });
       },
     };
   }
@@ -230,11 +235,11 @@ class Exploration {
     const faultCounts = countFaults(summary.coverage.flatMap(({ attempts }) => attempts));
     let findings = summary.findings.toSorted(bySeverity);
     const sites = sitesOf(summary.coverage, (file) => this.#sourceLines(file));
-    const [gaps, advice] = [this.#gaps(sites, pending), this.#budgetAdvice(faultCounts, sites)];
+    const [gaps, advice] = [this.#gaps(sites, pending), this.#budgetAdvice(faultCounts)];
     // A suite's coverage also has the changed calls of tests that were left out.
     const hasNoCall = summary.suite === undefined ? faultCounts.planned === 0 : summary.coverage.length === 0;
     const isUnchanged = (since ?? shard) !== undefined && stopped === null && hasNoCall;
-    let error = failure ?? (isUnchanged ? null : this.#shortfall(faultCounts, findings.length > 0));
+    let error = failure ?? (isUnchanged ? null : this.#shortfall(faultCounts, summary));
     const isRecorded = accept && error === null;
     if (isRecorded) {
       const isComplete = stopped === null && [faults, id, since, shard, copies].every((each) => each === undefined);
@@ -269,31 +274,40 @@ class Exploration {
     return this.#search instanceof SuiteSearch ? this.#search.accounts(pending).gaps : scriptGaps(sites);
   }
 
-  #budgetAdvice({ tried, planned }: ExploreReport["faultCounts"], sites: ExploreReport["sites"]): readonly string[] {
-    const { budgetMs = 0 } = this.#request;
-    if (this.#stopped !== "budget") return [];
-    // The estimate of a suite leaves out further calls. For those and for a script, the pace so far is the measure.
-    const isEstimated = this.#search instanceof SuiteSearch && 2 * this.#neededMs > budgetMs &&
-      sites.some(({ faults }) => faults.some(({ result }) => result === "untested"));
-    const neededMs = isEstimated ? 2 * this.#neededMs : (budgetMs * planned) / tried;
-    const goal = isEstimated ? "every kind of fault at every call site" : "all faults";
-    return neededMs > budgetMs && neededMs < Infinity
-      ? [`To try ${goal}, use about ${budgetFlag(neededMs)}, or divide the search among machines with --shard.`] : [];
+  #budgetAdvice({ tried, planned }: ExploreReport["faultCounts"]): readonly string[] {
+    const [{ budgetMs = 0 }, search] = [this.#request, this.#search];
+    if (this.#stopped !== "budget" || search === undefined) return [];
+    const runMs = budgetMs / Math.max(1, this.#counts.runs);
+    const isSuite = search instanceof SuiteSearch;
+    const advice = (goal: string, neededMs: number, end: string): readonly string[] =>
+      (neededMs <= budgetMs || neededMs === Infinity ? [] : [`To try ${goal}, allow about ${budgetFlag(neededMs)}, ` +
+        `or divide the search among machines with --shard. Further failures would need more time.${end}`]);
+    if (isSuite && search.runsLeft > 0) {
+      // The run that the budget has cut short is added.
+      const neededMs = Math.max(this.#advisedMs, budgetMs + (search.runsLeft + 1) * runMs);
+      return advice("every kind of fault at every call site", neededMs, ` ${withoutBudgetText}`);
+    }
+    if (tried === 0) return [];
+    // For the further calls of a suite and for a script, the pace so far is the measure.
+    const pacedMs = (budgetMs * planned) / tried + search.unconfirmed.length * runsPerConfirmation * runMs;
+    return isSuite ? advice("all faults", pacedMs, "")
+      : advice("all faults", Math.max(this.#advisedMs, pacedMs), ` ${withoutBudgetText}`);
   }
 
   /** Returns why the search has tested too little for a result, or null. */
-  #shortfall(counts: ExploreReport["faultCounts"], hasFindings: boolean): string | null {
+  #shortfall(counts: ExploreReport["faultCounts"], summary: SearchSummary): string | null {
     const { minCoverage = 0 } = this.#request;
     if (this.#stopped === "interrupt") return "The search was interrupted.";
     const isOutOfTime = this.#stopped === "budget";
-    const [suspect] = this.#search?.unconfirmed ?? [];
+    const [first] = this.#search?.unconfirmed ?? [];
+    const suspect = first && (suspectsOf(summary)[0]?.text ?? first);
     if (suspect !== undefined) return `The budget ran out before a failure was confirmed: ${suspect}.`;
-    if (counts.tried === 0 && !hasFindings) {
+    if (counts.tried === 0 && summary.findings.length === 0) {
       const isForRaces = counts.planned === 0 && this.#request.faults?.includes("race") === true;
       const hint = isForRaces ? " A race needs an operation that reads an item or a table, and then writes to it." : "";
       const advice = this.#counts.runs === 0 ? "" : " The runs without faults took all of it: raise --budget, or " +
         "give a command with fewer tests.";
-      return isOutOfTime ? `The budget ran out before any fault was tried.${advice}`
+      return isOutOfTime ? `The budget ran out before any fault was tried.${advice} ${withoutBudgetText}`
         : `No fault applied to any call.${hint}`;
     }
     if (100 * counts.tried >= minCoverage * counts.planned) return null;

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ExploreOptions, ExploreReport } from "../src/explore-types.ts";
 import { summaryText } from "../src/report/explore-text.ts";
+import { progressText } from "../src/report/progress-text.ts";
 import { startsTestRunner } from "../src/search/test-command.ts";
 import { placesOf, searchScripted, type ScriptedTest } from "./scripted-suite.ts";
 import { simulatedSearch } from "./simulated-search.ts";
@@ -82,12 +83,60 @@ test("the summary of a partial search says what was tried, what was not, and whi
   assert.match(await summary(35_000), new RegExp("^The search is partial, because the budget ran out " +
     "It tried 1 of 18 faults .5%., at 1 of 17 calls. It did not try 16 faults at call sites that received no fault: app.js:1. " +
     "It did not try 1 fault at call sites that received only other kinds: app.js:2 .errors.. 2 call sites: .* " +
-    "To try every kind of fault at every call site, use about --budget 110s"));
+    "To try every kind of fault at every call site, allow about --budget 100s"));
   assert.equal(await summary(105_000), "The search is partial, because the budget ran out " +
     "It tried 8 of 18 faults (44%), at 7 of 17 calls. " +
     "It did not try 10 faults that it had tried at other calls of the same call site. The untried calls may still fail. " +
-    "To try all faults, use about --budget 4min, or divide the search among machines with --shard. 2 call sites: 2 have only notes. " +
+    "To try all faults, allow about --budget 4min, or divide the search among machines with --shard. " +
+    "Further failures would need more time. 2 call sites: 2 have only notes. " +
     "No violation and no difference in 8 of 18 faults (44%): 11 runs in 105 s.");
+});
+
+const doubles: readonly ScriptedTest[] = lines.map((line) =>
+  ({ file: "a.js", name: `adds ${line}`, body: (via) => via(`app.js:${line}`).update(`ADD count${line} :1`) }));
+const textOf = (report: ExploreReport): string => summaryText(report, { colour: false, replayCommand: (id) => `replay ${id}` });
+
+test("the advised budget has time for the confirmations that are pending", async () => {
+  const options = { faults: ["lost-response"] } as const;
+  const { advice = "" } = await searchScripted(doubles, { ...options, budgetMs: 35_000 }, slow);
+  const [, amount, unit] = /--budget (\d+)(s|min)/.exec(advice) ?? [];
+  const advised = await searchScripted(doubles, { ...options, budgetMs: Number(amount) * (unit === "s" ? 1_000 : 60_000) }, slow);
+  assert.deepEqual([advised.findings.length, advised.stopped], [lines.length, null], advice);
+});
+
+test("an unconfirmed failure has its line and an id, and its call site has received a fault", async () => {
+  for (const [oneAtATime, budgetMs] of [[false, 35_000], [true, 65_000]] as const) {
+    const options = { faults: ["lost-response"], oneAtATime } as const;
+    const report = await searchScripted(doubles.slice(0, 1), { ...options, budgetMs }, slow);
+    assert.match(report.error ?? "", /before a failure was confirmed: lost-response at UpdateItem on Things \(app.js:1\)/);
+    assert.deepEqual(report.sites.map(({ result }) => result), ["partly-tried"]);
+    assert.doesNotMatch(textOf(report), /received no fault|did not try/);
+    const [, replay] = /^Suspected bugs.*\n.*\(app.js:1\)\n +replay (.*)/m.exec(textOf(report)) ?? assert.fail(textOf(report));
+    assert.deepEqual(placesOf(await searchScripted(doubles.slice(0, 1), { replay })), ["app.js:1"]);
+  }
+});
+
+test("two call sites of one line are listed with their operations", async () => {
+  const body: ScriptedTest["body"] = async (via) => {
+    await via("app.js:1").get("a");
+    await via("app.js:1").put("e");
+  };
+  const report = await searchScripted([{ file: "a.js", name: "both", body }], { ...errors, budgetMs: 25_000 }, slow);
+  const places = "received no fault: app.js:1 GetItem on Things, app.js:1 PutItem on Things";
+  assert.equal(textOf(report).replaceAll(/\s+/g, " ").split(places).length, 3, textOf(report));
+});
+
+test("a search is called complete only if every call site has received its faults", async () => {
+  assert.match(textOf(await searchScripted(repeats, errors)),
+    /^The search is complete: .*\nIt left out 15 faults at further calls .*\n.*\nNo violation and no difference: 2 faults tried/m);
+  const red: ScriptedTest = { file: "a.js", name: "red", body: (via) => via("app.js:3").put("f"), end: "failed" };
+  assert.doesNotMatch(textOf(await searchScripted([...repeats, red], { ...errors, minCoverage: 0 })), /complete|further calls/);
+});
+
+test("the bar shows the budget if that will end before the faults", async () => {
+  const shown: string[] = [];
+  await searchScripted(repeats, { ...errors, budgetMs: 45_000, onProgress: (state) => void shown.push(progressText(state)) }, slow);
+  assert.match(shown.at(-1) ?? "", /^\[#{17,18}-+] 2\/17, \d s of the budget left: /);
 });
 
 test("the progress counts the further calls that a budget or a minimum coverage asks for", async () => {
@@ -112,12 +161,12 @@ test("the estimate follows the first clean run, is close, and says what to do ab
     return { estimates, report: await searchScripted(reads, { ...errors, ...options, onProgress }, slow) };
   };
   const { estimates: [whole], report } = await search({});
-  assert.match(whole?.estimate ?? "", /^The search of 6 call sites will take about 7\d s in 6 runs, and longer if .* confirm.$/);
+  assert.match(whole?.estimate ?? "", /^The search of 6 call sites will take about 7\d s in 6 runs if no test fails. Each failure adds/);
   assert.ok(Math.abs(slow.startMs + Number(whole?.remainingMs) - report.durationMs) < report.durationMs / 10);
   const { estimates: [cut], report: { runs } } = await search({ budgetMs: 15_000 });
   assert.equal(runs, 2);
-  assert.match(cut?.estimate ?? "", /The budget is too short: .*--budget 3min completes the search/);
-  assert.match((await search({ budgetMs: 3_000 })).report.error ?? "", /runs without faults took all of it: raise --budget/);
+  assert.match(cut?.estimate ?? "", /too short: allow --budget 3min.*, and more for failures. A search without --budget/);
+  assert.match((await search({ budgetMs: 3_000 })).report.error ?? "", /took all of it: raise --budget.* runs to its end/);
   assert.match((await search({ budgetMs: 600_000 })).estimates[0]?.estimate ?? "", /Further calls may use the rest of the budget.$/);
 });
 
@@ -143,4 +192,26 @@ test("a program that fails before its first call has its own error shown before 
   const { exitCode, error } = await simulatedSearch({ run: () => Promise.reject(new Error("no module named shop")) });
   assert.equal(exitCode, 2);
   assert.match(error ?? "", /without any fault\.\nError: no module named shop\nThe cluster received no DynamoDB request/);
+});
+
+test("a file that the runner cannot load is not called a test, and gets no advice about endpoints", async () => {
+  for (const [file, place] of [["/", ""], ["/a.py", ", in a.py"]] as const) {
+    const { error } = await simulatedSearch({
+      async run({ emit }) {
+        emit({ event: "result", test: { file, name: "(file)" }, status: "failed", message: "no module" });
+        throw new Error("1 error");
+      },
+    });
+    assert.equal(error?.split("without any fault.\n")[1], `The test runner failed outside any test${place}: no module\nError: 1 error`);
+  }
+});
+
+test("the exception of the faulty call's connection is a reported error, whatever its words are", async () => {
+  for (const [line, oneAtATime, isListed] of [[1, false, false], [1, true, false], [2, false, true]] as const) {
+    const brokenCall = { file: "/app.js", line };
+    const report = await searchScripted([{ file: "a.js", name: "puts", body: (via) => via("app.js:1").put("e"), brokenCall }],
+      { faults: ["lost-responses"], oneAtATime });
+    assert.ok(report.faultCounts.tried > 0);
+    assert.equal(report.tolerances.some(({ name }) => name === "handled-error"), isListed);
+  }
 });

@@ -24,7 +24,8 @@ test("a budget that ends during the cluster's start runs no command, and the clu
   };
   const report = await explore(deps, { command: "app", setup: "setup", cwd: "/", env: {}, budgetMs: 500 });
   assert.partialDeepStrictEqual(report, {
-    exitCode: 2, stopped: "budget", error: "The budget ran out before any fault was tried.", runs: 0, durationMs: 2_000,
+    exitCode: 2, stopped: "budget", runs: 0, durationMs: 2_000,
+    error: "The budget ran out before any fault was tried. A search without --budget runs to its end.",
   });
   assert.deepEqual(stopped.sort(), ["cluster", "proxy"]);
 });

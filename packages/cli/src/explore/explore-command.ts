@@ -3,7 +3,6 @@
 // search, and the findings so far are still reported.
 import { existsSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { durationText } from "@azimuth/harness/duration.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
 import type { ExploreOptions, ExploreProgress, ExploreReport } from "@azimuth/explore/explore-types.ts";
 import { explore } from "@azimuth/explore/explore.ts";
@@ -11,6 +10,7 @@ import { exploreHtml } from "@azimuth/explore/report/explore-html.ts";
 import { exploreJunit } from "@azimuth/explore/report/explore-junit.ts";
 import { exploreSarif, type SarifOptions } from "@azimuth/explore/report/explore-sarif.ts";
 import { findingText, summaryText, type TextOptions } from "@azimuth/explore/report/explore-text.ts";
+import { progressText } from "@azimuth/explore/report/progress-text.ts";
 import { acceptedFileDefault } from "@azimuth/explore/search/accepted-file.ts";
 import { refusalText } from "@azimuth/harness/guard/diagnosis.ts";
 import type { CommandContext } from "../context.ts";
@@ -36,7 +36,6 @@ interface TypedSettings {
   readonly config?: string | false | undefined;
 }
 
-const barWidth = 20;
 /** Without a terminal, progress is printed this often. */
 const progressEveryMs = 15_000;
 
@@ -147,15 +146,10 @@ function progressLine({ print, columns }: CommandContext) {
   let printedAt = -Infinity;
   return {
     clear: (): void => print(erase),
-    show({ phase, activity, done, total, remainingMs }: ExploreProgress): void {
-      const filled = Math.floor((barWidth * done) / Math.max(1, total));
-      const left = remainingMs === null ? ""
-        : `, about ${durationText(Math.max(1_000, Math.round(remainingMs / 1_000) * 1_000))} left`;
-      const line = phase === "search"
-        ? `[${"#".repeat(filled)}${"-".repeat(barWidth - filled)}] ${done}/${total}${left}: ${activity}`
-        : `Preparing: ${activity}`;
+    show(state: ExploreProgress): void {
+      const line = progressText(state);
       if (columns !== undefined) return print(`${erase}${line.slice(0, columns - 1)}`);
-      const quietSince = phase === "search" ? printedAt : Math.max(began, printedAt);
+      const quietSince = state.phase === "search" ? printedAt : Math.max(began, printedAt);
       if (performance.now() - quietSince < progressEveryMs) return;
       printedAt = performance.now();
       print(`${line}\n`);

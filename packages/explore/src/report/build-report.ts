@@ -9,9 +9,10 @@ import { hasOrigin } from "../races/invocations.ts";
 import { callsMax } from "../sandbox/call-log.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { Baseline } from "../search/baseline.ts";
+import type { PlannedRun } from "../search/plan-runs.ts";
 import type { Mode } from "../search/runner.ts";
 import type { Search } from "../search/search.ts";
-import { placeText, plural } from "./wording.ts";
+import { plural, siteName, unconfirmedReasons } from "./wording.ts";
 
 const scriptCallsUsual = 50;
 const subjectsMax = 50;
@@ -45,14 +46,18 @@ export function bySeverity(one: ExploreFinding, other: ExploreFinding): number {
 }
 
 /** `pending` is the reason for the runs that the search did not reach. */
-export function coverageOf({ baseline, planned, attempts }: Search, pending: string): ExploreReport["coverage"] {
+export function coverageOf(search: Search, pending: string): ExploreReport["coverage"] {
+  const { baseline, planned, attempts, unconfirmed } = search;
+  const reasonOf = ({ faults, omitted }: PlannedRun): string =>
+    ([false, true].some((isSerial) => unconfirmed.has(planId({ faults, isSerial }))) ? unconfirmedReasons.cause
+      : omitted ?? pending);
   const runsByCall = Map.groupBy(planned, ({ call }) => call);
   const isShown = (call: Call): boolean => isItemCall(call) || runsByCall.has(call);
   return baseline.profile.sample.execution.calls.filter(isShown).map((call) => ({
     call: describeCall(call, baseline.profile.sites),
     attempts: (runsByCall.get(call) ?? []).map((run): ExploreAttempt => attempts.get(run) ?? {
       id: planId({ faults: run.faults, isSerial: false }), faults: run.faults.map(({ kind }) => kind),
-      result: "untested", reason: run.omitted ?? pending,
+      result: "untested", reason: reasonOf(run),
     }),
   }));
 }
@@ -60,7 +65,7 @@ export function coverageOf({ baseline, planned, attempts }: Search, pending: str
 /** Returns the sentence about the call sites of a script whose planned faults are all untested, if any. */
 export function scriptGaps(sites: ExploreReport["sites"]): readonly string[] {
   const untried = sites.filter(({ result, faults }) => result === "untried" && faults.length > 0)
-    .map((site) => ({ place: placeText(site) || site.title, reason: site.faults[0]?.reason ?? "" }));
+    .map((site) => ({ place: siteName(site, sites), reason: site.faults[0]?.reason ?? "" }));
   return untried.length === 0 ? [] : [untriedText(untried)];
 }
 

@@ -11,8 +11,8 @@ import { raceHtml, raceStyle } from "./race-report.ts";
 import { reviewLines, reviewTitle } from "./review.ts";
 import { sitesHtml, sitesStyle, sourceHtml } from "./sites-html.ts";
 import {
-  absentText, arrowOf, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, shownItems,
-  toleranceLines,
+  absentText, arrowOf, attemptName, completeLines, effortText, faultsText, placeText, plural, reasonsFor, resultText,
+  shownItems, suspectsOf, suspectsTitle, toleranceLines,
   type ReportOptions,
 } from "./wording.ts";
 import { exerciseFor } from "./solutions.ts";
@@ -49,7 +49,7 @@ export function exploreHtml(report: ExploreReport, options: ReportOptions): stri
 <h1>Fault search</h1>
 <p><code>${escaped(command)}</code></p>
 <p class="quiet">${escaped(effortText(report))}. Your commands took ${durationText(commandMs)}; resets, snapshots and
-comparisons took ${durationText(overheadMs)}.</p>
+comparisons took ${durationText(overheadMs)}. ${escaped(completeLines(report).join(" "))}</p>
 </header>
 <main>
 <section class="summary ${outcomeClasses[outcome]}">
@@ -57,6 +57,7 @@ comparisons took ${durationText(overheadMs)}.</p>
 ${pre(error)}${resultsHtml(groups.map(summaryLine))}
 </section>
 ${cards.length === 0 ? "" : `<h2>Findings</h2>\n${cards.join("\n")}`}
+${listHtml(suspectsTitle, suspectsOf(report).map(({ text, id }) => `${text}: ${options.replayCommand(id)}`))}
 ${partial ? listHtml(partial.title, partial.lines) : ""}
 ${listHtml(reviewTitle, reviewLines(report))}
 ${sitesHtml(report)}

@@ -9,8 +9,8 @@ import { partialSearch } from "./partial-search.ts";
 import { raceSections } from "./race-report.ts";
 import { reviewLines, reviewTitle } from "./review.ts";
 import {
-  absentText, attemptName, effortText, faultsText, placeText, plural, reasonsFor, resultText, shownItems, sitesText,
-  toleranceLines,
+  absentText, attemptName, completeLines, effortText, faultsText, placeText, plural, reasonsFor, resultText, shownItems,
+  sitesText, suspectsOf, suspectsTitle, toleranceLines,
   type ReportOptions,
 } from "./wording.ts";
 import { exerciseFor } from "./solutions.ts";
@@ -77,7 +77,7 @@ export function findingText(finding: ExploreFinding, { colour, replayCommand }: 
   return `${[`${head}  ${subject || summary}`, ...body].join("\n")}\n`;
 }
 
-export function summaryText(report: ExploreReport, { colour }: TextOptions): string {
+export function summaryText(report: ExploreReport, { colour, replayCommand }: TextOptions): string {
   const paint = painter(colour);
   const section = (title: string, lines: readonly string[], shown = Infinity): readonly string[] => {
     const more = lines.length > shown ? [`and ${lines.length - shown} more, in the report`] : [];
@@ -104,7 +104,9 @@ export function summaryText(report: ExploreReport, { colour }: TextOptions): str
       const text = `${faultsText(finding)}${suite ? `: ${finding.summary}` : same}`;
       return [level, placeText(finding.faults.at(-1)?.call.site), text].filter(Boolean).join("  ");
     })),
+    ...section(suspectsTitle, suspectsOf(report).map(({ text, id }) => `${text}\n    ${replayCommand(id)}`), rowsShown),
     ...(partial ? section(partial.title, partial.lines.flatMap(wrapped)) : []),
+    ...completeLines(report),
     ...(suite ? [`${sitesText(report)}.`] : []),
     `${paint(resultText(report), tone)}: ${effort}.\n`,
   ].join("\n");

@@ -1,5 +1,6 @@
 // Sums up the attempts of a search for each call site, and adds the source code around it.
 import type { ExploreAttempt, ExploreCall, ExploreReport, ExploreSite } from "../explore-types.ts";
+import { isUnconfirmed } from "./wording.ts";
 
 const linesAround = 4;
 const lineLengthMax = 200;
@@ -16,7 +17,6 @@ export function sitesOf(
     const attempts = own.flatMap((each) => each.attempts);
     const byKind = Map.groupBy(attempts.filter(({ isNeedless }) => !isNeedless), ({ faults }) => faults[0] ?? "hold");
     const faults = [...byKind].map(([kind, same]) => {
-      const rank = (attempt: ExploreAttempt): number => precedence.indexOf(attempt.result);
       const { result, reason } = same.reduce((best, each) => (rank(each) < rank(best) ? each : best));
       return { kind, result, reason };
     });
@@ -29,10 +29,15 @@ export function sitesOf(
   }).sort((one, other) => (one.file ?? "").localeCompare(other.file ?? "") || Number(one.line) - Number(other.line));
 }
 
+/** An unconfirmed failure ranks just below a finding, so that a pass at another call does not hide it. */
+function rank(attempt: ExploreAttempt): number {
+  return isUnconfirmed(attempt) ? precedence.indexOf("difference") + 0.5 : precedence.indexOf(attempt.result);
+}
+
 function resultOf(faults: ExploreSite["faults"]): ExploreSite["result"] {
   if (faults.some(({ result }) => result === "violation" || result === "difference")) return "findings";
   const untested = faults.filter(({ result }) => result === "untested");
-  if (untested.length === faults.length) return "untried";
+  if (untested.length === faults.length && !faults.some(isUnconfirmed)) return "untried";
   if (untested.length > 0) return "partly-tried";
   return faults.some(({ result }) => result === "set-aside") ? "noted" : "survived";
 }

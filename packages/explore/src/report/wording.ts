@@ -2,7 +2,7 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import { reviewed } from "../compare/tolerances.ts";
 import type {
-  ExploreAttempt, ExploreCall, ExploreCallOutcome, ExploreFinding, ExploreReport,
+  ExploreAttempt, ExploreCall, ExploreCallOutcome, ExploreFinding, ExploreReport, ExploreSite,
 } from "../explore-types.ts";
 import { notCompared } from "../search/evaluation.ts";
 
@@ -13,6 +13,31 @@ export interface ReportOptions {
 
 /** The reasons of the faults that a stopped search did not reach. */
 export const stopReasons = { budget: "the budget ran out", other: "the search ended early" } as const;
+
+/** The reasons of the faults that were injected before a failure, which a stopped search did not confirm. */
+export const unconfirmedReasons = {
+  cause: "it probably caused a failure, which was not confirmed",
+  other: "its test had a failure, which was not confirmed",
+} as const;
+
+export const suspectsTitle = "Suspected bugs: the search stopped before it could confirm them";
+
+export function isUnconfirmed({ reason }: Pick<ExploreAttempt, "reason">): boolean {
+  return reason === unconfirmedReasons.cause || reason === unconfirmedReasons.other;
+}
+
+/** Returns the probable causes of the unconfirmed failures, once for each call site and fault, with a replay id. */
+export function suspectsOf({ coverage }: Pick<ExploreReport, "coverage">): readonly { text: string; id: string }[] {
+  const all = coverage.flatMap(({ call, attempts }) => attempts
+    .filter(({ reason }) => reason === unconfirmedReasons.cause)
+    .map((attempt) => ({ text: suspectText(attemptName(attempt), call), id: attempt.id })));
+  return [...Map.groupBy(all, ({ text }) => text).values()].flatMap((same) => same.slice(0, 1));
+}
+
+/** For example "conflict at PutItem on Orders (src/orders.ts:88)". */
+export function suspectText(fault: string, { title, site }: ExploreCall): string {
+  return `${fault} at ${title}${placeText(site) && ` (${placeText(site)})`}`;
+}
 
 export function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
@@ -25,7 +50,7 @@ export function attemptsOf({ coverage }: ExploreReport): readonly ExploreAttempt
 /** For example "1 violation, 2 differences" or "No violation and no difference in 15 of 606 faults (2%)". */
 export function resultText(report: ExploreReport): string {
   const { faultCounts, outcome } = report;
-  const isPartial = outcome !== "error" && faultCounts.tried < faultCounts.planned;
+  const isPartial = outcome !== "error" && faultCounts.tried < faultCounts.planned && !isComplete(report);
   return `${outcomeText(report)}${isPartial ? ` in ${coverageText(faultCounts)}` : ""}`;
 }
 
@@ -58,18 +83,26 @@ export function effortText(report: ExploreReport): string {
   const isTried = ({ result }: ExploreAttempt): boolean => result !== "untested";
   const { tried, planned } = report.faultCounts;
   const calls = coverage.filter((each) => each.attempts.some(isTried)).length;
-  const untested = tried === planned ? "" : `; ${planned - tried} untested`;
+  const untested = tried === planned || isComplete(report) ? "" : `; ${planned - tried} untested`;
   const end = stopped === null ? "" : stopped === "budget" ? "; the budget ran out" : "; interrupted";
-  if (report.suite !== undefined && stopped === null && tried < planned && report.sites.every(isFullyTried)) {
-    return `${plural(runs, "run")} in ${durationText(durationMs)}; the others are at further calls of the same ` +
-      "lines, which may still fail, and --budget tries them";
-  }
   return `${plural(tried, "fault")} tried at ${calls} of ${plural(coverage.length, "call")}, ` +
     `in ${plural(runs, "run")} and ${durationText(durationMs)}${untested}${end}`;
 }
 
-function isFullyTried({ faults }: ExploreReport["sites"][number]): boolean {
-  return faults.every(({ result }) => result !== "untested");
+/** Returns the sentences about a complete search that has left out further calls, and otherwise none. */
+export function completeLines(report: ExploreReport): readonly string[] {
+  const { tried, planned } = report.faultCounts;
+  return tried === planned || !isComplete(report) ? [] : [
+    "The search is complete: every call site received each of its faults, unless a finding made one needless.",
+    `It left out ${plural(planned - tried, "fault")} at further calls from the same lines, which may still fail; ` +
+      "--budget tries more.",
+  ];
+}
+
+/** Tells whether the search of a suite ended by itself, and has tried each kind of fault at every call site. */
+function isComplete({ suite, stopped, error, sites }: ExploreReport): boolean {
+  return suite !== undefined && stopped === null && error === null &&
+    sites.every(({ faults }) => faults.length > 0 && faults.every(({ result }) => result !== "untested"));
 }
 
 /** The search of a suite knows only the items that a test writes, so an item that it lacks may exist unchanged. */
@@ -90,6 +123,13 @@ export function faultsText({ faults }: Pick<ExploreFinding, "faults">): string {
 /** For example "src/orders.ts:88", or "" if the line is unknown. */
 export function placeText(site: ExploreCall["site"]): string {
   return site === undefined || site.file === null ? "" : `${site.file}:${site.line}`;
+}
+
+/** Returns the line of a call site, with its operation if another of `sites` has the same line. */
+export function siteName(site: ExploreSite, sites: readonly ExploreSite[]): string {
+  const place = placeText(site);
+  const isShared = sites.some((other) => other !== site && placeText(other) === place);
+  return place === "" || isShared ? `${place} ${site.title}`.trim() : place;
 }
 
 /** For example "41 call sites: 38 survived every fault, 2 have findings, 1 was not tried". */
@@ -118,7 +158,8 @@ export function attemptName({ faults }: ExploreAttempt): string {
 /** Returns one sentence for each reason why attempts have this result, with the faults concerned. */
 export function reasonsFor(report: ExploreReport, result: "set-aside" | "untested"): readonly string[] {
   // The section about a partial search has the faults that it did not reach.
-  const explained: readonly unknown[] = report.stopped === null ? [] : Object.values(stopReasons);
+  const explained: readonly unknown[] = report.stopped === null ? []
+    : [...Object.values(stopReasons), ...Object.values(unconfirmedReasons)];
   const own = report.coverage.flatMap(({ call, attempts }) => attempts
     .filter((attempt) => attempt.result === result && !explained.includes(attempt.reason))
     .map((attempt) => ({ call, attempt })));

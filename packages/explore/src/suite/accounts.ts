@@ -7,6 +7,7 @@ import { callTitle } from "../calls/describe-call.ts";
 import { isInShard } from "../calls/shards.ts";
 import type { ExploreAccount, ExploreAttempt } from "../explore-types.ts";
 import { untriedText } from "../report/build-report.ts";
+import { isUnconfirmed } from "../report/wording.ts";
 import type { TestResult } from "../runners/test-log.ts";
 import { couldReceiveFault, type PlanScope, type SuiteFault } from "./plan.ts";
 import type { Recording } from "./record.ts";
@@ -62,7 +63,10 @@ export function accountsOf(state: SearchState): Accounts {
   };
   const results = [...sample.tests.results.values()];
   const untried = new Map(calls.filter(({ isGap }) => isGap === true)
-    .map(({ call, subject, reason = "" }) => [sites.siteOf(call).id, { place: subject, reason }]));
+    .map(({ call, subject, reason = "" }) => [sites.siteOf(call).id, { place: subject, reason, call }]));
+  const untriedByPlace = Map.groupBy(untried.values(), ({ place }) => place);
+  const named = [...untriedByPlace.values()].flatMap((own) => own.map(({ place, reason, call }) =>
+    ({ place: own.length > 1 && place !== callTitle(call) ? `${place} ${callTitle(call)}` : place, reason })));
   const unfinished = results.findLast(({ status }) => status === "unfinished");
   return {
     tests: accountOf(results.map((test) => ({ subject: test.id, reason: reasonOf(test) }))), calls: accountOf(calls),
@@ -72,7 +76,7 @@ export function accountsOf(state: SearchState): Accounts {
         "dependency, run the tests on its sources."] : []),
       ...(unfinished === undefined ? [] : [`The process of the tests ended in ${unfinished.id} without any fault, ` +
         "so its later tests did not run. Fix or skip that test."]),
-      ...(untried.size === 0 ? [] : [untriedText([...untried.values()])]),
+      ...(untried.size === 0 ? [] : [untriedText(named)]),
     ],
   };
 }
@@ -81,7 +85,7 @@ function callEntries({ recording: { tests, sample }, sites, scope, attempts, lef
   const planned = new Set([...attempts.keys()].map(({ call }) => call));
   const attemptsBySite = Map.groupBy(attempts, ([{ site }]) => site.id);
   const standingBySite = new Map([...attemptsBySite].map(([id, own]) => [id, {
-    isTried: own.some(([, { result }]) => result !== "untested"),
+    isTried: own.some(([, attempt]) => attempt.result !== "untested" || isUnconfirmed(attempt)),
     pending: own.find(([, { isNeedless }]) => isNeedless !== true)?.[1].reason ?? undefined,
   }]));
   const included = new Set(tests.filter(({ id }) => !leftOut.has(id)).flatMap(({ calls }) => calls));

@@ -16,8 +16,11 @@ export interface Estimate {
   readonly totalMs: number;
 }
 
-/** Confirmations, the back-off of the SDK and the load of the machine are unknown, so advice has this factor. */
+/** The back-off of the SDK and the load of the machine are unknown, so advice has this factor. */
 const margin = 2;
+/** A confirmation needs a run with the fault, a control run, and often a probe or a further run with faults. */
+export const runsPerConfirmation = 3;
+export const withoutBudgetText = "A search without --budget runs to its end.";
 
 /** `faults` are the planned ones, and `tests` all that take part. */
 export function estimateSearch(
@@ -58,14 +61,19 @@ export function estimateText(
 ): string {
   const [firstMs, totalMs] = [aheadMs + estimate.firstFaultsMs, aheadMs + estimate.totalMs];
   const fact = `The search of ${plural(estimate.sites, "call site")} will take about ${durationText(totalMs)} in ` +
-    `${plural(estimate.runs, "run")}, and longer if it has failures to confirm.`;
+    `${plural(estimate.runs, "run")} if no test fails. Each failure adds about ${runsPerConfirmation} runs.`;
   if (totalMs <= leftMs) return budgetMs === 0 ? fact : `${fact} Further calls may use the rest of the budget.`;
-  const budgetFor = (ms: number): string => budgetFlag(budgetMs - leftMs + margin * ms);
+  const budgetFor = (ms: number): string => budgetFlag(advisedMs(budgetMs - leftMs, ms));
   const shards = Math.ceil((margin * estimate.totalMs) / (leftMs - aheadMs));
   const selection = shards > 1 && shards <= estimate.sites ? `--shard 1/${shards} to ${shards}/${shards}` : "--since";
-  const first = firstMs > leftMs ? `${budgetFor(firstMs)} gives every call site one fault, and ` : "";
-  return `${fact} The budget is too short: ${first}${budgetFor(totalMs)} completes the search. ` +
-    `You can also select fewer tests, or use ${selection}.`;
+  const first = firstMs > leftMs ? ` (${budgetFor(firstMs)} for one fault at every call site)` : "";
+  return `${fact} The budget is too short: allow ${budgetFor(totalMs)}${first}, and more for failures. ` +
+    `${withoutBudgetText} You can also select fewer tests, or use ${selection}.`;
+}
+
+/** Returns the budget for a search that has run for `spentMs`, and is estimated to need `aheadMs` more. */
+export function advisedMs(spentMs: number, aheadMs: number): number {
+  return spentMs + margin * aheadMs;
 }
 
 /** Returns the flag for a budget of at least this time. */

@@ -7,13 +7,13 @@
 // file-search.ts takes one file through the stages, suite-races.ts tries races, and scheduler.ts lets them share runs.
 import { CallSites } from "../calls/call-sites.ts";
 import { isItemCall, nameText, type Call } from "../calls/call.ts";
-import { callTitle, describeCall } from "../calls/describe-call.ts";
+import { describeCall } from "../calls/describe-call.ts";
 import { ExploreError } from "../explore-error.ts";
 import type { ExploreAttempt } from "../explore-types.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
 import { noRaceText, raceKinds, type RacePlan } from "../races/plan-races.ts";
 import { listText, runNotes } from "../report/build-report.ts";
-import { plural } from "../report/wording.ts";
+import { plural, suspectText, unconfirmedReasons } from "../report/wording.ts";
 import { callWithoutTests } from "../sandbox/call-log.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import { countFaults } from "../search/evaluation.ts";
@@ -23,7 +23,7 @@ import { accountsOf, callReasons, type Accounts } from "./accounts.ts";
 import { writesWithCallerOptions } from "./caller-options.ts";
 import { mostLikely } from "./confirm.ts";
 import { describeTestFinding } from "./describe.ts";
-import { estimateSearch, type Estimate } from "./estimate.ts";
+import { estimateSearch, runsPerConfirmation, type Estimate } from "./estimate.ts";
 import { FileSearch } from "./file-search.ts";
 import { isInScope, planSuite, suiteFault, suiteKinds, type PlanScope, type SuiteFault } from "./plan.ts";
 import type { RecordedTest, Recording } from "./record.ts";
@@ -75,9 +75,19 @@ export class SuiteSearch {
   }
 
   get unconfirmed(): readonly string[] {
-    return [...[...this.#results.unconfirmed].map(({ faults }) => mostLikely(faults)),
-      ...this.#races?.unconfirmed ?? []]
-      .map(({ kind, call }) => `${kind} at ${callTitle(call)}`);
+    return this.#suspects().map(({ kind, call }) => suspectText(kind, describeCall(call, this.#sites)));
+  }
+
+  /** The estimated number of runs that a stopped search lacks to try every kind of fault at every call site. */
+  get runsLeft(): number {
+    const results = this.#results;
+    const suspected = new Set(this.#suspects().map(({ target }) => target));
+    const open = results.planned.filter((fault) => results.isOpen(fault) && !suspected.has(fault.target));
+    const [all = 0, left = 0] = [results.planned, open].map((own) => new Set(own.map(({ target }) => target)).size);
+    const { runs } = estimateSearch(open, this.#recording.tests, this.#recording.second, 1);
+    // The targets that are left will probably fail as often as the others have.
+    const likely = Math.ceil(((results.findings.length + suspected.size) * left) / Math.max(1, all - left));
+    return runs + runsPerConfirmation * (suspected.size + Math.min(left, likely));
   }
 
   async search(): Promise<void> {
@@ -179,9 +189,20 @@ export class SuiteSearch {
     return this.#openRaces(plans).search(isInteractive);
   }
 
+  /** Returns the probable cause of each unconfirmed failure. */
+  #suspects(): readonly SuiteFault[] {
+    const causes = [...this.#results.unconfirmed].map(({ faults }) => mostLikely(faults).planned);
+    return [...causes, ...this.#races?.unconfirmed ?? []];
+  }
+
   #attempts(pending: string): ReadonlyMap<SuiteFault, ExploreAttempt> {
+    const injected = [...this.#results.unconfirmed].flatMap(({ faults }) => faults.map(({ planned }) => planned));
+    const reasonByFault = new Map<SuiteFault, string>([
+      ...injected.map((fault) => [fault, unconfirmedReasons.other] as const),
+      ...this.#suspects().map((fault) => [fault, unconfirmedReasons.cause] as const),
+    ]);
     const entries = (faults: readonly SuiteFault[], reason: string) =>
-      faults.map((fault) => [fault, this.#results.attemptOf(fault, reason)] as const);
+      faults.map((fault) => [fault, this.#results.attemptOf(fault, reasonByFault.get(fault) ?? reason)] as const);
     const postponed = this.#context.options.budgetMs !== undefined ? pending
       : "other calls of this call site come first; --budget gives time for more";
     return new Map([...entries(this.#results.planned, pending), ...entries(this.#reserve, postponed)]);

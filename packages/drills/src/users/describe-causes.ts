@@ -6,13 +6,13 @@ import { listText } from "../compare/comparison.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
 import {
-  dependencyOutagesIn, downStates, exitSlackMs, type CauseEvidence, type CauseGroup, type Causes,
+  dependencyOutagesIn, downStates, exitSlackMs, leadMs, type CauseEvidence, type CauseGroup, type Causes,
 } from "./find-causes.ts";
 import { isFailedCall, isRejectedCall, unreachableStates, type InstanceActivity } from "./instance-activity.ts";
 import type { Cause, FailureGroup } from "./users-summary.ts";
 
 /** One group with the evidence about its instances. */
-interface Subject extends Pick<Causes, "steady" | "activityByInstance"> {
+interface Subject extends Pick<Causes, "steady" | "activityByInstance" | "deferredByInstance"> {
   readonly group: CauseGroup;
   readonly evidence: CauseEvidence;
   /** The instances as the subject of a sentence. */
@@ -62,13 +62,16 @@ const describers: Readonly<Record<Cause, (subject: Subject) => string>> = {
     return `The DynamoDB calls of ${subject.names} were slow: they took up to ` +
       `${durationText(percentileOf(calls.map(durationOf), 100) ?? 0)}.${rotationText(subject)}`;
   },
-  "retry storm"({ names, activities, span, steady, evidence }) {
-    const factor = sum(activities, ({ calls }) => calls.starts.countIn(span)) /
-      Math.max(1, sum(activities, ({ requests }) => requests.starts.countIn(span)));
+  "retry storm"({ names, instances, activities, deferredByInstance, span, steady, evidence }) {
+    const lately = { began: span.began - leadMs, ended: span.ended };
+    const earlier = sum(instances, (name) => deferredByInstance.get(name)?.countAt(lately.began) ?? 0) /
+      steady.callsPerRequest;
+    const factor = sum(activities, ({ calls }) => calls.starts.countIn(lately)) /
+      Math.max(1, earlier + sum(activities, ({ requests }) => requests.starts.countIn(lately)));
     const outlasts = span.ended > evidence.times.faultsEnded + 1_000 ? ", also after the last fault had ended" : "";
     return `${names} made ${numberText(factor)} DynamoDB calls for each request, against ` +
-      `${numberText(steady.callsPerRequest)} in the steady state${outlasts}. Most calls succeeded, so the service ` +
-      "repeats work whose result it no longer waits for, as in a retry storm.";
+      `${numberText(steady.callsPerRequest)} in the steady state${outlasts}. Neither failed attempts nor a backlog ` +
+      "explain that many, so the service repeats work, as in a retry storm.";
   },
   "queue"(subject) {
     const { names, activities, group: { members } } = subject;

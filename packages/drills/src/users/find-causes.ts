@@ -4,6 +4,7 @@ import type { InstancePeriod, InstanceState, RelayedCall, UserRequest } from "@a
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
+import { DeferredCalls } from "./deferred-calls.ts";
 import { InstanceActivity, Spans, unreachableStates } from "./instance-activity.ts";
 import type { Cause } from "./users-summary.ts";
 
@@ -26,6 +27,7 @@ export interface CauseGroup extends Timed {
 export interface Causes {
   readonly groups: readonly CauseGroup[];
   readonly activityByInstance: ReadonlyMap<string, InstanceActivity>;
+  readonly deferredByInstance: ReadonlyMap<string, DeferredCalls>;
   readonly steady: SteadyState;
 }
 
@@ -49,7 +51,7 @@ const groupGapMs = 3_000;
 const stormFactor = 2;
 const stormCallsMin = 10;
 /** The time before a request in which its instance's load is counted. */
-const leadMs = 1_000;
+export const leadMs = 1_000;
 
 export function findCauses({ requests, calls, periods, times, observed }: CauseEvidence): Causes {
   const isSteady = ({ began, ended }: Timed): boolean => began >= times.began && ended < times.faultsBegan;
@@ -66,6 +68,12 @@ export function findCauses({ requests, calls, periods, times, observed }: CauseE
   const activityByInstance = new Map([...names].filter((name) => name !== null)
     .map((name) => [name, activityOf(name)]));
   const steady = steadyStateOf(requests.filter(isSteady), calls.filter(isSteady).length, times);
+  const deferredByInstance = new Map([...activityByInstance].map(([name, activity]) => {
+    // A process that has ended leaves no work behind.
+    const received = (requestsByInstance.get(name) ?? []).filter((request) =>
+      request.failure === null || activity.periodIn(["killed", "stopped", "crashed"], request) === undefined);
+    return [name, new DeferredCalls(received, callsByInstance.get(name) ?? [], steady.callsPerRequest)];
+  }));
   const outages = new Spans(dependencyOutagesIn(periods));
   const groups: { cause: Cause; began: number; ended: number; members: UserRequest[] }[] = [];
   const lastByCause = new Map<Cause, (typeof groups)[number]>();
@@ -75,6 +83,7 @@ export function findCauses({ requests, calls, periods, times, observed }: CauseE
     const context = {
       steady, isObserved: observed.has(instance ?? ""), isAfterFaults: began >= times.faultsEnded,
       lacksDependency: outages.countOverlapping(request) > 0,
+      deferredCalls: deferredByInstance.get(instance ?? "")?.countAt(began - leadMs) ?? 0,
     };
     const cause = causeOf(request, activityByInstance.get(instance ?? ""), context);
     let group = lastByCause.get(cause);
@@ -85,7 +94,7 @@ export function findCauses({ requests, calls, periods, times, observed }: CauseE
     group.ended = began;
     group.members.push(request);
   }
-  return { groups, activityByInstance, steady };
+  return { groups, activityByInstance, deferredByInstance, steady };
 }
 
 /** Returns the periods in which a dependency in a zone was down, or had only just returned. */
@@ -106,8 +115,9 @@ function steadyStateOf(requests: readonly UserRequest[], calls: number, times: D
 /** The first rule that applies decides. `isObserved` says whether the instance's DynamoDB calls are known. */
 function causeOf(
   request: UserRequest, activity: InstanceActivity | undefined,
-  { steady, isObserved, isAfterFaults, lacksDependency }:
-    { steady: SteadyState; isObserved: boolean; isAfterFaults: boolean; lacksDependency: boolean },
+  { steady, isObserved, isAfterFaults, lacksDependency, deferredCalls }: {
+    steady: SteadyState; isObserved: boolean; isAfterFaults: boolean; lacksDependency: boolean; deferredCalls: number;
+  },
 ): Cause {
   const { began, ended, failure } = request;
   if (failure === "no instance") return "no healthy instance";
@@ -121,7 +131,7 @@ function causeOf(
   if (isBroken) return "broken connection";
   const lately = { began: began - leadMs, ended };
   const calls = activity.calls.starts.countIn(lately);
-  const usualCalls = steady.callsPerRequest * activity.requests.starts.countIn(lately);
+  const usualCalls = steady.callsPerRequest * activity.requests.starts.countIn(lately) + deferredCalls;
   const isStorm = usualCalls > 0 &&
     calls - activity.failedCalls.starts.countIn(lately) >= Math.max(stormCallsMin, stormFactor * usualCalls);
   // Once its trigger is gone, a storm's own load is what makes calls slow.

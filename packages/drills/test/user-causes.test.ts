@@ -1,0 +1,47 @@
+// Tests that the causes of a service's failures claim only what the records show, and that the figures add up.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { InstancePeriod, RelayedCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { describeCauses } from "../src/users/describe-causes.ts";
+import { findCauses } from "../src/users/find-causes.ts";
+
+const times = { began: 0, faultsBegan: 5_000, faultsEnded: 17_000, ended: 30_000 };
+const every100Ms = (from: number, to: number): number[] => Array.from({ length: (to - from) / 100 }, (_, at) => from + 100 * at);
+const call = (began: number, ms = 5, status = 200, instance = "instance-3"): RelayedCall =>
+  ({ instance, began, ended: began + ms, status, error: status === 500 ? "InternalServerError" : null });
+const request = (began: number, ms: number, instance = "instance-3"): UserRequest => ({
+  name: "POST /items", instance, began, ended: began + Math.min(ms, 2_000), body: "",
+  status: ms < 2_000 ? 200 : 0, failure: ms < 2_000 ? null : "timeout",
+});
+
+function causesOf(requests: readonly UserRequest[], calls: readonly RelayedCall[], periods: readonly InstancePeriod[] = []) {
+  const steady = every100Ms(0, 5_000);
+  const evidence = {
+    requests: [...steady.map((at) => request(at, 10)), ...requests].sort((one, other) => one.began - other.began),
+    calls: [...steady.map((at) => call(at + 1)), ...calls], periods, times, observed: new Set(["instance-1", "instance-3"]),
+  };
+  return describeCauses(evidence, findCauses(evidence));
+}
+
+/** An instance with one thread: its first call takes three attempts and 12 s, and the other requests wait for their turn. */
+function blocked(callsPerRequest: number) {
+  const arrivals = every100Ms(5_000, 17_600);
+  const turnOf = (position: number): number => 17_050 + 25 * position;
+  const backlog = arrivals.slice(1).flatMap((_, position) =>
+    Array.from({ length: callsPerRequest }, (_unused, repeat) => call(turnOf(position) + repeat)));
+  return {
+    requests: arrivals.map((at, position) => request(at, turnOf(position) - at)),
+    calls: [call(5_001, 5_000, 500), call(10_020, 5_000, 500), call(15_040, 1_950), ...backlog],
+  };
+}
+
+test("an instance that drains a backlog with one call for each request is not accused of a retry storm", () => {
+  const { requests, calls } = blocked(1);
+  assert.deepEqual(causesOf(requests, calls).filter(({ cause }) => cause === "retry storm"), []);
+});
+
+test("an instance that repeats the calls of its backlog is in a retry storm, whose factor counts the waiting requests", () => {
+  const { requests, calls } = blocked(5);
+  const storm = causesOf(requests, calls).find(({ cause }) => cause === "retry storm");
+  assert.match(storm?.message ?? "", /^instance-3 made [34](\.\d)? DynamoDB calls for each request, against 1 /);
+});

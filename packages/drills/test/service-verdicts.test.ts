@@ -86,7 +86,7 @@ test("a retry that meets its own write is a rejected call, and a pass says if no
     serve(message).then((status) => (status === 503 ? (reject(), 409) : status))));
   assert.deepEqual(verdict.causes, ["rejected calls"]);
   assert.match(verdictText(verdict, { colour: false }),
-    /No assertion limits the failures during a fault\.\n.*\n.*most with ConditionalCheckFailedException\. \d+ other attempts failed/);
+    /No assertion limits the failures during a fault\.\n.*\n.*all with ConditionalCheckFailedException\. \d+ other attempts failed/);
 });
 
 test("a service without spare capacity fails with a queue, and one with half as much again passes", async () => {
@@ -137,7 +137,7 @@ test("a fault on one zone's calls fails only that zone's users, while its health
   const { failures, users } = await runVirtual(drill("{ fault: endpoint, target: az-3, effect: unavailable, for: 8s }"), shop());
   assert.deepEqual([failures, users.zones.map(({ failed }) => Math.round(failed / 10))],
     [["failed: users fail for at most 5 s"], [0, 0, 8]]);
-  assert.match(users.causes[0]?.message ?? "", /^The DynamoDB calls of instance-3 failed: .* The health checks kept passing\.$/);
+  assert.match(users.causes[0]?.message ?? "", /^\d+ of \d+ DynamoDB attempts of instance-3 failed, .* The health checks kept passing\.$/);
 });
 
 test("an instance that exits unasked is a crash, and is restarted", async () => {

@@ -45,3 +45,33 @@ test("an instance that repeats the calls of its backlog is in a retry storm, who
   const storm = causesOf(requests, calls).find(({ cause }) => cause === "retry storm");
   assert.match(storm?.message ?? "", /^instance-3 made [34](\.\d)? DynamoDB calls for each request, against 1 /);
 });
+
+test("requests that wait behind a slow call are described so, also if an attempt of that call fails meanwhile", () => {
+  const { requests, calls } = blocked(1);
+  const causes = causesOf(requests, calls);
+  assert.deepEqual(causes.map(({ cause }) => cause), ["slow calls", "queue"]);
+  assert.equal(causes[0]?.message, "The DynamoDB calls of instance-3 were slow: single attempts took up to 5 s, and 2 failed, " +
+    "all with InternalServerError. Most of these requests waited inside the instance behind other calls: in 2 s, " +
+    "instance-3 received 20 requests and started no attempt.");
+});
+
+test("requests that each have their own slow call did not wait for others, and unequal instances get their own figures", () => {
+  const arrivals = every100Ms(5_000, 8_000);
+  const [group] = causesOf(arrivals.flatMap((at) => [request(at, 5_000), request(at, 600, "instance-1")]),
+    arrivals.flatMap((at) => [call(at + 1, 5_000), call(at + 1, 590, 200, "instance-1")]));
+  assert.match(group?.message ?? "", /single attempts took up to 0\.6 s at instance-1 and 5 s at instance-3\.$/);
+});
+
+test("a request that waits for a killed instance to start is slow because of that, and not because of DynamoDB", () => {
+  const arrivals = every100Ms(15_000, 16_000);
+  const causes = causesOf(arrivals.map((at) => request(at, 1_500, "instance-1")), [call(16_100, 300, 200, "instance-1")],
+    [{ instance: "instance-1", state: "killed", began: 5_000, ended: 17_000 }]);
+  assert.deepEqual(causes.map(({ cause, slow }) => [cause, slow]), [["dead instance", 10]]);
+});
+
+test("the commonest error of failed attempts comes with its number", () => {
+  const messageOf = (...statuses: number[]) =>
+    causesOf([request(6_000, 2_000)], statuses.map((status, at) => call(6_001 + at, 5, status)))[0]?.message;
+  assert.equal(messageOf(500, 500), "2 of 2 DynamoDB attempts of instance-3 failed, all with InternalServerError.");
+  assert.equal(messageOf(500, 503), "2 of 2 DynamoDB attempts of instance-3 failed, 1 of them with InternalServerError.");
+});

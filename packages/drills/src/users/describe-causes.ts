@@ -6,7 +6,8 @@ import { listText } from "../compare/comparison.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
 import {
-  dependencyOutagesIn, downStates, exitSlackMs, leadMs, type CauseEvidence, type CauseGroup, type Causes,
+  dependencyOutagesIn, downStates, exitSlackMs, leadMs, waitsBehindCalls,
+  type CauseEvidence, type CauseGroup, type Causes,
 } from "./find-causes.ts";
 import { isFailedCall, isRejectedCall, unreachableStates, type InstanceActivity } from "./instance-activity.ts";
 import type { Cause, FailureGroup } from "./users-summary.ts";
@@ -43,25 +44,18 @@ const describers: Readonly<Record<Cause, (subject: Subject) => string>> = {
   "failed calls"(subject) {
     const calls = callsOf(subject);
     const failed = calls.filter(isFailedCall);
-    const error = commonest(failed.map(({ status, error: name }) =>
-      name ?? (status ? `HTTP ${status}` : "no response")));
-    return `The DynamoDB calls of ${subject.names} failed: ${failed.length} of ${calls.length} attempts, most with ` +
-      `${error}.${rotationText(subject)}`;
+    return `${failed.length} of ${calls.length} DynamoDB attempts of ${subject.names} failed, ${errorsText(failed)}.` +
+      rotationText(subject);
   },
   "rejected calls"(subject) {
     const calls = callsOf(subject);
     const rejected = calls.filter(isRejectedCall);
     const failed = calls.filter(isFailedCall).length;
-    return `DynamoDB rejected ${rejected.length} of ${calls.length} attempts of ${subject.names}, most with ` +
-      `${commonest(rejected.map(({ status, error }) => error ?? `HTTP ${status}`))}.` +
+    return `DynamoDB rejected ${rejected.length} of ${calls.length} attempts of ${subject.names}, ` +
+      `${errorsText(rejected)}.` +
       `${failed === 0 ? "" : ` ${failed} other attempts failed, and may have been applied before their retry.`}`;
   },
-  "slow calls"(subject) {
-    const calls = callsOf(subject).filter((call) =>
-      subject.activityByInstance.get(call.instance)?.periodIn(unreachableStates, call) === undefined);
-    return `The DynamoDB calls of ${subject.names} were slow: they took up to ` +
-      `${durationText(percentileOf(calls.map(durationOf), 100) ?? 0)}.${rotationText(subject)}`;
-  },
+  "slow calls": describeSlowCalls,
   "retry storm"({ names, instances, activities, deferredByInstance, span, steady, evidence }) {
     const lately = { began: span.began - leadMs, ended: span.ended };
     const earlier = sum(instances, (name) => deferredByInstance.get(name)?.countAt(lately.began) ?? 0) /
@@ -130,6 +124,43 @@ function describeDeadInstance(subject: Subject): string {
   return `${names} ${was} ${first?.state === "losing power" ? "killed" : first?.state}, and ${rotation}.`;
 }
 
+/** Gives the longest attempt of each instance if they differ much. The table of calls includes their retries. */
+function describeSlowCalls(subject: Subject): string {
+  const calls = callsOf(subject).filter((call) =>
+    subject.activityByInstance.get(call.instance)?.periodIn(unreachableStates, call) === undefined);
+  const longest = subject.instances.map((name) =>
+    percentileOf(calls.filter(({ instance }) => instance === name).map(durationOf), 100) ?? 0);
+  const times = Math.max(...longest) <= 2 * Math.min(...longest) ? durationText(Math.max(...longest))
+    : listText(subject.instances.map((name, at) => `${durationText(longest[at] ?? 0)} at ${name}`));
+  const failed = calls.filter(isFailedCall);
+  const failures = failed.length === 0 ? "" : `, and ${failed.length} failed, ${errorsText(failed)}`;
+  return `The DynamoDB calls of ${subject.names} were slow: single attempts took up to ${times}${failures}.` +
+    `${waitingText(subject)}${rotationText(subject)}`;
+}
+
+/** Returns a clause such as "all with InternalServerError", about the commonest error of these attempts. */
+function errorsText(calls: CauseEvidence["calls"]): string {
+  const errors = calls.map(({ status, error }) => error ?? (status ? `HTTP ${status}` : "no response"));
+  const error = commonest(errors);
+  const { length } = errors.filter((each) => each === error);
+  return `${errors.length === 1 ? "" : length === errors.length ? "all " : `${length} of them `}with ${error}`;
+}
+
+/** Returns a sentence if most requests of the group waited for a call of another, with the figures of a typical one. */
+function waitingText({ group: { members }, activityByInstance, steady }: Subject): string {
+  const waiting = members.flatMap((request) => {
+    const activity = activityByInstance.get(request.instance ?? "");
+    return activity !== undefined && waitsBehindCalls(request, activity, steady) ? [{ request, activity }] : [];
+  });
+  const typical = waiting[Math.floor(waiting.length / 2)];
+  if (typical === undefined || waiting.length <= members.length / 2) return "";
+  const { request, activity } = typical;
+  const attempts = activity.calls.starts.countIn(request);
+  return " Most of these requests waited inside the instance behind other calls: in " +
+    `${durationText(durationOf(request))}, ${request.instance} received ${activity.requests.starts.countIn(request)} ` +
+    `requests and started ${attempts === 0 ? "no" : attempts} ${attempts > 1 ? "attempts" : "attempt"}.`;
+}
+
 /** Returns a clause such as "cache in az-2 was down", or "" if no dependency was. */
 function downDependenciesText({ evidence, span }: Subject): string {
   const names = [...new Set(dependencyOutagesIn(evidence.periods).filter((period) => overlaps(period, span))
@@ -180,8 +211,12 @@ function periodsOf(
     overlaps(period, { began: span.began, ended: span.ended + exitSlackMs }));
 }
 
-function callsOf({ evidence, instances, span }: Subject): CauseEvidence["calls"] {
-  return evidence.calls.filter((call) => instances.includes(call.instance) && overlaps(call, span));
+/** Returns the calls that each instance made between the first and the last of its own requests in the group. */
+function callsOf({ evidence, group }: Subject): CauseEvidence["calls"] {
+  return [...Map.groupBy(group.members, ({ instance }) => instance)].flatMap(([name, own]) => {
+    const span = { began: own[0]?.began ?? 0, ended: own.reduce((last, { ended }) => Math.max(last, ended), 0) };
+    return evidence.calls.filter((call) => call.instance === name && overlaps(call, span));
+  });
 }
 
 function isObserved({ evidence, instances }: Subject): boolean {

@@ -50,6 +50,8 @@ const slowFactor = 5;
 const groupGapMs = 3_000;
 const stormFactor = 2;
 const stormCallsMin = 10;
+/** Fewer expected calls do not show that an instance has held any back. */
+const waitingCallsMin = 4;
 /** The time before a request in which its instance's load is counted. */
 export const leadMs = 1_000;
 
@@ -102,6 +104,14 @@ export function dependencyOutagesIn(periods: readonly InstancePeriod[]): readonl
   return periods.filter(({ state }) => state === "down").map((each) => ({ ...each, ended: each.ended + reconnectMs }));
 }
 
+/** Tells whether the instance had a slow call during a request, and started calls for under half of its arrivals. */
+export function waitsBehindCalls(request: UserRequest, activity: InstanceActivity, steady: SteadyState): boolean {
+  // A request that needs several calls may be waiting for its own first one.
+  const expected = Math.min(1, steady.callsPerRequest) * activity.requests.starts.countIn(request);
+  return request.failure !== "status" && request.failure !== "missing value" && expected >= waitingCallsMin &&
+    activity.calls.starts.countIn(request) < expected / 2 && activity.slowCalls.countOverlapping(request) > 0;
+}
+
 function steadyStateOf(requests: readonly UserRequest[], calls: number, times: DrillTimes): SteadyState {
   const { size } = new Set(requests.map(({ instance }) => instance));
   const instanceMs = Math.max(1, (times.faultsBegan - times.began) * size);
@@ -127,6 +137,8 @@ function causeOf(
   // An instance that has responded was alive, although it may have been frozen or cut off before.
   const hasResponded = isOwnError || failure === null;
   if (activity.periodIn(hasResponded ? unreachableStates : downStates, request)) return "dead instance";
+  // A connection to a killed instance is silent until its next process runs.
+  if (failure === null && activity.periodIn(["killed"], { began, ended: began })) return "dead instance";
   if (!hasResponded && activity.periodIn(["crashed"], { began, ended: ended + exitSlackMs })) return "crash";
   if (isBroken) return "broken connection";
   const lately = { began: began - leadMs, ended };
@@ -144,7 +156,7 @@ function causeOf(
   // An instance cancels the calls of a request whose time its dependency has used up.
   const blamesDatabase = activity.errorCalls.ends.countIn(request) + activity.slowCalls.countOverlapping(request) > 0;
   if (lacksDependency && !blamesDatabase) return "dead dependency";
-  if (hasFailedCall) return "failed calls";
+  if (hasFailedCall && !waitsBehindCalls(request, activity, steady)) return "failed calls";
   if (activity.periodIn(["slow network"], request)) return "slow network";
   if (activity.slowCalls.countOverlapping(request) > 0) return "slow calls";
   if (isStorm) return "retry storm";

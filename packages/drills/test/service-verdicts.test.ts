@@ -255,3 +255,13 @@ test("the variant whose users do not fail wins, although the other makes fewer f
   assert.equal(winner, "correct");
   assert.match(summary, /better than stuck in users' failed requests.* worse in .*failed calls/);
 });
+
+test("the causes of the summary add up to the failed requests, also if it leaves groups out", async () => {
+  for (const [count, listed] of [[5, "every group"], [11, "the 10 largest groups"]] as const) {
+    const steps = Array.from({ length: count }, (_, at) => `{ at: ${4 * at}s, fault: endpoint, effect: unavailable, for: 500ms }`);
+    const verdict = await runVirtual(drill(steps.join()), shop());
+    const text = verdictText(verdict, { colour: false });
+    assert.equal([...text.matchAll(/^Cause +(\d+) failed/gm)].reduce((sum, [, failed]) => sum + Number(failed), 0), verdict.users.failed);
+    assert.ok(text.includes(`The other causes include "failed calls". The HTML report describes ${listed}.`), text);
+  }
+});

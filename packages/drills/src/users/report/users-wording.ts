@@ -1,6 +1,7 @@
 // The sentences about a service's users that the text, HTML and JUnit reports and the console share.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { isGenerated } from "@azimuth/zonal-service/spec.ts";
+import { listText } from "../../compare/comparison.ts";
 import type { DrillVerdict } from "../../drill-verdict.ts";
 import { hasVerification } from "../../service/service-drill.ts";
 import type { Cause, FailureGroup, UserCounts, UsersSummary, ZoneUsers } from "../users-summary.ts";
@@ -44,7 +45,22 @@ export function summaryLines(verdict: DrillVerdict): readonly SummaryLine[] {
     { label: "Users", text: usersText(verdict, users), tone }, ...lostLines(verdict, users),
     ...users.causes.slice(0, causesShown).map((group): SummaryLine =>
       ({ label: "Cause", text: `${sizeText(group)}: ${group.message}`, tone: "quiet" })),
+    ...otherCausesLines(users),
   ];
+}
+
+/** Accounts for the requests of the groups that the summary leaves out, so that its causes add up. */
+function otherCausesLines({ failed, causes }: UsersSummary): readonly SummaryLine[] {
+  const total = (groups: readonly FailureGroup[], member: "failed" | "slow"): number =>
+    groups.reduce((sum, group) => sum + group[member], 0);
+  const others = causes.slice(causesShown);
+  if (others.length === 0) return [];
+  const shown = total(causes.slice(0, causesShown), "failed");
+  const size = sizeText({ failed: failed - shown, slow: total(others, "slow") });
+  const names = listText([...new Set(others.map(({ cause }) => `"${cause}"`))]);
+  const listed = total(causes, "failed") < failed ? `the ${causes.length} largest groups` : "every group";
+  const text = `${size}: The other causes include ${names}. The HTML report describes ${listed}.`;
+  return [{ label: "Cause", text, tone: "quiet" }];
 }
 
 function usersText({ drill, faults, outcome }: DrillVerdict, users: UsersSummary): string {
@@ -79,7 +95,7 @@ function lostLines({ drill }: DrillVerdict, { verification }: UsersSummary): rea
 }
 
 /** For example "27 failed" or "3 failed, 40 slow". */
-export function sizeText({ failed, slow }: FailureGroup): string {
+export function sizeText({ failed, slow }: Pick<FailureGroup, "failed" | "slow">): string {
   return [...(failed > 0 ? [`${failed} failed`] : []), ...(slow > 0 ? [`${slow} slow`] : [])].join(", ");
 }
 

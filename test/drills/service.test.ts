@@ -60,7 +60,8 @@ test("the shop that acknowledges orders before it stores them loses them with a 
   const steps = "steady: 2s\nrecovery: 4s\nsteps: [{ fault: kill, target: az-2, for: 6s }]";
   const { code, output, users } = await run("lost", `${shop}${orders}${steps}`, "--env", "SHOP_FLAW=write-behind");
   assert.equal(code, 1, output);
-  assert.match(output, /\nLost +\d+ of \d+ acknowledged requests\. \d+ were acknowledged by instance-2 within .* before it was killed/);
+  assert.match(output,
+    /\nLost +\d+ of \d+ acknowledged requests, [^.]+\. \d+ were acknowledged by instance-2 within .* before it was killed/);
   assert.equal(users?.causes.find(({ cause }) => cause === "dead instance")?.example, "PUT /orders/{id} got no response in time");
 });
 

@@ -25,6 +25,8 @@ export interface InjectedFault {
   readonly ended: number;
   /** The number of requests that the fault affected. With 0 it is untested; null if the drill was not checked. */
   readonly touched: number | null;
+  /** Present in a checked drill with a service: the two counts of which `touched` is the larger. */
+  readonly exposed?: { readonly userRequests: number; readonly attempts: number };
   /** Present for the command of a step. `touched` then counts all requests of its time, whatever it has done. */
   readonly isCommand?: true;
   /** Present if Azimuth did not inject the fault. */

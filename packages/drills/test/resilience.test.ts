@@ -9,7 +9,7 @@ import { reportHtml } from "../src/report/report-html.ts";
 import { reportJunit } from "../src/report/report-junit.ts";
 import { verdictText } from "../src/report/report-text.ts";
 import { checkResilience } from "../src/resilience/check-resilience.ts";
-import { measureResilience } from "../src/resilience/resilience.ts";
+import { amplificationText, measureResilience } from "../src/resilience/resilience.ts";
 import { scaleTime } from "../src/time-scale.ts";
 import { inferRetries } from "../src/traffic/inferred-retries.ts";
 import { describeWrongChecksums, failRejectedChecksums } from "../src/traffic/wrong-checksums.ts";
@@ -42,7 +42,8 @@ test("the retries of the SDK and of the application both multiply the requests",
   const byLoop = every(100, 10_000, 15_000).flatMap((at) => every(10, at, at + 50).map((time) => get(time, `${at}`, failure)));
   const { factor, sdkRetries, applicationRetries, peakRate } = measure(steady(), bySdk, byLoop).retries!;
   assert.deepEqual([factor, sdkRetries, applicationRetries, peakRate], [4, 100, 200, 50]);
-  assert.match(check({ kind: "amplification", factorMax: 3 }, steady(), bySdk, byLoop), /^failed: retries multiplied the requests by 4:/);
+  assert.match(check({ kind: "amplification", factorMax: 3 }, steady(), bySdk, byLoop),
+    /^failed: retries multiplied the DynamoDB attempts by 4:/);
   assert.match(check({ kind: "amplification", factorMax: 3 }, steady()), /^untested/);
 });
 
@@ -142,4 +143,11 @@ steps:
   assert.ok(read.kind === "drill");
   assert.deepEqual(read.drill.steps.map(inOneRegion).map((step) => step?.fault),
     [{ kind: "endpoint", effect: "silent", forMs: 1_000 }, undefined]);
+});
+
+test("a rate of attempts that fell during the faults is not called a peak", () => {
+  const textAt = (peakRate: number) =>
+    amplificationText({ factor: 1.5, requests: 6, sdkRetries: 2, applicationRetries: 0, rateBefore: 30.1, peakRate });
+  assert.match(textAt(2), /their rate fell from 30\/s to at most 2\/s$/);
+  assert.match(textAt(90), /their rate rose from 30\/s to a peak of 90\/s$/);
 });

@@ -265,3 +265,11 @@ test("the causes of the summary add up to the failed requests, also if it leaves
     assert.ok(text.includes(`The other causes include "failed calls". The HTML report describes ${listed}.`), text);
   }
 });
+
+test("the figures of a report say what they count", async () => {
+  const verdict = await runVirtual(drill(killZone), shop());
+  const text = verdictText(verdict, { colour: false });
+  assert.match(text, /^Lost +None of \d+ acknowledged requests, including the warm-up\.$/m);
+  assert.match(text, /: affected \d+ user requests and \d+ DynamoDB attempts, counting those that succeeded$/m);
+  for (const report of [text, reportHtml(verdict)]) assert.match(report, /A zone can recover later than the users/);
+});

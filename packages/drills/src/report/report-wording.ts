@@ -24,13 +24,16 @@ export function trafficTitle({ users }: DrillVerdict): string {
   return users === undefined ? "Application traffic" : "DynamoDB calls";
 }
 
-export function touchedText({ touched, isCommand, outside, began, ended }: InjectedFault): string {
+export function touchedText({ touched, exposed, isCommand, outside, began, ended }: InjectedFault): string {
   if (touched === null) return "not checked";
   if (touched === 0) return "affected no request";
-  const requests = `${touched} ${touched === 1 ? "request" : "requests"}`;
+  const counts = exposed === undefined ? [[touched, "request"]] as const
+    : [[exposed.userRequests, "user request"], [exposed.attempts, "DynamoDB attempt"]] as const;
+  const requests = counts.filter(([count]) => count > 0)
+    .map(([count, noun]) => `${count} ${noun}${count === 1 ? "" : "s"}`).join(" and ");
   if (isCommand) return `lasted for ${requests}; Azimuth cannot see whether it had an effect`;
   const affected = `affected ${requests}`;
-  if (outside === undefined) return affected;
+  if (outside === undefined) return exposed === undefined ? affected : `${affected}, counting those that succeeded`;
   const { hasEnded, hasRestarted, failed, retried, outageMs, recoveryMs } = outside;
   const end = !hasEnded ? "had not ended" : hasRestarted ? "ended with a restart" : "ended without a restart";
   return [

@@ -38,9 +38,14 @@ export function resilienceText(resilience: Resilience): readonly string[] {
 
 export function amplificationText(retries: RetryAmplification): string {
   const { factor, requests, sdkRetries, applicationRetries, rateBefore, peakRate } = retries;
-  const rates = rateBefore === null ? "" : `, and the rate went from ${rounded(rateBefore)} to a peak of ${peakRate}/s`;
-  return `retries multiplied the requests by ${rounded(factor)}: of ${requests} during the faults, ${sdkRetries} ` +
-    `were retries by the SDK and ${applicationRetries} by the application${rates}`;
+  const rates = rateBefore === null ? "" : `, and their rate ${rateChangeText(rounded(rateBefore), peakRate)}`;
+  return `retries multiplied the DynamoDB attempts by ${rounded(factor)}: of ${requests} during the faults, ` +
+    `${sdkRetries} were retries by the SDK and ${applicationRetries} by the application${rates}`;
+}
+
+function rateChangeText(before: number, peak: number): string {
+  return peak > before ? `rose from ${before}/s to a peak of ${peak}/s`
+    : peak < before ? `fell from ${before}/s to at most ${peak}/s` : `did not rise above ${before}/s`;
 }
 
 export function timedOutText({ requests, longestMs }: Waits): string {

@@ -124,7 +124,11 @@ export async function buildVerdict(deps: DrillDeps, logged: DrillRecord): Promis
     const { fault, processes, began, ended } = each;
     const outside = effectsOf(each, { faults: run.faults, calls, times, unserved: traffic.unserved });
     const command = each.spec.kind === "command" && { isCommand: true as const };
-    return { fault, processes, began, ended, touched: touched[at] ?? null, ...command, ...(outside && { outside }) };
+    const exposed = examination.exposed?.[at];
+    return {
+      fault, processes, began, ended, touched: touched[at] ?? null, ...(exposed && { exposed }), ...command,
+      ...(outside && { outside }),
+    };
   });
   const hasFailedAssertion = assertions.some(({ result }) => result === "failed");
   const decision = decide(run, { examination, users, skipReason, tolerate });
@@ -153,6 +157,7 @@ function withUsers(users: UsersJudgment | undefined, calls: Examination): Examin
   return {
     ...calls, assertions: [...users.assertions, ...calls.assertions], notes: [...users.notes, ...calls.notes],
     touched: isChecked ? users.touched.map((count, at) => Math.max(count, calls.touched[at] ?? 0)) : [],
+    exposed: calls.touched.map((attempts, at) => ({ userRequests: users.touched[at] ?? 0, attempts })),
     untested: [...users.untested, ...calls.untested],
   };
 }
@@ -195,6 +200,7 @@ function applicationCalls(
 interface Examination extends Pick<DrillVerdict, "findings" | "warnings" | "guarantees" | "assertions" | "notes"> {
   /** For each fault, how many requests it affected. */
   readonly touched: readonly number[];
+  readonly exposed?: readonly InjectedFault["exposed"][];
   /** A clause for each further thing that was not tested. */
   readonly untested: readonly string[];
   readonly regions?: DrillVerdict["regions"] | undefined;

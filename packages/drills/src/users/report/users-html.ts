@@ -7,6 +7,7 @@ import { timelineHtml } from "../../report/timeline-html.ts";
 import type { FailureGroup, UsersSummary } from "../users-summary.ts";
 import {
   countCells, countColumns, fixByCause, periodText, phaseRows, sizeText, summaryLines, zoneCells, zoneColumns,
+  zoneRecoveryNotes,
 } from "./users-wording.ts";
 
 /** Returns the lines with which the report's summary begins. */
@@ -21,13 +22,14 @@ export function usersHtml(verdict: DrillVerdict): string {
   const zones = users.zones.map((zone) => [zone.zone, ...zoneCells(zone)]);
   const kinds = users.byRequest.map((each) => [each.name, ...countCells(each)]);
   const causes = users.causes.map((group) => causeHtml(group, verdict));
+  const notes = zoneRecoveryNotes(users).map((note) => ` ${note}`).join("");
   return `<h2>Users</h2>
 ${factsHtml(verdict, users)}
 ${timelineHtml(verdict)}
 ${causes.length === 0 ? "" : `<h2>Why requests failed or were slow</h2>\n${causes.join("\n")}`}
 ${lostHtml(verdict, users)}
 <h2>Users' requests</h2>
-<p class="quiet small">The latency is that of the requests that succeeded.</p>
+<p class="quiet small">The latency is that of the requests that succeeded.${notes}</p>
 ${tableHtml("by phase", ["faults", ...countColumns], phaseRows(users))}
 ${tableHtml("by zone", ["zone", ...zoneColumns], zones)}
 ${tableHtml("by kind", ["request", ...countColumns], kinds)}`;

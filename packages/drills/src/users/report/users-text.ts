@@ -4,7 +4,7 @@ import { lastLines } from "@azimuth/harness/programs/program.ts";
 import type { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import type { DrillVerdict } from "../../drill-verdict.ts";
 import {
-  countColumns, fixByCause, periodText, phaseRows, sizeText, summaryLines, zoneCells, zoneColumns,
+  countColumns, fixByCause, periodText, phaseRows, sizeText, summaryLines, zoneCells, zoneColumns, zoneRecoveryNotes,
 } from "./users-wording.ts";
 
 export type Section = readonly [title: string, lines: readonly string[]];
@@ -28,8 +28,9 @@ export function usersSections(verdict: DrillVerdict): readonly Section[] {
   ]);
   const crashed = users.zones.find(({ crashes }) => crashes > 0);
   const output = lastLines(crashed?.output ?? "", outputLines);
+  const table = aligned([["", ...(zones.length === 0 ? countColumns : zoneColumns)], ...phases, ...zones]);
   return [
-    ["Users' requests", aligned([["", ...(zones.length === 0 ? countColumns : zoneColumns)], ...phases, ...zones])],
+    ["Users' requests", [...table, ...zoneRecoveryNotes(users)]],
     ["Users' failures", causes],
     [`Last output of ${crashed?.name}`, output === "" ? [] : output.split("\n").map(visible)],
   ];

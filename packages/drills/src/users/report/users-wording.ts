@@ -89,8 +89,8 @@ function lostLines({ drill }: DrillVerdict, { verification }: UsersSummary): rea
   }
   const { acknowledged, lost, unverified, message } = verification;
   const open = unverified === 0 ? "" : ` ${unverified} could not be verified.`;
-  const text =
-    `${lost === 0 ? "None" : lost} of ${acknowledged} acknowledged requests.${open}${message ? ` ${message}` : ""}`;
+  const text = `${lost === 0 ? "None" : lost} of ${acknowledged} acknowledged requests, including the warm-up.` +
+    `${open}${message ? ` ${message}` : ""}`;
   return [{ label: "Lost", text, tone: lost > 0 ? "bad" : unverified > 0 ? "open" : "good" }];
 }
 
@@ -107,6 +107,12 @@ export function periodText({ began, ended }: FailureGroup, { times }: DrillVerdi
 
 export const countColumns = ["requests", "failed", "p50", "p99", "max"] as const;
 export const zoneColumns = [...countColumns, "outage", "recovery", "DynamoDB attempts", "failed"] as const;
+
+/** Returns a sentence if a zone has recovered later than the users. */
+export function zoneRecoveryNotes({ zones, recoveryMs }: UsersSummary): readonly string[] {
+  return recoveryMs !== null && zones.some((zone) => (zone.recoveryMs ?? 0) > recoveryMs)
+    ? ["A zone can recover later than the users, whom the other zones serve while it is out of rotation."] : [];
+}
 
 export function phaseRows(users: UsersSummary): readonly (readonly string[])[] {
   return (["before", "during", "after"] as const).filter((phase) => users[phase].requests > 0)

@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { InstancePeriod, RelayedCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { readDrillFile } from "../src/file/drill-file.ts";
 import { describeCauses } from "../src/users/describe-causes.ts";
 import { findCauses } from "../src/users/find-causes.ts";
+import { judgeUsers } from "../src/users/judge-users.ts";
 
 const times = { began: 0, faultsBegan: 5_000, faultsEnded: 17_000, ended: 30_000 };
 const every100Ms = (from: number, to: number): number[] => Array.from({ length: (to - from) / 100 }, (_, at) => from + 100 * at);
@@ -74,4 +76,17 @@ test("the commonest error of failed attempts comes with its number", () => {
     causesOf([request(6_000, 2_000)], statuses.map((status, at) => call(6_001 + at, 5, status)))[0]?.message;
   assert.equal(messageOf(500, 500), "2 of 2 DynamoDB attempts of instance-3 failed, all with InternalServerError.");
   assert.equal(messageOf(500, 503), "2 of 2 DynamoDB attempts of instance-3 failed, 1 of them with InternalServerError.");
+});
+
+test("instances are said to bypass their relays only if they have served a request", () => {
+  const file = readDrillFile("name: test\nservice: { compose: shop }\ntraffic: { requests: [GET /] }");
+  const drill = file.kind === "drill" ? file.drill : assert.fail(file.message);
+  const instances = [{ name: "instance-3", zone: "az-3", region: "us-east-1", starts: 1, crashes: 0, output: "" }];
+  const machine = { busyPercent: null, stalledPercent: 0, longestStallMs: 0 };
+  const notesOf = (requests: readonly UserRequest[]) => judgeUsers({
+    drill, faults: [], times, routedCalls: 3, isComplete: false, tolerate() {},
+    record: { requests, calls: [], periods: [], instances, verification: null, gaps: [], machine, trafficOutput: null },
+  }).notes.join();
+  assert.equal(notesOf([]), "");
+  assert.match(notesOf([request(100, 10)]), /not known by zone/);
 });

@@ -75,6 +75,10 @@ function findBypass(
   { drill, record, faults, routedCalls }: UsersInput,
 ): Pick<UsersJudgment, "untested" | "notes"> {
   if (record.instances.length === 0 || record.calls.length > 0 || routedCalls === 0) return { untested: [], notes: [] };
+  // An instance that has served no request had no reason to call DynamoDB, and the calls may be those of the setup.
+  const hasServed = record.requests.some(({ failure }) =>
+    failure === null || failure === "status" || failure === "missing value");
+  if (!hasServed) return { untested: [], notes: [] };
   const reason = drill.service?.compose === undefined
     ? "the instances did not take their endpoint from AWS_ENDPOINT_URL_DYNAMODB or --env"
     : "the instances do not reach DynamoDB by a name of their Compose network";

@@ -49,6 +49,7 @@ test("each fault reaches the instance of its zone, the correct shop loses nothin
   - { at: 6s, fault: restart, target: instance-1 }
 assertions: [user recovery: 4s, lost: 0, findings: 0, command: ${check}]`);
   assert.equal(code, 0, output);
+  assert.match(output, /^Watch the drill at (http:\S+), or with `.*status --console \1`\.$/m);
   const instancesOf = (cause: string) => users?.causes.filter((group) => group.cause === cause).flatMap(({ instances }) => instances);
   assert.ok(instancesOf("dead instance")?.includes("instance-3") && instancesOf("failed calls")?.includes("instance-1"), output);
   assert.deepEqual(users?.zones.map(({ starts, crashes }) => [starts, crashes]), [[2, 0], [1, 0], [1, 0]]);

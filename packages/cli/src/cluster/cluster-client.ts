@@ -97,7 +97,8 @@ function localClient(
   const cluster = readLocalCluster(directory);
   const start = invocation.line("start", directory);
   if (cluster === undefined) {
-    throw new CommandError(`No local cluster was started here: run \`${start}\`, or use --console for a remote one.`);
+    throw new CommandError(`No local cluster was started here: run \`${start}\`, or use --console for a remote ` +
+      "or temporary one.");
   }
   const { nodes, agents } = cluster;
   const sources: Sources = { ...cluster, timeoutMs: statusTimeoutMs };

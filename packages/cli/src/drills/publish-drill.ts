@@ -44,6 +44,8 @@ export async function publishDrill(
   const verdict = await running.verdict.catch(() => undefined);
   ticking.cancel();
   await sending;
+  // The containers of a Compose service keep running, and their load balancer reports them again.
+  if (drill.service?.run !== undefined) await post("service", { members: [], seconds: [] });
   if (verdict === undefined || !await sendProgress(verdict)) return;
   const report = reportHtml(verdict);
   for (let offset = 0; offset < report.length; offset += partLength) {

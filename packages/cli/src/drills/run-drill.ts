@@ -123,6 +123,12 @@ export async function runOnce(
   }
   for (const program of programs) checkProgram(context, program, allowAws);
   const opened = await openDeps(context, command);
+  // No data directory in this folder leads `azimuth status` to a temporary cluster.
+  if (command.temporary !== undefined) {
+    const { controlUrl: url } = command.temporary;
+    const status = context.invocation.line(`status --console ${url}`, context.invocation.defaultData);
+    print(`Watch the drill at ${url}, or with \`${status}\`.\n`);
+  }
   const interrupt = (running: RunningDrill): void => {
     print("\nEnding the drill and healing its faults.\n");
     void running.stop();

@@ -101,6 +101,10 @@ function explain(set: CommandSet, command: CommandDefinition, error: CommanderEr
   const owners = all.filter((name) => !all.some((other) => name.endsWith(` ${other}`)));
   const hint = suggestionIn(error) ?? `See \`azimuth ${command.name} --help\``;
   if (owners.length === 0) return `Unknown option ${flag}. ${hint}`;
+  if (owners.length > ownersShownMax && ["start", "serve", "run"].every((name) => owners.includes(name))) {
+    return `${command.name} has no option ${flag}. It applies when a cluster starts: give it to \`azimuth start\`, ` +
+      "or to `azimuth run` for a temporary cluster";
+  }
   return owners.length > ownersShownMax ? `${command.name} has no option ${flag}. ${hint}`
     : `${flag} is an option of ${owners.join(", ").replace(/, ([^,]+)$/, " and $1")}, not of ${command.name}`;
 }

@@ -32,7 +32,6 @@ interface Server {
 }
 
 interface Agent extends Server {
-  name?: string;
   run?: string;
   isShuttingDown: boolean;
 }
@@ -114,17 +113,15 @@ export class HostWatch {
     const result = await this.#deps.fetchJson(url, { timeoutMs: this.#timeoutMs, headers, keepAlive: true });
     if (result.kind === "unreachable") return this.#fail(agent, result.reason);
     const [name, run] = [stringAt(result.body, "agent"), stringAt(result.body, "run")];
-    if (name !== agent.name && this.#agents.some((other) => other.name === name) && agent.name !== undefined) {
-      return this.#fail(agent, addressTaken);
-    }
+    const reports = listAt(result.body, "processes");
+    if (this.#isOfOtherHost(agent, reports)) return this.#fail(agent, addressTaken);
     agent.failures = 0;
     if (name === null || run === null) return;
-    const reports = listAt(result.body, "processes");
     if (reports.some((report) => stringAt(report, "kind") === "console")) return this.#stop();
     const now = this.#deps.clock.wallNow();
     const hasRestarted = agent.run !== undefined && agent.run !== run;
     const shuttingDownForMs = numberAt(result.body, "shuttingDownForMs");
-    Object.assign(agent, { name, run, isShuttingDown: shuttingDownForMs !== null });
+    Object.assign(agent, { run, isShuttingDown: shuttingDownForMs !== null });
     for (const process of this.#processes) {
       const { member } = process;
       const report = reports.find((each) => stringAt(each, "name") === member.name);
@@ -138,6 +135,14 @@ export class HostWatch {
       // From now on an injected fault explains the silence.
       else if (/^(killed|paused)$/.test(stringAt(report, "state") ?? "")) this.#log.end(member.name, now);
     }
+  }
+
+  /** Decides by the configured host names, because even an agent's first response may come from a former address. */
+  #isOfOtherHost(agent: Agent, reports: readonly unknown[]): boolean {
+    const isAtAgent = ({ address }: Server): boolean => hostOf(address) === hostOf(agent.address);
+    const names = reports.map((report) => stringAt(report, "name"));
+    const reported = this.#processes.filter(({ member }) => names.includes(member.name));
+    return this.#processes.some(isAtAgent) && reported.length > 0 && !reported.some(isAtAgent);
   }
 
   async #pollProcess(process: Process): Promise<void> {
@@ -164,6 +169,10 @@ export class HostWatch {
     for (const resolve of server.waiting) resolve({ kind: "unreachable", reason });
     server.waiting.clear();
   }
+}
+
+function hostOf(address: string): string {
+  return address.slice(0, address.lastIndexOf(":"));
 }
 
 /** A refused connection costs no time, and the next one may succeed. */

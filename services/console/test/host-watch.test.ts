@@ -106,6 +106,18 @@ test("a host whose address another host has taken is down", async () => {
   assert.deepEqual(seen(), [["node-2 stopped responding (not injected)", false, false]]);
 });
 
+test("two hosts that have swapped addresses before their first response are reached once the lookups are current", async () => {
+  const { watch, pass, set, seen } = setUp();
+  for (const [name, other] of [["node-2", "node-4"], ["node-4", "node-2"]] as const) {
+    set(name, { run: "other", reply: { agent: other, processes: [{ name: other }] } });
+  }
+  await pass(500);
+  for (const name of ["node-2", "node-4"]) set(name, { run: "1", reply: {} });
+  await pass(3_000);
+  assert.equal((await watch.fetchJson("http://node-2:1/heal", { timeoutMs: 2_000 })).kind, "reply");
+  assert.deepEqual(seen(), []);
+});
+
 test("the watch ends at an agent that supervises the console", async () => {
   const { pass, set, seen } = setUp();
   set("node-1", { reply: { processes: [{ name: "console", kind: "console" }] } });

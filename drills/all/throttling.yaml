@@ -7,5 +7,6 @@ recovery: 10s
 assertions:
   - user timeouts: 20%
   - no healthy instance: 0
+  - crashes: 0
   - user recovery: 10s
   - findings: 0

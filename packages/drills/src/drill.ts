@@ -151,7 +151,8 @@ export type UserAssertion = {
   | { readonly kind: "userOutage"; readonly msMax: number }
   | { readonly kind: "userRecovery"; readonly msMax: number }
   | { readonly kind: "lost"; readonly requestsMax: number }
-  | { readonly kind: "noHealthyInstance"; readonly requestsMax: number });
+  | { readonly kind: "noHealthyInstance"; readonly requestsMax: number }
+  | { readonly kind: "crashes"; readonly max: number });
 
 export type ResilienceAssertion =
   /** Retries multiply the requests during the faults by at most this factor. */

@@ -86,3 +86,28 @@ test("standbys that refuse their health checks can be drilled, and one that neve
   const killing = (zone: string) => runVirtual(drill("", `steady: 2s\nsteps: [{ fault: kill, target: ${zone}, for: 8s }]`), model);
   assert.deepEqual([(await killing("az-2")).failures, (await killing("az-1")).outcome], [[], "failed"]);
 });
+
+test("an instance that crashes when DynamoDB fails fails the scenario, and the command repeats that scenario's seed", async () => {
+  const { results } = await runVirtualScenarios(drill(), serving(({ call, exit }) => async () => {
+    if (!await call()) exit(1);
+    return 200;
+  }), ["instances-restart", "errors"]);
+  assert.equal(cellsOf(results[1]!).at(-1), "FAILED: instance-1, instance-2 and instance-3 exited with code 1");
+  assert.deepEqual(detailsOf(allOf(results), results[1]!).at(-1), ["Repeat", "azimuth drill all --seed 15 --only errors"]);
+});
+
+test("a 200 without the value to save is wrong, unless `contains` says what a success has", async () => {
+  const model = serving(({ call }) => async () => [200, await call() ? '{"id":1}' : "{}"]);
+  const run = async (more: string) => (await runVirtualScenarios(
+    drill().replace("GET /products", `{ send: POST /posts, save: { post: id }, ${more} }`), model, ["errors"])).results[0]!.verdict!;
+  assert.match((await run("")).users?.findings[0]?.message ?? "", /POST \/posts got 200, but it has no id, after a failed GetItem/);
+  assert.equal((await run("contains: id")).outcome, "passed");
+});
+
+test("a health check that fails with DynamoDB is a warning, and errors on stale reads have that cause", async () => {
+  const deep = await runVirtualScenarios(drill(), ({ call }) => async () => (await call() ? 200 : 503), ["errors"]);
+  assert.match(limitsOf(allOf(deep.results)).join(" "), /Every instance failed its health check/);
+  const { causes } = await runVirtual(drill("", "steady: 3s\nsteps: [{ fault: stale-reads, for: 6s }]"),
+    serving(({ call, now }) => async () => (await call() && now() > 6_000 && now() < 8_000 ? 500 : 200)));
+  assert.deepEqual(causes, ["stale reads"]);
+});

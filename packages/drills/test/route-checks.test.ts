@@ -267,3 +267,16 @@ test("a repeated request that sends no unique value is unchecked, because its du
   }, { line: "POST /payments" });
   assert.match(checks.at(-1)?.unchecked.join() ?? "", /^6 of \d+ were repeated, and sent no unique value/);
 });
+
+test("a 4xx after a failed call is wrong, unless it invites a retry, also occurs without faults, or follows no bad call", () => {
+  const { found, findings } = judgeScript(hiding(() => [1], "No such user.", 404), reading);
+  assert.deepEqual([found, findings[0]?.message], [["error: 6 wrong"],
+    "6 of 300 GET /products got 404, which blames the request, after a failed GetItem; in the steady state none did."]);
+  for (const status of [409, 429, 503]) assert.deepEqual(judgeScript(hiding(() => [1], "", status), reading).found, [], `${status}`);
+  assert.deepEqual(judgeScript((step) => step.respond(isHit(step) ? 404 : 200), reading).found, []);
+  assert.deepEqual(judgeScript(({ n, isFaulty, get, respond }) => {
+    get(isFaulty ? { fate: "failed" } : {});
+    respond(n % 10 === 0 ? 404 : 200);
+  }, reading).found, []);
+  assert.deepEqual(judgeScript(hiding(() => [1], "", 404), { ...reading, ignore: [{ route: "GET /products" }] }).found, []);
+});

@@ -4,7 +4,6 @@ import type { DrillVerdict } from "../drill-verdict.ts";
 import { groupFindings } from "../findings/group-findings.ts";
 import { assumptionText } from "../users/report/assumptions.ts";
 import { fixByCause, summaryLines } from "../users/report/users-wording.ts";
-import { timeoutsText } from "../users/user-assertions.ts";
 import type { ScenarioResult } from "./run-scenarios.ts";
 
 /** The result of all scenarios. It is also the JSON report, without the verdicts. */
@@ -20,7 +19,7 @@ export interface AllResult {
   readonly scenarios: readonly ScenarioResult[];
 }
 
-const warningsShown = 2;
+const warningsShown = 3;
 
 export const columns = ["scenario", "users failed", "outage", "data", "result"] as const;
 
@@ -72,6 +71,8 @@ function reasonText(verdict: DrillVerdict): string {
   if (users?.absent?.[0] !== undefined) return `${users.absent.join(" and ")} did not return`;
   const failed = assertions.find(({ result }) => result === "failed");
   if (failed === undefined) return guarantees.find(({ result }) => result === "violated")?.name ?? "";
+  const crashes = assertions.find(({ kind, result }) => kind === "crashes" && result === "failed");
+  if (crashes !== undefined) return crashes.actual;
   const group = mainCauseOf(verdict);
   const symptom = users?.recoveryMs === null ? "no recovery" : haveHung(verdict) ? "requests hung" : "";
   const cause = group?.cause === "failover" ? `the other instances needed ${group.message.split(" ")[0]}`
@@ -86,7 +87,7 @@ function mainFindingOf({ users }: DrillVerdict) {
 }
 
 function haveHung({ assertions }: DrillVerdict): boolean {
-  return assertions.some(({ name, result }) => result === "failed" && name.endsWith(timeoutsText));
+  return assertions.some(({ kind, result }) => result === "failed" && kind === "userTimeouts");
 }
 
 /** A dead instance fails some users of any service, so another cause comes first. So does one that has lasted. */
@@ -102,14 +103,15 @@ function mainCauseOf({ users, times }: DrillVerdict) {
 
 /** Returns what a reader needs to know about a scenario that did not pass, each line with its label. */
 export function detailsOf(
-  { command, seed }: AllResult, { only, verdict }: ScenarioResult,
+  { command }: AllResult, { only, verdict }: ScenarioResult,
 ): readonly (readonly [string, string])[] {
   if (verdict === undefined) return [];
-  const { users, assertions, findings, why, outcome } = verdict;
+  const { users, assertions, findings, why, outcome, seed } = verdict;
   const isOfData = (users?.verification?.lost ?? 0) > 0;
   const main = mainCauseOf(verdict)?.cause;
   // Requests that hang while calls fail are waiting for the retries.
-  const cause = main === "failed calls" && haveHung(verdict) ? "slow calls" : main;
+  const cause = users?.zones.some(({ crashes }) => crashes > 0) ? "crash"
+    : main === "failed calls" && haveHung(verdict) ? "slow calls" : main;
   const fix = mainFindingOf(verdict)?.fix ?? findings[0]?.fix ??
     (isOfData ? "Respond only after DynamoDB has acknowledged the write." : cause && fixByCause[cause]);
   return [
@@ -149,16 +151,23 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
 
 function warningsOf(verdict: DrillVerdict | undefined): readonly string[] {
   const { users, warnings = [] } = verdict ?? {};
-  const disguised = users?.byRequest.flatMap(({ name, requests, failed, statuses }) => {
-    const successes = Object.entries(statuses).filter(([status]) => status.startsWith("2"))
-      .reduce((sum, [, count]) => sum + count, 0);
-    const count = successes - (requests - failed);
-    return count > 0 ? [`${count} ${name} got a status of success without the expected content.`] : [];
-  });
+  const stale = users?.causes.filter(({ cause }) => cause === "stale reads")
+    .map(({ failed, example }) => `${failed} requests failed on stale reads; for example, ${example}.`);
   return [
     ...users?.findings.filter(({ level }) => level === "warning").map(({ message }) => message) ?? [],
-    ...disguised ?? [], ...groupFindings(warnings).map(({ title, members }) => `${title}: ${members[0].message}`),
+    ...stale ?? [], ...verdict === undefined ? [] : describeHealthCheck(verdict),
+    ...groupFindings(warnings).map(({ title, members }) => `${title}: ${members[0].message}`),
   ].slice(0, warningsShown);
+}
+
+/** A load balancer that fails open hides a health check that fails together with DynamoDB. */
+function describeHealthCheck({ users, drill, times }: DrillVerdict): readonly string[] {
+  const states = users?.states.filter(({ began }) => began >= times.faultsBegan) ?? [];
+  const haveAllFailed = states.every(({ state }) => state === "unhealthy") &&
+    new Set(states.map(({ instance }) => instance)).size === users?.zones.length;
+  return states.length > 0 && haveAllFailed && drill.service?.balancer.failOpen === true
+    ? ["Every instance failed its health check. This load balancer then uses them all, but Kubernetes would use none."]
+    : [];
 }
 
 /** For example "11 passed, 2 failed, 1 not tested". */

@@ -203,6 +203,7 @@ const assertionReaders: Readonly<Record<string, (fields: Fields) => Assertion>> 
   "no healthy instance": (fields) => ({
     kind: "noHealthyInstance", requestsMax: fields.require("no healthy instance", "a number, such as 0", readAmount),
   }),
+  crashes: (fields) => ({ kind: "crashes", max: fields.require("crashes", "a number, such as 0", readAmount) }),
   "user latency": (fields) => ({ kind: "userLatency", ...readLatency(fields, "user latency") }),
   "user outage": (fields) =>
     ({ kind: "userOutage", msMax: fields.require("user outage", durationExample, parseDuration) }),

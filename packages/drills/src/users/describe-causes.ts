@@ -88,6 +88,8 @@ const describers: Readonly<Record<Cause, (subject: Subject) => string>> = {
     const load = length === 0 ? "" : loadText(subject);
     return `${load}${subject.names} responded with errors ${calls}.${rotationText(subject)}`;
   },
+  "stale reads": ({ names }) =>
+    `${names} responded with errors while reads could be stale, and no DynamoDB call failed during those requests.`,
   "machine": () =>
     "The requests failed before the load balancer had accepted them: this machine was too busy, or had no port left.",
   "unknown": (subject) => (isObserved(subject) ? `The evidence shows no cause at ${subject.names}.`

@@ -19,6 +19,8 @@ export interface CauseEvidence {
   readonly times: DrillTimes;
   /** The instances whose DynamoDB calls went through their relays. Nothing is known about the calls of others. */
   readonly observed: ReadonlySet<string>;
+  /** The periods in which a fault made reads stale. */
+  readonly staleSpans?: readonly Timed[];
 }
 
 /** Requests with one cause that are close in time. */
@@ -61,7 +63,7 @@ const waitingCallsMin = 4;
 /** The time before a request in which its instance's load is counted. */
 export const leadMs = 1_000;
 
-export function findCauses({ requests, calls, periods, times, observed }: CauseEvidence): Causes {
+export function findCauses({ requests, calls, periods, times, observed, staleSpans = [] }: CauseEvidence): Causes {
   const isSteady = ({ began, ended }: Timed): boolean => began >= times.began && ended < times.faultsBegan;
   const limitOf = (all: readonly Timed[], msMin: number): number =>
     Math.max(msMin, slowFactor * (percentileOf(all.filter(isSteady).map(durationOf), 90) ?? 0));
@@ -82,7 +84,7 @@ export function findCauses({ requests, calls, periods, times, observed }: CauseE
       request.failure === null || activity.periodIn(["killed", "stopped", "crashed"], request) === undefined);
     return [name, new DeferredCalls(received, callsByInstance.get(name) ?? [], steady.callsPerRequest)];
   }));
-  const outages = new Spans(dependencyOutagesIn(periods));
+  const [outages, stale] = [new Spans(dependencyOutagesIn(periods)), new Spans(staleSpans)];
   const [allCalls, allRequests] = [new Spans(calls).starts, new Spans(requests).starts];
   const isBad = (request: UserRequest): boolean =>
     request.failure !== null || durationOf(request) > limits.slowRequestMs;
@@ -91,7 +93,7 @@ export function findCauses({ requests, calls, periods, times, observed }: CauseE
     const lately = { began: began - leadMs, ended };
     const context = {
       steady, isObserved: observed.has(instance ?? ""), isAfterFaults: began >= times.faultsEnded,
-      lacksDependency: outages.countOverlapping(request) > 0,
+      lacksDependency: outages.countOverlapping(request) > 0, mayBeStale: stale.countOverlapping(request) > 0,
       deferredCalls: deferredByInstance.get(instance ?? "")?.countAt(began - leadMs) ?? 0,
       // The calls of a worker move with it, which raises those of one instance but not those of all.
       hasMoreCalls: allCalls.countIn(lately) >= totalStormFactor * steady.callsPerRequest * allRequests.countIn(lately),
@@ -154,9 +156,9 @@ function steadyStateOf(requests: readonly UserRequest[], calls: number, times: D
 /** The first rule that applies decides. `isObserved` says whether the instance's DynamoDB calls are known. */
 function causeOf(
   request: UserRequest, activity: InstanceActivity | undefined,
-  { steady, isObserved, isAfterFaults, lacksDependency, deferredCalls, hasMoreCalls }: {
-    steady: SteadyState; isObserved: boolean; isAfterFaults: boolean; lacksDependency: boolean; deferredCalls: number;
-    hasMoreCalls: boolean;
+  { steady, isObserved, isAfterFaults, lacksDependency, mayBeStale, deferredCalls, hasMoreCalls }: {
+    steady: SteadyState; isObserved: boolean; isAfterFaults: boolean; lacksDependency: boolean; mayBeStale: boolean;
+    deferredCalls: number; hasMoreCalls: boolean;
   },
 ): Cause {
   const { began, ended, failure } = request;
@@ -193,6 +195,7 @@ function causeOf(
   if (isStorm) return "retry storm";
   // A circuit breaker rightly stays open while the calls that it lets through fail.
   if (isOwn && !isAfterFaults && activity.failedCalls.ends.countIn(lately) > 0) return "failed calls";
+  if (isOwn && mayBeStale && activity.calls.ends.countIn(request) > 0) return "stale reads";
   if (isOwn) return isObserved ? "errors without failed calls" : "unknown";
   const isCrowded = activity.requests.countOverlapping({ began, ended: began }) >= 2 * steady.inFlight + 3;
   const makesProgress = calls + activity.successes.ends.countIn(lately) +

@@ -49,16 +49,19 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   const { drill, record, faults, times, isComplete, tolerate } = input;
   const hasFaults = faults.length > 0;
   const routes = checkRoutes(isComplete ? input : { ...input, faults: [] }, record.stored);
-  const { users, causeByRequest } = measureUsers(record, times, { hasFaults, routes, tolerate });
+  const { users, causeByRequest } = measureUsers(record, times, { faults, routes, tolerate });
   const requests = countedRequests(record, times);
   const absent = findAbsentInstances(record.periods, times.faultsBegan);
   // What an outside fault has taken, only its author can bring back.
   const isExpected = isComplete && hasFaults && faults.every(({ outside }) => outside === undefined);
   const absence = absent.length > 0 && isExpected ? describeAbsence(absent, record.periods) : undefined;
   const evidence = {
-    ...users, requests, times, hasFaults, absence, verified: record.isVerified ? routes.verified : null,
+    ...users, requests, times, hasFaults, absence, periods: record.periods,
+    verified: record.isVerified ? routes.verified : null,
   };
-  const own = isComplete ? drill.assertions.filter(isUserAssertion) : [];
+  const own = isComplete ? drill.assertions.filter(isUserAssertion)
+    // Nothing is known about the processes of a service that was already running.
+    .filter(({ kind }) => kind !== "crashes" || !drill.isScenario || record.instances.length > 0) : [];
   const overload = findUserOverload(record, { requests, causeByRequest, faults, times });
   const judged = own.map((assertion) => judgeAssertion(assertion, evidence, overload));
   const hasFailed = judged.some(({ result }) => result.result === "failed");
@@ -96,7 +99,7 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
 function judgeAssertion(
   assertion: UserAssertion, evidence: UserEvidence, overload: UserOverload | undefined,
 ): { readonly result: AssertionResult; readonly isExcused: boolean } {
-  const result = checkUserAssertion(assertion, evidence);
+  const result = { ...checkUserAssertion(assertion, evidence), kind: assertion.kind };
   // A slow machine loses no data.
   if (result.result !== "failed" || assertion.kind === "lost" || overload === undefined) {
     return { result, isExcused: false };

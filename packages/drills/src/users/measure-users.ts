@@ -5,12 +5,14 @@ import type { InstancePeriod, RelayedCall, UserRequest, VerifyingRead } from "@a
 import type { InstanceResult } from "@azimuth/zonal-service/instances/instance.ts";
 import type { Overload } from "@azimuth/zonal-service/machine-load.ts";
 import { listText } from "../compare/comparison.ts";
+import type { LoggedFault } from "../fault-log.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf } from "../verdict/raised-latency.ts";
 import { computeTimeline } from "../verdict/time-buckets.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
 import type { ItemsRecord, RoutesResult } from "./checks/check-routes.ts";
+import { staleSpansOf } from "./checks/impairments.ts";
 import type { Verification } from "./checks/route-finding.ts";
 import { summarizeVerification } from "./checks/verification.ts";
 import { describeCauses } from "./describe-causes.ts";
@@ -53,7 +55,7 @@ export function countedRequests(
 
 export function measureUsers(
   record: ServiceRecord, times: DrillTimes,
-  { hasFaults, routes, tolerate }: { hasFaults: boolean; routes: RoutesResult; tolerate?: Tolerate },
+  { faults, routes, tolerate }: { faults: readonly LoggedFault[]; routes: RoutesResult; tolerate?: Tolerate },
 ): Pick<Causes, "causeByRequest"> & { readonly users: UsersSummary } {
   const { instances, machine, trafficOutput, skipped } = record;
   const requests = countedRequests(record, times);
@@ -62,10 +64,10 @@ export function measureUsers(
   const callsByInstance = Map.groupBy(calls, ({ instance }) => instance);
   const requestsByInstance = Map.groupBy(requests, ({ instance }) => instance);
   const observed = new Set(record.calls.length === 0 ? [] : instances.map(({ name }) => name));
-  const evidence = { requests, calls, periods, times, observed };
+  const evidence = { requests, calls, periods, times, observed, staleSpans: staleSpansOf(faults) };
   const total = countsOf(requests);
   const byPhase = Object.groupBy(requests, ({ began, ended }) =>
-    (ended < times.faultsBegan || !hasFaults ? "before" : began >= times.faultsEnded ? "after" : "during"));
+    (ended < times.faultsBegan || faults.length === 0 ? "before" : began >= times.faultsEnded ? "after" : "during"));
   const causes = findCauses(evidence);
   const users = {
     ...total, ...measureRecovery(requests, times, tolerate),

@@ -1,6 +1,7 @@
 // Checks the assertions about the users of a service. An assertion without evidence is untested, never passed.
 import { durationText } from "@azimuth/harness/duration.ts";
-import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import type { InstancePeriod, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { listText } from "../compare/comparison.ts";
 import type { Assertion, UserAssertion } from "../drill.ts";
 import { resultOf, untested, type AssertionResult } from "../verdict/assertion-result.ts";
 import { quietMs } from "../verdict/call-stats.ts";
@@ -12,9 +13,10 @@ import { countsOf } from "./measure-users.ts";
 import { measureRecovery } from "./user-recovery.ts";
 import type { UsersSummary } from "./users-summary.ts";
 
-export interface UserEvidence extends Pick<UsersSummary, "findings" | "checks"> {
+export interface UserEvidence extends Pick<UsersSummary, "findings" | "checks" | "zones"> {
   /** The requests that count. */
   readonly requests: readonly UserRequest[];
+  readonly periods: readonly InstancePeriod[];
   /** Null if no request was verified. */
   readonly verified: readonly Verified[] | null;
   /** A clause if an instance has not returned after the faults. */
@@ -24,8 +26,7 @@ export interface UserEvidence extends Pick<UsersSummary, "findings" | "checks"> 
 }
 
 const userKinds: readonly string[] =
-  ["userErrors", "userTimeouts", "userLatency", "userOutage", "userRecovery", "lost", "noHealthyInstance"];
-export const timeoutsText = "get no response in time";
+  ["userErrors", "userTimeouts", "userLatency", "userOutage", "userRecovery", "lost", "noHealthyInstance", "crashes"];
 const timeoutFailures: readonly UserRequest["failure"][] = ["timeout", "unfinished", "gateway timeout"];
 /** A route with fewer requests during the faults is not judged by itself. */
 const routeCountMin = 10;
@@ -95,6 +96,8 @@ function check(assertion: UserAssertion, evidence: UserEvidence): AssertionResul
       return requests.length === 0 ? untested(name, "no request arrived")
         : resultOf(name, length <= assertion.requestsMax, `${length} of ${requests.length} found none`);
     }
+    case "crashes":
+      return checkCrashes(assertion.max, evidence);
     case "userLatency": {
       const name = `users' p${assertion.percentile} latency is at most ${durationText(assertion.msMax)}`;
       const ms = percentileOf(requests.filter(({ failure }) => failure === null).map(durationOf), assertion.percentile);
@@ -110,9 +113,17 @@ function check(assertion: UserAssertion, evidence: UserEvidence): AssertionResul
   }
 }
 
+function checkCrashes(max: number, { periods, times, zones }: UserEvidence): AssertionResult {
+  const name = max === 0 ? "no instance crashes" : `instances crash at most ${max} times`;
+  if (zones.length === 0) return untested(name, "the drill did not start the service");
+  const crashes = periods.filter(({ state, began }) => state === "crashed" && began >= times.began);
+  const names = listText([...new Set(crashes.map(({ instance }) => instance))].sort());
+  return resultOf(name, crashes.length <= max, crashes.length === 0 ? "none did" : `${names} ${crashes[0]?.detail}`);
+}
+
 /** The worst route counts, so that requests which need no database cannot hide those that hang. */
 function checkTimeouts(percentMax: number, { requests, times, hasFaults }: UserEvidence): AssertionResult {
-  const name = `at most ${percentMax}% of a route's requests ${timeoutsText}`;
+  const name = `at most ${percentMax}% of a route's requests get no response in time`;
   const during =
     requests.filter(({ began }) => !hasFaults || (began >= times.faultsBegan && began < times.faultsEnded));
   if (during.length === 0) return untested(name, "no request arrived during the faults");

@@ -68,7 +68,7 @@ export interface ZoneUsers extends UserCounts, UserRecovery, InstanceResult {
 export type Cause =
   | "dead instance" | "crash" | "no healthy instance" | "slow network" | "failed calls" | "rejected calls"
   | "slow calls" | "retry storm" | "queue" | "no response" | "broken connection" | "errors without failed calls"
-  | "dead dependency" | "failover" | "large headers" | "machine" | "unknown";
+  | "stale reads" | "dead dependency" | "failover" | "large headers" | "machine" | "unknown";
 
 export interface FailureGroup {
   readonly cause: Cause;

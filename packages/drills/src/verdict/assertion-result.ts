@@ -1,6 +1,9 @@
 // The result of one of a drill's assertions. assertions.ts checks them.
+import type { UserAssertion } from "../drill.ts";
 
 export interface AssertionResult {
+  /** Present for an assertion about users. */
+  readonly kind?: UserAssertion["kind"];
   /** For example "no findings". */
   readonly name: string;
   readonly result: "passed" | "failed" | "untested";

@@ -181,7 +181,9 @@ export class Generator {
     const missing = found.find(([, value]) => value === undefined)?.[0];
     // This response is a success for the service, so it may hold a credential that was not saved.
     if (missing !== undefined) {
-      return { own: [], problem: { failure: "missing value", text: `it has no ${request.save[missing]}` } };
+      // With `contains`, the user has said that a failure may have a status of success.
+      const failure = request.contains === undefined ? "missing value" : "wrong content";
+      return { own: [], problem: { failure, text: `it has no ${request.save[missing]}` } };
     }
     const own = found as readonly (readonly [string, Value])[];
     const expected = fillJson(request.contains, new Map([...values, ...own]));

@@ -6,6 +6,7 @@ import type { LoggedFault } from "../../fault-log.ts";
 import type { DrillTimes } from "../../verdict/drill-times.ts";
 import type { Tolerate } from "../../verdict/tolerances.ts";
 import { checkItems, traceItems, type ItemEvidence } from "./check-items.ts";
+import { checkRefusals } from "./check-refusals.ts";
 import { checkResponses } from "./check-responses.ts";
 import { Impairments } from "./impairments.ts";
 import type { StoredItems } from "./item-states.ts";
@@ -53,7 +54,7 @@ export function checkRoutes(input: RoutesInput, stored: ItemsRecord | null): Rou
   const { partialCount = 0 } = items ?? {};
   return {
     verified, checks: [...responses?.checks ?? [], ...items?.checks ?? []],
-    findings: [...ofItems, ...ofReads, ...responses?.findings ?? []],
+    findings: [...ofItems, ...ofReads, ...(responses ? [...responses.findings, ...checkRefusals(context)] : [])],
     notes: partialCount === 0 ? []
       : [`${partialCount} failed ${partialCount === 1 ? "request" : "requests"} left only some of the usual items.`],
   };

@@ -73,16 +73,21 @@ export class Impairments {
 
   /** Returns a noun phrase if reads were stale, or a dependency was down, in this time. */
   badSourceIn(span: Timed): string | undefined {
-    const stale = this.#faults.find(({ spec, began, until }) =>
-      (spec.kind === "stale-reads" || spec.kind === "index-lag") && overlaps({ began, ended: until }, span));
+    const isStale = staleSpansOf(this.#faults).some((stale) => overlaps(stale, span));
     const down = this.#periods.find((period) => period.state === "down" && overlaps(period, span));
-    return stale !== undefined ? "a read that could be stale" : down && `the loss of ${down.instance}`;
+    return isStale ? "a read that could be stale" : down && `the loss of ${down.instance}`;
   }
 
   periodIn(instance: string | null, states: readonly InstanceState[], span: Timed): InstancePeriod | undefined {
     return this.#periods.find((period) =>
       period.instance === instance && states.includes(period.state) && overlaps(period, span));
   }
+}
+
+/** Returns the periods in which a fault made reads stale. */
+export function staleSpansOf(faults: readonly LoggedFault[]): readonly Timed[] {
+  return faults.filter(({ spec }) => spec.kind === "stale-reads" || spec.kind === "index-lag")
+    .map(({ began, until }) => ({ began, ended: until }));
 }
 
 /** Returns a noun phrase if the call failed, or a fault changed it. */

@@ -35,6 +35,7 @@ export const fixByCause: Readonly<Record<Cause, string | undefined>> = {
   "no response": "Look for a lock, a pool or a dependency that the instance waits for without a timeout.",
   "broken connection": "Look for a worker that dies, or a limit on connections.",
   "errors without failed calls": "Look for state that outlasts a fault, such as a circuit breaker that never closes.",
+  "stale reads": "Use ConsistentRead for what was just written, or use the result of the write itself.",
   "machine": "Lower the rate.",
   "unknown": undefined,
 };

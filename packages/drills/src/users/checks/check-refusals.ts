@@ -1,0 +1,61 @@
+// Finds failures that mislead their users. A 4xx says that the request itself is at fault, so no client repeats it
+// and no alarm counts it, and a 200 without its usual value says that all is well. Such a response is wrong if its route
+// never gave it without a fault, and nearly each one followed a bad call or a read that could be stale.
+import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { commonest, isAccepted, steadyCountMin, type CheckContext } from "./check-context.ts";
+import type { RouteFinding } from "./route-finding.ts";
+import { placed, runsOf, runsUnderFaults } from "./runs.ts";
+import { showOperation } from "./show-operation.ts";
+
+/** These statuses tell a client that another attempt may succeed. */
+const temporaryStatuses: readonly number[] = [408, 409, 412, 423, 424, 425, 429, 499];
+const explainedShareMin = 0.8;
+const countMin = 2;
+const fixes = {
+  refusal: "Respond with 503 if DynamoDB fails, and read consistently before you deny that an item exists.",
+  success: "Respond with an error if the data cannot be read or written. If the body reports the error, let " +
+    "`contains` say what a success has.",
+};
+
+export function checkRefusals(context: CheckContext): readonly RouteFinding[] {
+  const { began, faultsBegan } = context.times;
+  // A repeated write may rightly be told that it has been seen before.
+  const requests = context.requests.filter((each) => each.began >= began && (each.attempt === 1 || each.isRead));
+  return [...Map.groupBy(requests, ({ name }) => name)].flatMap(([route, own]) => {
+    const steady = own.filter(({ ended, failure }) => ended < faultsBegan && failure === null);
+    if (steady.length < steadyCountMin) return [];
+    const suspects = placed(own.map((request) => ({ request })), ({ request }) => request.instance)
+      .filter(({ request }) => isMisleading(request));
+    return [...Map.groupBy(suspects, ({ request }) => request.status).values()].flatMap((same) => {
+      const runs = runsUnderFaults(runsOf(same), ({ request }) => context.impairments.isCalm(request));
+      const members = runs.flatMap((run) => run.members.map(({ request }) => request));
+      const finding = judge(context, members, { normal: steady.at(-1) as UserRequest, of: own.length });
+      return finding === undefined || isAccepted(context, { ...finding, route, path: "(status)" }) ? [] : [finding];
+    });
+  });
+}
+
+function isMisleading({ failure, status }: UserRequest): boolean {
+  return failure === "missing value" ? status < 300
+    : failure === "status" && status >= 400 && status < 500 && !temporaryStatuses.includes(status);
+}
+
+function judge(
+  context: CheckContext, members: readonly UserRequest[], { normal, of }: { normal: UserRequest; of: number },
+): RouteFinding | undefined {
+  const { impairments } = context;
+  const causes = members.map((request) =>
+    impairments.badCallIn(request.instance, request, request.isRead) ?? impairments.badSourceIn(request));
+  const explained = causes.filter((cause) => cause !== undefined);
+  if (explained.length < Math.max(countMin, explainedShareMin * members.length)) return undefined;
+  const cause = commonest(explained);
+  const example = members[causes.indexOf(cause)] as UserRequest;
+  const isRefusal = example.failure === "status";
+  const got = isRefusal ? `${example.status}, which blames the request,` : `${example.status}, but ${example.body},`;
+  return {
+    type: "wrong", level: "error", route: normal.name, table: null, attributes: ["(status)"], count: members.length, of,
+    message: `${members.length} of ${of} ${normal.name} got ${got} after ${cause}; in the steady state none did.`,
+    fix: fixes[isRefusal ? "refusal" : "success"], normal: showOperation(context, { attempts: [normal] }),
+    faulty: showOperation(context, { attempts: [example], content: isRefusal ? example.body ?? "" : "" }),
+  };
+}

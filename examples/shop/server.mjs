@@ -16,7 +16,8 @@ const flaws = [
   "write-behind", "no-spare-capacity", "stuck-breaker", "deep-health-check", "retry-storm", "double-charge",
   "unfenced-lease", "dead-worker", "hidden-error", "stale-read",
 ];
-const { PORT = "3000", SHOP_FLAW = "" } = process.env;
+const { PORT = "3000", SHOP_FLAW = "", SHOP_CACHE, SHOP_WORKER = "inside" } = process.env;
+if (SHOP_CACHE !== undefined) flaws.push("no-cache-timeout", "essential-cache");
 if (SHOP_FLAW !== "" && !flaws.includes(SHOP_FLAW)) {
   process.stderr.write(`SHOP_FLAW must be one of ${flaws.join(", ")}, not ${SHOP_FLAW}.\n`);
   process.exit(2);
@@ -29,11 +30,13 @@ const work = createWorker(Number(SHOP_CAPACITY));
 // A correct breaker lets a call through after half a second, to see whether DynamoDB is back.
 const breaker = createBreaker({ failuresMax: 8, retryAfterMs: flaw === "stuck-breaker" ? Infinity : 500 });
 const store = createStore(breaker, flaw);
-startShipping(store, flaw);
+if (SHOP_WORKER === "inside") startShipping(store, flaw);
 
 let products = await store.listProducts();
 // While DynamoDB fails, the shop keeps showing the last catalog.
 setInterval(() => store.listProducts().then((latest) => (products = latest), () => {}), 1000).unref();
+const readCatalog = SHOP_CACHE === undefined ? async () => products
+  : (await import("./cache.mjs")).createCache(SHOP_CACHE, flaw, () => products);
 
 async function placeOrder(id, given) {
   if (typeof given?.item !== "string") return [400, { error: "An order needs an item." }];
@@ -49,7 +52,7 @@ async function serve(method, path, order) {
   const [, id] = /^\/orders\/([\w-]{1,100})$/.exec(path) ?? [];
   if (method === "GET" && path === "/products") {
     // The flaw asks DynamoDB each time, and hides a failure behind an empty list.
-    return [200, flaw === "hidden-error" ? await store.listProducts().catch(() => []) : products];
+    return [200, flaw === "hidden-error" ? await store.listProducts().catch(() => []) : await readCatalog()];
   }
   if (method === "PUT" && id !== undefined) return placeOrder(id, order);
   const found = method === "GET" && id !== undefined ? await store.getOrder(id) : undefined;

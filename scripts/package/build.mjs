@@ -5,7 +5,7 @@
 //   node scripts/package/build.mjs
 //
 // Pure JavaScript libraries are bundled, with their licences in dist/licences.txt. The package therefore depends only
-// on binaries, the storage engine's and on Windows koffi's, and its processes start in half the time.
+// on binaries, the storage engine's and koffi's, and its processes start in half the time.
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";

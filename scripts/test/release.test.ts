@@ -15,9 +15,10 @@ test("every file has the version of package.json, and one that differs is named"
   assert.throws(() => releaseVersion(changed), /, but deploy\/helm\/azimuth\/Chart\.yaml has 9\.9\.9\.$/);
 });
 
-test("the optional binaries for Windows are those of the bundled koffi", () => {
+test("the optional binaries are those of the bundled koffi", () => {
   const { version } = JSON.parse(read("node_modules/koffi/package.json"));
-  assert.deepEqual(manifest.optionalDependencies, { "@koromix/koffi-win32-arm64": version, "@koromix/koffi-win32-x64": version });
+  const systems = ["linux-arm64", "linux-x64", "win32-arm64", "win32-x64"];
+  assert.deepEqual(manifest.optionalDependencies, Object.fromEntries(systems.map((name) => [`@koromix/koffi-${name}`, version])));
 });
 
 test("an installation does not depend on the pinned Node, and users of the package do not get it", () => {

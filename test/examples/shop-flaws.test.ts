@@ -1,25 +1,12 @@
 // Runs the flaws of examples/shop with the drills that docs/guides/services.md names for them. test/drills/service.test.ts
 // has the flaw write-behind.
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, test } from "node:test";
+import { test } from "node:test";
 import { readHistoryFile } from "@azimuth/cli/drills/judge-history.ts";
 import { root } from "../../scripts/source-files.ts";
-import { runWithDrill } from "../drills/drill-command.ts";
-
-// The shop's drills name its files from the root of a clone.
-const folder = mkdtempSync(join(tmpdir(), "azimuth-shop-"));
-cpSync(join(root, "examples/shop"), join(folder, "examples/shop"), { recursive: true });
-symlinkSync(join(root, "node_modules"), join(folder, "node_modules"), "junction");
-after(() => rmSync(folder, { recursive: true, force: true }));
-
-/** A stall of the machine can trigger a flaw before the fault does. Such a run has no verdict, and is repeated once. */
-async function runToVerdict(drill: string, words: readonly string[]) {
-  const first = await runWithDrill(drill, folder, ["--in-memory", ...words]);
-  return first.code === 2 ? runWithDrill(drill, folder, ["--in-memory", ...words]) : first;
-}
+import { folder, runToVerdict } from "./shop-folder.ts";
 
 const shop = ["--service-from", "examples/shop/shop.yaml"];
 const flaws = [

@@ -19,7 +19,7 @@ test("the README's command gives every scenario a service, traffic and assertion
     assert.ok(command.kind === "run-all", JSON.stringify(command));
     const base = withService(findServiceDrill(tmpdir(), command), command);
     for (const { file, zone } of scenarios) {
-      const { service, traffic, assertions } = drillOf(readScenario(file), zone, base);
+      const { service, traffic, assertions } = drillOf(readScenario(file), { zone }, base);
       assert.ok(service?.run !== undefined && traffic !== undefined, line);
       assert.ok(assertions.some(({ kind }) => kind.startsWith("user")), line);
     }

@@ -4,11 +4,13 @@
 // All faults are healed before the drill ends: after the last fault, when it is stopped, and after an exception.
 import { commandText, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
-import { placeInstances, type Placement } from "@azimuth/zonal-service/instances/placement.ts";
+import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
+import { placePrograms, programsOf } from "@azimuth/zonal-service/programs.ts";
 import { hasInstances, ServiceError, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
 import { withoutCredentials } from "@azimuth/zonal-service/traffic/traffic-credentials.ts";
 import { AlarmWatch } from "./alarm-watch.ts";
 import { Application, runSetup } from "./application.ts";
+import { listText } from "./compare/comparison.ts";
 import { lastEndMs, type Drill } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
 import type { DrillEvent, DrillPhase, Second, StepTimes, TimedEvent } from "./drill-events.ts";
@@ -243,13 +245,13 @@ class DrillRun {
       this.#enter("preparing", `Replicating ${table} to ${plan.regions.slice(1).join(" and ")}.`);
       await makeGlobal(clock, this.#checker, table, plan);
     }
-    if (hasInstances(this.#drill.service)) this.#placements = placeInstances(plan.regions, first);
+    const { service: own, traffic } = this.#drill;
+    if (own !== undefined && hasInstances(own)) this.#placements = placePrograms(own, plan.regions, first);
     this.#faults.placements = this.#placements;
     this.#enter("preparing", describeStart(this.#drill, this.#placements));
     for (const problem of await this.#keepRequests()) this.#addNote(problem);
     await this.#traffic.begin();
     if (this.ending.isOver) return undefined;
-    const { service: own, traffic } = this.#drill;
     if (own !== undefined && traffic !== undefined) return this.#startService(own, traffic);
     if (run === undefined) return load && startLoad(this.#deps, service, load, this.seed, plan);
     this.#application = new Application(clock, startApplication, run, (message) => this.#emitNote(message));
@@ -440,6 +442,9 @@ function secondOf<Each extends Timed>(all: readonly Each[], hasFailed: (each: Ea
 }
 
 function describeStart({ service, run, load }: Drill, placements: readonly Placement[]): string {
+  if (service?.name !== undefined) {
+    return `Starting ${listText(programsOf(service).map(({ name = "" }) => name))}, as ${placements.length} instances.`;
+  }
   if (service?.run !== undefined) return `Starting ${commandText(service.run)} in ${placements.length} zones.`;
   if (service?.compose !== undefined) {
     return `Using the containers of ${service.compose} in ${placements.length} zones.`;

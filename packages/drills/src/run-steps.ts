@@ -16,7 +16,7 @@ import { resolveTargets, type ResolvedStep } from "./fis/resolve-targets.ts";
 import type { ServiceClient } from "./load/service-client.ts";
 import { withRegionNames, type RegionPlan } from "./regions/region-plan.ts";
 import { commandMsMax, runToEnd } from "./run-commands.ts";
-import { splitFault } from "./service/split-fault.ts";
+import { byCaller, splitFault } from "./service/split-fault.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import type { TrafficReader } from "./traffic-reader.ts";
 
@@ -83,8 +83,9 @@ async function runStep(
   if (error !== undefined) context.abort(error);
   // A built-in load calls the other region only when its own fails.
   const isOptional = step.isOptional || (context.drill.load !== undefined && step.preferredRegion !== undefined);
-  await Promise.all(faults.map((fault) => (fault.kind === "command" ? runCommandStep(context, fault, step)
-    : inject(context, withSeed(fault, context.seed, position), { ...step, isOptional }))));
+  await Promise.all(faults.flatMap((fault) => (fault.kind === "command" ? runCommandStep(context, fault, step)
+    : byCaller(withSeed(fault, context.seed, position), context.placements)
+      .map((each) => inject(context, each, { ...step, isOptional })))));
   context.stepTimes.set(position, { began, ended: context.deps.clock.wallNow() });
 }
 

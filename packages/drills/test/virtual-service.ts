@@ -162,7 +162,7 @@ function deploy(world: World, { service, placements, evidence, report }: Deploym
         await sleep(clock, timeoutMs);
         return { instance: null, status: 0, failure: "timeout", headers: {}, body: "" };
       }
-      const route = fleet.balancer.route(message.instance);
+      const route = fleet.balancerOf().route(message.instance);
       if (route === undefined) return { instance: null, status: 503, failure: "no instance", headers: {}, body: "" };
       return exchange(route.target, message, timeoutMs).finally(route.release);
     },

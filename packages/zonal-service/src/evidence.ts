@@ -100,17 +100,31 @@ export interface RelayedCall {
   readonly input?: string | undefined;
 }
 
+/** A request from an instance to another HTTP service, whose name is `name`. Only a 5xx status is a failure. */
+export interface ServiceCall extends UserRequest {
+  readonly caller: string;
+}
+
 export type InstanceState =
   | "losing power" | "killed" | "stopped" | "paused" | "cut off" | "crashed" | "slow network" | "shifted" | "unhealthy"
   /** An instance that stopped responding together with its zone, without an injected fault. */
   | "unreachable"
   /** The only state of a dependency in a zone, such as a cache. Its detail is the zone. */
-  | "down";
+  | "down"
+  /** A TCP dependency whose standby accepts no connection yet. */
+  | "failing over" | LinkState;
+
+/** The states of an instance's link to a TCP dependency, which is the `peer` of their periods. */
+export type LinkState =
+  | "connected" | "silent link" | "slow link"
+  /** The instance keeps a connection that a failover has left silent, and may have sent data on it since. */
+  | "dead connection" | "unacknowledged data";
 
 /** An instance that was killed or stopped, or has crashed, stays in that state until it is ready again. */
 export interface InstancePeriod {
   readonly instance: string;
   readonly state: InstanceState;
+  readonly peer?: string;
   readonly began: number;
   /** Infinity while the state lasts. */
   ended: number;
@@ -133,6 +147,7 @@ export class ServiceEvidence {
   requests: UserRequest[] = [];
   reads: VerifyingRead[] = [];
   calls: RelayedCall[] = [];
+  serviceCalls: ServiceCall[] = [];
   periods: InstancePeriod[] = [];
   readonly #openByKey = new Map<string, InstancePeriod>();
   /** The number of requests and calls that exceeded the limits. */
@@ -164,9 +179,14 @@ export class ServiceEvidence {
     else this.calls.push(this.#inputCharacters > inputCharactersMax ? { ...call, input: undefined } : call);
   }
 
+  addServiceCall(call: ServiceCall): void {
+    if (this.serviceCalls.length < callsMax) this.serviceCalls.push(call);
+    else this.missed++;
+  }
+
   /** Discards what ended before this time, for a service that runs without end. */
   forget(before: number): void {
-    for (const list of [this.requests, this.calls, this.periods] as { readonly ended: number }[][]) {
+    for (const list of [this.requests, this.calls, this.serviceCalls, this.periods] as { ended: number }[][]) {
       list.splice(0, list.length, ...list.filter(({ ended }) => ended >= before));
     }
   }
@@ -174,6 +194,7 @@ export class ServiceEvidence {
   /** Starts new lists, for the next drill on the same service. The states that still last are carried over. */
   beginAnew(): void {
     [this.requests, this.reads, this.calls, this.missed, this.#inputCharacters] = [[], [], [], 0, 0];
+    this.serviceCalls = [];
     for (const [key, period] of this.#openByKey) this.#openByKey.set(key, { ...period });
     this.periods = [...this.#openByKey.values()];
   }
@@ -186,10 +207,18 @@ export class ServiceEvidence {
 
   /** Begins or ends a period. It does nothing if the instance is already in that state, or already not. */
   setState(instance: string, state: InstanceState, isActive: boolean, detail?: string): void {
-    const key = `${instance} ${state}`;
+    this.#set(`${instance} ${state}`, isActive, { instance, state, detail });
+  }
+
+  /** Like `setState`, for the link from an instance to a TCP dependency. */
+  setLinkState(instance: string, peer: string, state: LinkState, isActive: boolean): void {
+    this.#set(`${instance} ${state} ${peer}`, isActive, { instance, state, peer });
+  }
+
+  #set(key: string, isActive: boolean, subject: Omit<InstancePeriod, "began" | "ended">): void {
     const open = this.#openByKey.get(key);
     if (isActive && open === undefined) {
-      const period = { instance, state, began: this.now(), ended: Infinity, detail };
+      const period = { ...subject, began: this.now(), ended: Infinity };
       this.periods.push(period);
       this.#openByKey.set(key, period);
     } else if (!isActive && open !== undefined) {

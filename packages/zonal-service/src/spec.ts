@@ -3,6 +3,16 @@
 import type { CommandLine, StopSignal } from "@azimuth/harness/programs/program.ts";
 
 export interface ServiceSpec {
+  /** Its name in `services`; absent for the short form `service`. */
+  readonly name?: string | undefined;
+  /** "tcp" is a dependency such as a cache, and "none" a worker. The default is HTTP behind a load balancer. */
+  readonly protocol?: "tcp" | "none" | undefined;
+  /** The zones that have an instance; all by default. */
+  readonly zones?: readonly string[] | undefined;
+  /** For a TCP dependency, the time from the loss of its zone until new connections reach its standby. */
+  readonly failoverMs?: number | undefined;
+  /** For the service that gets the traffic, the other programs of `services`. */
+  readonly backends?: readonly ServiceSpec[] | undefined;
   /** The command of one instance. A service has either this, `url` or `compose`. */
   readonly run?: CommandLine | undefined;
   /** The address of a service that is already running, and that no fault reaches. */

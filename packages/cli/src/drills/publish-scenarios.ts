@@ -3,7 +3,7 @@
 import type { DrillView } from "@azimuth/console/drill-view.ts";
 import { allHtml } from "@azimuth/drills/all/all-reports.ts";
 import { cellsOf, detailsOf, stateOf, tallyOf, type AllResult } from "@azimuth/drills/all/all-wording.ts";
-import type { Scenario } from "@azimuth/drills/all/scenarios.ts";
+import { fillIn, type Scenario } from "@azimuth/drills/all/scenarios.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
 import type { RunningDrill } from "@azimuth/drills/run-drill.ts";
@@ -26,8 +26,8 @@ export class ScenarioPublisher {
   constructor(deps: DrillDeps, address: ConsoleAddress, chosen: readonly Scenario[], drill: Drill) {
     this.#clock = deps.clock;
     this.#began = deps.clock.wallNow();
-    this.#stages =
-      chosen.map(({ file, zone = "A zone" }) => ({ title: readScenario(file).description.replace("az-1", zone) }));
+    this.#stages = chosen.map((each) =>
+      ({ title: fillIn(readScenario(each.file).description, { ...each, zone: each.zone ?? "A zone" }) }));
     this.#publisher = new Publisher(deps, address, {
       viewOf: (identity) => this.#viewOf(identity, false), liveReport: () => this.#current?.running.liveReport?.(),
       hasOwnInstances: drill.service?.run !== undefined,

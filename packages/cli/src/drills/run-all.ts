@@ -4,10 +4,10 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { allHtml, allJson, allJunit } from "@azimuth/drills/all/all-reports.ts";
 import {
-  cellsOf, columns, detailsOf, limitsOf, stateOf, tallyOf, type AllResult,
+  cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, type AllResult,
 } from "@azimuth/drills/all/all-wording.ts";
 import { outcomeOfAll, runScenarios, type ScenarioResult } from "@azimuth/drills/all/run-scenarios.ts";
-import { findScenario, scenarios, type Scenario } from "@azimuth/drills/all/scenarios.ts";
+import { findScenario, scenariosOf, type Scenario } from "@azimuth/drills/all/scenarios.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { startDrill, type RunningDrill } from "@azimuth/drills/run-drill.ts";
@@ -36,12 +36,13 @@ const tones = { passed: "green", failed: "red", none: "yellow", untested: "yello
 
 /** Returns the drill with the service, and the scenarios. Throws a CommandError. */
 function planAll({ invocation }: CommandContext, command: RunAll): readonly [Drill, readonly Scenario[]] {
-  const chosen = command.only.map((name) => findScenario(name) ?? unknownScenario(name));
   const drill = withCommandLine(findServiceDrill(invocation.folder, command), command);
   if (drill.service === undefined) {
     throw new CommandError("`drill all` needs a service: give --service and --request, or --service-from FILE.");
   }
-  return [drill, chosen.length === 0 ? scenarios : chosen];
+  const all = scenariosOf(drill.service);
+  const chosen = command.only.map((name) => findScenario(name, drill.service) ?? unknownScenario(name, all));
+  return [drill, chosen.length === 0 ? all : chosen];
 }
 
 /** Returns the exit code. */
@@ -127,15 +128,17 @@ function rowText(cells: readonly string[]): string {
 function summaryText({ colour }: CommandContext, all: AllResult): string {
   const paint = painter(colour);
   const open = all.scenarios.filter((result) => stateOf(result) === "failed" || stateOf(result) === "none");
+  const needs = needsOf(all).map((need) => `  ${visibleLines(needText(need))}`);
   const ends = { passed: "passed", failed: "FAILED", none: "no verdict" } as const;
   return `${[
     ...open.flatMap((result) => ["", paint(result.title, "bold"),
       ...detailsOf(all, result).map(([label, text]) => `  ${label.padEnd(12)}${visibleLines(text)}`)]),
+    ...(needs.length === 0 ? [] : ["", paint("Which routes need which service", "bold"), ...needs]),
     "", paint("Not tested, and assumed", "bold"), ...limitsOf(all).map((text) => `  ${visibleLines(text)}`), "",
     `all: ${paint(ends[all.outcome], tones[all.outcome])}. ${tallyOf(all)}, in ${durationText(all.ended - all.began)}.`,
   ].join("\n")}\n`;
 }
 
-function unknownScenario(name: string): never {
+function unknownScenario(name: string, scenarios: readonly Scenario[]): never {
   throw new CommandError(`There is no scenario ${name}; there are ${scenarios.map((each) => each.name).join(", ")}.`);
 }

@@ -99,7 +99,8 @@ export function withCommandLine(drill: Drill, command: RunDrill): Drill {
 
 /** Returns the commands of a drill that get the cluster's variables. */
 export function programsOf({ setup, run, service }: Drill): readonly CommandLine[] {
-  return [setup, run, service?.run].filter((program) => program !== undefined);
+  return [setup, run, service?.run, ...service?.backends?.map((each) => each.run) ?? []]
+    .filter((program) => program !== undefined);
 }
 
 /** Runs a drill, and returns the exit code. `given.report` replaces the printing and writing of its verdict. */

@@ -6,7 +6,9 @@ import { junitXml } from "@azimuth/harness/report/junit-xml.ts";
 import { reportParts } from "../report/report-html.ts";
 import { timelineStyle } from "../report/timeline-html.ts";
 import { usersStyle } from "../users/report/users-html.ts";
-import { cellsOf, columns, detailsOf, limitsOf, stateOf, tallyOf, type AllResult } from "./all-wording.ts";
+import {
+  cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, type AllResult,
+} from "./all-wording.ts";
 import type { ScenarioResult } from "./run-scenarios.ts";
 
 const outcomes = { passed: "Passed", failed: "Failed", none: "No verdict" } as const;
@@ -28,6 +30,7 @@ export function allHtml(all: AllResult): string {
     return `<tr><th scope="row">${name}</th>${cells.map((cell, at) =>
       `<td${at === cells.length - 1 ? ` class="${tones[stateOf(result)]}"` : ""}>${cell}</td>`).join("")}</tr>`;
   });
+  const needs = needsOf(all).map(needText);
   const isOpen = (result: ScenarioResult): boolean => stateOf(result) === "failed" || stateOf(result) === "none";
   const parts = (select: (result: ScenarioResult) => boolean): string => scenarios
     .map((result, position) => (select(result) ? scenarioHtml(all, result, `scenario-${position + 1}`) : "")).join("");
@@ -45,6 +48,7 @@ seed ${seed}</p>
 <tbody>${rows.join("\n")}</tbody></table></div>
 </section>
 ${parts(isOpen)}
+${needs.length === 0 ? "" : `<h2>Which routes need which service</h2>\n${listHtml(needs)}`}
 <h2>Not tested, and assumed</h2>
 ${listHtml(limitsOf(all))}
 ${parts((result) => !isOpen(result))}
@@ -80,7 +84,7 @@ export function allJunit(all: AllResult): string {
 
 export function allJson(all: AllResult): object {
   return {
-    ...all, limits: limitsOf(all),
+    ...all, limits: limitsOf(all), dependencies: needsOf(all),
     scenarios: all.scenarios.map((result) => {
       const [title, usersFailed, outage, data, text] = cellsOf(result);
       const report = result.verdict && `all/${result.verdict.drill.name}.json`;

@@ -1,8 +1,10 @@
 // The table and the sentences of `azimuth drill all`, which its text, HTML and JUnit reports and the console share.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { listText } from "../compare/comparison.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { groupFindings } from "../findings/group-findings.ts";
-import { assumptionText } from "../users/report/assumptions.ts";
+import { assumptionText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
 import { fixByCause, summaryLines } from "../users/report/users-wording.ts";
 import type { ScenarioResult } from "./run-scenarios.ts";
 
@@ -19,7 +21,15 @@ export interface AllResult {
   readonly scenarios: readonly ScenarioResult[];
 }
 
+export interface Need {
+  readonly service: string;
+  readonly neededBy: readonly string[];
+  readonly notNeededBy: readonly string[];
+}
+
 const warningsShown = 3;
+/** A route needs a service if this share of its requests failed in the scenario that silenced the service. */
+const neededShareMin = 0.05;
 
 export const columns = ["scenario", "users failed", "outage", "data", "result"] as const;
 
@@ -76,7 +86,7 @@ function reasonText(verdict: DrillVerdict): string {
   const group = mainCauseOf(verdict);
   const symptom = users?.recoveryMs === null ? "no recovery" : haveHung(verdict) ? "requests hung" : "";
   const cause = group?.cause === "failover" ? `the other instances needed ${group.message.split(" ")[0]}`
-    : group?.cause;
+    : group?.source === undefined ? group?.cause : `${group.cause} (${group.source})`;
   return [symptom, cause].filter(Boolean).join(", ") || failed.actual;
 }
 
@@ -138,6 +148,8 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     const where = open.length === own.length ? "" : ` in ${open.length} of ${own.length} scenarios`;
     return open.length === 0 ? [] : [`${part} ${name} were not checked${where}: ${open[0]?.unchecked[0]}.`];
   });
+  const inAll = (list: "spared" | "unused"): readonly string[] => verdicts[0]?.users?.[list]
+    ?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];
   const warned = scenarios.flatMap(({ title, verdict }) =>
     warningsOf(verdict).map((message) => `A warning in "${title}": ${message}`));
   return [
@@ -145,8 +157,27 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
       (untested === undefined ? [] : `"${title}" was not tested: ${untested}.`)),
     ...unchecked, ...warned, ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),
-    "No fault reached anything but the service's instances and DynamoDB, such as a cache or another database.",
+    ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
+    "No fault reached a program that the drill does not list in `services`, such as a cache or another database.",
   ];
+}
+
+/** Returns, for each service that was silenced, the routes that then failed and those that did not. */
+export function needsOf({ scenarios }: AllResult): readonly Need[] {
+  return scenarios.flatMap((result) => {
+    const { silenced, verdict } = result;
+    if (silenced === undefined || !/^(passed|failed)$/.test(stateOf(result))) return [];
+    const { failing = [], other = [] } = Object.groupBy(verdict?.users?.byRequest ?? [], ({ requests, failed }) =>
+      (failed >= Math.max(2, neededShareMin * requests) ? "failing" : "other"));
+    const namesOf = (routes: typeof other): readonly string[] => routes.map(({ name }) => name).sort();
+    return [{ service: silenced, neededBy: namesOf(failing), notNeededBy: namesOf(other) }];
+  });
+}
+
+export function needText({ service, neededBy, notNeededBy }: Need): string {
+  if (neededBy.length === 0) return `No route failed without ${service}.`;
+  return `Without ${service}, ${listText(neededBy)} failed` +
+    `${notNeededBy.length === 0 ? "" : `, and ${listText(notNeededBy)} did not`}.`;
 }
 
 function warningsOf(verdict: DrillVerdict | undefined): readonly string[] {
@@ -163,9 +194,10 @@ function warningsOf(verdict: DrillVerdict | undefined): readonly string[] {
 /** A load balancer that fails open hides a health check that fails together with DynamoDB. */
 function describeHealthCheck({ users, drill, times }: DrillVerdict): readonly string[] {
   const states = users?.states.filter(({ began }) => began >= times.faultsBegan) ?? [];
-  const haveAllFailed = states.every(({ state }) => state === "unhealthy") &&
-    new Set(states.map(({ instance }) => instance)).size === users?.zones.length;
-  return states.length > 0 && haveAllFailed && drill.service?.balancer.failOpen === true
+  const own = users?.zones.filter(({ name }) => serviceNameOf(name) === drill.service?.name) ?? [];
+  const haveAllFailed = own.every(({ name }) =>
+    states.filter(({ instance }) => instance === name).map(({ state }) => state).join() === "unhealthy");
+  return own.length > 0 && haveAllFailed && drill.service?.balancer.failOpen === true
     ? ["Every instance failed its health check. This load balancer then uses them all, but Kubernetes would use none."]
     : [];
 }

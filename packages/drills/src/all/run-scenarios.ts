@@ -14,6 +14,8 @@ export interface ScenarioResult {
   /** The name for --only that repeats it. */
   readonly only: string;
   readonly title: string;
+  /** The service that it has silenced, if it shows which routes need that. */
+  readonly silenced?: string | undefined;
   /** Absent if it did not run. */
   readonly verdict?: DrillVerdict | undefined;
   /** A clause if it did not run, or if its fault reached nothing. */
@@ -55,9 +57,12 @@ export async function runScenarios(
   };
   try {
     for (const [position, scenario] of chosen.entries()) {
-      const choice = scenario.name.startsWith("zone-") ? chooseZone(losses, history) : undefined;
-      const drill = drillOf(deps.readFile(scenario.file), scenario.zone ?? choice?.zone, base);
-      const named = { only: choice?.isByHarm === true ? drill.name : scenario.name, title: drill.description };
+      const choice = scenario.file.startsWith("az-1") && !scenario.zone ? chooseZone(losses, history) : undefined;
+      const drill = drillOf(deps.readFile(scenario.file), { ...scenario, zone: scenario.zone ?? choice?.zone }, base);
+      const named = {
+        only: choice?.isByHarm === true ? drill.name : scenario.name, title: drill.description,
+        ...(scenario.file === "dependency-silent" && { silenced: scenario.dependency }),
+      };
       const skipped = deps.isInterrupted() ? "the run was stopped" : stopReason ??
         (scenario.needsInstances && !hasInstances(base.service) ? "no fault reaches a service with `url`" : undefined);
       const isFresh = !kept.isRunning;

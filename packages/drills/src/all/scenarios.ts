@@ -1,18 +1,20 @@
 // The scenarios of `azimuth drill all`, in their order. Each is an ordinary drill file in drills/all. A file whose name
-// begins with az-1 stands for the same fault in any zone.
+// begins with az-1 stands for the same fault in any zone, and one that begins with "dependency" for any backend.
 import { defaultZones } from "@azimuth/model/topology.ts";
-import { isGenerated, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
-import type { Drill } from "../drill.ts";
+import { isGenerated, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
+import type { Assertion, Drill } from "../drill.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
-import { hasVerification, withServiceAssertions } from "../service/service-drill.ts";
+import { failoverMsOf, hasVerification, withServiceAssertions } from "../service/service-drill.ts";
 import type { History } from "../verdict/history.ts";
 
 export interface Scenario {
-  /** The name for --only. One that begins with "zone-" gets its zone when it runs. */
+  /** The name for --only. */
   readonly name: string;
   /** The name of its file, without the extension. */
   readonly file: string;
+  /** The zone or the service that it concerns. A scenario of a zone that has none gets one when it runs. */
   readonly zone?: string | undefined;
+  readonly dependency?: string;
   /** Whether it needs instances that faults reach. */
   readonly needsInstances: boolean;
 }
@@ -34,17 +36,37 @@ const readAfterWritePercentDefault = 10;
 const harmFactor = 2;
 const callsFactor = 1.3;
 
+/** Returns the scenarios for a service. Each program that it may call is also slowed and silenced. */
+export function scenariosOf({ backends = [] }: Pick<ServiceSpec, "backends"> = {}): readonly Scenario[] {
+  return [...scenarios, ...backends.filter(({ protocol }) => protocol !== "none").flatMap(({ name = "" }) =>
+    ["slow", "silent"].map((kind) =>
+      ({ name: `${name}-${kind}`, file: `dependency-${kind}`, dependency: name, needsInstances: true })))];
+}
+
 /** Returns undefined for an unknown name. Besides the usual ones, `az-3-paused` and the like name a zone. */
-export function findScenario(name: string): Scenario | undefined {
-  return [...scenarios, ...defaultZones.flatMap((zone) => [zonal("paused", zone), zonal("cut-off", zone)])]
+export function findScenario(name: string, service?: ServiceSpec): Scenario | undefined {
+  return [...scenariosOf(service), ...defaultZones.flatMap((zone) => [zonal("paused", zone), zonal("cut-off", zone)])]
     .find((each) => each.name === name);
 }
 
-/** Gives the drill of a scenario's file its zone, and the service of `base` with users who retry. */
-export function drillOf(file: Drill, zone: string | undefined, base: Drill): Drill {
-  const inZone = (text: string): string => text.replace("az-1", zone ?? "az-1");
-  const steps = file.steps.map((step) => (step.fault.kind === "command" || step.fault.target === undefined ? step
-    : { ...step, fault: { ...step.fault, target: inZone(step.fault.target) } }));
+/** Puts the zone or the service of a scenario into a text of its file. */
+export function fillIn(text: string, { zone = "az-1", dependency }: Pick<Scenario, "zone" | "dependency">): string {
+  return dependency === undefined ? text.replace("az-1", zone) : text.replace("dependency", dependency);
+}
+
+/**
+ * Gives the drill of a scenario's file its target, and the service of `base` with users who retry. If it makes a
+ * dependency fail over, its fault and the time for which users may fail are longer by that failover.
+ */
+export function drillOf(file: Drill, place: Pick<Scenario, "zone" | "dependency">, base: Drill): Drill {
+  const placed = file.steps.map((step) => (step.fault.kind === "command" || step.fault.target === undefined ? step
+    : { ...step, fault: { ...step.fault, target: fillIn(step.fault.target, place) } }));
+  const failoverMs = failoverMsOf({ service: base.service, steps: placed });
+  const steps = failoverMs === 0 ? placed
+    : placed.map((step) => ({ ...step, fault: { ...step.fault, forMs: (step.fault.forMs ?? 0) + failoverMs } }));
+  const assertions = file.assertions.map((each): Assertion =>
+    (each.kind === "userOutage" ? { ...each, msMax: each.msMax + failoverMs }
+      : each.kind === "userLatency" && each.fromMs ? { ...each, fromMs: each.fromMs + failoverMs } : each));
   const traffic = base.traffic as TrafficSpec;
   const hasStaleReads = steps.some(({ fault }) => fault.kind === "stale-reads");
   const readPercent = !hasVerification(base) ? 0 : hasStaleReads ? 100 : readAfterWritePercentDefault;
@@ -53,8 +75,8 @@ export function drillOf(file: Drill, zone: string | undefined, base: Drill): Dri
     readAfterWritePercent: traffic.readAfterWritePercent ?? readPercent,
   };
   return withServiceAssertions({
-    ...base, isScenario: true, name: inZone(file.name), description: inZone(file.description), steadyMs: file.steadyMs,
-    steps, recoveryMs: file.recoveryMs, assertions: file.assertions, traffic: { ...traffic, ...users },
+    ...base, isScenario: true, name: fillIn(file.name, place), description: fillIn(file.description, place), steps,
+    steadyMs: file.steadyMs, recoveryMs: file.recoveryMs, assertions, traffic: { ...traffic, ...users },
   });
 }
 
@@ -70,8 +92,8 @@ export function chooseZone(
   const { calls = [], instances = [] } = last?.service ?? {};
   const since = Math.max(last?.times.faultsEnded ?? 0, (last?.times.ended ?? 0) - 2_000);
   const recent = calls.filter(({ began }) => began >= since && began <= (last?.times.ended ?? 0));
-  const busiest = clearlyLargest(instances.map(({ name, zone }) =>
-    [zone, recent.filter(({ instance }) => instance === name).length]), callsFactor);
+  const busiest = clearlyLargest([...Map.groupBy(instances, ({ zone }) => zone)].map(([zone, own]) =>
+    [zone, recent.filter(({ instance }) => own.some(({ name }) => name === instance)).length]), callsFactor);
   if (worst !== undefined && leader === undefined) return { zone: worst, isByHarm: true };
   return { zone: busiest ?? leader ?? "az-1", isByHarm: false };
 }

@@ -12,6 +12,7 @@ import { readRegionFields } from "../regions/region-fields.ts";
 import { parseDuration } from "@azimuth/harness/duration.ts";
 import { isUserAssertion } from "../users/user-assertions.ts";
 import { readService } from "./service-fields.ts";
+import { readServices } from "./services-fields.ts";
 import { readTraffic } from "./traffic-fields.ts";
 import { readVariantFields } from "./variant-fields.ts";
 import {
@@ -68,7 +69,8 @@ function readDrill(fields: Fields, lines: LineCounter): Drill {
   };
   fields.end();
   if (drill.service !== undefined && (drill.load ?? drill.run) !== undefined) {
-    throw fields.error("service", 'a drill with "service" has no "load" or "run": its "traffic" is the load');
+    throw fields.error(drill.service.name === undefined ? "service" : "services",
+      'a drill with "service" has no "load" or "run": its "traffic" is the load');
   }
   if (drill.load !== undefined && drill.run !== undefined) {
     throw fields.error("run", 'a drill has "load" or "run", not both: the application replaces the built-in load');
@@ -81,11 +83,11 @@ function readDrill(fields: Fields, lines: LineCounter): Drill {
 }
 
 function readApplication(fields: Fields): Pick<Drill, "setup" | "run" | "service" | "traffic" | "mayExit"> {
-  const [service, traffic] = [fields.nested("service"), fields.nested("traffic")];
+  const traffic = fields.nested("traffic");
   return withoutUndefined({
     setup: fields.read("setup", "a shell command", readText),
     run: readCommandLine(fields, "run"),
-    service: service && readService(service),
+    service: readServices(fields),
     traffic: traffic && readTraffic(traffic),
     mayExit: fields.read("mayExit", "true or false", readBoolean),
   });

@@ -25,6 +25,8 @@ const settleMsMax = 600_000;
 
 export function readTraffic(fields: Fields): TrafficSpec {
   const run = readCommandLine(fields, "run");
+  // services-fields.ts reads it.
+  fields.node("to");
   const settleMs = fields.read("settle", "a duration of up to 10min", (value) =>
     ((readPositiveDuration(value) ?? Infinity) <= settleMsMax ? readPositiveDuration(value) : undefined));
   if (run !== undefined) {

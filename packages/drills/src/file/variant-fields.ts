@@ -46,6 +46,9 @@ function readVariant(fields: Fields, drill: Fields, lines: LineCounter, readers:
   const [env, load, run] = [fields.nested("env"), fields.nested("load"), readCommandLine(fields, "run")];
   const [changes, service, traffic] = [fields.list("steps"), changed("service"), changed("traffic")];
   fields.end();
+  if (service !== undefined && drill.node("services") !== undefined) {
+    throw fields.error("service", 'a variant cannot change "services", but its "env" applies to all of them');
+  }
   if (load !== undefined && run !== undefined) throw fields.error("run", 'a variant has "load" or "run", not both');
   if (changes.length > steps.length) {
     throw fields.error("steps", `a variant changes steps by position, but there is no step ${changes.length}`);

@@ -1,22 +1,27 @@
 // Completes and checks a drill that has, or lacks, a service. It runs after the command line has been applied, because
 // any drill can be given a service there.
 import { durationText } from "@azimuth/harness/duration.ts";
-import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
-import { endsProcess, instanceFaultKinds, isServiceFault } from "@azimuth/zonal-service/instances/conditions.ts";
 import {
-  hasInstances, isGenerated, isReadingMethod, routeNamesOf, userRequestsMax,
+  endsProcess, instanceFaultKinds, isServiceFault, startsFailover,
+} from "@azimuth/zonal-service/instances/conditions.ts";
+import { instancesIn, isInstanceName, namesProgram } from "@azimuth/zonal-service/instances/placement.ts";
+import { placePrograms, programOf, programsOf } from "@azimuth/zonal-service/programs.ts";
+import {
+  hasInstances, isGenerated, isReadingMethod, routeNamesOf, userRequestsMax, type ServiceSpec,
 } from "@azimuth/zonal-service/spec.ts";
 import { lastEndMs, type Assertion, type Drill, type DrillStep } from "../drill.ts";
+import { isClusterName } from "../file/services-fields.ts";
 import { isUserAssertion } from "../users/user-assertions.ts";
 
 /** The defaults leave room for the load balancer, which needs up to three seconds to remove a dead instance. */
 const outageMsDefault = 5_000;
 const recoveryMsDefault = 10_000;
-const zoneOrInstance = /(^|\/)(az|instance)-(\d+)$/;
+const zoneOrInstance = /(^|[/@])(az|instance)-(\d+)$/;
 
 /** Returns the drill with the assertions that apply to it. */
 export function withServiceAssertions({ serviceAssertions, ...given }: Drill): Drill {
-  const drill = { ...given, steps: given.steps.filter((step) => !step.needsInstances || hasInstances(given.service)) };
+  const steps = given.steps.filter((step) => !step.needsInstances || hasInstances(given.service));
+  const drill = { ...given, steps: steps.map((step) => withInstanceName(step, given.service?.name)) };
   if (drill.service === undefined) return drill;
   const verifies = hasVerification(drill);
   // A drill that is written for any service cannot know whether its traffic can be verified.
@@ -28,11 +33,31 @@ export function withServiceAssertions({ serviceAssertions, ...given }: Drill): D
   return { ...drill, assertions: [...(concernsUsers ? [] : defaultAssertions(drill)), ...lost, ...chosen] };
 }
 
+/** With `services`, a drill that is written for any service means by `instance-2` that of the one with the traffic. */
+function withInstanceName(step: DrillStep, name: string | undefined): DrillStep {
+  const { fault } = step;
+  return name === undefined || fault.kind === "command" || fault.target === undefined ? step
+    : { ...step, fault: { ...fault, target: fault.target.replace(/(?<=^|\/)instance-(?=\d+$)/, `${name}@az-`) } };
+}
+
+/** Returns the longest failover that the steps begin. No service can hide it from the users who need the dependency. */
+export function failoverMsOf({ service, steps }: Pick<Drill, "service" | "steps">): number {
+  return service === undefined ? 0 : Math.max(0, ...placementsOf(service).filter((instance) =>
+    steps.some(({ fault }) => fault.kind !== "command" && startsFailover(fault, instance)))
+    .map(({ name }) => programOf(service, name).failoverMs ?? 0));
+}
+
+/** The region is not known before the drill runs. */
+function placementsOf(service: ServiceSpec) {
+  return placePrograms(service, ["region"], "region");
+}
+
 /** Users must recover from any fault, and must hardly notice the loss of one zone at a time. */
-function defaultAssertions({ steps, recoveryMs }: Drill): readonly Assertion[] {
+function defaultAssertions({ service, steps, recoveryMs }: Drill): readonly Assertion[] {
   if (steps.length === 0) return [{ kind: "userErrors", percentMax: 0 }];
   const recovery = { kind: "userRecovery", msMax: Math.min(recoveryMsDefault, recoveryMs) } as const;
-  return losesOneZoneAtATime(steps) ? [{ kind: "userOutage", msMax: outageMsDefault }, recovery] : [recovery];
+  const outage = { kind: "userOutage", msMax: outageMsDefault + failoverMsOf({ service, steps }) } as const;
+  return losesOneZoneAtATime(steps) ? [outage, recovery] : [recovery];
 }
 
 function losesOneZoneAtATime(steps: readonly DrillStep[]): boolean {
@@ -77,7 +102,14 @@ export function findServiceProblem(drill: Drill): string | undefined {
 }
 
 function findStepProblem({ service }: Drill, { fault }: DrillStep): string | undefined {
-  const isInstance = isInstanceName(fault.target);
+  const placements = service === undefined ? [] : placementsOf(service);
+  const { target = "" } = fault;
+  const isUnknown = /^[\w.@-]+$/.test(target) && !isClusterName(target) && instancesIn(placements, target).length === 0;
+  if (isUnknown && service?.name !== undefined) {
+    const names = target.includes("@") ? placements : programsOf(service);
+    return `The target ${target} names nothing; there are ${names.map(({ name }) => name).join(", ")}.`;
+  }
+  const isInstance = namesProgram(target, placements.map(({ name }) => name));
   if ((isServiceFault(fault) || isInstance) && !hasInstances(service)) {
     const subject = isInstance ? `The target ${fault.target}` : `The fault ${fault.kind}`;
     return `${subject} needs a service that the drill starts: give "service.run" or --service.`;
@@ -86,7 +118,7 @@ function findStepProblem({ service }: Drill, { fault }: DrillStep): string | und
   if (isInstance && !isOnCalls && !instanceFaultKinds.includes(fault.kind)) {
     return `The fault ${fault.kind} applies to the database, and not to ${fault.target}.`;
   }
-  if (isOnCalls && hasInstances(service) && zoneOrInstance.test(fault.target ?? "") &&
+  if (isOnCalls && hasInstances(service) && (isInstance || zoneOrInstance.test(target)) &&
     fault.caller !== undefined) {
     return `A fault on the calls of ${fault.target} cannot also have a "caller".`;
   }

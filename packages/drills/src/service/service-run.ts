@@ -7,6 +7,7 @@ import type { Deployment, OpenDeployment } from "@azimuth/zonal-service/deployme
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import { MachineWatch } from "@azimuth/zonal-service/machine-load.ts";
+import { programOf, programsOf } from "@azimuth/zonal-service/programs.ts";
 import {
   isGenerated, ServiceError, settleMsDefault, stickyCookie, userRequestsMax, type ServiceSpec, type TrafficSpec,
 } from "@azimuth/zonal-service/spec.ts";
@@ -82,7 +83,8 @@ export class ServiceRun {
     const deps = {
       clock, evidence: kept?.evidence ?? new ServiceEvidence(clock), secrets: kept?.secrets ?? new Secrets(),
     };
-    for (const [, name = "", value = ""] of service.env.map((each) => /^([^=]*)=(.*)$/s.exec(each) ?? [])) {
+    for (const variable of programsOf(service).flatMap(({ env }) => env)) {
+      const [name = "", value = ""] = variable.split(/=(.*)/s);
       if (isCredentialName(name)) deps.secrets.add(value);
     }
     const program = isGenerated(traffic) ? undefined : new TrafficProgram(deps, traffic);
@@ -118,7 +120,8 @@ export class ServiceRun {
   /** The instances that get requests while there is no fault. */
   get #serving(): readonly Placement[] {
     const { service, placements } = this.#spec;
-    return placements.filter(({ region }) => service.balancer.regions === "spread" || region === placements[0]?.region);
+    return placements.filter(({ name, region }) => programOf(service, name) === service &&
+      (service.balancer.regions === "spread" || region === placements[0]?.region));
   }
 
   /** The number of those, without the standbys. */
@@ -186,10 +189,10 @@ export class ServiceRun {
     const { clock, service, ending, report } = this.#spec;
     const absent = () => findAbsentInstances(this.evidence.periods, faultsBegan).map(({ instance }) => instance);
     const crashes = (): number => this.deployment.instances().reduce((sum, each) => sum + each.crashes, 0);
-    const crashesBefore = crashes();
+    const [crashesBefore, startupMs] = [crashes(), Math.max(...programsOf(service).map((each) => each.startupMs))];
     if (absent().length === 0 || ending.isOver) return;
     report(`Waiting until ${absent().join(" and ")} can serve again.`);
-    while (absent().length > 0 && clock.wallNow() < faultsEnded + service.startupMs && !ending.isOver &&
+    while (absent().length > 0 && clock.wallNow() < faultsEnded + startupMs && !ending.isOver &&
       crashes() - crashesBefore < crashesMax * absent().length) await sleep(clock, pollMs, ending);
     if (absent().length === 0) await sleep(clock, afterReturnMs, ending);
   }
@@ -240,7 +243,10 @@ export class ServiceRun {
     const { requests, periods } = await this.stopTraffic();
     const began = clock.now();
     if (input.faults.length > 0) {
-      const record = { requests, periods, reads: this.evidence.reads, calls: this.evidence.calls };
+      const record = {
+        requests, periods, reads: this.evidence.reads, calls: this.evidence.calls,
+        serviceCalls: this.evidence.serviceCalls,
+      };
       this.#stored = await readItems({ ...deps, clock, ending, settleMs, report }, { ...input, record });
       this.#logGaps = [...deps.traffic.gaps, ...deps.traffic.openGaps];
     }
@@ -259,7 +265,7 @@ export class ServiceRun {
     return {
       ...result, instances, reads: this.evidence.reads, calls: callsInGaps(this.evidence.calls, this.#logGaps),
       isVerified: this.#isVerified, stored: this.#stored, skipped: this.#generator?.skipped ?? 0,
-      deploymentNotes: this.deployment.notes?.(),
+      deploymentNotes: this.deployment.notes?.(), serviceCalls: this.evidence.serviceCalls,
     };
   }
 

@@ -3,7 +3,9 @@
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { isRegionName } from "@azimuth/regions/region-names.ts";
 import { affects, isServiceFault, type InstanceFault } from "@azimuth/zonal-service/instances/conditions.ts";
-import { instancesIn, isInstanceName, type Placement } from "@azimuth/zonal-service/instances/placement.ts";
+import {
+  instancesIn, isInstanceName, namesProgram, type Placement,
+} from "@azimuth/zonal-service/instances/placement.ts";
 
 export interface SplitFault {
   readonly onCluster?: FaultSpec;
@@ -14,12 +16,20 @@ export interface SplitFault {
   readonly error?: string;
 }
 
+/** A fault on the DynamoDB calls of a zone or a service is one fault for each of its instances. */
+export function byCaller(fault: InstanceFault, placements: readonly Placement[]): readonly InstanceFault[] {
+  const isOnCalls = (fault.kind === "answers" || fault.kind === "endpoint") && !isRegionName(fault.target ?? "");
+  const callers = isOnCalls ? instancesIn(placements, fault.target) : [];
+  return callers.length > 1 ? callers.map(({ name }) => ({ ...fault, target: name })) : [fault];
+}
+
 export function splitFault(fault: InstanceFault, placements: readonly Placement[]): SplitFault {
   const named = instancesIn(placements, fault.target);
-  const isOnlyOfInstances = isServiceFault(fault) || isInstanceName(fault.target);
+  const isOnlyOfInstances = isServiceFault(fault) || namesProgram(fault.target, named.map(({ name }) => name));
   if (isOnlyOfInstances && named.length === 0) {
     const names = placements.flatMap(({ name, zone }) => (isInstanceName(fault.target) ? name : zone));
-    return { error: `The service has no instance in ${fault.target}; there are ${names.join(", ")}.` };
+    const known = [...new Set(names)].join(", ");
+    return { error: `The service has no instance in ${fault.target}; there are ${known}.` };
   }
   const [instance] = isRegionName(fault.target ?? "") ? [] : named;
   if ((fault.kind === "answers" || fault.kind === "endpoint") && instance !== undefined) {

@@ -2,6 +2,7 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { InstancePeriod, InstanceState, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { listText } from "../compare/comparison.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
@@ -37,6 +38,7 @@ const describers: Readonly<Record<Cause, (subject: Subject) => string>> = {
     `The headers of the responses of ${names} exceeded the load balancer's limit of 32 KB.`,
   "dead dependency": (subject) => `${downDependenciesText(subject)}, and no DynamoDB call of those requests to ` +
     `${subject.names} got an error or was slow.`,
+  "dead connection": ({ names }) => `${names} kept a connection that a failover had left silent.`,
   "crash"(subject) {
     const crashes = periodsOf(subject, ["crashed"]);
     return `${subject.names} ${crashes[0]?.detail}${crashes.length > 1 ? ` (${crashes.length} crashes)` : ""}, ` +
@@ -104,17 +106,32 @@ export function describeCauses(evidence: CauseEvidence, causes: Causes): readonl
     failed > 0 || group.members.length >= slowShareMin * evidence.requests.length)
     .sort((one, other) => other.failed - one.failed || other.group.members.length - one.group.members.length)
     .slice(0, groupsMax).map(({ group, failed }) => {
-      const { cause, began, ended, members } = group;
-      const instances = [...new Set(members.flatMap(({ instance }) => instance ?? []))].sort();
-      const message = describers[cause]({
-        ...causes, group, evidence, instances,
-        names: listText(instances).replace(/^service$/, "the service"),
-        activities: instances.flatMap((name) => causes.activityByInstance.get(name) ?? []),
-        span: { began, ended: members.reduce((last, each) => Math.max(last, each.ended), ended) },
-      }).replaceAll(/(^|\. )the service/g, "$1The service");
-      const example = exampleOf(members);
-      return { cause, began, ended, failed, slow: members.length - failed, instances, message, example };
+      const { cause, began, ended, members, source } = group;
+      return {
+        cause, began, ended, failed, slow: members.length - failed, instances: instancesOf(group),
+        message: describeGroup(evidence, causes, group), example: exampleOf(members),
+        ...(source && { source: source.service }),
+      };
     });
+}
+
+/** Returns a sentence or two, and more for a failure that began in another program. */
+export function describeGroup(evidence: CauseEvidence, causes: Causes, group: CauseGroup): string {
+  const { cause, began, ended, members, source } = group;
+  const instances = instancesOf(group);
+  const span = { began, ended: members.reduce((last, each) => Math.max(last, each.ended), ended) };
+  if (source !== undefined) {
+    const verb = members.some(({ failure }) => failure !== null) ? "failed" : "was slow";
+    return `${serviceNameOf(instances[0] ?? "")} ${verb} because ${source.describe(span)}`;
+  }
+  return describers[cause]({
+    ...causes, group, evidence, instances, span, names: listText(instances).replace(/^service$/, "the service"),
+    activities: instances.flatMap((name) => causes.activityByInstance.get(name) ?? []),
+  }).replaceAll(/(^|\. )the service/g, "$1The service");
+}
+
+function instancesOf({ members }: CauseGroup): readonly string[] {
+  return [...new Set(members.flatMap(({ instance }) => instance ?? []))].sort();
 }
 
 function describeDeadInstance(subject: Subject): string {

@@ -21,6 +21,17 @@ export interface CauseEvidence {
   readonly observed: ReadonlySet<string>;
   /** The periods in which a fault made reads stale. */
   readonly staleSpans?: readonly Timed[];
+  /** Returns the other program that explains a request, if any (sources.ts). */
+  readonly sourceOf?: (request: UserRequest) => Source | undefined;
+}
+
+/** The origin of failures in another program. */
+export interface Source {
+  readonly cause: Cause;
+  /** The name of the service in which they began. */
+  readonly service: string;
+  /** Returns the rest of a sentence that begins with "web failed because", and perhaps more sentences. */
+  describe(span: Timed): string;
 }
 
 /** Requests with one cause that are close in time. */
@@ -28,6 +39,7 @@ export interface CauseGroup extends Timed {
   readonly cause: Cause;
   readonly members: readonly UserRequest[];
   readonly failover?: Failover | undefined;
+  readonly source?: Source | undefined;
 }
 
 export interface Causes {
@@ -49,7 +61,7 @@ export const downStates: readonly InstanceState[] = ["killed", "stopped", ...unr
 /** The exit of a process is seen this much after its connections have broken. */
 export const exitSlackMs = 500;
 /** A dependency that runs again needs this long until its clients have connected. */
-const reconnectMs = 5_000;
+export const reconnectMs = 5_000;
 const slowRequestMsMin = 500;
 const slowCallMsMin = 250;
 const slowFactor = 5;
@@ -63,7 +75,8 @@ const waitingCallsMin = 4;
 /** The time before a request in which its instance's load is counted. */
 export const leadMs = 1_000;
 
-export function findCauses({ requests, calls, periods, times, observed, staleSpans = [] }: CauseEvidence): Causes {
+export function findCauses(evidence: CauseEvidence): Causes {
+  const { requests, calls, periods, times, observed, staleSpans = [], sourceOf } = evidence;
   const isSteady = ({ began, ended }: Timed): boolean => began >= times.began && ended < times.faultsBegan;
   const limitOf = (all: readonly Timed[], msMin: number): number =>
     Math.max(msMin, slowFactor * (percentileOf(all.filter(isSteady).map(durationOf), 90) ?? 0));
@@ -88,17 +101,22 @@ export function findCauses({ requests, calls, periods, times, observed, staleSpa
   const [allCalls, allRequests] = [new Spans(calls).starts, new Spans(requests).starts];
   const isBad = (request: UserRequest): boolean =>
     request.failure !== null || durationOf(request) > limits.slowRequestMs;
+  const sourceByRequest = new Map<UserRequest, Source>();
   const causeByRequest = new Map(requests.filter(isBad).map((request) => {
     const { instance, began, ended } = request;
     const lately = { began: began - leadMs, ended };
+    const source = sourceOf?.(request);
     const context = {
       steady, isObserved: observed.has(instance ?? ""), isAfterFaults: began >= times.faultsEnded,
-      lacksDependency: outages.countOverlapping(request) > 0, mayBeStale: stale.countOverlapping(request) > 0,
+      lacksDependency: source !== undefined || outages.countOverlapping(request) > 0,
+      mayBeStale: stale.countOverlapping(request) > 0,
       deferredCalls: deferredByInstance.get(instance ?? "")?.countAt(began - leadMs) ?? 0,
       // The calls of a worker move with it, which raises those of one instance but not those of all.
       hasMoreCalls: allCalls.countIn(lately) >= totalStormFactor * steady.callsPerRequest * allRequests.countIn(lately),
     };
-    return [request, causeOf(request, activityByInstance.get(instance ?? ""), context)];
+    const cause = causeOf(request, activityByInstance.get(instance ?? ""), context);
+    if (cause === "dead dependency" && source !== undefined) sourceByRequest.set(request, source);
+    return [request, cause];
   }));
   const served = requests.filter(isSteady);
   const failovers = findFailovers({
@@ -106,23 +124,26 @@ export function findCauses({ requests, calls, periods, times, observed, staleSpa
     downPeriods: periods.filter(({ state }) => state === "crashed" || downStates.includes(state)),
     steadyRate: (1_000 * served.length) / Math.max(1, times.faultsBegan - times.began),
   });
-  const groups = groupCauses(causeByRequest, failovers);
+  const groups = groupCauses(causeByRequest, failovers, sourceByRequest);
   for (const { cause, members } of groups) for (const request of members) causeByRequest.set(request, cause);
   return { groups, causeByRequest, activityByInstance, deferredByInstance, steady };
 }
 
 /** All requests of one failover form one group, whatever each of them got. */
-function groupCauses(causeByRequest: Causes["causeByRequest"], failovers: readonly Failover[]): readonly CauseGroup[] {
+function groupCauses(
+  causeByRequest: Causes["causeByRequest"], failovers: readonly Failover[],
+  sourceByRequest: ReadonlyMap<UserRequest, Source>,
+): readonly CauseGroup[] {
   const groups: (Omit<CauseGroup, "ended" | "members"> & { ended: number; members: UserRequest[] })[] = [];
-  const lastByKind = new Map<Cause | Failover, (typeof groups)[number]>();
+  const lastByKind = new Map<Cause | Failover | Source, (typeof groups)[number]>();
   for (const [request, own] of causeByRequest) {
     const { began } = request;
-    const failover = failoverOf(failovers, request, own);
-    let group = lastByKind.get(failover ?? own);
+    const [failover, source] = [failoverOf(failovers, request, own), sourceByRequest.get(request)];
+    let group = lastByKind.get(failover ?? source ?? own);
     if (group === undefined || (failover === undefined && began - group.ended > groupGapMs)) {
-      groups.push((group =
-        { cause: failover === undefined ? own : "failover", failover, began, ended: began, members: [] }));
-      lastByKind.set(failover ?? own, group);
+      const cause = failover === undefined ? source?.cause ?? own : "failover";
+      groups.push((group = { cause, failover, source, began, ended: began, members: [] }));
+      lastByKind.set(failover ?? source ?? own, group);
     }
     group.ended = began;
     group.members.push(request);

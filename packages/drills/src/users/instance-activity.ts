@@ -7,6 +7,10 @@ import { durationOf, type Timed } from "../verdict/raised-latency.ts";
 /** The states in which an instance's process exists, but its DynamoDB calls cannot end. */
 export const unreachableStates: readonly InstanceState[] = ["losing power", "cut off", "paused", "unreachable"];
 
+/** The states in which a TCP dependency serves none of the other zones. */
+export const unavailableStates: readonly InstanceState[] =
+  ["failing over", "killed", "stopped", "crashed", "paused", "cut off"];
+
 /** A sorted list of times. */
 export class Times {
   readonly #times: Float64Array;

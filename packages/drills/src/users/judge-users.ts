@@ -2,6 +2,7 @@
 // records cannot show. verdict/build-verdict.ts joins it with the part about DynamoDB calls.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { isOwnError } from "@azimuth/zonal-service/evidence.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { busyPercentMax } from "@azimuth/zonal-service/machine-load.ts";
 import type { Drill, UserAssertion } from "../drill.ts";
 import type { LoggedFault } from "../fault-log.ts";
@@ -14,7 +15,9 @@ import { describeAbsence, findAbsentInstances } from "./absent-instances.ts";
 import { checkRoutes } from "./checks/check-routes.ts";
 import { countedRequests, measureUsers, type ServiceRecord } from "./measure-users.ts";
 import { withOutsidePeriods } from "./outside-periods.ts";
+import { findReach } from "./reached-programs.ts";
 import { checkRouteFindings, checkUserAssertion, isUserAssertion, type UserEvidence } from "./user-assertions.ts";
+import { unusedText } from "./report/assumptions.ts";
 import type { UsersSummary } from "./users-summary.ts";
 
 export interface UsersInput {
@@ -69,25 +72,29 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   const assertsRecovery = own.some(({ kind, route }) => kind === "userRecovery" && route === undefined);
   const { busyPercent } = users.machine;
   const bypass = findBypass(input);
+  const reach = findReach(drill.service, record, faults);
+  const concernsAll = ({ spec, instances = [] }: LoggedFault): boolean => spec.kind === "command" ||
+    spec.kind === "shift" || instances.some((name) => reach?.used.includes(serviceNameOf(name) ?? ""));
   return {
     summary: {
-      ...users, deploymentNotes: record.deploymentNotes,
+      ...users, deploymentNotes: record.deploymentNotes, ...(reach && { spared: reach.spared, unused: reach.unused }),
       absent: isExpected ? absent.map(({ instance }) => instance) : [],
     },
     assertions: [
       ...judged.map(({ result }) => result), ...checkRouteFindings(users, drill.assertions),
       ...(absence === undefined || assertsRecovery ? [] : [resultOf("every instance returns", false, absence)]),
     ],
-    touched: faults.map(({ spec, instances = [], began, until }) => requests.filter((request) =>
-      request.began <= until && (spec.kind === "command" || spec.kind === "shift" ? request.ended >= began
-        : instances.includes(request.instance ?? "") && request.ended >= began - beforeFaultMs)).length),
+    touched: faults.map((fault) => requests.filter(({ instance, began, ended }) => began <= fault.until &&
+      ((ended >= fault.began && concernsAll(fault)) ||
+        (fault.instances?.includes(instance ?? "") === true && ended >= fault.began - beforeFaultMs))).length),
     checks: [
       ...noVerdict(isExcused ? `Users failed, but the machine was overloaded: ${overload?.clause}.`
         : undefined, "machine"),
       ...untestedChecks([...record.gaps, ...bypass.untested, ...[describeUnsent(requests) ?? []].flat()]),
     ],
     notes: [
-      ...bypass.notes, ...routes.notes, ...describeLimits(drill, users), ...record.deploymentNotes ?? [],
+      ...reach?.unused.map(unusedText) ?? [], ...bypass.notes, ...routes.notes,
+      ...describeLimits(drill, users), ...record.deploymentNotes ?? [],
       ...(isExpected ? [] : absent.map(({ instance }) => `${instance} was not ready again when the drill ended.`)),
       ...(hasFailed && busyPercent !== null && busyPercent >= busyPercentMax
         ? [`The machine's CPUs were ${Math.round(busyPercent)}% busy, so the figures may be too high.`] : []),

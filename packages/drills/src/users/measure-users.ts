@@ -1,8 +1,11 @@
 // Computes what the users of a service saw (users-summary.ts) from the records of the load balancer, the relays and the
 // instances. It is a pure function, and takes O(n log n) time in the number of records.
 import { durationText } from "@azimuth/harness/duration.ts";
-import type { InstancePeriod, RelayedCall, UserRequest, VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
+import type {
+  InstancePeriod, RelayedCall, ServiceCall, UserRequest, VerifyingRead,
+} from "@azimuth/zonal-service/evidence.ts";
 import type { InstanceResult } from "@azimuth/zonal-service/instances/instance.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { Overload } from "@azimuth/zonal-service/machine-load.ts";
 import { listText } from "../compare/comparison.ts";
 import type { LoggedFault } from "../fault-log.ts";
@@ -18,6 +21,7 @@ import { summarizeVerification } from "./checks/verification.ts";
 import { describeCauses } from "./describe-causes.ts";
 import { exitSlackMs, findCauses, type Causes } from "./find-causes.ts";
 import { isFailedCall, Spans } from "./instance-activity.ts";
+import { Sources } from "./sources.ts";
 import { measureRecovery } from "./user-recovery.ts";
 import type { LostSummary, UserCounts, UsersSummary, ZoneUsers } from "./users-summary.ts";
 
@@ -25,7 +29,9 @@ import type { LostSummary, UserCounts, UsersSummary, ZoneUsers } from "./users-s
 export interface ServiceRecord extends Pick<UsersSummary, "machine" | "trafficOutput" | "skipped"> {
   readonly requests: readonly UserRequest[];
   readonly calls: readonly RelayedCall[];
+  readonly serviceCalls?: readonly ServiceCall[] | undefined;
   readonly periods: readonly InstancePeriod[];
+  /** Those of the service that gets the traffic come first. */
   readonly instances: readonly InstanceResult[];
   readonly reads: readonly VerifyingRead[];
   /** Whether the acknowledged requests were verified after the recovery. */
@@ -62,9 +68,12 @@ export function measureUsers(
   const calls = record.calls.filter(({ began, ended }) => ended >= times.began && began <= times.ended);
   const periods = record.periods.filter(({ began, ended }) => ended >= times.began && began <= times.ended);
   const callsByInstance = Map.groupBy(calls, ({ instance }) => instance);
-  const requestsByInstance = Map.groupBy(requests, ({ instance }) => instance);
+  const serviceCalls = countedRequests({ requests: record.serviceCalls ?? [] }, times) as readonly ServiceCall[];
+  const requestsByInstance = Map.groupBy([...requests, ...serviceCalls], ({ instance }) => instance);
   const observed = new Set(record.calls.length === 0 ? [] : instances.map(({ name }) => name));
-  const evidence = { requests, calls, periods, times, observed, staleSpans: staleSpansOf(faults) };
+  const system =
+    { requests, calls, serviceCalls, periods, instances, times, observed, staleSpans: staleSpansOf(faults) };
+  const evidence = new Sources(system).evidenceOf(serviceNameOf(instances[0]?.name ?? ""), requests);
   const total = countsOf(requests);
   const byPhase = Object.groupBy(requests, ({ began, ended }) =>
     (ended < times.faultsBegan || faults.length === 0 ? "before" : began >= times.faultsEnded ? "after" : "during"));
@@ -82,7 +91,8 @@ export function measureUsers(
     // A request is drawn at its arrival, as the outage counts it.
     timeline: computeTimeline(requests.map(({ began, ended, failure }) =>
       ({ began, ended, attempts: [], outcome: failure === null ? "completed" : "failed" })), times, "began"),
-    states: periods.slice(0, statesMax).map((period) => ({ ...period, ended: Math.min(period.ended, times.ended) })),
+    states: periods.filter(({ peer }) => peer === undefined).slice(0, statesMax)
+      .map((period) => ({ ...period, ended: Math.min(period.ended, times.ended) })),
     uncounted: {
       requests: record.requests.length - total.requests,
       failed: record.requests.filter(({ failure }) => failure !== null).length - total.failed,

@@ -24,6 +24,9 @@ export interface UsersSummary extends UserCounts, UserRecovery {
   readonly timeline: readonly TimeBucket[];
   /** The periods in which an instance was not simply running and in rotation. */
   readonly states: readonly InstancePeriod[];
+  /** With `services`, the programs that no fault reached, and those that no other program called. */
+  readonly spared?: readonly string[];
+  readonly unused?: readonly string[];
   /** The instances that did not return after the faults. */
   readonly absent?: readonly string[];
   /** A sentence for each way in which an Application Load Balancer would treat the service differently. */
@@ -68,7 +71,7 @@ export interface ZoneUsers extends UserCounts, UserRecovery, InstanceResult {
 export type Cause =
   | "dead instance" | "crash" | "no healthy instance" | "slow network" | "failed calls" | "rejected calls"
   | "slow calls" | "retry storm" | "queue" | "no response" | "broken connection" | "errors without failed calls"
-  | "stale reads" | "dead dependency" | "failover" | "large headers" | "machine" | "unknown";
+  | "stale reads" | "dead dependency" | "dead connection" | "failover" | "large headers" | "machine" | "unknown";
 
 export interface FailureGroup {
   readonly cause: Cause;
@@ -78,6 +81,8 @@ export interface FailureGroup {
   /** The requests that succeeded, but slowly. */
   readonly slow: number;
   readonly instances: readonly string[];
+  /** The service in which the failures began, if that is another than the users'. `cause` is then that service's. */
+  readonly source?: string;
   /** What the evidence shows, in a sentence or two. */
   readonly message: string;
   /** What most of the users got, for example "GET /products got HTTP 500: out of stock". */

@@ -5,7 +5,7 @@ import { matchesKey, namesKeys, type KeyFilter } from "@azimuth/faults/key-filte
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { isRegionName } from "@azimuth/regions/region-names.ts";
-import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
+import { namesProgram } from "@azimuth/zonal-service/instances/placement.ts";
 import { isCatalogFault } from "../drill.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import { injectedEffect } from "../legacy-names.ts";
@@ -29,7 +29,7 @@ export function countTouched(fault: LoggedFault, evidence: EffectEvidence): numb
     const isAffected = (request: RequestRecord): boolean => request.ended >= began && request.began <= until;
     return spec.kind === "command" ? evidence.requests.filter(isAffected).length : 0;
   }
-  if (instances.length > 0 && isInstanceName(spec.target)) return 0;
+  if (instances.length > 0 && namesProgram(spec.target, instances)) return 0;
   const stopsRouter = /^(kill|stop|restart|pause)$/.test(spec.kind) &&
     processes.some((name) => /(^|\/)router/.test(name));
   const from = stopsRouter ? began - beforeRouterMs : began;

@@ -5,7 +5,7 @@ import type { History } from "./history.ts";
 
 const lists = [
   "log.requests", "readBack.log.requests", "readBack.regions.arrivals", "service.requests", "service.reads",
-  "service.calls", "service.stored.items",
+  "service.calls", "service.serviceCalls", "service.stored.items",
 ] as const;
 
 /** JSON has no infinity, but reads this number as one. */

@@ -1,5 +1,6 @@
 // Sends one health check. As with an Application Load Balancer, it has a connection of its own and only its status
 // counts.
+import type { Socket } from "node:net";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { ServiceSpec } from "../spec.ts";
 import { sendHttp } from "../traffic/real-client.ts";
@@ -23,4 +24,18 @@ export async function checkHealth(
   if (failure !== null) return { status, problem: "it refused or closed the connection" };
   const hasPassed = isAlb ? status === 200 : status >= 200 && status < (ready === undefined ? 500 : 400);
   return { status, problem: hasPassed ? undefined : refusalText(path, status) };
+}
+
+/** Like `checkHealth`, for a TCP dependency. It closes the connection, which must not be established yet. */
+export function checkConnection(
+  socket: Socket, timeoutMs: number,
+): Promise<{ readonly problem: string | undefined; readonly status?: undefined }> {
+  return new Promise((resolve) => {
+    const end = (problem: string | undefined) => (): void => {
+      resolve({ problem });
+      socket.destroy();
+    };
+    socket.once("connect", end(undefined)).on("error", end("it refused the connection"))
+      .setTimeout(timeoutMs, end("it did not accept the connection"));
+  });
 }

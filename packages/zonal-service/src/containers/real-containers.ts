@@ -28,7 +28,7 @@ export async function openContainers(
   const relayPorts: Record<string, number> = {};
   const host: InstanceHost = {
     listenHost: "0.0.0.0",
-    startHint: `An instance must listen on 0.0.0.0:${port}, and respond to its \`ready\` path. ` +
+    startHint: () => `An instance must listen on 0.0.0.0:${port}, and respond to its \`ready\` path. ` +
       `\`docker compose logs ${compose}-1\` shows the output of the first.`,
     async open({ name }, relayPort) {
       relayPorts[name] = relayPort;

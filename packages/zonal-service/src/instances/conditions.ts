@@ -3,7 +3,7 @@
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { rampLevel, type Ramp } from "@azimuth/faults/ramp.ts";
 import type { LinkCondition } from "../network/link.ts";
-import { instancesIn, type Placement } from "./placement.ts";
+import { instancesIn, namesProgram, type Placement } from "./placement.ts";
 
 /**
  * A fault that only a service has. With "shift" the load balancer sends no new requests to the target, as in a zonal
@@ -27,12 +27,16 @@ export interface ActiveFault {
   readonly since: number;
   /** Set while a kill has cut the instance off from DynamoDB, but has not yet ended its process (`powerLossMs`). */
   readonly isPending?: boolean;
+  /** The instances that have failed over because of it, and that it therefore no longer reaches. */
+  readonly spared?: readonly string[];
 }
 
 export type ProcessCondition = "running" | "paused" | "stopped" | "killed";
 
-/** The other end of a link: the load balancer, or DynamoDB in a region. */
-export type Peer = { readonly kind: "users" } | { readonly kind: "database"; readonly region: string };
+/** The other end of a link: the load balancer, DynamoDB or another service of a region, or a TCP dependency. */
+export type Peer =
+  | { readonly kind: "users" } | { readonly kind: "database"; readonly region: string }
+  | { readonly kind: "instance"; readonly instance: Placement };
 
 /** The kinds of fault that act on an instance. The others concern only the database. */
 export const instanceFaultKinds: readonly string[] =
@@ -56,6 +60,13 @@ export function affects(fault: InstanceFault, instance: Placement): boolean {
     (fault.target === instance.region || from === instance.region);
 }
 
+/** Whether the fault makes a dependency with a standby fail over. Only its own stop or restart is a planned one. */
+export function startsFailover(fault: InstanceFault, instance: Placement): boolean {
+  const isPlanned = stopKinds.includes(fault.kind) && namesProgram(fault.target, [instance.name]);
+  const isLoss = endsProcess(fault.kind) || fault.kind === "pause" || (fault.kind === "cut" && !fault.from);
+  return isLoss && !isPlanned && affects(fault, instance);
+}
+
 export function processCondition(faults: readonly ActiveFault[], instance: Placement): ProcessCondition {
   const has = (...kinds: readonly string[]): boolean => hasFault(withoutPending(faults), instance, kinds);
   if (has(...killKinds)) return "killed";
@@ -68,7 +79,8 @@ export function endsProcess(kind: string): boolean {
 }
 
 export function hasFault(faults: readonly ActiveFault[], instance: Placement, kinds: readonly string[]): boolean {
-  return faults.some(({ fault }) => kinds.includes(fault.kind) && affects(fault, instance));
+  return faults.some(({ fault, spared }) =>
+    kinds.includes(fault.kind) && affects(fault, instance) && spared?.includes(instance.name) !== true);
 }
 
 function withoutPending(faults: readonly ActiveFault[]): readonly ActiveFault[] {
@@ -79,10 +91,13 @@ function withoutPending(faults: readonly ActiveFault[]): readonly ActiveFault[] 
 export function linkCondition(
   faults: readonly ActiveFault[], instance: Placement, peer: Peer, now: number,
 ): LinkCondition {
-  let isSilent = hasFault(peer.kind === "users" ? withoutPending(faults) : faults, instance, [...killKinds, "pause"]);
+  const silencing = [...killKinds, "pause"];
+  let isSilent = hasFault(peer.kind === "users" ? withoutPending(faults) : faults, instance, silencing) ||
+    (peer.kind === "instance" && hasFault(withoutPending(faults), peer.instance, silencing));
   let [delayMs, jitterMs, deliveredShare] = [0, 0, 1];
-  for (const { fault, since } of faults) {
-    if (!separates(fault, instance, peer)) continue;
+  for (const active of faults) {
+    const { fault, since } = active;
+    if (!separates(active, instance, peer)) continue;
     const until = fault.forMs === undefined ? {} : { until: since + fault.forMs };
     const level = rampLevel(fault as Ramp, { since, ...until }, now);
     if (fault.kind === "cut") isSilent = true;
@@ -95,9 +110,15 @@ export function linkCondition(
 }
 
 /** Whether a network fault lies between the instance and the peer. */
-function separates(fault: InstanceFault, instance: Placement, peer: Peer): boolean {
+function separates({ fault, spared }: ActiveFault, instance: Placement, peer: Peer): boolean {
   if (fault.kind !== "cut" && fault.kind !== "delay" && fault.kind !== "loss") return false;
   const { target, from } = fault;
+  if (peer.kind === "instance") {
+    const isIn = (place: string | undefined, each: Placement): boolean =>
+      instancesIn([each], place).length > 0 && spared?.includes(each.name) !== true;
+    return ([[instance, peer.instance], [peer.instance, instance]] as const).some(([one, other]) =>
+      isIn(target, one) && (from === undefined ? !isIn(target, other) : isIn(from, other)));
+  }
   if (peer.kind === "database" && peer.region !== instance.region) {
     const joins = (one: string, other: string): boolean => target === one && (from ?? other) === other;
     if (joins(instance.region, peer.region) || joins(peer.region, instance.region)) return true;

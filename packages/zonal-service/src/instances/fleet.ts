@@ -1,32 +1,35 @@
-// The instances of a service behind their load balancer: it starts them, applies the active faults to their processes,
-// links and registration, and records their states. All I/O is injected, so it also runs on virtual time.
+// The instances of a drill's programs: it starts them, applies the active faults to their processes, links and
+// registration, and records their states. All I/O is injected, so it also runs on virtual time.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
-import { durationText } from "@azimuth/harness/duration.ts";
-import { exitText, lastLines, type ProgramExit, type RunningProgram } from "@azimuth/harness/programs/program.ts";
+import { exitText, type ProgramExit, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import { Balancer } from "../balancer/balancer.ts";
-import { isRefusal } from "../balancer/target-health.ts";
 import type { ServiceEvidence } from "../evidence.ts";
 import type { Link } from "../network/link.ts";
-import { ServiceError, type ServiceSpec } from "../spec.ts";
+import { calleesOf, programOf, programsOf } from "../programs.ts";
+import type { ServiceSpec } from "../spec.ts";
 import {
-  affects, endsProcess, hasFault, killKinds, linkCondition, powerLossMs, processCondition, type ActiveFault,
-  type InstanceFault, type Peer,
+  affects, endsProcess, hasFault, killKinds, linkCondition, powerLossMs, processCondition, startsFailover,
+  type ActiveFault, type InstanceFault, type Peer,
 } from "./conditions.ts";
 import { Instance, type InstanceResult } from "./instance.ts";
 import type { Placement } from "./placement.ts";
+import { Readiness, type Member } from "./readiness.ts";
 
 export interface FleetDeps {
   readonly clock: Clock;
   readonly evidence: ServiceEvidence;
   /** Starts a process of the instance, on a new port. It never rejects. */
   launch(instance: Placement): Promise<RunningProgram>;
-  /** Sends a health check through the instance's link. Returns a clause that says why it failed, or undefined. */
+  /**
+   * Sends a health check through the instance's link, or connects to a TCP dependency. Returns a clause that says why
+   * that failed, or undefined.
+   */
   check(instance: string, timeoutMs: number): Promise<string | undefined>;
   /** Reports progress. */
   report(message: string): void;
-  /** A sentence for a user whose instance does not become ready, if the instance is not a local process. */
-  readonly startHint?: string | undefined;
+  /** Returns a sentence for a user whose instance does not become ready, if the instance is not a local process. */
+  readonly startHint?: ((program: ServiceSpec) => string) | undefined;
 }
 
 export interface InjectedFault {
@@ -36,73 +39,92 @@ export interface InjectedFault {
   end(ending?: Ending): Promise<void>;
 }
 
+interface Failover {
+  readonly count: number;
+  /** Present until the standby accepts connections. */
+  timer: Timer | undefined;
+}
+
 const pollMs = 100;
-/** A slow start is reported after this time, with the reason. */
-const slowStartMs = 5_000;
-/** A check at the start may take this long, because the first request of a process is slow. */
-const firstCheckMs = 5_000;
 /** The longest wait for the requests in progress before an instance is stopped. */
 const drainMsMax = 5_000;
-/** An instance that refuses its health check for this long, while another is ready, is a standby. */
-const standbyMs = 4_000;
-const errorLines = 20;
-const processHint = "An instance must listen on the port in the variable PORT, and respond to its `ready` path.";
-const downStates = ["killed", "stopped", "crashed"] as const;
 
 export class Fleet {
-  readonly balancer: Balancer;
   readonly #deps: FleetDeps;
-  readonly #spec: ServiceSpec;
-  readonly #instanceByName: ReadonlyMap<string, Instance>;
+  readonly #service: ServiceSpec;
+  /** The load balancer of a worker or a TCP dependency routes nothing, and only schedules its checks. */
+  readonly #balancerByProgram: ReadonlyMap<ServiceSpec, Balancer>;
+  readonly #members: readonly Member[];
+  readonly #readiness: Readiness;
   readonly #faults = new Set<ActiveFault>();
+  readonly #failoverByName = new Map<string, Failover>();
   readonly #linkListeners = new Set<() => void>();
-  /** The instances whose current process has passed a health check. */
-  readonly #ready = new Set<string>();
-  /** Since when an instance has answered each health check with an error. */
-  readonly #refusingSinceByName = new Map<string, number>();
-  readonly #exitByName = new Map<string, ProgramExit>();
   #phase: "starting" | "running" | "closed" = "starting";
 
-  constructor(deps: FleetDeps, spec: ServiceSpec, placements: readonly Placement[]) {
+  constructor(deps: FleetDeps, service: ServiceSpec, placements: readonly Placement[]) {
     const { clock, evidence, report } = deps;
     this.#deps = deps;
-    this.#spec = spec;
-    this.#instanceByName = new Map(placements.map((placement) => [placement.name, new Instance({
-      clock, evidence, launch: () => deps.launch(placement), drain: () => this.#drain(placement.name),
-      stop: spec, onCrash: (exit) => this.#noteCrash(placement.name, exit),
-    }, placement)]));
-    this.balancer = new Balancer({
-      clock, check: (name, timeoutMs) => this.#check(name, timeoutMs),
+    this.#service = service;
+    this.#balancerByProgram = new Map(programsOf(service).map((program) => [program, new Balancer({
+      clock, check: (name, timeoutMs) => this.#readiness.check(name, timeoutMs),
       onHealth(name, problem) {
+        if (program.protocol !== undefined) return;
         evidence.setState(name, "unhealthy", problem !== undefined, problem);
         report(problem === undefined ? `${name} is healthy again.` : `${name} is unhealthy: ${problem}.`);
       },
-    }, spec.balancer, placements);
+    }, program.balancer, placements.filter(({ name }) => programOf(service, name) === program))]));
+    this.#members = placements.map((placement) => {
+      const program = programOf(service, placement.name);
+      const balancer = this.balancerOf(program);
+      const instance = new Instance({
+        clock, evidence, launch: () => deps.launch(placement), drain: () => this.#drain(balancer, placement),
+        stop: program, onCrash: (exit) => this.#noteCrash(placement.name, exit),
+      }, placement);
+      return { name: placement.name, program, balancer, instance };
+    });
+    this.#readiness = new Readiness({
+      ...deps, isOver: () => this.#phase === "closed",
+      isLosingPower: (placement) => hasFault([...this.#faults], placement, killKinds),
+    }, this.#members);
+  }
+
+  /** Returns the load balancer of an HTTP service, by default of the one that gets the traffic. */
+  balancerOf(program = this.#service): Balancer {
+    return this.#balancerByProgram.get(program) as Balancer;
   }
 
   /**
-   * Resolves when all instances are ready or standbys, or throws a ServiceError. The first starts alone, because many
-   * services create their tables at the start.
+   * Resolves when all instances are ready or standbys, or throws a ServiceError. A program starts after those that it
+   * calls. Its first instance starts alone, because many services create their tables at the start.
    */
   async start(ending: Ending): Promise<void> {
-    const [first, ...others] = this.#instanceByName.values();
-    for (const group of first === undefined ? [] : [[first], others]) {
-      if (ending.isOver) return;
-      for (const instance of group) instance.set("running");
-      await Promise.all(group.map((instance) => this.#requireReady(instance, ending)));
-    }
+    await this.#inOrder((program) => calleesOf(this.#service, program), async ([first, ...others]) => {
+      for (const group of first === undefined ? [] : [[first], others]) {
+        if (ending.isOver || this.#phase === "closed") return;
+        for (const { instance } of group) instance.set("running");
+        await Promise.all(group.map((member) => this.#readiness.require(member, ending)));
+      }
+    });
+    if (this.#phase === "closed") return;
     this.#phase = "running";
-    this.balancer.startChecks();
+    for (const balancer of this.#balancerByProgram.values()) balancer.startChecks();
   }
 
   get results(): readonly InstanceResult[] {
-    return [...this.#instanceByName.values()].map(({ result }) => result);
+    return this.#members.map(({ instance }) => instance.result);
   }
 
   linkOf(instance: Placement, peer: Peer): Link {
+    const failover = (): Failover | undefined =>
+      (peer.kind === "instance" ? this.#failoverByName.get(peer.instance.name) : undefined);
     return {
-      condition: () => (this.#faults.size === 0 ? undefined
-        : linkCondition([...this.#faults], instance, peer, this.#deps.clock.wallNow())),
+      condition: () => {
+        const isFailingOver = failover()?.timer !== undefined;
+        if (this.#faults.size === 0 && !isFailingOver) return undefined;
+        const condition = linkCondition([...this.#faults], instance, peer, this.#deps.clock.wallNow());
+        return isFailingOver ? { ...condition, isSilent: true } : condition;
+      },
+      failovers: () => failover()?.count ?? 0,
       onChange: (listener): Timer => {
         this.#linkListeners.add(listener);
         return { cancel: () => void this.#linkListeners.delete(listener) };
@@ -112,9 +134,14 @@ export class Fleet {
 
   inject(fault: InstanceFault): InjectedFault {
     const { clock } = this.#deps;
-    const active = { fault, since: clock.wallNow(), isPending: killKinds.includes(fault.kind) };
-    const instances = [...this.#instanceByName.values()].filter(({ placement }) => affects(fault, placement));
+    const members = this.#members.filter(({ instance }) => affects(fault, instance.placement));
+    const moving = members.filter(({ program, instance }) =>
+      program.failoverMs !== undefined && startsFailover(fault, instance.placement));
+    const staying = members.filter((member) => !moving.includes(member));
+    const spared = moving.map(({ name }) => name);
+    const active = { fault, since: clock.wallNow(), isPending: killKinds.includes(fault.kind), spared };
     this.#faults.add(active);
+    for (const member of moving) this.#failOver(member);
     this.#apply();
     const complete = (): void => {
       timer?.cancel();
@@ -124,51 +151,86 @@ export class Fleet {
     const pendingMs = Math.min(powerLossMs, (fault.forMs ?? Infinity) / 2);
     const timer = active.isPending ? clock.after(pendingMs, complete) : undefined;
     return {
-      instances: instances.map(({ placement }) => placement.name),
+      instances: members.map(({ name }) => name),
       end: async (ending) => {
         complete();
         // What a killed process has just sent must not get through, and a stopped one must be gone before the next.
-        await Promise.all(instances.filter(({ isAlive }) => !isAlive && endsProcess(fault.kind))
-          .map((instance) => instance.untilExited()));
+        await Promise.all(staying.filter(({ instance }) => !instance.isAlive && endsProcess(fault.kind))
+          .map(({ instance }) => instance.untilExited()));
         this.#faults.delete(active);
         this.#apply();
-        if (fault.kind === "restart") await Promise.all(instances.map((each) => this.#untilReady(each, ending)));
+        if (fault.kind === "restart") await Promise.all(staying.map((each) => this.#readiness.until(each, ending)));
       },
     };
   }
 
-  /** Stops all instances gracefully. */
+  /** Stops all instances gracefully, each program after those that call it. */
   async close(): Promise<readonly InstanceResult[]> {
     this.#phase = "closed";
-    this.balancer.stopChecks();
+    for (const balancer of this.#balancerByProgram.values()) balancer.stopChecks();
     this.#faults.clear();
+    for (const failover of this.#failoverByName.values()) failover.timer = void failover.timer?.cancel();
     for (const listener of this.#linkListeners) listener();
-    const instances = [...this.#instanceByName.values()];
-    for (const instance of instances) instance.set("stopped");
-    await Promise.all(instances.map((instance) => instance.untilExited()));
+    const callersOf = (program: ServiceSpec): readonly ServiceSpec[] =>
+      programsOf(this.#service).filter((each) => calleesOf(this.#service, each).includes(program));
+    await this.#inOrder(callersOf, async (members) => {
+      for (const { instance } of members) instance.set("stopped");
+      await Promise.all(members.map(({ instance }) => instance.untilExited()));
+    });
     return this.results;
+  }
+
+  /** Calls `work` with the instances of each program, once it has ended for that program's `earlier` ones. */
+  async #inOrder(
+    earlier: (program: ServiceSpec) => readonly ServiceSpec[], work: (members: readonly Member[]) => Promise<void>,
+  ): Promise<void> {
+    const workByProgram = new Map<ServiceSpec, Promise<void>>();
+    const begin = (program: ServiceSpec): Promise<void> => {
+      const own = workByProgram.get(program) ?? Promise.all(earlier(program).map(begin))
+        .then(() => work(this.#members.filter((member) => member.program === program)));
+      workByProgram.set(program, own);
+      return own;
+    };
+    await Promise.all(programsOf(this.#service).map(begin));
+  }
+
+  /** The process keeps running, and stands for a standby with the same data. */
+  #failOver({ name, program: { failoverMs = 0 } }: Member): void {
+    const { clock, evidence, report } = this.#deps;
+    const { count = 0, timer } = this.#failoverByName.get(name) ?? {};
+    timer?.cancel();
+    evidence.setState(name, "failing over", true);
+    const failover: Failover = {
+      count: count + 1,
+      timer: clock.after(failoverMs, () => {
+        failover.timer = undefined;
+        evidence.setState(name, "failing over", false);
+        report(`${name} has failed over, and accepts new connections.`);
+        this.#apply();
+      }),
+    };
+    this.#failoverByName.set(name, failover);
   }
 
   #apply(): void {
     if (this.#phase !== "running") return;
     const { clock, evidence } = this.#deps;
     const faults = [...this.#faults];
-    for (const [name, instance] of this.#instanceByName) {
+    for (const { name, program, instance, balancer } of this.#members) {
       const { placement } = instance;
       const condition = processCondition(faults, placement);
-      const isShifted = hasFault(faults, placement, ["shift"]);
+      const isShifted = hasFault(faults, placement, ["shift"]) && program.protocol === undefined;
       const isCutOff = hasFault(faults, placement, ["cut"]) &&
         linkCondition(faults, placement, { kind: "users" }, clock.wallNow()).isSilent;
       if (condition === "killed" || condition === "stopped") {
-        this.#ready.delete(name);
-        this.#refusingSinceByName.delete(name);
+        this.#readiness.noteEnd(name);
         evidence.setState(name, condition, true);
       }
       // An orchestrator deregisters an instance before it stops it, and registers the next as a new target.
       const isDeregistered = condition === "stopped" && !hasFault(faults, placement, ["terminate"]);
-      if (isDeregistered) this.balancer.register(name);
-      this.balancer.setDrained(name, isDeregistered);
-      this.balancer.setShifted(name, isShifted);
+      if (isDeregistered) balancer.register(name);
+      balancer.setDrained(name, isDeregistered);
+      balancer.setShifted(name, isShifted);
       evidence.setState(name, "losing power", condition !== "killed" && hasFault(faults, placement, killKinds));
       evidence.setState(name, "paused", condition === "paused");
       evidence.setState(name, "shifted", isShifted);
@@ -179,92 +241,16 @@ export class Fleet {
     for (const listener of this.#linkListeners) listener();
   }
 
-  async #check(name: string, timeoutMs: number): Promise<string | undefined> {
-    const instance = this.#instanceByName.get(name) as Instance;
-    const problem = await this.#deps.check(name, timeoutMs);
-    const { clock, evidence } = this.#deps;
-    evidence.updateState(name, "unhealthy", problem ?? null);
-    if (hasFault([...this.#faults], instance.placement, killKinds)) return problem ?? "it is losing power";
-    if (!instance.isAlive) return problem ?? "it is shutting down";
-    if (!isRefusal(problem)) this.#refusingSinceByName.delete(name);
-    else if (!this.#refusingSinceByName.has(name)) this.#refusingSinceByName.set(name, clock.now());
-    if (problem === undefined) this.#ready.add(name);
-    const isUp = problem === undefined || this.#isStandby(name);
-    if (isUp) for (const state of downStates) evidence.setState(name, state, false);
-    return problem;
-  }
-
-  #isStandby(name: string): boolean {
-    const refusingMs = this.#deps.clock.now() - (this.#refusingSinceByName.get(name) ?? Infinity);
-    return refusingMs >= Math.min(standbyMs, this.#spec.startupMs / 2) &&
-      [...this.#ready].some((each) => each !== name);
-  }
-
-  async #requireReady(instance: Instance, ending: Ending): Promise<void> {
-    const { clock, report, startHint = processHint } = this.#deps;
-    const { name } = instance.placement;
-    const began = clock.now();
-    let hasReported = false;
-    while (!ending.isOver && this.#phase === "starting") {
-      const problem = await this.#check(name, firstCheckMs);
-      if (problem === undefined) return this.balancer.noteCheck(name, undefined);
-      if (this.#isStandby(name)) {
-        report(`${name} counts as a standby, and gets no requests until it passes its health check.`);
-        const { unhealthyThreshold } = this.#spec.balancer;
-        for (let count = 0; count < unhealthyThreshold; count++) this.balancer.noteCheck(name, problem);
-        return;
-      }
-      const exit = this.#exitByName.get(name);
-      if (exit !== undefined) throw new ServiceError(earlyExitText(name, exit, this.#ready.size > 0, startHint));
-      if (clock.now() - began >= this.#spec.startupMs) {
-        instance.set("killed");
-        await instance.untilExited();
-        const limit = durationText(this.#spec.startupMs);
-        throw new ServiceError(withOutput(`${name} was not ready within ${limit}: ${problem}. ${startHint} ` +
-          "`service.startup` allows more time.", instance.result.output));
-      }
-      if (!hasReported && clock.now() - began >= slowStartMs) {
-        hasReported = true;
-        const limit = `The limit is ${durationText(this.#spec.startupMs)}.`;
-        report([`${name} is not ready yet: ${problem}.`, limit, this.#deps.startHint ?? []].flat().join(" "));
-      }
-      await sleep(clock, pollMs, ending);
-    }
-  }
-
-  async #untilReady({ placement: { name } }: Instance, ending: Ending | undefined): Promise<void> {
+  async #drain(balancer: Balancer, placement: Placement): Promise<void> {
     const { clock } = this.#deps;
-    const giveUpAt = clock.now() + this.#spec.startupMs;
-    const isBack = (): boolean => this.#ready.has(name) || this.#isStandby(name);
-    while (!isBack() && clock.now() < giveUpAt && ending?.isOver !== true && this.#phase === "running") {
-      await sleep(clock, pollMs, ending);
-    }
-  }
-
-  async #drain(name: string): Promise<void> {
-    const { clock } = this.#deps;
-    const { placement } = this.#instanceByName.get(name) as Instance;
     const giveUpAt = clock.now() + (hasFault([...this.#faults], placement, ["terminate"]) ? 0 : drainMsMax);
-    while (this.balancer.inFlight(name) > 0 && clock.now() < giveUpAt && this.#phase === "running") {
+    while (balancer.inFlight(placement.name) > 0 && clock.now() < giveUpAt && this.#phase === "running") {
       await sleep(clock, pollMs);
     }
   }
 
   #noteCrash(name: string, exit: ProgramExit): void {
-    this.#ready.delete(name);
-    this.#exitByName.set(name, exit);
+    this.#readiness.noteEnd(name, exit);
     if (this.#phase === "running") this.#deps.report(`${name} ${exitText(exit)}, and will be restarted.`);
   }
-}
-
-function earlyExitText(name: string, exit: ProgramExit, isAnotherReady: boolean, startHint: string): string {
-  const hint = (exit.code ?? exit.signal) === null ? ` ${startHint}`
-    : exit.code === 0 ? " Its command must stay in the foreground."
-    : isAnotherReady ? " Another instance is running, so the two may need the same port or file." : "";
-  return withOutput(`${name} ${exitText(exit)} before it was ready.${hint}`, exit.output);
-}
-
-function withOutput(message: string, output: string): string {
-  const lines = lastLines(output, errorLines);
-  return lines === "" ? message : `${message} Its last output:\n${lines}`;
 }

@@ -45,6 +45,7 @@ export class Instance {
   #shuttingDown: Promise<void> | undefined;
   #restartWait = new Ending();
   #starts = 0;
+  #startedAt = 0;
   #crashes = 0;
   #output = "";
   /** The output of the last process that exited unasked. */
@@ -58,6 +59,10 @@ export class Instance {
   /** Whether a process exists that has not been told to exit. */
   get isAlive(): boolean {
     return this.#program !== undefined && !this.#isEnding;
+  }
+
+  get uptimeMs(): number {
+    return this.isAlive ? this.#deps.clock.now() - this.#startedAt : 0;
   }
 
   get result(): InstanceResult {
@@ -89,7 +94,7 @@ export class Instance {
     const { clock, evidence } = this.#deps;
     while (this.#wantsProcess) {
       const program = await this.#deps.launch();
-      [this.#program, this.#isEnding] = [program, false];
+      [this.#program, this.#isEnding, this.#startedAt] = [program, false, clock.now()];
       this.#starts++;
       this.#enforce();
       const exit = await program.exit;

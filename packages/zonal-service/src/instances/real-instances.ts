@@ -1,6 +1,7 @@
-// Gives each instance of a service its two sides of the network, wherever its process runs:
+// Gives each instance of a drill's programs its sides of the network, wherever its process runs:
 //
 //   load balancer → link → instance → relay → link → DynamoDB
+//                                   → gateway → the load balancer of another service, or a TCP dependency
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -11,13 +12,16 @@ import { portOf, socketOptions, type Listener } from "@azimuth/harness/guard/rea
 import type { RunningProgram } from "@azimuth/harness/programs/program.ts";
 import type { Ending } from "@azimuth/harness/sleep.ts";
 import type { BalancerServerDeps, Upstream } from "../balancer/real-balancer.ts";
-import { checkHealth } from "../balancer/real-health-check.ts";
+import { checkConnection, checkHealth } from "../balancer/real-health-check.ts";
 import type { Deployment, DeploymentRequest } from "../deployment.ts";
 import { openLink } from "../network/real-link.ts";
 import { withHeaderLimit } from "../network/real-proxy.ts";
 import { openRelay } from "../network/real-relay.ts";
+import { programOf } from "../programs.ts";
+import type { ServiceSpec } from "../spec.ts";
 import { Fleet } from "./fleet.ts";
 import type { Placement } from "./placement.ts";
+import { openGateways, type Gateways } from "./real-gateways.ts";
 
 export interface NetworkDeps {
   readonly clock: Clock;
@@ -30,10 +34,10 @@ export interface NetworkDeps {
 export interface InstanceHost {
   /** The address on which the relays and the load balancer listen. */
   readonly listenHost: string;
-  /** A sentence for a user whose instance does not become ready. */
-  readonly startHint?: string;
-  /** Prepares an instance whose DynamoDB calls must go to this port. Throws a ServiceError. */
-  open(instance: Placement, relayPort: number): Promise<HostedInstance>;
+  /** Returns a sentence for a user whose instance does not become ready. */
+  readonly startHint?: (program: ServiceSpec) => string;
+  /** Prepares an instance whose calls must go to these ports and addresses. Throws a ServiceError. */
+  open(instance: Placement, relayPort: number, urlByService: ReadonlyMap<string, URL>): Promise<HostedInstance>;
 }
 
 export interface HostedInstance extends Closable {
@@ -53,7 +57,7 @@ export interface Targets
 
 type Closable = Pick<Listener, "close">;
 
-interface Wiring extends Upstream {
+export interface Wiring extends Upstream {
   readonly hosted: HostedInstance;
 }
 
@@ -73,11 +77,15 @@ export async function openInstances(
     launch: ({ name }) => wiringOf(name).hosted.launch(),
     async check(name, timeoutMs) {
       const { target, hosted } = wiringOf(name);
-      const { problem, status } = await checkHealth(target, service, timeoutMs);
-      if (problem === undefined && status !== 200 && service.ready !== undefined) otherStatus = status;
+      const program = programOf(service, name);
+      const { problem, status = 200 } = program.protocol === "tcp" ? await checkConnection(hosted.connect(), timeoutMs)
+        : await checkHealth(target, program, timeoutMs);
+      if (problem === undefined && status !== 200 && program.ready !== undefined) otherStatus = status;
       return problem?.replace(/the connection$/, `the connection to ${hosted.addressText()}`);
     },
   }, service, placements);
+  const gateways = await openGateways(deps, request, { fleet, wiringOf });
+  opened.push(gateways);
   const close = async () => {
     const results = await fleet.close();
     await Promise.all(opened.map((each) => each.close()));
@@ -85,17 +93,18 @@ export async function openInstances(
   };
   try {
     for (const instance of placements) {
-      wiringByName.set(instance.name, await wire(deps, request, { host, fleet, instance, opened }));
+      wiringByName.set(instance.name, await wire(deps, request, { host, fleet, gateways, instance, opened }));
     }
   } catch (error) {
     await close();
     throw error;
   }
   return {
-    route: (preferred) => fleet.balancer.route(preferred), start: (ending) => fleet.start(ending),
+    route: (preferred) => fleet.balancerOf().route(preferred), start: (ending) => fleet.start(ending),
     inject: (fault) => fleet.inject(fault), instances: () => fleet.results,
-    notes: () => (otherStatus === undefined ? [] : [`The health check got HTTP ${otherStatus}, which an Application ` +
-      "Load Balancer by default counts as a failure."]),
+    notes: () => [...gateways.notes, ...(otherStatus === undefined ? [] : [
+      `The health check got HTTP ${otherStatus}, which an Application Load Balancer by default counts as a failure.`,
+    ])],
     upstreamOf: (name) => ({ target: wiringOf(name).target, agent: wiringOf(name).agent }), close,
     listenHost: host.listenHost,
   };
@@ -104,7 +113,9 @@ export async function openInstances(
 /** Adds all that must be closed to `opened`. */
 async function wire(
   { clock, random, target: cluster }: NetworkDeps, { evidence }: DeploymentRequest,
-  { host, fleet, instance, opened }: { host: InstanceHost; fleet: Fleet; instance: Placement; opened: Closable[] },
+  { host, fleet, gateways, instance, opened }: {
+    host: InstanceHost; fleet: Fleet; gateways: Gateways; instance: Placement; opened: Closable[];
+  },
 ): Promise<Wiring> {
   const keep = <Each extends Closable>(each: Each): Each => (opened.push(each), each);
   const linkPortByRegion = new Map<string, number>();
@@ -113,7 +124,7 @@ async function wire(
     linkPortByRegion.set(region, keep(await openLink(back, () => connectTo(new URL(cluster.endpoint)))).port);
   }
   const relay = keep(await openRelay(evidence, instance, linkPortByRegion, host.listenHost));
-  const hosted = keep(await host.open(instance, relay.port));
+  const hosted = keep(await host.open(instance, relay.port, await gateways.openFor(instance)));
   const front =
     keep(await openLink({ clock, random, link: fleet.linkOf(instance, { kind: "users" }) }, hosted.connect));
   const agent = withHeaderLimit(new Agent({ keepAlive: true, timeout: idleConnectionMs }));

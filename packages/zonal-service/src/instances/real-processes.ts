@@ -5,6 +5,7 @@ import { GuardError, type Guard, type GuardSpec } from "@azimuth/harness/guard/g
 import { listen, socketOptions } from "@azimuth/harness/guard/real-listeners.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
+import { programOf, withAddresses } from "../programs.ts";
 import { ServiceError, type ServiceSpec } from "../spec.ts";
 import { localZone } from "./placement.ts";
 import type { InstanceHost, NetworkDeps } from "./real-instances.ts";
@@ -24,11 +25,13 @@ export function hostInProcesses(deps: ProcessDeps, service: ServiceSpec): Instan
   const portByName = new Map<string, number>();
   return {
     listenHost: "127.0.0.1",
-    async open(instance, relayPort) {
+    async open(instance, relayPort, urlByService) {
       const { name, region } = instance;
+      const program = programOf(service, name);
       const endpoint = `http://127.0.0.1:${relayPort}`;
       const regions = deps.target.regions?.map((each) => ({ name: each.name, endpoint }));
-      const guard = await deps.openGuard({ target: { ...deps.target, endpoint, region, regions }, env: service.env })
+      const env = withAddresses(program.env, urlByService);
+      const guard = await deps.openGuard({ target: { ...deps.target, endpoint, region, regions }, env })
         .catch((error: unknown) => {
           throw error instanceof GuardError ? new ServiceError(error.message) : error;
         });
@@ -37,7 +40,7 @@ export function hostInProcesses(deps: ProcessDeps, service: ServiceSpec): Instan
           const port = await freePort(deps.random, [...portByName.values()]);
           portByName.set(name, port);
           const own = { PORT: String(port), AZIMUTH_ZONE: localZone(instance), AZIMUTH_INSTANCE: name };
-          const command = service.run as CommandLine;
+          const command = program.run as CommandLine;
           return startRealProgram({ command, folder: deps.folder, environment: { ...guard.environment, ...own } });
         },
         connect: () => connectToLoopback(portByName.get(name) ?? 0),

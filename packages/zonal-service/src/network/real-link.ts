@@ -9,11 +9,11 @@ const chunksMax = 64;
 
 /** `connect` opens a connection to the destination, which must allow half-open connections. */
 export function openLink(deps: ChannelDeps, connect: () => Socket): Promise<Listener> {
-  const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => join(deps, client, connect));
+  const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => joinOverLink(deps, client, connect));
   return listen(server, "127.0.0.1", 0);
 }
 
-function join(deps: ChannelDeps, client: Socket, connect: () => Socket): void {
+export function joinOverLink(deps: ChannelDeps, client: Socket, connect: () => Socket): void {
   const [outward, inward] = [new Channel(deps), new Channel(deps)];
   let destination: Socket | undefined;
   // A connection that its client abandons on a silent link never delivers what it holds.

@@ -8,14 +8,15 @@ import type { Tolerate } from "../../verdict/tolerances.ts";
 import { checkItems, traceItems, type ItemEvidence } from "./check-items.ts";
 import { checkRefusals } from "./check-refusals.ts";
 import { checkResponses } from "./check-responses.ts";
-import { Impairments } from "./impairments.ts";
+import { Impairments, type ImpairmentInput } from "./impairments.ts";
 import type { StoredItems } from "./item-states.ts";
 import type { CheckContext, CheckResult } from "./check-context.ts";
 import { findVerificationFindings, verifyRequests, type Verified } from "./verification.ts";
 
 export interface RoutesInput {
   readonly drill: Pick<Drill, "ignore">;
-  readonly record: { readonly [List in "requests" | "reads" | "calls" | "periods"]: Readonly<ServiceEvidence[List]> };
+  readonly record: Pick<ImpairmentInput, "serviceCalls"> &
+    { readonly [List in "requests" | "reads" | "calls" | "periods"]: Readonly<ServiceEvidence[List]> };
   /** The application's requests in the routers' logs. */
   readonly records: readonly RequestRecord[];
   readonly faults: readonly LoggedFault[];

@@ -1,20 +1,21 @@
 // Indexes what could explain a difference: the faults, the states of the instances, and their DynamoDB calls that
 // failed, were slow or were processed in part. A difference without any of these is not held against a service.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
-import type { InstancePeriod, InstanceState, RelayedCall } from "@azimuth/zonal-service/evidence.ts";
-import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
+import type { InstancePeriod, InstanceState, RelayedCall, ServiceCall } from "@azimuth/zonal-service/evidence.ts";
+import { isInstanceName, serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { LoggedFault } from "../../fault-log.ts";
 import { injectedEffect } from "../../legacy-names.ts";
 import { wasResponseLost } from "../../traffic/injected-effects.ts";
 import { writing } from "../../traffic/traffic.ts";
 import { isFailure } from "../../verdict/calls.ts";
 import { durationOf, type Timed } from "../../verdict/raised-latency.ts";
-import { isFailedCall, Spans, Times } from "../instance-activity.ts";
+import { isFailedCall, Spans, Times, unavailableStates } from "../instance-activity.ts";
 
 export interface ImpairmentInput {
   readonly faults: readonly LoggedFault[];
   readonly periods: readonly InstancePeriod[];
   readonly calls: readonly RelayedCall[];
+  readonly serviceCalls?: readonly ServiceCall[] | undefined;
   readonly records: readonly RequestRecord[];
 }
 
@@ -35,13 +36,19 @@ export class Impairments {
   readonly #faults: readonly LoggedFault[];
   readonly #periods: readonly InstancePeriod[];
   readonly #impaired: Spans;
+  /** The periods in which a dependency was down, or an instance that uses it could not reach it. */
+  readonly #outages: readonly InstancePeriod[];
   /** The most specific descriptions come first. Each map has an index for an instance, and one for its reads. */
   readonly #indexes: readonly ReadonlyMap<string, CallIndex>[];
 
-  constructor({ faults, periods, calls, records }: ImpairmentInput) {
+  constructor({ faults, periods, calls, serviceCalls = [], records }: ImpairmentInput) {
     this.#faults = faults;
     this.#periods = periods;
-    this.#impaired = new Spans([...faults.map(({ began, until }) => ({ began, ended: until })), ...periods]
+    const used = new Set(periods.filter(({ state }) => state === "connected").map(({ peer }) => peer));
+    this.#outages = periods.filter(({ instance, state }) => state === "down" || state === "unacknowledged data" ||
+      (used.has(instance) && unavailableStates.includes(state)));
+    this.#impaired = new Spans([...faults.map(({ began, until }) => ({ began, ended: until })),
+      ...periods.filter(({ state }) => state !== "connected" && state !== "dead connection")]
       .map(({ began, ended }) => ({ began, ended: ended + aftermathMs })));
     const relayed = (some: readonly RelayedCall[], adjective: string): readonly BadCall[] =>
       some.map(({ instance, began, ended, operation = "call" }) =>
@@ -53,7 +60,13 @@ export class Impairments {
         : [{ instance: instanceOf(record) ?? "", began, ended, isRead: !writing.test(operation), text }];
     });
     const slow = calls.filter((call) => durationOf(call) > slowCallMs);
-    this.#indexes = [recorded, relayed(calls.filter(isFailedCall), "failed"), relayed(slow, "slow")].map(indexOf);
+    const failed = serviceCalls.filter(({ failure }) => failure !== null).map(({ caller, name, began, ended }) =>
+      ({ instance: caller, began, ended, isRead: true, text: `a failed call to ${name}` }));
+    // The call of a service that others call may serve a request of any instance.
+    const called = new Set(serviceCalls.map(({ instance }) => instance));
+    this.#indexes = [recorded, relayed(calls.filter(isFailedCall), "failed"), failed, relayed(slow, "slow")]
+      .map((own) => indexOf([...own, ...own.filter(({ instance }) => called.has(instance))
+        .map((call) => ({ ...call, instance: "" }))]));
   }
 
   /** Whether no fault was active in this time or just before it, and every instance was running. */
@@ -74,8 +87,9 @@ export class Impairments {
   /** Returns a noun phrase if reads were stale, or a dependency was down, in this time. */
   badSourceIn(span: Timed): string | undefined {
     const isStale = staleSpansOf(this.#faults).some((stale) => overlaps(stale, span));
-    const down = this.#periods.find((period) => period.state === "down" && overlaps(period, span));
-    return isStale ? "a read that could be stale" : down && `the loss of ${down.instance}`;
+    const down = this.#outages.find((period) => overlaps(period, span));
+    const name = down?.peer ?? down?.instance;
+    return isStale ? "a read that could be stale" : name && `the loss of ${serviceNameOf(name) ?? name}`;
   }
 
   periodIn(instance: string | null, states: readonly InstanceState[], span: Timed): InstancePeriod | undefined {

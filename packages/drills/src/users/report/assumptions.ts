@@ -1,5 +1,6 @@
-// The sentences on what a pass depends on: the settings of the load balancer, and the zones that no fault reached.
+// The sentences on what a pass depends on: the settings of the load balancer, and what no fault reached.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { balancerPresets, removalMsOf } from "@azimuth/zonal-service/spec.ts";
 import { listText } from "../../compare/comparison.ts";
 import type { DrillVerdict } from "../../drill-verdict.ts";
@@ -19,11 +20,23 @@ export function assumptionText({ drill: { service }, users }: DrillVerdict): str
     `would fail for ${alb}, and with those of Kubernetes for ${kubernetes}; \`balancer: { preset: alb }\` tests that.`;
 }
 
-/** Returns undefined unless the faults have reached some zones, but not all. */
-export function sparedText({ users }: DrillVerdict): string | undefined {
-  const reached =
-    new Set(users?.states.filter(({ state }) => lossStates.includes(state)).map(({ instance }) => instance));
-  const spared = users?.zones.filter(({ name }) => !reached.has(name)).map(({ zone }) => zone) ?? [];
-  return reached.size === 0 || spared.length === 0 ? undefined : `The drill spared ${listText(spared)}, ` +
-    "so the loss of a leader there was not tested. `drill all` takes each zone in turn.";
+/** Returns undefined unless the faults have reached some zones but not all, or have spared a program. */
+export function sparedText({ users, faults }: DrillVerdict): string | undefined {
+  const { zones = [], states = [], spared: programs = [] } = users ?? {};
+  const lost = new Set(states.filter(({ state }) => lossStates.includes(state)).map(({ instance }) => instance));
+  const own = zones.filter(({ name }) => serviceNameOf(name) === serviceNameOf(zones[0]?.name ?? ""));
+  const spared = own.filter(({ name }) => !lost.has(name)).map(({ zone }) => zone);
+  return [
+    spared.length === 0 || spared.length === own.length ? [] : `The drill spared ${listText(spared)}, ` +
+      "so the loss of a leader there was not tested. `drill all` takes each zone in turn.",
+    programs.length === 0 || faults.length === 0 ? [] : sparedProgramsText(programs),
+  ].flat().join(" ") || undefined;
+}
+
+export function sparedProgramsText(names: readonly string[]): string {
+  return `No fault reached ${listText(names)}.`;
+}
+
+export function unusedText(name: string): string {
+  return `No program called ${name} at the address that the drill gave it, so its faults tested nothing.`;
 }

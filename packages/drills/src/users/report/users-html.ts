@@ -9,7 +9,7 @@ import { totalOf } from "../user-assertions.ts";
 import type { FailureGroup, UsersSummary } from "../users-summary.ts";
 import {
   countCells, countColumns, findingTitle, fixByCause, operationParts, periodText, phaseRows, sizeText, statusesText,
-  summaryLines, zoneCells, zoneColumns, zoneRecoveryNotes,
+  summaryLines, zoneColumns, zoneRecoveryNotes, zoneRow,
 } from "./users-wording.ts";
 
 const findingsMax = 20;
@@ -23,7 +23,7 @@ export function usersSummaryLines(verdict: DrillVerdict): readonly ResultLine[] 
 export function usersHtml(verdict: DrillVerdict): string {
   const { users } = verdict;
   if (users === undefined || users.requests === 0) return "";
-  const zones = users.zones.map((zone) => [zone.zone, ...zoneCells(zone)]);
+  const zones = users.zones.map(zoneRow);
   const kinds = users.byRequest.map((each) => [each.name, ...countCells(each), statusesText(each)]);
   const causes = users.causes.map((group) => causeHtml(group, verdict));
   const findings = users.findings.slice(0, findingsMax).map(findingHtml);

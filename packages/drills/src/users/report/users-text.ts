@@ -6,7 +6,7 @@ import type { DrillVerdict } from "../../drill-verdict.ts";
 import type { RouteFinding, ShownOperation } from "../checks/route-finding.ts";
 import {
   countColumns, findingTitle, fixByCause, operationParts, periodText, phaseRows, sizeText, statusesText, summaryLines,
-  zoneCells, zoneColumns, zoneRecoveryNotes,
+  zoneColumns, zoneRecoveryNotes, zoneRow,
 } from "./users-wording.ts";
 
 export type Section = readonly [title: string, lines: readonly string[]];
@@ -26,7 +26,7 @@ export function usersSections(verdict: DrillVerdict): readonly Section[] {
   const { users, outcome } = verdict;
   if (users === undefined || users.requests === 0) return [];
   const phases = phaseRows(users);
-  const zones = users.zones.map((zone) => [zone.zone, ...zoneCells(zone)]);
+  const zones = users.zones.map(zoneRow);
   const causes = outcome === "passed" ? [] : users.causes.flatMap((group) => [
     `${group.cause}: ${sizeText(group)}, ${periodText(group, verdict)}`, `  ${visible(group.example)}`,
     ...(fixByCause[group.cause] === undefined ? [] : [`  Fix: ${fixByCause[group.cause]}`]),

@@ -1,5 +1,6 @@
 // The sentences about a service's users that the text, HTML and JUnit reports and the console share.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { isGenerated, isReadingMethod } from "@azimuth/zonal-service/spec.ts";
 import { listText } from "../../compare/comparison.ts";
 import type { DrillVerdict } from "../../drill-verdict.ts";
@@ -22,6 +23,7 @@ export const callsOnlyText = "Only DynamoDB calls were measured. The drill has n
 export const fixByCause: Readonly<Record<Cause, string | undefined>> = {
   "dead instance": "Some of these failures are unavoidable. Quicker health checks, or retries in clients, reduce them.",
   "dead dependency": "Replicate it across the zones, or give its calls a short timeout and serve without it.",
+  "dead connection": "Give the client a socket timeout, or TCP keepalive with a user timeout, so that it reconnects.",
   "failover": "Let every instance serve by itself, or shorten the time until another one takes over.",
   "large headers": "Send fewer or smaller cookies and headers.",
   "crash": "Handle the error that the instance's output shows.",
@@ -55,11 +57,20 @@ export function summaryLines(verdict: DrillVerdict): readonly SummaryLine[] {
   const tone = users.failed === 0 ? "good" : outcome === "failed" ? "bad" : "quiet";
   return [
     { label: "Users", text: usersText(verdict, users), tone }, ...lostLines(verdict, users),
-    ...shownFindings(users).map(findingLine),
+    ...shownFindings(users).map(findingLine), ...exitLines(users),
     ...users.causes.slice(0, causesShown).map((group): SummaryLine =>
       ({ label: "Cause", text: `${sizeText(group)}: ${group.message}`, tone: "quiet" })),
     ...otherCausesLines(users), ...uncheckedLines(users), ...limitLines(verdict),
   ];
+}
+
+/** The exit of a backend may fail no request, and so be in no cause. */
+function exitLines({ states }: UsersSummary): readonly SummaryLine[] {
+  const exits = states.filter(({ instance, state }) => state === "crashed" && serviceNameOf(instance) !== undefined);
+  return [...Map.groupBy(exits, ({ instance }) => serviceNameOf(instance))].map(([name, own]) => {
+    const zones = [...new Set(own.map(({ instance }) => instance.split("@")[1] ?? ""))].sort();
+    return { label: "Exited", text: `${name} ${own[0]?.detail} in ${listText(zones)}.`, tone: "bad" };
+  });
 }
 
 /** `drill all` states these once for all its scenarios. */
@@ -178,10 +189,11 @@ export function countCells({ requests, failed, medianMs, p99Ms, longestMs }: Use
   return [String(requests), String(failed), ...[medianMs, p99Ms, longestMs].map(timeCell)];
 }
 
-export function zoneCells(zone: ZoneUsers): readonly string[] {
-  const { outage, recoveryMs, attempts, failedAttempts } = zone;
-  return [...countCells(zone), timeCell(outage?.ms ?? null), timeCell(recoveryMs), String(attempts),
-    String(failedAttempts)];
+/** The row of an instance of `services` has its name, because its zone has several. */
+export function zoneRow(zone: ZoneUsers): readonly string[] {
+  const { name, outage, recoveryMs, attempts, failedAttempts } = zone;
+  return [serviceNameOf(name) === undefined ? zone.zone : name, ...countCells(zone), timeCell(outage?.ms ?? null),
+    timeCell(recoveryMs), String(attempts), String(failedAttempts)];
 }
 
 function timeCell(ms: number | null): string {

@@ -1,0 +1,33 @@
+// Tells which programs of `services` were in use, and which the faults reached. A fault on a program that nothing calls
+// has tested nothing.
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { programsOf } from "@azimuth/zonal-service/programs.ts";
+import type { ServiceSpec } from "@azimuth/zonal-service/spec.ts";
+import type { LoggedFault } from "../fault-log.ts";
+import type { ServiceRecord } from "./measure-users.ts";
+
+export interface Reach {
+  /** The backends that were called, and the workers. */
+  readonly used: readonly string[];
+  readonly unused: readonly string[];
+  readonly spared: readonly string[];
+}
+
+export function findReach(
+  service: ServiceSpec | undefined, { periods, serviceCalls = [] }: ServiceRecord, faults: readonly LoggedFault[],
+): Reach | undefined {
+  if (service?.backends === undefined) return undefined;
+  const called = new Set([
+    ...new Set(serviceCalls.map(({ name }) => name)),
+    ...periods.filter(({ state }) => state === "connected").map(({ peer = "" }) => serviceNameOf(peer)),
+  ]);
+  const reached = new Set(faults.flatMap(({ spec, instances = [] }) =>
+    ("caller" in spec && spec.caller !== undefined ? spec.caller : instances)).map(serviceNameOf));
+  const namesOf = (programs: readonly ServiceSpec[] = []): readonly string[] => programs.map(({ name = "" }) => name);
+  const { used, unused } = Object.groupBy(service.backends, ({ name, protocol }) =>
+    (protocol === "none" || called.has(name) ? "used" : "unused"));
+  return {
+    used: namesOf(used), unused: namesOf(unused),
+    spared: namesOf(programsOf(service)).filter((name) => !reached.has(name)),
+  };
+}

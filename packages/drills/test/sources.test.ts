@@ -1,0 +1,65 @@
+// Tests that a failure is followed to the program in which it began, and that no program is blamed without evidence.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { InstancePeriod, ServiceCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { describeCauses } from "../src/users/describe-causes.ts";
+import { findCauses } from "../src/users/find-causes.ts";
+import { Sources } from "../src/users/sources.ts";
+
+const times = { began: 0, faultsBegan: 5_000, faultsEnded: 15_000, ended: 25_000 };
+const instances = ["web@az-1", "cart@az-1", "cart@az-3", "cache@az-2", "orders@az-2"]
+  .map((name) => ({ name, zone: name.split("@")[1]!, region: "us-east-1" }));
+const period = (instance: string, state: InstancePeriod["state"], began: number, ended: number, peer?: string): InstancePeriod =>
+  ({ instance, state, began, ended, ...(peer && { peer }) });
+const connected = (instance: string, peer: string) => period(instance, "connected", 0, Infinity, peer);
+
+/** Users send ten requests a second, and those from 5 s to `until` get a 500. With `viaCart`, each calls cart. */
+function causesOf(periods: readonly InstancePeriod[], until: number, viaCart = false): readonly string[] {
+  const requests = Array.from({ length: 250 }, (_, number): UserRequest => {
+    const [began, hasFailed] = [100 * number, number >= 50 && 100 * number < until];
+    return {
+      name: "GET /", arrival: number, attempt: 1, began, ended: began + 20, instance: "web@az-1", status: hasFailed ? 500 : 200,
+      failure: hasFailed ? "status" : null, result: hasFailed ? "unknown" : "ok",
+    };
+  });
+  const serviceCalls = viaCart ? requests.map((each): ServiceCall =>
+    ({ ...each, name: "cart", caller: "web@az-1", instance: "cart@az-1", began: each.began + 1, ended: each.ended - 1 })) : [];
+  const observed = new Set(instances.map(({ name }) => name));
+  const evidence = new Sources({ requests, calls: [], serviceCalls, periods, instances, times, observed }).evidenceOf("web", requests);
+  return describeCauses(evidence, findCauses(evidence)).map(({ cause, source, message }) => `${cause} (${source}): ${message}`);
+}
+
+const killed = period("cache@az-2", "killed", 5_000, 15_000);
+const failovers = ["cache@az-2", "orders@az-2"].map((name) => period(name, "failing over", 5_000, 8_000));
+
+test("a dependency in one zone is a single point of failure, also behind another service", () => {
+  const text = "failed because cache was killed in az-2. cache runs only in az-2, so it is a single point of failure.";
+  assert.deepEqual(causesOf([connected("web@az-1", "cache@az-2"), killed], 15_000), [`dead dependency (cache): web ${text}`]);
+  assert.deepEqual(causesOf([connected("cart@az-1", "cache@az-2"), killed], 15_000, true),
+    [`dead dependency (cache): web failed because its calls to cart failed. cart ${text}`]);
+});
+
+test("a dependency that the failing instance never called is not blamed", () => {
+  assert.match(causesOf([connected("cart@az-3", "cache@az-2"), killed], 15_000).join(), /^errors without failed calls \(undefined\)[^,]*,[^,]*$/);
+});
+
+test("a failover that the client notices is no dead connection and no single point of failure", () => {
+  assert.deepEqual(causesOf([
+    connected("web@az-1", "cache@az-2"), failovers[0]!, period("web@az-1", "dead connection", 5_000, 6_500, "cache@az-2"),
+    period("web@az-1", "unacknowledged data", 5_500, 6_500, "cache@az-2"),
+  ], 8_000), ["dead dependency (cache): web failed because cache took 3 s to fail over."]);
+});
+
+test("of two dead connections, the one on which data waits is the cause", () => {
+  assert.deepEqual(causesOf([
+    ...failovers, ...failovers.flatMap(({ instance }) =>
+      [connected("web@az-1", instance), period("web@az-1", "dead connection", 5_000, Infinity, instance)]),
+    period("web@az-1", "unacknowledged data", 5_000, Infinity, "orders@az-2"),
+  ], Infinity), ["dead connection (orders): web failed because its connection to orders stayed silent for 20 s after the " +
+    "failover, and was still open when the drill ended."]);
+});
+
+test("the dead instance of a service with others is that service's cause", () => {
+  assert.match(causesOf([period("cart@az-1", "paused", 5_000, 15_000)], 7_000, true).join(),
+    /^dead instance \(cart\): web failed because its calls to cart failed\. cart@az-1 was paused, and stayed in rotation for 1\.9 s\.$/);
+});

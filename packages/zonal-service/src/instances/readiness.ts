@@ -1,0 +1,148 @@
+// Decides whether the process of an instance is ready, and waits for that. An HTTP service must pass its health check,
+// a TCP dependency must accept a connection, and a worker must keep running for a moment.
+import { durationText } from "@azimuth/harness/duration.ts";
+import { exitText, lastLines, type ProgramExit } from "@azimuth/harness/programs/program.ts";
+import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
+import type { Balancer } from "../balancer/balancer.ts";
+import { isRefusal } from "../balancer/target-health.ts";
+import { ServiceError, type ServiceSpec } from "../spec.ts";
+import type { FleetDeps } from "./fleet.ts";
+import type { Instance } from "./instance.ts";
+import type { Placement } from "./placement.ts";
+
+/** One instance with its program. */
+export interface Member {
+  readonly name: string;
+  readonly program: ServiceSpec;
+  readonly balancer: Balancer;
+  readonly instance: Instance;
+}
+
+export interface ReadinessDeps extends Omit<FleetDeps, "launch"> {
+  isLosingPower(instance: Placement): boolean;
+  /** Whether the instances are being stopped. */
+  isOver(): boolean;
+}
+
+const pollMs = 100;
+/** A slow start is reported after this time, with the reason. */
+const slowStartMs = 5_000;
+/** A check at the start may take this long, because the first request of a process is slow. */
+const firstCheckMs = 5_000;
+/** An instance that refuses its health check for this long, while another is ready, is a standby. */
+const standbyMs = 4_000;
+const workerStartMs = 1_000;
+const errorLines = 20;
+const downStates = ["killed", "stopped", "crashed"] as const;
+const hintByProtocol = {
+  http: "An instance must listen on the port in the variable PORT, and respond to its `ready` path.",
+  tcp: "It must listen on the port in the variable PORT.", none: "A worker must keep running.",
+};
+
+export class Readiness {
+  readonly #deps: ReadinessDeps;
+  readonly #members: readonly Member[];
+  /** The instances whose current process has passed a check. */
+  readonly #ready = new Set<string>();
+  /** Since when an instance has answered each health check with an error. */
+  readonly #refusingSinceByName = new Map<string, number>();
+  readonly #exitByName = new Map<string, ProgramExit>();
+
+  constructor(deps: ReadinessDeps, members: readonly Member[]) {
+    this.#deps = deps;
+    this.#members = members;
+  }
+
+  /** Notes that the process of an instance has ended or will, with its exit if that came unasked. */
+  noteEnd(name: string, exit?: ProgramExit): void {
+    this.#ready.delete(name);
+    this.#refusingSinceByName.delete(name);
+    if (exit !== undefined) this.#exitByName.set(name, exit);
+  }
+
+  /** Returns a clause that says why the instance is not healthy, or undefined. */
+  async check(name: string, timeoutMs: number): Promise<string | undefined> {
+    const member = this.#members.find((each) => each.name === name) as Member;
+    const problem = await this.#probe(member, timeoutMs);
+    const { clock, evidence, isLosingPower } = this.#deps;
+    evidence.updateState(name, "unhealthy", problem ?? null);
+    if (isLosingPower(member.instance.placement)) return problem ?? "it is losing power";
+    if (!member.instance.isAlive) return problem ?? "it is shutting down";
+    if (!isRefusal(problem)) this.#refusingSinceByName.delete(name);
+    else if (!this.#refusingSinceByName.has(name)) this.#refusingSinceByName.set(name, clock.now());
+    if (problem === undefined) this.#ready.add(name);
+    const isUp = problem === undefined || this.#isStandby(member);
+    if (isUp) for (const state of downStates) evidence.setState(name, state, false);
+    return problem;
+  }
+
+  /** Resolves when the first process of an instance is ready or a standby. Throws a ServiceError. */
+  async require(member: Member, ending: Ending): Promise<void> {
+    const { clock, report, startHint, isOver } = this.#deps;
+    const { name, program, balancer, instance } = member;
+    const hint = startHint?.(program) ?? hintByProtocol[program.protocol ?? "http"];
+    const [began, limit] = [clock.now(), durationText(program.startupMs)];
+    let hasReported = false;
+    while (!ending.isOver && !isOver()) {
+      const problem = await this.check(name, firstCheckMs);
+      if (problem === undefined) return balancer.noteCheck(name, undefined);
+      if (this.#isStandby(member)) {
+        report(`${name} counts as a standby, and gets no requests until it passes its health check.`);
+        for (let count = 0; count < program.balancer.unhealthyThreshold; count++) balancer.noteCheck(name, problem);
+        return;
+      }
+      const exit = this.#exitByName.get(name);
+      if (exit !== undefined) throw new ServiceError(earlyExitText(name, exit, this.#isAnotherReady(member), hint));
+      if (clock.now() - began >= program.startupMs) {
+        instance.set("killed");
+        await instance.untilExited();
+        const field = program.name === undefined ? "service" : `services.${program.name}`;
+        throw new ServiceError(withOutput(`${name} was not ready within ${limit}: ${problem}. ${hint} ` +
+          `\`${field}.startup\` allows more time.`, instance.result.output));
+      }
+      if (!hasReported && clock.now() - began >= slowStartMs) {
+        hasReported = true;
+        report(`${name} is not ready yet: ${problem}. The limit is ${limit}.${startHint ? ` ${hint}` : ""}`);
+      }
+      await sleep(clock, pollMs, ending);
+    }
+  }
+
+  /** Resolves when a later process is ready or a standby, or its time for that is up. */
+  async until(member: Member, ending: Ending | undefined): Promise<void> {
+    const { clock, isOver } = this.#deps;
+    const giveUpAt = clock.now() + member.program.startupMs;
+    const isBack = (): boolean => this.#ready.has(member.name) || this.#isStandby(member);
+    while (!isBack() && clock.now() < giveUpAt && ending?.isOver !== true && !isOver()) {
+      await sleep(clock, pollMs, ending);
+    }
+  }
+
+  async #probe({ name, program: { protocol }, instance }: Member, timeoutMs: number): Promise<string | undefined> {
+    if (protocol === "none") return instance.uptimeMs >= workerStartMs ? undefined : "it has not kept running";
+    // A database may log each connection that sends nothing, so only a new process is checked.
+    return protocol === "tcp" && this.#ready.has(name) ? undefined : this.#deps.check(name, timeoutMs);
+  }
+
+  #isStandby(member: Member): boolean {
+    const refusingMs = this.#deps.clock.now() - (this.#refusingSinceByName.get(member.name) ?? Infinity);
+    return refusingMs >= Math.min(standbyMs, member.program.startupMs / 2) && this.#isAnotherReady(member);
+  }
+
+  #isAnotherReady(member: Member): boolean {
+    return this.#members.some((each) =>
+      each !== member && each.program === member.program && this.#ready.has(each.name));
+  }
+}
+
+function earlyExitText(name: string, exit: ProgramExit, isAnotherReady: boolean, startHint: string): string {
+  const hint = (exit.code ?? exit.signal) === null ? ` ${startHint}`
+    : exit.code === 0 ? " Its command must stay in the foreground."
+    : isAnotherReady ? " Another instance is running, so the two may need the same port or file." : "";
+  return withOutput(`${name} ${exitText(exit)} before it was ready.${hint}`, exit.output);
+}
+
+function withOutput(message: string, output: string): string {
+  const lines = lastLines(output, errorLines);
+  return lines === "" ? message : `${message} Its last output:\n${lines}`;
+}

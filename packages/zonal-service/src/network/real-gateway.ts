@@ -1,0 +1,85 @@
+// The port through which one instance reaches another program. It is a link (real-link.ts) that its client sees
+// directly, so its silence must be real (real-silence.ts). A failover leaves its open connections silent for good.
+import { createServer, type Socket } from "node:net";
+import { listen, socketOptions, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
+import type { LinkState } from "../evidence.ts";
+import type { ChannelDeps, LinkCondition } from "./link.ts";
+import { joinOverLink } from "./real-link.ts";
+import type { ClientEnd, SetSilent } from "./real-silence.ts";
+
+export interface GatewayDeps extends ChannelDeps {
+  /** Opens a connection to the destination, which must allow half-open connections. */
+  connect(): Socket;
+  /** Undefined where silence cannot be real. The gateway then only holds data back. */
+  readonly setSilent: SetSilent | undefined;
+  readClientEnds(): Promise<ReadonlyMap<string, ClientEnd>>;
+  setState(state: LinkState, isActive: boolean): void;
+}
+
+interface Connection {
+  readonly client: Socket;
+  /** The key of its client's end. */
+  readonly key: string;
+  destination?: Socket;
+  isDead: boolean;
+  hasReceived: boolean;
+}
+
+/** The interval at which the clients of dead connections are examined. */
+export const examineEveryMs = 500;
+const silence: LinkCondition = { isSilent: true, delayMs: 0, jitterMs: 0, lossShare: 0 };
+
+export async function openGateway(deps: GatewayDeps): Promise<Listener> {
+  const { clock, link, setSilent, setState } = deps;
+  const connections = new Set<Connection>();
+  let [failovers, isSilent] = [link.failovers?.(), false];
+  const server = createServer(socketOptions, (client) => {
+    const connection: Connection =
+      { client, key: `${client.remotePort} ${client.localPort}`, isDead: false, hasReceived: false };
+    connections.add(connection);
+    client.once("close", () => connections.delete(connection));
+    setState("connected", true);
+    if (isSilent) setSilent?.(client, true);
+    const own = { ...link, condition: () => (connection.isDead ? silence : link.condition()) };
+    joinOverLink({ ...deps, link: own }, client, () => (connection.destination = deps.connect()));
+  });
+  const listener = await listen(server, "127.0.0.1", 0);
+  // This listener was added before those of the connections, so a dead one delivers nothing more.
+  const subscription = link.onChange(() => {
+    const { delayMs = 0, lossShare = 0, ...condition } = link.condition() ?? { isSilent: false };
+    if (failovers !== (failovers = link.failovers?.())) for (const each of connections) abandon(each);
+    ({ isSilent } = condition);
+    setSilent?.(server, isSilent);
+    for (const { client, isDead } of connections) setSilent?.(client, isSilent || isDead);
+    setState("silent link", isSilent);
+    setState("slow link", delayMs > 0 || lossShare > 0);
+    if ([...connections].some(({ isDead }) => isDead)) setState("dead connection", true);
+  });
+  const examining = clock.every(examineEveryMs, () => void examineDead(deps, connections));
+  return {
+    port: listener.port,
+    close() {
+      subscription.cancel();
+      examining.cancel();
+      return listener.close();
+    },
+  };
+}
+
+/** The standby has none of the old sessions, so their locks and transactions end. */
+function abandon(connection: Connection): void {
+  connection.isDead = true;
+  connection.destination?.destroy();
+  connection.client.once("data", () => (connection.hasReceived = true));
+}
+
+/** Closes the dead connections that their clients have given up, and records whether any is left. */
+async function examineDead(deps: GatewayDeps, connections: ReadonlySet<Connection>): Promise<void> {
+  const dead = [...connections].filter(({ isDead }) => isDead);
+  const endByKey = dead.length > 0 && deps.setSilent !== undefined ? await deps.readClientEnds() : undefined;
+  for (const { client, key } of dead) if (endByKey?.has(key) === false) client.destroy();
+  const kept = [...connections].filter(({ client, isDead }) => isDead && !client.destroyed);
+  deps.setState("dead connection", kept.length > 0);
+  deps.setState("unacknowledged data", kept.some(({ key, hasReceived }) =>
+    endByKey?.get(key)?.hasUnacknowledgedData ?? hasReceived));
+}

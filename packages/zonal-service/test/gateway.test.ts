@@ -1,0 +1,98 @@
+// Tests the links between programs: which faults lie between two zones, and on real sockets that silence is real and
+// that a failover leaves connections dead.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { connect, createServer } from "node:net";
+import { test, type TestContext } from "node:test";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { listen, socketOptions } from "@azimuth/harness/guard/real-listeners.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
+import { linkCondition, startsFailover, type InstanceFault } from "../src/instances/conditions.ts";
+import { openGateway } from "../src/network/real-gateway.ts";
+import { loadSilence, readClientEnds, type SetSilent } from "../src/network/real-silence.ts";
+
+const at = (name: string) => ({ name, zone: name.split("@")[1]!, region: "us-east-1" });
+const cache = at("cache@az-2");
+
+test("a fault reaches a link if it separates the two ends, and spares a dependency that has failed over", () => {
+  const silenced = (fault: InstanceFault, spared: readonly string[] = []) => [1, 2, 3].filter((zone) =>
+    linkCondition([{ fault, since: 0, spared }], at(`web@az-${zone}`), { kind: "instance", instance: cache }, 0).isSilent).join();
+  assert.deepEqual([
+    silenced({ kind: "cut", target: "az-2" }), silenced({ kind: "cut", target: "az-1" }), silenced({ kind: "cut", target: "cache" }),
+    silenced({ kind: "cut", target: "az-2", from: "az-3" }), silenced({ kind: "kill", target: "az-2" }),
+    silenced({ kind: "kill", target: "az-2" }, [cache.name]), silenced({ kind: "cut", target: "az-2" }, [cache.name]),
+    silenced({ kind: "cut", target: "us-east-1" }),
+  ], ["1,3", "1", "1,2,3", "3", "1,2,3", "2", "2", ""]);
+  assert.deepEqual(([["kill", "az-2"], ["stop", "az-2"], ["pause", "cache"], ["restart", "cache"], ["kill", "az-1"]] as const)
+    .map(([kind, target]) => startsFailover({ kind, target }, cache)), [true, true, true, false, false]);
+});
+
+const clock = createRealClock();
+
+async function openEcho(context: TestContext, setSilent: SetSilent | undefined) {
+  const echo = await listen(createServer((socket) => socket.pipe(socket)), "127.0.0.1", 0);
+  const [listeners, states] = [new Set<() => void>(), new Set<string>()];
+  let now = { isSilent: false, failovers: 0 };
+  const gateway = await openGateway({
+    clock, random: createSeededRandom(1), setSilent, readClientEnds,
+    connect: () => connect({ ...socketOptions, host: "127.0.0.1", port: echo.port }),
+    setState: (state, isActive) => void (isActive ? states.add(state) : states.delete(state)),
+    link: {
+      condition: () => (now.isSilent ? { isSilent: true, delayMs: 0, jitterMs: 0, lossShare: 0 } : undefined),
+      failovers: () => now.failovers, onChange: (listener) => (listeners.add(listener), { cancel: () => void listeners.delete(listener) }),
+    },
+  });
+  context.after(() => Promise.all([gateway.close(), echo.close()]));
+  return {
+    set(next: typeof now) {
+      now = next;
+      for (const listener of listeners) listener();
+    },
+    open() {
+      const socket = connect(gateway.port, "127.0.0.1").on("error", () => {});
+      context.after(() => socket.destroy());
+      return socket;
+    },
+    async untilStates(expected: string) {
+      while ([...states].sort().join() !== expected) await sleep(clock, 20);
+    },
+  };
+}
+
+test("a silent link accepts no connection and acknowledges nothing, and both continue afterwards", async (context) => {
+  const setSilent = await loadSilence();
+  if (process.platform !== "linux") return assert.equal(setSilent, undefined);
+  const link = await openEcho(context, setSilent ?? assert.fail("Linux can drop packets"));
+  const old = link.open();
+  old.write("a");
+  await once(old, "data");
+  link.set({ isSilent: true, failovers: 0 });
+  const late = link.open();
+  old.write("b");
+  await sleep(clock, 100);
+  const end = (await readClientEnds()).get(`${old.localPort} ${old.remotePort}`);
+  assert.deepEqual([late.connecting, end], [true, { hasUnacknowledgedData: true }]);
+  link.set({ isSilent: false, failovers: 0 });
+  const [[reply]] = await Promise.all([once(old, "data"), once(late, "connect")]);
+  assert.equal(String(reply), "b");
+});
+
+for (const isReal of [true, false]) {
+  test(`a failover leaves a connection dead until its client closes it, ${isReal ? "with" : "without"} real silence`, async (context) => {
+    const link = await openEcho(context, isReal ? await loadSilence() : undefined);
+    const old = link.open();
+    old.write("a");
+    await once(old, "data");
+    link.set({ isSilent: true, failovers: 1 });
+    link.set({ isSilent: false, failovers: 1 });
+    old.write("b");
+    const next = link.open();
+    next.write("c");
+    assert.equal(String(await once(next, "data")), "c");
+    await link.untilStates("connected,dead connection,unacknowledged data");
+    assert.deepEqual([old.bytesRead, old.destroyed], [1, false]);
+    old.destroy();
+    await link.untilStates("connected");
+  });
+}

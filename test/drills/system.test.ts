@@ -1,0 +1,75 @@
+// Runs drills with `services` in real processes: a failure that is followed through two services to a TCP dependency, a
+// worker that exits, and a dependency that never listens. test/examples/shop-system.test.ts has a failover of Redis.
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { isRunning, runAll, runWithDrill } from "./drill-command.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "azimuth-system-"));
+after(() => rmSync(folder, { recursive: true, force: true }));
+
+writeFileSync(join(folder, "program.mjs"), `import { appendFileSync } from "node:fs";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { connect, createServer as createTcpServer } from "node:net";
+const { PORT, CART, STORE, AWS_ENDPOINT_URL_DYNAMODB } = process.env;
+appendFileSync("pids", process.pid + "\\n");
+const serve = (handle) => createServer((request, response) => handle(request.url).then((status) => status ?? 200, () => 503)
+  .then((status) => response.writeHead(status).end())).listen(PORT);
+async function ask() {
+  const socket = connect(STORE, "127.0.0.1");
+  socket.write("?");
+  await once(socket, "data", { signal: AbortSignal.timeout(700) }).finally(() => socket.destroy());
+}
+const listTables = () => fetch(AWS_ENDPOINT_URL_DYNAMODB, {
+  method: "POST", body: "{}", headers: { "x-amz-target": "DynamoDB_20120810.ListTables", "content-type": "application/x-amz-json-1.0" },
+}).then((response) => response.text());
+const programs = {
+  web: () => serve(async (url) => (url === "/cart" ? (await fetch(CART + url, { signal: AbortSignal.timeout(1200) })).status
+    : url === "/tables" ? void await listTables() : 200)),
+  cart: () => serve(async (url) => (url === "/cart" ? ask() : 200)),
+  store: () => createTcpServer((socket) => socket.on("error", () => {}).pipe(socket)).listen(PORT),
+  mailer: () => setInterval(ask, 300),
+  idle: () => setInterval(() => {}, 1000),
+};
+programs[process.argv[2]]();`);
+
+const run = (name: string): string => `run: [${JSON.stringify(process.execPath)}, program.mjs, ${name}]`;
+const store = 'env: { STORE: "{services.store.port}" }';
+const system = (storeFields: string): string => `name: system
+services:
+  web: { ${run("web")}, env: { CART: "{services.cart.url}" } }
+  cart: { ${run("cart")}, ${store} }
+  mailer: { ${run("mailer")}, ${store}, protocol: none, zones: [az-1] }
+  store: { ${storeFields}, protocol: tcp, zones: [az-2] }
+  spare: { ${run("store")}, protocol: tcp }
+traffic: { rate: 20, requests: [GET /cart, GET /tables] }
+steady: 2s
+steps: [{ fault: kill, target: store, for: 7s }]
+`;
+
+function assertAllEnded(): void {
+  assert.deepEqual(readFileSync(join(folder, "pids"), "utf8").trim().split("\n").map(Number).filter((pid) => isRunning(pid)), []);
+}
+
+test("a failure is followed to its source, and the routes that need it are named", { timeout: 300_000 }, async () => {
+  writeFileSync(join(folder, "system.yaml"), system(run("store")));
+  const { code, output } = await runAll(folder, ["--no-auth", "--service-from", "system.yaml", "--only", "store-silent"]);
+  assert.equal(code, 1, output);
+  for (const expected of [
+    /store goes silent .* FAILED: mailer@az-1 exited with code 1/, /Exited +mailer exited with code 1 in az-1\./,
+    /web failed because its calls to cart failed\. cart failed because store was cut off in az-2\. store runs only in az-2, so it is a s/,
+    /Without store, GET \/cart failed, and GET \/tables did not\./, /No program called spare /, /No fault reached web, cart, mailer and spare/,
+  ]) assert.match(output, expected);
+  assertAllEnded();
+});
+
+test("a dependency that never listens gets one sentence, and no process is left", { timeout: 120_000 }, async () => {
+  writeFileSync(join(folder, "system.yaml"), system(`${run("idle")}, startup: 2s`));
+  const { code, output, verdict } = await runWithDrill("system.yaml", folder, ["--in-memory"]);
+  assert.equal(code, 2, output);
+  assert.match(verdict?.why ?? "", /^store@az-2 was not ready within 2 s: it refused the connection to its PORT, \d+\. It must listen /);
+  assertAllEnded();
+});

@@ -1,5 +1,6 @@
 // bench --service: a drill's load balancer beside HAProxy, each in front of three instances that respond at once, and
-// beside one instance without a load balancer. wrk sends the requests, and the three take turns.
+// beside one instance without a load balancer. The link to a TCP dependency stands beside HAProxy's TCP mode in the
+// same way. wrk sends the requests, and the subjects take turns.
 import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -33,18 +34,20 @@ export async function measureBalancers({ directory, rounds, seconds, say, isInte
     const isMissing = await run(program, ["-v"]).then(() => false, ({ code }: { code: unknown }) => code === "ENOENT");
     if (isMissing) return say(`--service needs ${program}: apt-get install wrk haproxy`);
   }
-  const [own = 0, peer = 0, ...originPorts] = await freePorts(5);
+  const [own = 0, peer = 0, ownLink = 0, peerLink = 0, ...originPorts] = await freePorts(7);
   const origins = originPorts.map((port) =>
     startChild("env", [`PORT=${port}`, process.execPath, join(import.meta.dirname, "origin.ts")]));
   const configuration = join(directory, "haproxy.cfg");
-  writeFileSync(configuration, haproxyConfiguration(peer, originPorts));
+  writeFileSync(configuration, haproxyConfiguration({ http: peer, tcp: peerLink }, originPorts));
+  const haproxy = startChild("haproxy", ["-db", "-f", configuration]);
+  const startOwn = (file: string, ...ports: readonly unknown[]): Child =>
+    startChild(process.execPath, [join(import.meta.dirname, file), ...ports.map(String)]);
   const subjects: readonly Subject[] = [
     { name: "no load balancer", port: originPorts[0] as number, child: origins[0] as Child },
-    { name: "HAProxy", port: peer, child: startChild("haproxy", ["-db", "-f", configuration]) },
-    {
-      name: "azimuth", port: own,
-      child: startChild(process.execPath, [join(import.meta.dirname, "drill-balancer.ts"), String(own)]),
-    },
+    { name: "HAProxy", port: peer, child: haproxy },
+    { name: "azimuth", port: own, child: startOwn("drill-balancer.ts", own) },
+    { name: "HAProxy's TCP mode", port: peerLink, child: haproxy },
+    { name: "azimuth's TCP link", port: ownLink, child: startOwn("drill-link.ts", ownLink, originPorts[0]) },
   ].map((subject) => ({ ...subject, turns: [] }));
   try {
     for (const { name, port } of subjects) {
@@ -56,15 +59,17 @@ export async function measureBalancers({ directory, rounds, seconds, say, isInte
     }
     for (const subject of subjects) say(lineOf(subject, subjects[0] as Subject));
   } finally {
-    await Promise.all([...origins, ...subjects.map(({ child }) => child)].map((child) => stopChild(child.process)));
+    const children = new Set([...origins, ...subjects.map(({ child }) => child)]);
+    await Promise.all([...children].map((child) => stopChild(child.process)));
   }
 }
 
-function haproxyConfiguration(port: number, originPorts: readonly number[]): string {
+function haproxyConfiguration({ http, tcp }: { http: number; tcp: number }, originPorts: readonly number[]): string {
   return [
     "global", "  nbthread 1", "defaults", "  mode http", "  timeout connect 10s", "  timeout client 60s",
-    "  timeout server 10s", "listen service", `  bind 127.0.0.1:${port}`, "  option forwardfor", "  option httpchk",
-    ...originPorts.map((each) => `  server s${each} 127.0.0.1:${each} check inter 1s`), "",
+    "  timeout server 10s", "listen service", `  bind 127.0.0.1:${http}`, "  option forwardfor", "  option httpchk",
+    ...originPorts.map((each) => `  server s${each} 127.0.0.1:${each} check inter 1s`),
+    "listen link", "  mode tcp", `  bind 127.0.0.1:${tcp}`, `  server only 127.0.0.1:${originPorts[0]}`, "",
   ].join("\n");
 }
 

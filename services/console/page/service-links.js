@@ -10,9 +10,9 @@ const stateByInstance = {
   "running": "up", "shifted": "up", "unhealthy": "up", "cut off": "cut", "slow network": "impaired",
 };
 
-/** Returns the instances of a zone, without the service's dependencies. @param {Picture["zones"][number]} zone */
+/** Returns the instances of a zone that get the users' requests. @param {Picture["zones"][number]} zone */
 export function instancesOf({ instances }) {
-  return instances.filter(({ name }) => /(^|\/)instance-\d+$/.test(name));
+  return instances.filter(({ name, isBackend }) => /((^|\/)instance|@az)-\d+$/.test(name) && !isBackend);
 }
 
 /** `zone` is the position of the instance's zone. @param {Pick<Picture, "zones" | "faults">} picture */

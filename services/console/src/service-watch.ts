@@ -76,9 +76,10 @@ export class ServiceWatch {
 
 function parseMember(member: unknown): ShownMember {
   const text = (name: string): string => (stringAt(member, name) ?? "").slice(0, nameLengthMax);
+  const { isRemoved, isBackend } = (member ?? {}) as Partial<LiveMember>;
   return {
     name: text("name"), zone: text("zone"), state: states.find((state) => state === text("state")) ?? "unknown",
-    isRemoved: (member as Partial<LiveMember> | null)?.isRemoved === true,
+    isRemoved: isRemoved === true, ...(isBackend === true && { isBackend }),
   };
 }
 

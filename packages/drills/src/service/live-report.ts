@@ -1,7 +1,7 @@
 // What the console shows of a service while it runs: the states of its instances, and its users' last seconds. A drill
 // sends this report every second, and so does the load balancer of a Compose service between drills.
 import type { InstanceState, ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
-import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
+import { serviceNameOf, type Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf } from "../verdict/raised-latency.ts";
 import type { TimeBucket } from "../verdict/time-buckets.ts";
@@ -17,6 +17,8 @@ export interface LiveMember extends Pick<Placement, "name" | "zone"> {
   readonly state: InstanceState | "running" | "starting";
   /** Whether the load balancer has taken it out of rotation. */
   readonly isRemoved: boolean;
+  /** Set for an instance of `services` that the users' load balancer does not call. */
+  readonly isBackend?: true;
 }
 
 export interface UserSecond extends TimeBucket {
@@ -44,7 +46,11 @@ export function liveReportOf(
     members: placements.map(({ name, zone }) => {
       const states = current.filter(({ instance }) => instance === name).map(({ state }) => state);
       const state = shownStates.find((each) => states.includes(each)) ?? (isStarting ? "starting" : "running");
-      return { name, zone, state, isRemoved: states.some((each) => /^(unhealthy|shifted|stopped)$/.test(each)) };
+      const isBackend = serviceNameOf(name) !== serviceNameOf(placements[0]?.name ?? "");
+      return {
+        name, zone, state, isRemoved: states.some((each) => /^(unhealthy|shifted|stopped)$/.test(each)),
+        ...(isBackend && { isBackend }),
+      };
     }),
     seconds: [...bySecond].filter(([from]) => from < first + secondsReported * secondMs).map(([from, requests]) => {
       const failed = requests.filter(({ failure }) => failure !== null).length;

@@ -29,7 +29,7 @@ interface Connection {
 export const examineEveryMs = 500;
 const silence: LinkCondition = { isSilent: true, delayMs: 0, jitterMs: 0, lossShare: 0 };
 
-export async function openGateway(deps: GatewayDeps): Promise<Listener> {
+export async function openGateway(deps: GatewayDeps, port = 0): Promise<Listener> {
   const { clock, link, setSilent, setState } = deps;
   const connections = new Set<Connection>();
   let [failovers, isSilent] = [link.failovers?.(), false];
@@ -43,7 +43,7 @@ export async function openGateway(deps: GatewayDeps): Promise<Listener> {
     const own = { ...link, condition: () => (connection.isDead ? silence : link.condition()) };
     joinOverLink({ ...deps, link: own }, client, () => (connection.destination = deps.connect()));
   });
-  const listener = await listen(server, "127.0.0.1", 0);
+  const listener = await listen(server, "127.0.0.1", port);
   // This listener was added before those of the connections, so a dead one delivers nothing more.
   const subscription = link.onChange(() => {
     const { delayMs = 0, lossShare = 0, ...condition } = link.condition() ?? { isSilent: false };

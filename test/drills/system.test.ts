@@ -61,7 +61,8 @@ test("a failure is followed to its source, and the routes that need it are named
   for (const expected of [
     /store goes silent .* FAILED: mailer@az-1 exited with code 1/, /Exited +mailer exited with code 1 in az-1\./,
     /web failed because its calls to cart failed\. cart failed because store was cut off in az-2\. store runs only in az-2, so it is a s/,
-    /Without store, GET \/cart failed, and GET \/tables did not\./, /No program called spare /, /No fault reached web, cart, mailer and spare/,
+    /Without store, GET \/cart failed, and GET \/tables did not\./, /No program called spare /,
+    /No fault reached web, cart, mailer and spare/,
   ]) assert.match(output, expected);
   assertAllEnded();
 });

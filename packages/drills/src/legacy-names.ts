@@ -17,8 +17,6 @@ export const builtInDrillAliases: Aliases = new Map([["lost-answers", "lost-resp
 
 const renamedType = { old: "own refusal", current: "retry failed its own condition" } as const;
 
-export type LegacyFindingKind = Exclude<FindingType, typeof renamedType.current> | typeof renamedType.old;
-
 /** Returns the injected effect of a response fault or a recorded request. Both are serialised with this old name. */
 export function injectedEffect({ disturbance }: { readonly disturbance: string | null }): string | null {
   return disturbance;

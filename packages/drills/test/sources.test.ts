@@ -40,7 +40,8 @@ test("a dependency in one zone is a single point of failure, also behind another
 });
 
 test("a dependency that the failing instance never called is not blamed", () => {
-  assert.match(causesOf([connected("cart@az-3", "cache@az-2"), killed], 15_000).join(), /^errors without failed calls \(undefined\)[^,]*,[^,]*$/);
+  assert.match(causesOf([connected("cart@az-3", "cache@az-2"), killed], 15_000).join(),
+    /^errors without failed calls \(undefined\)[^,]*,[^,]*$/);
 });
 
 test("a failover that the client notices is no dead connection and no single point of failure", () => {
@@ -62,4 +63,10 @@ test("of two dead connections, the one on which data waits is the cause", () => 
 test("the dead instance of a service with others is that service's cause", () => {
   assert.match(causesOf([period("cart@az-1", "paused", 5_000, 15_000)], 7_000, true).join(),
     /^dead instance \(cart\): web failed because its calls to cart failed\. cart@az-1 was paused, and stayed in rotation for 1\.9 s\.$/);
+});
+
+test("a dependency without which users recover is no single point of failure, and an old idle connection is no cause", () => {
+  assert.doesNotMatch(causesOf([connected("web@az-1", "cache@az-2"), killed], 8_000).join(), /single point/);
+  const idle = period("web@az-1", "dead connection", 0, Infinity, "cache@az-2");
+  assert.doesNotMatch(causesOf([connected("web@az-1", "cache@az-2"), idle], 8_000).join(), /dead connection/);
 });

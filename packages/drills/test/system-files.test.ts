@@ -70,14 +70,26 @@ test("a step may name a service or one of its instances, and an unknown name is 
 
 test("each called program is slowed and silenced, and a scenario with a failover allows for its time", () => {
   assert.deepEqual(scenariosOf(service).slice(14).map(({ name }) => name), ["cart-slow", "cart-silent", "cache-slow", "cache-silent"]);
-  const drillFor = (name: string) => {
+  const drillFor = (name: string, file = system) => {
     const scenario = findScenario(name, service)!;
     const text = readFileSync(new URL(`../../../drills/all/${scenario.file}.yaml`, import.meta.url), "utf8");
-    const { steps: [step], assertions: [first] } = drillOf(parse(text), scenario, parse(system));
+    const { steps: [step], assertions: [first] } = drillOf(parse(text), scenario, parse(file));
     return [step?.fault.target, step?.fault.forMs, first && "msMax" in first ? first.msMax : undefined];
   };
-  assert.deepEqual(["az-1-loses-power", "az-2-loses-power", "cart-silent", "cache-silent", "instance-terminated"].map(drillFor), [
+  assert.deepEqual(["az-1-loses-power", "az-2-loses-power", "cart-silent", "cache-silent", "instance-terminated"]
+    .map((name) => drillFor(name)), [
     ["az-1", 8_000, 5_000], ["az-2", 12_000, 9_000], ["cart", 5_000, undefined], ["cache", 9_000, undefined],
     ["web@az-1", 3_000, undefined],
   ]);
+  assert.equal(drillFor("slow-zone", system.replace("run: w,", "run: w, zones: [az-1, az-3],"))[0], "web@az-3");
+});
+
+test("assertions that the user has not written allow for a failover, once", () => {
+  const limitsOf = (more: string) => {
+    const { assertions, recoveryMs } = withServiceAssertions(withServiceAssertions(
+      parse(`${system}steps: [{ fault: kill, target: az-2, for: 1s }]\n${more}`)));
+    return [...assertions.map((each) => ("msMax" in each ? each.msMax : 0)), recoveryMs];
+  };
+  assert.deepEqual(["", "serviceAssertions: [user outage: 2s]", "assertions: [user outage: 2s]"].map(limitsOf),
+    [[9_000, 14_000, 14_000], [6_000, 14_000], [2_000, 10_000]]);
 });

@@ -13,7 +13,7 @@ export function programsOf(service: ServiceSpec): readonly ServiceSpec[] {
   return [service, ...service.backends ?? []];
 }
 
-/** `regions` are in the order of failover, and only the first has the backends. `firstRegion` is the cluster's first. */
+/** `regions` are in the order of failover, and the first has the backends. `firstRegion` is the cluster's first. */
 export function placePrograms(
   service: ServiceSpec, regions: readonly string[], firstRegion: string,
 ): readonly Placement[] {
@@ -57,8 +57,8 @@ export function findCallProblem(service: ServiceSpec): readonly [program: Servic
     }
   }
   const cycleFrom = (path: readonly ServiceSpec[], last: ServiceSpec): readonly ServiceSpec[] | undefined =>
-    (path.includes(last) ? [...path.slice(path.indexOf(last)), last] : calleesOf(service, last)
-      .reduce<readonly ServiceSpec[] | undefined>((found, next) => found ?? cycleFrom([...path, last], next), undefined));
+    (path.includes(last) ? [...path.slice(path.indexOf(last)), last]
+      : calleesOf(service, last).map((next) => cycleFrom([...path, last], next)).find(Boolean));
   const cycle = programs.map((program) => cycleFrom([], program)).find(Boolean);
   return cycle && [cycle[0] as ServiceSpec,
     `the calls ${cycle.map(({ name }) => name).join(" → ")} form a cycle, so none of these services can start first`];

@@ -24,8 +24,9 @@ test("a fault reaches a link if it separates the two ends, and spares a dependen
     silenced({ kind: "kill", target: "az-2" }, [cache.name]), silenced({ kind: "cut", target: "az-2" }, [cache.name]),
     silenced({ kind: "cut", target: "us-east-1" }),
   ], ["1,3", "1", "1,2,3", "3", "1,2,3", "2", "2", ""]);
-  assert.deepEqual(([["kill", "az-2"], ["stop", "az-2"], ["pause", "cache"], ["restart", "cache"], ["kill", "az-1"]] as const)
-    .map(([kind, target]) => startsFailover({ kind, target }, cache)), [true, true, true, false, false]);
+  assert.deepEqual(([["kill", "az-2"], ["stop", "az-2"], ["pause", "cache"], ["restart", "cache"], ["kill", "az-1"],
+    ["kill", "us-east-1"]] as const).map(([kind, target]) => startsFailover({ kind, target }, cache)),
+  [true, true, true, false, false, false]);
 });
 
 const clock = createRealClock();

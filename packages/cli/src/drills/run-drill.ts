@@ -112,6 +112,10 @@ export async function runOnce(
     throw new CommandError(`A drill cannot change the variables of ${drill.service.compose}'s containers. Set them ` +
       "in the compose file, run `docker compose up` again, and use `drill compare` on the reports.");
   }
+  const address = command.env?.find((variable) => variable.includes("{services."));
+  if (address !== undefined) {
+    throw new CommandError(`${address} must be in the "env" of the service that calls that address.`);
+  }
   const isGuarded = command.temporary !== undefined || drill.service !== undefined;
   const keepsOtherEndpoints = !isGuarded && !command.isolate;
   const allowAws = isGuarded ? command.allowAws : keepsOtherEndpoints;

@@ -3,7 +3,7 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { htmlPage, listHtml } from "@azimuth/harness/report/html-page.ts";
 import { junitXml } from "@azimuth/harness/report/junit-xml.ts";
-import { reportParts } from "../report/report-html.ts";
+import { outcomes, reportParts } from "../report/report-html.ts";
 import { timelineStyle } from "../report/timeline-html.ts";
 import { usersStyle } from "../users/report/users-html.ts";
 import {
@@ -11,7 +11,6 @@ import {
 } from "./all-wording.ts";
 import type { ScenarioResult } from "./run-scenarios.ts";
 
-const outcomes = { passed: "Passed", failed: "Failed", none: "No verdict" } as const;
 const tones = { passed: "good", failed: "bad", none: "open", untested: "quiet" } as const;
 
 const style = `${timelineStyle}${usersStyle}

@@ -2,9 +2,11 @@
 // begins with az-1 stands for the same fault in any zone, and one that begins with "dependency" for any backend.
 import { defaultZones } from "@azimuth/model/topology.ts";
 import { isGenerated, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
-import type { Assertion, Drill } from "../drill.ts";
+import type { Drill } from "../drill.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
-import { failoverMsOf, hasVerification, withServiceAssertions } from "../service/service-drill.ts";
+import {
+  allowingFor, failoverMsOf, hasVerification, withServiceAssertions, zoneOf,
+} from "../service/service-drill.ts";
 import type { History } from "../verdict/history.ts";
 
 export interface Scenario {
@@ -64,9 +66,11 @@ export function drillOf(file: Drill, place: Pick<Scenario, "zone" | "dependency"
   const failoverMs = failoverMsOf({ service: base.service, steps: placed });
   const steps = failoverMs === 0 ? placed
     : placed.map((step) => ({ ...step, fault: { ...step.fault, forMs: (step.fault.forMs ?? 0) + failoverMs } }));
-  const assertions = file.assertions.map((each): Assertion =>
-    (each.kind === "userOutage" ? { ...each, msMax: each.msMax + failoverMs }
-      : each.kind === "userLatency" && each.fromMs ? { ...each, fromMs: each.fromMs + failoverMs } : each));
+  const assertions =
+    file.assertions.map((each) => (each.kind === "userRecovery" ? each : allowingFor(failoverMs, each)));
+  const title = fillIn(file.description, place);
+  const description = steps.some(({ fault }) => fault.kind === "shift")
+    ? title.replace(/az-\d/, (zone) => zoneOf(base.service ?? {}, zone)) : title;
   const traffic = base.traffic as TrafficSpec;
   const hasStaleReads = steps.some(({ fault }) => fault.kind === "stale-reads");
   const readPercent = !hasVerification(base) ? 0 : hasStaleReads ? 100 : readAfterWritePercentDefault;
@@ -75,7 +79,7 @@ export function drillOf(file: Drill, place: Pick<Scenario, "zone" | "dependency"
     readAfterWritePercent: traffic.readAfterWritePercent ?? readPercent,
   };
   return withServiceAssertions({
-    ...base, isScenario: true, name: fillIn(file.name, place), description: fillIn(file.description, place), steps,
+    ...base, isScenario: true, name: fillIn(file.name, place), description, steps,
     steadyMs: file.steadyMs, recoveryMs: file.recoveryMs, assertions, traffic: { ...traffic, ...users },
   });
 }

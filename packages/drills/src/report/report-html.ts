@@ -17,7 +17,7 @@ import { timelineHtml, timelineStyle } from "./timeline-html.ts";
 
 /** The number of groups of findings, and of warnings, that are shown. */
 const groupsMax = 20;
-const outcomes = { passed: "Passed", failed: "Failed", none: "No verdict" } as const;
+export const outcomes = { passed: "Passed", failed: "Failed", none: "No verdict" } as const;
 const tones = { passed: "good", held: "good", failed: "bad", violated: "bad", untested: "open" } as const;
 const warningsNote = "<p>These look suspicious, but the traffic does not prove any damage.</p>";
 

@@ -21,23 +21,42 @@ const zoneOrInstance = /(^|[/@])(az|instance)-(\d+)$/;
 /** Returns the drill with the assertions that apply to it. */
 export function withServiceAssertions({ serviceAssertions, ...given }: Drill): Drill {
   const steps = given.steps.filter((step) => !step.needsInstances || hasInstances(given.service));
-  const drill = { ...given, steps: steps.map((step) => withInstanceName(step, given.service?.name)) };
+  const drill = { ...given, steps: steps.map((step) => withInstanceName(step, given.service)) };
   if (drill.service === undefined) return drill;
   const verifies = hasVerification(drill);
+  const failoverMs = failoverMsOf(drill);
   // A drill that is written for any service cannot know whether its traffic can be verified.
-  const chosen = serviceAssertions?.filter(({ kind }) => kind !== "lost" || verifies) ?? drill.assertions;
+  const chosen = serviceAssertions?.filter(({ kind }) => kind !== "lost" || verifies)
+    .map((each) => allowingFor(failoverMs, each)) ?? drill.assertions;
   const concernsUsers =
     chosen.some((each) => isUserAssertion(each) && each.kind !== "lost" && each.route === undefined);
   const lacksLost = verifies && chosen.every((each) => each.kind !== "lost" || each.route !== undefined);
   const lost: readonly Assertion[] = lacksLost ? [{ kind: "lost", requestsMax: 0 }] : [];
-  return { ...drill, assertions: [...(concernsUsers ? [] : defaultAssertions(drill)), ...lost, ...chosen] };
+  const defaults = concernsUsers ? [] : defaultAssertions(drill).map((each) => allowingFor(failoverMs, each));
+  const recoveryMs = drill.recoveryMs + (concernsUsers && serviceAssertions === undefined ? 0 : failoverMs);
+  return { ...drill, recoveryMs, assertions: [...defaults, ...lost, ...chosen] };
 }
 
-/** With `services`, a drill that is written for any service means by `instance-2` that of the one with the traffic. */
-function withInstanceName(step: DrillStep, name: string | undefined): DrillStep {
+/** Extends an assertion that the user has not written by the time that a dependency needs for its failover. */
+export function allowingFor(failoverMs: number, assertion: Assertion): Assertion {
+  const { kind } = assertion;
+  if (kind === "userOutage" || kind === "userRecovery") return { ...assertion, msMax: assertion.msMax + failoverMs };
+  const fromMs = kind === "userLatency" ? assertion.fromMs : undefined;
+  return fromMs === undefined ? assertion : { ...assertion, fromMs: fromMs + failoverMs } as Assertion;
+}
+
+/** With `services`, `instance-2` means an instance of the service that gets the traffic. */
+function withInstanceName(step: DrillStep, service: ServiceSpec | undefined): DrillStep {
   const { fault } = step;
-  return name === undefined || fault.kind === "command" || fault.target === undefined ? step
-    : { ...step, fault: { ...fault, target: fault.target.replace(/(?<=^|\/)instance-(?=\d+$)/, `${name}@az-`) } };
+  if (service?.name === undefined || fault.kind === "command" || fault.target === undefined) return step;
+  const target = fault.kind === "shift" && /^az-\d$/.test(fault.target) ? zoneOf(service, fault.target)
+    : fault.target.replace(/(?<=^|\/)instance(-\d)$/, (_, end) => `${service.name}@${zoneOf(service, `az${end}`)}`);
+  return { ...step, fault: { ...fault, target } };
+}
+
+/** Returns the zone itself if the service has an instance there, and otherwise one that has. */
+export function zoneOf({ zones }: Pick<ServiceSpec, "zones">, zone: string): string {
+  return zones?.includes(zone) === false ? zones.at(-1) as string : zone;
 }
 
 /** Returns the longest failover that the steps begin. No service can hide it from the users who need the dependency. */
@@ -53,11 +72,10 @@ function placementsOf(service: ServiceSpec) {
 }
 
 /** Users must recover from any fault, and must hardly notice the loss of one zone at a time. */
-function defaultAssertions({ service, steps, recoveryMs }: Drill): readonly Assertion[] {
+function defaultAssertions({ steps, recoveryMs }: Drill): readonly Assertion[] {
   if (steps.length === 0) return [{ kind: "userErrors", percentMax: 0 }];
   const recovery = { kind: "userRecovery", msMax: Math.min(recoveryMsDefault, recoveryMs) } as const;
-  const outage = { kind: "userOutage", msMax: outageMsDefault + failoverMsOf({ service, steps }) } as const;
-  return losesOneZoneAtATime(steps) ? [outage, recovery] : [recovery];
+  return losesOneZoneAtATime(steps) ? [{ kind: "userOutage", msMax: outageMsDefault }, recovery] : [recovery];
 }
 
 function losesOneZoneAtATime(steps: readonly DrillStep[]): boolean {

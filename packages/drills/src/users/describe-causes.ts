@@ -6,6 +6,8 @@ import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { listText } from "../compare/comparison.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
+import { commonest } from "./checks/check-context.ts";
+import { overlaps } from "./checks/impairments.ts";
 import {
   dependencyOutagesIn, downStates, exitSlackMs, leadMs, waitsBehindCalls,
   type CauseEvidence, type CauseGroup, type Causes,
@@ -267,14 +269,6 @@ export function exampleOf(requests: readonly UserRequest[]): string {
   const request = failed.find((each) => outcomeText(each) === result) ?? requests[0] as UserRequest;
   if (request.failure === null) return `${request.name} took ${durationText(durationOf(request))}`;
   return `${request.name} got ${result}${request.body ? `: ${request.body}` : ""}`;
-}
-
-function commonest(texts: readonly string[]): string | undefined {
-  return [...Map.groupBy(texts, (text) => text)].sort((one, other) => other[1].length - one[1].length)[0]?.[0];
-}
-
-function overlaps(one: Timed, other: Timed): boolean {
-  return one.began <= other.ended && one.ended >= other.began;
 }
 
 function sum<Each>(all: readonly Each[], valueOf: (each: Each) => number): number {

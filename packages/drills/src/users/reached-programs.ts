@@ -14,15 +14,18 @@ export interface Reach {
 }
 
 export function findReach(
-  service: ServiceSpec | undefined, { periods, serviceCalls = [] }: ServiceRecord, faults: readonly LoggedFault[],
+  service: ServiceSpec | undefined, { periods, calls, serviceCalls = [] }: ServiceRecord,
+  faults: readonly LoggedFault[],
 ): Reach | undefined {
   if (service?.backends === undefined) return undefined;
   const called = new Set([
     ...new Set(serviceCalls.map(({ name }) => name)),
     ...periods.filter(({ state }) => state === "connected").map(({ peer = "" }) => serviceNameOf(peer)),
   ]);
+  const callers = [...new Set(calls.map(({ instance }) => instance))];
   const reached = new Set(faults.flatMap(({ spec, instances = [] }) =>
-    ("caller" in spec && spec.caller !== undefined ? spec.caller : instances)).map(serviceNameOf));
+    (spec.kind === "answers" || spec.kind === "endpoint" ? callers.filter((name) => (spec.caller ?? name) === name)
+      : instances)).map(serviceNameOf));
   const namesOf = (programs: readonly ServiceSpec[] = []): readonly string[] => programs.map(({ name = "" }) => name);
   const { used, unused } = Object.groupBy(service.backends, ({ name, protocol }) =>
     (protocol === "none" || called.has(name) ? "used" : "unused"));

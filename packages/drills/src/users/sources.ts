@@ -2,14 +2,16 @@
 // failed at that time, or a TCP dependency that it could not reach. The calls to an HTTP service are judged as users'
 // requests are, so a failure is followed through any number of services.
 import { durationText } from "@azimuth/harness/duration.ts";
-import type { InstancePeriod, InstanceState, ServiceCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import {
+  isOwnError, type InstancePeriod, type InstanceState, type ServiceCall, type UserRequest,
+} from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf, type Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import { listText } from "../compare/comparison.ts";
 import type { Timed } from "../verdict/raised-latency.ts";
 import { overlaps } from "./checks/impairments.ts";
 import { describeGroup } from "./describe-causes.ts";
 import {
-  downStates, findCauses, reconnectMs, type CauseEvidence, type CauseGroup, type Source,
+  downStates, findCauses, leadMs, reconnectMs, type CauseEvidence, type CauseGroup, type Source,
 } from "./find-causes.ts";
 import { Times, unavailableStates } from "./instance-activity.ts";
 
@@ -22,7 +24,7 @@ export interface SystemEvidence extends Omit<CauseEvidence, "sourceOf"> {
 type BadCall = Timed & { readonly source: Source };
 
 /** These states of a program's only instance show that it is a single point of failure. */
-const lossStates: readonly InstanceState[] = ["killed", "paused", "cut off"];
+const takenStates: readonly InstanceState[] = ["killed", "paused", "cut off"];
 
 export class Sources {
   readonly #all: SystemEvidence;
@@ -93,12 +95,15 @@ export class Sources {
     const used = own.filter(({ state }) => state === "connected").map(({ peer }) => peer);
     const during = (state: InstanceState): readonly InstancePeriod[] =>
       own.filter((period) => period.state === state && used.includes(period.peer) && overlaps(period, request));
-    const outlasts = ({ peer, began, ended }: InstancePeriod): boolean => periods.every((failover) =>
-      failover.instance !== peer || failover.state !== "failing over" || failover.began > began ||
-      failover.ended + reconnectMs / 2 < ended);
-    // TCP retransmits with a backoff, so a link recovers up to the length of its silence later.
+    const failoversOf = ({ peer }: InstancePeriod): readonly InstancePeriod[] =>
+      periods.filter(({ instance, state }) => instance === peer && state === "failing over");
+    const outlasts = (connection: InstancePeriod): boolean => failoversOf(connection)
+      .every(({ began, ended }) => began > connection.began || ended + reconnectMs / 2 < connection.ended);
+    // TCP retransmits with a backoff, so a request may wait for up to the length of the silence after its end.
     const isRecent = ({ began, ended }: InstancePeriod): boolean =>
-      overlaps({ began, ended: ended + Math.max(reconnectMs, ended - began) }, request);
+      overlaps({ began, ended: ended + Math.max(reconnectMs, isOwnError(request) ? 0 : ended - began) }, request);
+    // An idle connection may be left from the failover of an earlier scenario.
+    const open = during("dead connection").filter((each) => failoversOf(each).length > 0 && outlasts(each));
     const down = periods.filter((period) =>
       used.includes(period.instance) && unavailableStates.includes(period.state) && isRecent(period));
     // The links of an instance are also silent while it is itself down.
@@ -107,7 +112,7 @@ export class Sources {
         each.instance === link.instance && downStates.includes(each.state) && overlaps(each, link)));
     return this.#deadConnection(during("unacknowledged data").filter(outlasts)) ?? this.#deadDependency(down) ??
       this.#source("dead dependency", cut, (names) => `a network partition separated it from ${names}.`) ??
-      this.#deadConnection(during("dead connection").filter(outlasts)) ??
+      this.#deadConnection(open) ??
       this.#source("slow network", during("slow link"), (names) => `its link to ${names} was slow or lossy.`);
   }
 
@@ -149,12 +154,12 @@ export class Sources {
     return source;
   }
 
-  /** Returns a sentence if the service has one instance, which a fault had taken. */
+  /** Returns a sentence if the service has one instance, and the failures lasted for as long as that was lost. */
   #singlePointText(service: string, { began, ended }: Timed): string {
     const [only, ...others] = this.#all.instances.filter(({ name }) => serviceNameOf(name) === service);
-    const lately = { began: began - reconnectMs, ended: ended + reconnectMs };
-    const isLost = this.#all.periods.some((period) =>
-      period.instance === only?.name && lossStates.includes(period.state) && overlaps(period, lately));
+    const isLost = this.#all.periods.some((period) => period.instance === only?.name &&
+      takenStates.includes(period.state) && overlaps(period, { began, ended }) &&
+      Math.min(period.ended, this.#all.times.faultsEnded) <= ended + leadMs);
     return isLost && others.length === 0 ? ` ${service} runs only in ${only?.zone}, so it is a single point of failure.`
       : "";
   }

@@ -113,12 +113,13 @@ function check(assertion: UserAssertion, evidence: UserEvidence): AssertionResul
   }
 }
 
-function checkCrashes(max: number, { periods, times, zones }: UserEvidence): AssertionResult {
+function checkCrashes(max: number, { periods, zones }: UserEvidence): AssertionResult {
   const name = max === 0 ? "no instance crashes" : `instances crash at most ${max} times`;
   if (zones.length === 0) return untested(name, "the drill did not start the service");
-  const crashes = periods.filter(({ state, began }) => state === "crashed" && began >= times.began);
-  const names = listText([...new Set(crashes.map(({ instance }) => instance))].sort());
-  return resultOf(name, crashes.length <= max, crashes.length === 0 ? "none did" : `${names} ${crashes[0]?.detail}`);
+  const count = zones.reduce((sum, { crashes }) => sum + crashes, 0);
+  const names = listText(zones.filter(({ crashes }) => crashes > 0).map((each) => each.name));
+  const { detail = "exited" } = periods.find(({ state }) => state === "crashed") ?? {};
+  return resultOf(name, count <= max, count === 0 ? "none did" : `${names} ${detail}`);
 }
 
 /** The worst route counts, so that requests which need no database cannot hide those that hang. */

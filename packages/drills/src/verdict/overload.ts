@@ -160,7 +160,7 @@ function explainedSpansOf(fault: LoggedFault, all: readonly LoggedFault[]): read
   const { spec: { kind, target = "" }, began, ended } = fault;
   const isAlone = all.every((other) => other === fault || other.began > ended || other.ended < began);
   const keepsQuorum = isAlone && /^(kill|stop|pause|cut|shift|terminate)$/.test(kind) &&
-    /^(az|node|instance)-\d+$/.test(target);
+    /(^(az|node|instance)|@az)-\d+$/.test(target);
   return keepsQuorum ? [{ began, ended: began + settleMs }, { began: ended, ended: ended + settleMs }]
     : [{ began, ended: ended + settleMs }];
 }

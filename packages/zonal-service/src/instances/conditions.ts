@@ -60,11 +60,11 @@ export function affects(fault: InstanceFault, instance: Placement): boolean {
     (fault.target === instance.region || from === instance.region);
 }
 
-/** Whether the fault makes a dependency with a standby fail over. Only its own stop or restart is a planned one. */
+/** Whether the fault makes a dependency fail over. Its standby is in its region, and its own restart is planned. */
 export function startsFailover(fault: InstanceFault, instance: Placement): boolean {
   const isPlanned = stopKinds.includes(fault.kind) && namesProgram(fault.target, [instance.name]);
   const isLoss = endsProcess(fault.kind) || fault.kind === "pause" || (fault.kind === "cut" && !fault.from);
-  return isLoss && !isPlanned && affects(fault, instance);
+  return isLoss && !isPlanned && fault.target !== instance.region && affects(fault, instance);
 }
 
 export function processCondition(faults: readonly ActiveFault[], instance: Placement): ProcessCondition {

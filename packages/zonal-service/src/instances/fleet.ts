@@ -1,10 +1,9 @@
 // The instances of a drill's programs: it starts them, applies the active faults to their processes, links and
 // registration, and records their states. All I/O is injected, so it also runs on virtual time.
-import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import type { Timer } from "@azimuth/foundation/clock.ts";
 import { exitText, type ProgramExit, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import { Balancer } from "../balancer/balancer.ts";
-import type { ServiceEvidence } from "../evidence.ts";
 import type { Link } from "../network/link.ts";
 import { calleesOf, programOf, programsOf } from "../programs.ts";
 import type { ServiceSpec } from "../spec.ts";
@@ -14,22 +13,11 @@ import {
 } from "./conditions.ts";
 import { Instance, type InstanceResult } from "./instance.ts";
 import type { Placement } from "./placement.ts";
-import { Readiness, type Member } from "./readiness.ts";
+import { Readiness, type CheckDeps, type Member } from "./readiness.ts";
 
-export interface FleetDeps {
-  readonly clock: Clock;
-  readonly evidence: ServiceEvidence;
+export interface FleetDeps extends CheckDeps {
   /** Starts a process of the instance, on a new port. It never rejects. */
   launch(instance: Placement): Promise<RunningProgram>;
-  /**
-   * Sends a health check through the instance's link, or connects to a TCP dependency. Returns a clause that says why
-   * that failed, or undefined.
-   */
-  check(instance: string, timeoutMs: number): Promise<string | undefined>;
-  /** Reports progress. */
-  report(message: string): void;
-  /** Returns a sentence for a user whose instance does not become ready, if the instance is not a local process. */
-  readonly startHint?: ((program: ServiceSpec) => string) | undefined;
 }
 
 export interface InjectedFault {

@@ -1,12 +1,13 @@
 // Decides whether the process of an instance is ready, and waits for that. An HTTP service must pass its health check,
 // a TCP dependency must accept a connection, and a worker must keep running for a moment.
+import type { Clock } from "@azimuth/foundation/clock.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { exitText, lastLines, type ProgramExit } from "@azimuth/harness/programs/program.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import type { Balancer } from "../balancer/balancer.ts";
 import { isRefusal } from "../balancer/target-health.ts";
+import type { ServiceEvidence } from "../evidence.ts";
 import { ServiceError, type ServiceSpec } from "../spec.ts";
-import type { FleetDeps } from "./fleet.ts";
 import type { Instance } from "./instance.ts";
 import type { Placement } from "./placement.ts";
 
@@ -18,7 +19,21 @@ export interface Member {
   readonly instance: Instance;
 }
 
-export interface ReadinessDeps extends Omit<FleetDeps, "launch"> {
+export interface CheckDeps {
+  readonly clock: Clock;
+  readonly evidence: ServiceEvidence;
+  /**
+   * Sends a health check through the instance's link, or connects to a TCP dependency. Returns a clause that says why
+   * that failed, or undefined.
+   */
+  check(instance: string, timeoutMs: number): Promise<string | undefined>;
+  /** Reports progress. */
+  report(message: string): void;
+  /** Returns a sentence for a user whose instance does not become ready, if the instance is not a local process. */
+  readonly startHint?: ((program: ServiceSpec) => string) | undefined;
+}
+
+export interface ReadinessDeps extends CheckDeps {
   isLosingPower(instance: Placement): boolean;
   /** Whether the instances are being stopped. */
   isOver(): boolean;

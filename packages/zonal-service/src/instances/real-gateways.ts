@@ -2,7 +2,7 @@
 // calls. Behind the port is a TCP dependency, or the load balancer of an HTTP service, which records each request.
 import { connect, type Socket } from "node:net";
 import { socketOptions, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
-import { openBalancerServer } from "../balancer/real-balancer.ts";
+import { openBalancerServer, type Upstream } from "../balancer/real-balancer.ts";
 import type { DeploymentRequest } from "../deployment.ts";
 import type { ServiceCall } from "../evidence.ts";
 import { examineEveryMs, openGateway, type GatewayDeps } from "../network/real-gateway.ts";
@@ -13,7 +13,6 @@ import type { Exchange } from "../traffic/exchange.ts";
 import { resultOf } from "../traffic/operations.ts";
 import type { Fleet } from "./fleet.ts";
 import type { Placement } from "./placement.ts";
-import type { NetworkDeps, Wiring } from "./real-instances.ts";
 
 export interface Gateways extends Pick<Listener, "close"> {
   /** Returns the address of each program that the instance calls. */
@@ -25,8 +24,8 @@ export interface Gateways extends Pick<Listener, "close"> {
 type Destination = Pick<GatewayDeps, "link" | "connect" | "setState">;
 
 export async function openGateways(
-  { clock, random }: NetworkDeps, { service, placements, evidence }: DeploymentRequest,
-  { fleet, wiringOf }: { fleet: Fleet; wiringOf(instance: string): Wiring },
+  { clock, random }: Pick<GatewayDeps, "clock" | "random">, { service, placements, evidence }: DeploymentRequest,
+  { fleet, wiringOf }: { fleet: Fleet; wiringOf(instance: string): Upstream & { hosted: { connect(): Socket } } },
 ): Promise<Gateways> {
   const hasDependency = service.backends?.some(({ protocol }) => protocol === "tcp") === true;
   const setSilent = service.backends === undefined ? undefined : await loadSilence();

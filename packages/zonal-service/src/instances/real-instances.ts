@@ -57,7 +57,7 @@ export interface Targets
 
 type Closable = Pick<Listener, "close">;
 
-export interface Wiring extends Upstream {
+interface Wiring extends Upstream {
   readonly hosted: HostedInstance;
 }
 

@@ -14,7 +14,7 @@ export interface LinkCondition {
 export interface Link {
   /** Returns undefined while there is no fault. */
   condition(): LinkCondition | undefined;
-  /** Returns how often the other end has failed over. Each time, the open connections go silent for good. */
+  /** Returns how often the other end has failed over. Each time, the open connections go silent permanently. */
   readonly failovers?: () => number;
   /** Calls the listener whenever a fault has begun or ended. */
   onChange(listener: () => void): Timer;

@@ -1,5 +1,5 @@
 // The port through which one instance reaches another program. It is a link (real-link.ts) that its client sees
-// directly, so its silence must be real (real-silence.ts). A failover leaves its open connections silent for good.
+// directly, so its silence must be real (real-silence.ts). A failover silences its open connections permanently.
 import { createServer, type Socket } from "node:net";
 import { listen, socketOptions, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import type { LinkState } from "../evidence.ts";

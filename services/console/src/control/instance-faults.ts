@@ -1,6 +1,6 @@
 // Gives a fault by hand the meaning that it has in a step, while a service is in the zones. A fault on an instance goes
 // to the host agents, which only list it; whoever runs the instances polls that list, and applies the fault.
-import { splitFault } from "@azimuth/drills/service/split-fault.ts";
+import { byCaller, splitFault } from "@azimuth/drills/service/split-fault.ts";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { mergeFaults } from "@azimuth/faults/fault-names.ts";
 import type { AgentRequest } from "@azimuth/operator/agent-commands.ts";
@@ -35,6 +35,13 @@ export async function sendSplitFault(
   if (!isOfInstance && (instances.length === 0 || hasCaller)) return sendFault(deps, sources, spec);
   if (instances.length === 0) return failure(404, `There is no ${spec.target}, because no service is in the zones.`);
   if (hasCaller) return failure(400, `A fault on the calls of ${spec.target} cannot also have a "caller".`);
+  const parts = byCaller(spec, instances) as readonly FaultSpec[];
+  if (parts.length > 1) {
+    const replies = await Promise.all(parts.map((part) => sendSplitFault(deps, sources, part)));
+    const all = (name: keyof FaultsReply): readonly unknown[] => replies.flatMap(({ body }) => listAt(body, name));
+    return replies.find(({ status }) => status !== 200) ??
+      { status: 200, body: { faults: all("faults"), problems: all("problems") } };
+  }
   const { onCluster, error } = splitFault(spec, instances);
   if (error !== undefined) return failure(404, error);
   if (onCluster !== undefined) return sendFault(deps, sources, onCluster);

@@ -26,6 +26,8 @@ export interface CheckContext {
 
 /** Fewer requests of the steady state do not show what is constant. */
 export const steadyCountMin = 10;
+/** A difference that could be harmless is held against a service if faults explain this share of it. */
+export const explainedShareMin = 0.8;
 
 /** Whether a rule of the drill accepts this difference. A rule's attribute also matches the paths below it. */
 export function isAccepted(

@@ -9,7 +9,9 @@ import { describeDeviation, explainDeviation, type Deviating } from "./describe-
 import { overlaps } from "./impairments.ts";
 import { RouteNorm, stateOf, storedByAddressOf, type ItemState, type Route, type StoredItems } from "./item-states.ts";
 import { listItemWrites, type ItemWrite } from "./item-writes.ts";
-import { isAccepted, steadyCountMin, type CheckContext, type CheckResult } from "./check-context.ts";
+import {
+  explainedShareMin, isAccepted, steadyCountMin, type CheckContext, type CheckResult,
+} from "./check-context.ts";
 import type { RouteFinding } from "./route-finding.ts";
 import { placed, runsOf, runsUnderFaults } from "./runs.ts";
 import { firstOf, traceRequests, type Trace, type Traces } from "./traces.ts";
@@ -36,7 +38,6 @@ export interface ItemsResult extends CheckResult {
 }
 
 const lagMarginMs = 250;
-const explainedShareMin = 0.8;
 
 /** Uses the writes that began before `until`. */
 export function traceItems({ requests, records }: CheckContext, evidence: ItemEvidence, until: number): Traced {

@@ -1,16 +1,15 @@
 // Finds failures that mislead their users. A 4xx says that the request itself is at fault, so no client repeats it
-// and no alarm counts it, and a 200 without its usual value says that all is well. Such a response is wrong if its route
-// never gave it without a fault, and nearly each one followed a bad call or a read that could be stale.
+// and no alarm counts it, and a 200 without its usual value says that all is well. Such a response is wrong if its
+// route never gave it without a fault, and nearly each one followed a bad call or a read that could be stale.
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
-import { commonest, isAccepted, steadyCountMin, type CheckContext } from "./check-context.ts";
+import { commonest, explainedShareMin, isAccepted, steadyCountMin, type CheckContext } from "./check-context.ts";
 import type { RouteFinding } from "./route-finding.ts";
 import { placed, runsOf, runsUnderFaults } from "./runs.ts";
 import { showOperation } from "./show-operation.ts";
 
 /** These statuses tell a client that another attempt may succeed. */
 const temporaryStatuses: readonly number[] = [408, 409, 412, 423, 424, 425, 429, 499];
-const explainedShareMin = 0.8;
-const countMin = 2;
+const countMin = 3;
 const fixes = {
   refusal: "Respond with 503 if DynamoDB fails, and read consistently before you deny that an item exists.",
   success: "Respond with an error if the data cannot be read or written. If the body reports the error, let " +
@@ -24,8 +23,10 @@ export function checkRefusals(context: CheckContext): readonly RouteFinding[] {
   return [...Map.groupBy(requests, ({ name }) => name)].flatMap(([route, own]) => {
     const steady = own.filter(({ ended, failure }) => ended < faultsBegan && failure === null);
     if (steady.length < steadyCountMin) return [];
+    const usual =
+      new Set(own.filter((each) => each.ended < faultsBegan && isMisleading(each)).map(({ status }) => status));
     const suspects = placed(own.map((request) => ({ request })), ({ request }) => request.instance)
-      .filter(({ request }) => isMisleading(request));
+      .filter(({ request }) => isMisleading(request) && !usual.has(request.status));
     return [...Map.groupBy(suspects, ({ request }) => request.status).values()].flatMap((same) => {
       const runs = runsUnderFaults(runsOf(same), ({ request }) => context.impairments.isCalm(request));
       const members = runs.flatMap((run) => run.members.map(({ request }) => request));

@@ -9,7 +9,9 @@ import { listText } from "../../compare/comparison.ts";
 import { percentileOf } from "../../verdict/percentile.ts";
 import { Norm, type Difference } from "./differences.ts";
 import { aftermathMs } from "./impairments.ts";
-import { commonest, isAccepted, steadyCountMin, type CheckContext, type CheckResult } from "./check-context.ts";
+import {
+  commonest, explainedShareMin, isAccepted, steadyCountMin, type CheckContext, type CheckResult,
+} from "./check-context.ts";
 import type { RouteFinding } from "./route-finding.ts";
 import { placed, runsOf, runsUnderFaults, type Placed } from "./runs.ts";
 import { showOperation } from "./show-operation.ts";
@@ -24,7 +26,6 @@ const statusPath = "(status)";
 const bodyPath = "(body)";
 /** A page is wrong if it is smaller than the smallest of the steady state by this factor. */
 const sizeFactor = 4;
-const explainedShareMin = 0.8;
 const differencesShown = 2;
 const fix = "Respond with an error if the data cannot be read or written. If the response is a deliberate fallback, " +
   "accept it with `ignore`. If it reports the error in its body, let `contains` say what a success has.";

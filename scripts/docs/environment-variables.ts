@@ -119,9 +119,10 @@ export const variableSections: readonly VariableSection[] = [
     variables: {
       AZIMUTH_REGIONS: "The cluster's regions, separated by commas, if it has several.",
       AZIMUTH_ENDPOINT_US_EAST_2: "The endpoint of us-east-2 in such a cluster, and likewise for each region.",
-      PORT: "For an instance of a drill's service: the port on which it must listen.",
-      AZIMUTH_ZONE: "Its zone, such as az-2.",
-      AZIMUTH_INSTANCE: "Its name, such as instance-2.",
+      PORT: "For an instance of a drill's service, except in a container: the port on which it must listen.",
+      AZIMUTH_ZONE: "The instance's zone, such as az-2, also in a container.",
+      AZIMUTH_INSTANCE: "The instance's name, such as instance-2, except in a container. For Azimuth's own " +
+        "processes, this variable identifies their cluster.",
       AZIMUTH_PROGRAM: "A unique value by which Azimuth finds the processes of a program. Pass it on to them.",
       AZIMUTH_SERVICE_URL: "For the traffic and the commands of a drill with a service: the load balancer's URL.",
       AZIMUTH_CONTROL_URL: "For the program of `azimuth run`: the URL of the control API.",

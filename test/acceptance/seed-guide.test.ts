@@ -1,5 +1,5 @@
-// What the founding guide says that DynamoDB does, run as it is written there: its table designs, indexes, capacity
-// examples, queries, the optimistic lock, batches and limits, with its own names and numbers.
+// Runs typical uses of DynamoDB through the AWS SDK: table designs, indexes, capacity examples, queries, an optimistic
+// lock, batches and limits.
 import { after, before, describe, test } from "node:test";
 import assert from "node:assert/strict";
 import {

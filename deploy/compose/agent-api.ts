@@ -52,7 +52,8 @@ export class AgentApi {
       const isFree = this.holder === undefined || (kind === "drill" && this.holder.kind !== "drill");
       // A claim that has expired has lost its faults, so it cannot continue.
       if (!isFree || isRepeated === true) return this.#refusal;
-      this.#hand({ id, kind, host, balancerPort, relayPorts });
+      const gatewayPort = numberAt(body, "gatewayPort");
+      this.#hand({ id, kind, host, balancerPort, relayPorts, ...(isPort(gatewayPort) && { gatewayPort }) });
     }
     this.#expiry?.cancel();
     this.#expiry = this.#deps.clock.after(claimMsMax, () => this.#hand(undefined));

@@ -1,7 +1,7 @@
 // The container agent. The instances of a service join its PID namespace, so it can signal them (containers.ts), and
 // they use it as their DynamoDB endpoint. It passes each connection to the relay of that instance in the process that
 // holds the claim (agent-api.ts), or else straight to the cluster. It has no access to Docker.
-//   node deploy/compose/agent.ts --listen 0.0.0.0:7500 --port 8000 --to balancer:8000
+//   node deploy/compose/agent.ts --listen 0.0.0.0:7500 --port 8000 --to balancer:8000 [--hold INSTANCE]…
 import { connect, createServer as createTcpServer, type Socket } from "node:net";
 import { json } from "node:stream/consumers";
 import { parseFlags, parseListen, wholeNumber } from "@azimuth/foundation/flags.ts";
@@ -19,24 +19,25 @@ const bodyBytesMax = 10_000;
 
 export function parseAgentFlags(words: readonly string[]) {
   const required = { kind: "text", required: true } as const;
-  const flags = parseFlags({ listen: required, port: required, to: required }, words, {});
+  const flags = parseFlags({ listen: required, port: required, to: required, hold: { kind: "list" } }, words, {});
   return {
     api: parseListen("listen", flags.listen), port: wholeNumber("port", flags.port, 1, 65_535),
     cluster: parseListen("to", flags.to),
+    held: flags.hold.length > 0 ? flags.hold : placeInstances([""], "").map(({ name }) => name),
   };
 }
 
 if (import.meta.main) await runMain("agent", async () => {
-  const { api: address, port, cluster } = parseAgentFlags(process.argv.slice(2));
+  const { api: address, port, cluster, held } = parseAgentFlags(process.argv.slice(2));
   const clock = createRealClock();
-  const containers = new Containers(clock, createProcessTable(), placeInstances([""], "").map(({ name }) => name));
+  const containers = new Containers(clock, createProcessTable(), held);
   const nameBySocket = new Map<Socket, string | undefined>();
   const disconnect = (name: string): void => {
     for (const [socket, own] of nameBySocket) if (own === name) socket.destroy();
   };
   const api = new AgentApi({ clock, containers, disconnect });
   await listen(createTcpServer(socketOptions, (client) => {
-    const name = containers.nameAt(client.remoteAddress ?? "");
+    const name = containers.runAt(client.remoteAddress ?? "")?.name;
     const { host, relayPorts = {} } = api.holder ?? {};
     const relayPort = name !== undefined && Object.hasOwn(relayPorts, name) ? relayPorts[name] : undefined;
     nameBySocket.set(client.once("close", () => nameBySocket.delete(client)), name);

@@ -23,6 +23,13 @@ interface Container {
   killed?: string | null;
 }
 
+export interface ContainerRun {
+  readonly name: string;
+  readonly run: string;
+  /** Its main process. */
+  readonly pid: number;
+}
+
 /** The time for which a new run of a stopped container may get the CPU. */
 const watchMs = 20;
 /** A container that stays away for longer, as after `docker kill`, is looked for only at each request. */
@@ -58,9 +65,13 @@ export class Containers {
   }
 
   /** Returns the container that has this IP address now. */
-  nameAt(address: string): string | undefined {
+  runAt(address: string): ContainerRun | undefined {
     this.#scan();
-    return [...this.#byName].find(([, { run, addresses }]) => run !== null && addresses.includes(address))?.[0];
+    for (const [name, { run, addresses, processes }] of this.#byName) {
+      const main = processes.find(({ id }) => id === run);
+      if (main !== undefined && addresses.includes(address)) return { name, run: main.id, pid: main.pid };
+    }
+    return undefined;
   }
 
   act(name: string, action: ContainerAction, stopSignal: StopSignal = "SIGTERM"): void {

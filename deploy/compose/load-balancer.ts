@@ -1,11 +1,12 @@
 // The load balancer of a Compose service. It has the name and the port of the service that it replaces, and keeps the
 // experiment running between drills (standing-service.ts). While a drill holds the containers, it passes its
 // connections on to the drill's load balancer. It is ready when all instances have been, and then also runs the
-// drills that the console orders (drill-runner.ts).
+// drills that the console orders (drill-runner.ts). The service's other ports, --pass, lead to its first instance.
 import { connect, createServer } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 import { readComposeService } from "@azimuth/cli/compose/compose-service.ts";
 import { withConsoleLogin } from "@azimuth/cli/where.ts";
+import { parseFlags, wholeNumber } from "@azimuth/foundation/flags.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { joinSockets, listen, socketOptions } from "@azimuth/harness/guard/real-listeners.ts";
@@ -40,6 +41,11 @@ await runMain("load balancer", async () => {
   let destination: { readonly host: string; readonly port: number } | undefined;
   await listen(createServer(socketOptions, (client) => (destination === undefined ? client.destroy()
     : joinSockets(client, connect({ ...socketOptions, ...destination })))), "0.0.0.0", composed.service.port ?? 0);
+  for (const text of parseFlags({ pass: { kind: "list" } }, process.argv.slice(2), {}).pass) {
+    const first =
+      { ...socketOptions, host: `${composed.service.compose}-1`, port: wholeNumber("pass", text, 1, 65_535) };
+    await listen(createServer(socketOptions, (client) => joinSockets(client, connect(first))), "0.0.0.0", first.port);
+  }
   const callConsole = (path: string, body: object) => fetchJson(`${console}/api/${path}`, {
     method: "POST", body, keepAlive: true, timeoutMs: path === "requests" || path === "heal" ? clusterMs : consoleMs,
   });

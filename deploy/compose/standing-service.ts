@@ -10,7 +10,7 @@ import type { FetchResult } from "@azimuth/operator/http.ts";
 import { listAt } from "@azimuth/operator/json-fields.ts";
 import type { Deployment, OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
-import { placeInstances } from "@azimuth/zonal-service/instances/placement.ts";
+import { placePrograms } from "@azimuth/zonal-service/programs.ts";
 import { isGenerated, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import type { Exchange } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { Generator } from "@azimuth/zonal-service/traffic/generator.ts";
@@ -40,7 +40,7 @@ export async function runStandingService(
 ): Promise<void> {
   const { clock, seed, report, ending } = deps;
   const evidence = new ServiceEvidence(clock);
-  const placements = placeInstances([region], region);
+  const placements = placePrograms(service, [region], region);
   const recorder = new OperationRecorder(new Secrets());
   const record = (exchange: Exchange): void =>
     evidence.addRequest(recorder.record(exchange, { name: "", arrival: 0, attempt: 1, statuses: usualStatuses }));
@@ -58,9 +58,8 @@ export async function runStandingService(
   let followed: FollowedFaults | undefined;
   const reporting = (async () => {
     for (; !ending.isOver; await sleep(clock, reportEveryMs, ending)) {
-      const members = [...placements, ...deployment.dependencies?.() ?? []];
       const reply =
-        await deps.callConsole({ ...liveReportOf(evidence, members, followed === undefined), wantsFaults: true });
+        await deps.callConsole({ ...liveReportOf(evidence, placements, followed === undefined), wantsFaults: true });
       if (reply.kind === "reply" && reply.status === 200) followed?.follow(faultsByKey(reply.body));
       evidence.forget(evidence.now() - (secondsReported + 1) * 1_000);
     }
@@ -72,7 +71,7 @@ export async function runStandingService(
     generator?.start();
     followed = new FollowedFaults(deployment, placements);
     deps.onReady(deployment.url);
-    report(`${service.compose} is ready in ${placements.length} zones.`);
+    report(`${service.compose} is ready in ${service.zones?.length ?? 3} zones.`);
     await ending.over;
   } finally {
     ending.end();

@@ -3,11 +3,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
+import { readComposeService } from "@azimuth/cli/compose/compose-service.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
 import { ContainerClaim } from "@azimuth/zonal-service/containers/container-claim.ts";
-import { Dependencies } from "@azimuth/zonal-service/containers/dependencies.ts";
-import { claimMsMax, dependencyName, type Claim } from "@azimuth/zonal-service/containers/protocol.ts";
+import { claimMsMax, containerOf, dependencyName, type Claim } from "@azimuth/zonal-service/containers/protocol.ts";
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
+import { Fleet } from "@azimuth/zonal-service/instances/fleet.ts";
+import { placePrograms } from "@azimuth/zonal-service/programs.ts";
 import { AgentApi } from "../compose/agent-api.ts";
 import { Containers } from "../compose/containers.ts";
 import { parseAddresses, parseMark, parseStat } from "../compose/process-table.ts";
@@ -50,23 +52,37 @@ function createWorld(names: readonly string[], held: readonly string[] = []) {
   };
 }
 
+/** Supervises the containers of a service whose override file has these dependencies without a gateway. */
+async function openFleet(world: ReturnType<typeof createWorld>, names: readonly string[]) {
+  const { service } = readComposeService({
+    AZIMUTH_COMPOSE_SERVICE: "service: { compose: api, port: 80, startup: 3s }", AZIMUTH_CONTAINER_AGENT: "agent:1",
+    AZIMUTH_COMPOSE_DEPENDENCIES: names.map((name) => `${name}=az-2`).join(" "),
+  }) ?? assert.fail();
+  const [claim, evidence] = [await world.claim("a"), new ServiceEvidence(world.clock)];
+  const fleet = new Fleet({
+    clock: world.clock, evidence, report() {}, check: async () => undefined,
+    launch: ({ name }) => claim.launch(containerOf(service, name)),
+    isRunning: (name) => Boolean(claim.stateOf(containerOf(service, name))?.run),
+  }, service, placePrograms(service, ["us-east-1"], "us-east-1").slice(3));
+  return { claim, evidence, fleet, started: fleet.start(new Ending()).then(() => "running", String) };
+}
+
 for (const [kind, during, after] of [
   ["kill", "cache 1 frozen", "cache 2"], ["stop", "cache 2 frozen", "cache 2"],
   ["pause", "cache 1 frozen", "cache 1"], ["cut", "cache 1 frozen", "cache 1"],
 ] as const) {
   test(`under ${kind} a container of the zone stays down although Docker restarts it, and then returns`, async () => {
     const world = createWorld(["cache"]);
-    const [claim, evidence] = [await world.claim("a"), new ServiceEvidence(world.clock)];
-    const dependencies = new Dependencies({ clock: world.clock, evidence, claim }, "us-east-1");
-    await world.pass(300);
-    assert.deepEqual(dependencies.inject({ kind, target: "az-1" }).instances, []);
-    const fault = dependencies.inject({ kind, target: "az-2" });
+    const { claim, evidence, fleet } = await openFleet(world, ["cache"]);
+    await world.pass(1_500);
+    assert.deepEqual(fleet.inject({ kind, target: "az-1" }).instances, []);
+    const fault = fleet.inject({ kind, target: "az-2" });
     await world.pass(2_000);
-    assert.deepEqual([fault.instances, world.processes()], [["cache"], [during]]);
-    await Promise.all([fault.end(), world.pass(1_000)]);
+    assert.deepEqual([fault.instances, world.processes()], [["cache@az-2"], [during]]);
+    await Promise.all([fault.end(), world.pass(3_000)]);
     assert.deepEqual(world.processes(), [after]);
-    assert.deepEqual(evidence.periods.map(({ state, ended }) => [state, ended < Infinity]).at(-1), ["down", true]);
-    await Promise.all([claim.release().then(() => dependencies.close()), world.pass(500)]);
+    assert.deepEqual([...new Set(evidence.periods.map(({ ended }) => ended < Infinity))], [true]);
+    await Promise.all([claim.release().then(() => fleet.close()), world.pass(500)]);
     assert.deepEqual(world.processes(), [after], "the end of a drill stops no container");
   });
 }
@@ -75,23 +91,24 @@ test("a container fails with its zone and with nothing else, whatever the user h
   const marked = parseMark(`9 2 0:7 / /.azimuth/az-2/${dependencyName("instance-2")} rw - tmpfs\n`)?.name ?? assert.fail();
   const names = [marked, "instance-7", "az-1", "console"];
   const world = createWorld(["instance-2", ...names]);
-  const [claim, evidence] = [await world.claim("a"), new ServiceEvidence(world.clock)];
-  const dependencies = new Dependencies({ clock: world.clock, evidence, claim }, "us-east-1");
-  await world.pass(300);
-  for (const target of ["instance-2", "az-1", "console"]) assert.deepEqual(dependencies.inject({ kind: "pause", target }).instances, []);
+  const { fleet } = await openFleet(world, names);
+  await world.pass(1_500);
+  for (const target of ["instance-2", "az-1", "console"]) assert.deepEqual(fleet.inject({ kind: "pause", target }).instances, []);
   await world.pass(300);
   assert.doesNotMatch(world.processes().join(), /frozen/);
-  assert.deepEqual(dependencies.inject({ kind: "pause", target: "az-2" }).instances, names);
+  fleet.inject({ kind: "pause", target: "az-2" });
+  await world.pass(300);
+  assert.deepEqual(world.processes().map((each) => each.endsWith("frozen")), [false, true, true, true, true]);
 });
 
-for (const behaviour of ["never starts", "keeps exiting", "starts late", "exits later"] as const) {
+for (const [behaviour, expected] of [
+  ["never starts", /cache@az-2 was not ready within 3 s: it is not running/], ["keeps exiting", /cache@az-2 .* before it was ready/],
+  ["starts late", /^running$/], ["exits later", /^running$/],
+] as const) {
   test(`a drill notices a service of a zone that ${behaviour}`, async () => {
     const world = createWorld([]);
-    const [claim, evidence] = [await world.claim("a"), new ServiceEvidence(world.clock)];
-    const dependencies = new Dependencies({ clock: world.clock, evidence, claim }, "us-east-1", [{ name: "cache", zone: "az-2" }]);
-    await world.pass(300);
-    const result = dependencies.requireRunning(new Ending(), 3_000, () => {}).then(() => "running", String);
-    await world.pass(1_000);
+    const { evidence, started } = await openFleet(world, ["cache"]);
+    await world.pass(1_300);
     if (behaviour !== "never starts") world.start("cache");
     for (let pid = 1; pid <= 8; pid++) {
       await world.pass(500);
@@ -99,16 +116,11 @@ for (const behaviour of ["never starts", "keeps exiting", "starts late", "exits 
       world.exit(pid);
       world.start("cache");
     }
-    if (behaviour === "never starts" || behaviour === "keeps exiting") {
-      return assert.match(await result, /The service cache in az-2 did not start and keep running within 3 s/);
-    }
-    assert.equal(await result, "running");
-    if (behaviour === "exits later") world.exit(1);
+    assert.match(await started, expected);
+    if (behaviour !== "exits later") return;
+    world.exit(1);
     await world.pass(500);
-    dependencies.inject({ kind: "kill", target: "az-2" });
-    await world.pass(500);
-    dependencies.inject({ kind: "pause", target: "az-2" });
-    assert.match(dependencies.gap ?? "none", behaviour === "exits later" ? /^the service cache in az-2 was not running/ : /^none$/);
+    assert.deepEqual(evidence.periods.map(({ state }) => state), ["crashed"]);
   });
 }
 
@@ -136,7 +148,7 @@ test("the faults of a drill that falls silent end, and it cannot continue as if 
   isSilent = false;
   await world.pass(500);
   assert.deepEqual([world.processes(), drill.isLost, world.api.holder], [["instance-2 2"], true, undefined]);
-  assert.equal(world.containers.nameAt("10.0.0.2"), "instance-2");
+  assert.equal(world.containers.runAt("10.0.0.2")?.name, "instance-2");
 });
 
 test("a new instance waits for its first start, whoever holds the claim meanwhile", async () => {

@@ -135,8 +135,8 @@ export const variableSections: readonly VariableSection[] = [
     isInternal: true,
     introduction: "Azimuth sets these for its hooks, its containers and its processes.",
     variables: {
-      AZIMUTH_COMPOSE_SERVICE: "In a Compose project: `service` and `traffic` of the service in the zones, as YAML.",
-      AZIMUTH_COMPOSE_DEPENDENCIES: "Its `--zone` services, as `NAME=ZONE` with spaces between them.",
+      AZIMUTH_COMPOSE_SERVICE: "In a Compose project: `service` or `services`, and `traffic`, as YAML.",
+      AZIMUTH_COMPOSE_DEPENDENCIES: "Its dependencies without a gateway, as `NAME=ZONE` with spaces between them.",
       AZIMUTH_CONTAINER_AGENT: "The agent of its containers, as `HOST:PORT`. If it is empty, drills leave them alone.",
       AZIMUTH_COMPOSE_OPTIONAL: "`1` if that service is in a profile, so that drills use it only while it runs.",
       AZIMUTH_COMPOSE_SETTING: "A setting of that service that the console offers: `title`, `values`, the initial " +

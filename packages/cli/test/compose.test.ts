@@ -1,8 +1,8 @@
 // Tests the override files of `azimuth compose`, and how a drill finds their service. test/compose runs one in Docker.
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
 import { runCommandLine } from "../src/command-line.ts";
@@ -10,18 +10,24 @@ import { readComposeService } from "../src/compose/compose-service.ts";
 import { findDrill } from "../src/drills/drill-files.ts";
 import { findInvocation } from "../src/invocation.ts";
 
-async function compose(file: string | Buffer, ...words: readonly string[]) {
+/** `given` is docker-compose.yml, or all files by their paths. */
+async function compose(given: string | Buffer | Readonly<Record<string, string>>, ...words: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-compose-"));
+  const files = Object.entries(typeof given === "string" || Buffer.isBuffer(given) ? { "docker-compose.yml": given } : given);
+  const read = (name: string): string => (existsSync(join(folder, name)) ? readFileSync(join(folder, name), "utf8") : "");
   try {
-    writeFileSync(join(folder, "docker-compose.yml"), file);
+    for (const [name, content] of files) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
+      writeFileSync(join(folder, name), content);
+    }
     let output = "";
     const print = (text: string): void => void (output += text);
     const invocation = findInvocation({ root: folder, isCheckout: false, workingDirectory: folder, environment: {} });
     const context = { invocation, environment: {}, print, warn: print, ask: undefined, colour: false, columns: undefined, now: () => 0 };
     const code = await runCommandLine(context, ["compose", ...words]);
-    assert.deepEqual(readFileSync(join(folder, "docker-compose.yml")), Buffer.from(file));
-    const text = readdirSync(folder).length === 1 ? "" : readFileSync(join(folder, "compose.azimuth.yaml"), "utf8");
-    return { code, output, text, services: parse(text, { logLevel: "error" })?.services };
+    for (const [name, content] of files) assert.deepEqual(readFileSync(join(folder, name)), Buffer.from(content));
+    const text = read("compose.azimuth.yaml");
+    return { code, output, text, places: read("compose.azimuth.zones.yaml"), services: parse(text, { logLevel: "error" })?.services };
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -41,7 +47,7 @@ const project = `services:
     command: -jar DynamoDBLocal.jar -port 8001
     ports: [{ target: 8001, published: 8000 }]
     networks: [back]
-  queue: { image: redis }
+  queue: { image: own-queue }
 `;
 
 test("the load balancer and the cluster take the places of the service and the emulator", async () => {
@@ -49,7 +55,8 @@ test("the load balancer and the cluster take the places of the service and the e
   assert.equal(code, 0, output);
   assert.match(text, /^ {2}web: !override$.*^ {2}store: !override$/ms);
   const { web, store, "web-1": first, "web-2": second } = services;
-  assert.deepEqual([web.ports, web.container_name, web.networks.back], [["8080:${PORT:-3000}"], "my-web", { aliases: ["www"] }]);
+  assert.deepEqual([web.ports, web.container_name, web.networks.back],
+    [["8080:${PORT:-3000}", "9229:9229"], "my-web", { aliases: ["www"] }]);
   assert.deepEqual([store.ports, store.hostname, store.command[2]], [[{ target: 8001, published: 8000 }], "dynamo", "0.0.0.0:8001"]);
   assert.deepEqual(second.links, ["queue", "container-agent:store", "container-agent:dynamo", "container-agent:ddb"]);
   assert.deepEqual([second.environment.DB, second.environment.AWS_ACCESS_KEY_ID], ["container-agent:8001", undefined]);
@@ -59,7 +66,7 @@ test("the load balancer and the cluster take the places of the service and the e
 });
 
 test("a service in a zone that has the name of an instance is told apart from that instance", async () => {
-  const { services } = await compose(`${project}  instance-2: { image: redis }`, "web", "--zone", "instance-2=az-1");
+  const { services } = await compose(`${project}  instance-2: { image: own }`, "web", "--zone", "instance-2=az-1");
   assert.deepEqual([services["web-2"].tmpfs, services["instance-2"].tmpfs],
     [["/.azimuth/az-2/instance-2"], ["/.azimuth/az-1/instance-2@dependency"]]);
 });
@@ -67,7 +74,7 @@ test("a service in a zone that has the name of an instance is told apart from th
 test("a drill knows which services must run in a zone before any has started", async () => {
   const { services } = await compose(project, "web", "--port", "80", "--zone", "queue=az-3");
   const { environment } = services.azimuth;
-  assert.deepEqual(readComposeService(environment)?.dependencies, [{ name: "queue", zone: "az-3" }]);
+  assert.partialDeepStrictEqual(readComposeService(environment)?.service.backends, [{ name: "queue", zones: ["az-3"], isDirect: true }]);
   assert.throws(() => readComposeService({ ...environment, AZIMUTH_COMPOSE_DEPENDENCIES: "queue" }), /must list NAME=ZONE/);
 });
 
@@ -103,6 +110,10 @@ test("a request that cannot work gets one sentence, and writes nothing", async (
     ["services:\n  node: { image: w, expose: [80] }", ["node"], /needs the name node-1 .*: rename node in/],
     [`${project}  second: { image: dynalite }`, ["web"], /store and second look like DynamoDB/],
     ["services:\n  web: { network_mode: host }", ["web"], /web has a "network_mode"/],
+    ["include: [docker-compose.yml]", ["web"], /included or extended more than 10 levels deep/],
+    [{ "compose.yaml": project, "compose.azimuth.zones.yaml": "services: { gone: {} }" }, ["web"], /places gone, but/],
+    [{ "compose.yaml": project, "compose.azimuth.zones.yaml": "services: { queue: { protocol: tcp, port: 1, failover: soon } }" },
+      ["web"], /^compose.azimuth.zones.yaml: failover must be a duration/],
     ["services: [", ["web"], /^docker-compose.yml cannot be read: [^\n]*$/],
   ] as const) {
     const { code, output, text } = await compose(file, ...words);
@@ -122,4 +133,91 @@ test("a drill without an application gets the file's service and traffic, in whi
   assert.deepEqual(traffic && "requests" in traffic && traffic.requests.map(({ json, verify }) => [json, verify?.path]),
     [[{ price: "$5: x" }, "/a/{id}"], [undefined, undefined]]);
   assert.equal(findDrill(tmpdir(), "zone-loses-power").service, undefined);
+});
+
+const api = "services:\n  api: { image: a, ports: ['3000:3000'] }\n";
+
+test("includes, override files and .env are resolved as by Compose", async () => {
+  const { services, output, text } = await compose({
+    "compose.yaml": `include: [db/compose.yaml]\n${api}  site: { image: nginx, ports: ["\${SITE}:80"] }`,
+    "compose.override.yaml": "services:\n  api: { ports: !override ['4000:4000'], volumes: ['./src:/src'] }",
+    ".env": "SITE=8080", "db/.env": "TAG=7",
+    "db/compose.yaml": "services:\n  ddb: { image: amazon/dynamodb-local }\n  cache: { image: 'redis:${TAG}' }",
+  }, "api");
+  assert.match(output, /listen on port 4000[^]*replaces ddb[^]*127.0.0.1:8090[^]*-f compose.yaml -f compose.override.yaml -f/);
+  assert.deepEqual([services.api.ports, services["api-2"].volumes], [["4000:4000"], ["./src:/src"]]);
+  assert.deepEqual([services["cache-1"].extends.file, services["cache-1"].image], ["db/compose.yaml", "redis:7"]);
+  assert.match(text, /volumes: !override/);
+  const second =
+    await compose({ "a.yml": api, "more/b.yml": "services:\n  worker: { build: ./w }" }, "api", "-f", "a.yml", "-f", "more/b.yml");
+  assert.deepEqual([second.services["worker-2"].extends, second.services["worker-2"].image], [undefined, "${COMPOSE_PROJECT_NAME}-worker"]);
+});
+
+test("the printed commands activate the service's profile", async () => {
+  const { output } =
+    await compose("services:\n  api: { image: a, expose: [80], profiles: [back] }\n  x: { image: x, profiles: [other] }", "api");
+  assert.match(output, /x is not started[^]*--profile back up/);
+});
+
+test("an emulator is found by its Dockerfile, or by a variable that names it", async () => {
+  const built = await compose({ "compose.yaml": `${api}  aws: { build: ./aws }`, "aws/Dockerfile": "FROM localstack/localstack" }, "api");
+  assert.match(built.output, /replaces aws, on port 4566/);
+  const named =
+    await compose("services:\n  api: { image: a, expose: [80], environment: [DYNAMO_URL=http://data:81] }\n  data: { image: d }", "api");
+  assert.match(named.output, /replaces data, on port 81/);
+});
+
+test("a service that waited for LocalStack still waits for its health, and for the tables of its scripts", async () => {
+  const { services } = await compose(`${api}  job: { image: j, depends_on: { aws: { condition: service_healthy } } }
+  aws: { image: localstack/localstack, volumes: ["./init:/etc/localstack/init/ready.d"] }`, "api");
+  assert.deepEqual(services.aws.depends_on["aws-others"], { condition: "service_healthy" });
+  for (const name of ["job", "api-1"]) assert.equal(services[name].depends_on["azimuth-tables"].condition,
+    "service_completed_successfully");
+});
+
+test("only the load balancer has the service's names, ports and routing labels, and a sidecar joins an instance", async () => {
+  const { services, output, text } = await compose(`services:
+  api:
+    { image: a, hostname: orders, ports: ["50051:50051", "3000:3000", "53:53/udp"], labels: [traefik.enable=true, team=a],
+      healthcheck: { test: "curl -f http://localhost:3000/live" }, stop_signal: SIGQUIT, stop_grace_period: 1m30s }
+  envoy: { image: envoy, network_mode: "service:api" }`, "api");
+  assert.deepEqual([services.api.hostname, services.api.labels, services["api-1"].labels],
+    ["orders", { "traefik.enable": "true" }, { team: "a" }]);
+  assert.equal(text.match(/hostname: !reset/g)?.length, 3);
+  assert.deepEqual([services.api.command, services.envoy.network_mode], ["deploy/compose/load-balancer.ts --pass 50051", "service:api-1"]);
+  assert.match(output, /port 50051 to api-1 alone[^]*port 53\/udp[^]*envoy now shares/);
+  assert.partialDeepStrictEqual(readComposeService(services.azimuth.environment)?.service,
+    { port: 3000, ready: "/live", stopSignal: "SIGQUIT", stopGraceMs: 90_000 });
+});
+
+const system = `services:
+  api: { build: ., expose: [80], environment: { CART: "http://cart:8080" }, depends_on: { db: { condition: service_healthy } } }
+  cart: { build: ./cart }
+  stock-grpc: { build: ./stock, expose: [6001] }
+  mail-worker: { build: . }
+  migrate: { build: . }
+  db: { image: "postgres:17" }
+  kafka: { image: apache/kafka, ports: ["9092:9092"] }
+  adminer: { image: adminer, ports: ["8081:8080"] }
+`;
+
+test("every service gets a place or a reason, and an edited placement is followed", async () => {
+  const { services, output, places } = await compose(system, "api");
+  const placesIn = (own: typeof services) => readComposeService(own.azimuth.environment)?.service.backends
+    ?.map(({ name, protocol = "http", port, zones, failoverMs }) => [name, protocol, port, zones, failoverMs].filter(Boolean).join(" "));
+  assert.deepEqual(placesIn(services),
+    ["cart http 8080", "stock-grpc tcp 6001 az-2 5000", "mail-worker none", "db tcp 5432 az-2 5000", "kafka none az-2"]);
+  assert.match(output, /migrate is in no zone, because it looks like a job[^]*adminer is in no zone/);
+  assert.deepEqual([services["cart-3"].tmpfs, services.db.depends_on["db-1"]],
+    [["/.azimuth/az-3/cart@az-3"], { condition: "service_healthy" }]);
+  const changed = places.replace(/cart: .*/, "cart: { zones: [] }").replace(/db: .*/, "db: { protocol: tcp, port: 5432, zones: [az-3] }");
+  const edited = await compose({ "compose.yaml": system, "compose.azimuth.zones.yaml": changed }, "api");
+  assert.deepEqual([edited.services.cart, placesIn(edited.services)?.[2]], [undefined, "db tcp 5432 az-3"]);
+});
+
+test("with --single-process one container is the endpoint, the cluster and the console", async () => {
+  const { services } = await compose(project, "web", "--single-process");
+  assert.deepEqual(Object.keys(services).filter((name) => /^(node|router)-|console/.test(name)), []);
+  assert.deepEqual([services.store.command, services.store.networks.azimuth],
+    [["--port=8001", "--console-port=8080"], { aliases: ["azimuth-console"] }]);
 });

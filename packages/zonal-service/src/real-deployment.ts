@@ -56,7 +56,7 @@ export async function openContainerDeployment(
 
 async function deploy(deps: CommandDeps, targets: Targets, request: DeploymentRequest): Promise<Deployment> {
   const { service, evidence, onRequest } = request;
-  const { inject, dependencies, findGap, instances } = targets;
+  const { inject, findGap, instances } = targets;
   const instanceByTag = new Map<string, string | null>();
   const onTagged = (tag: string, target: string): void =>
     void (instanceByTag.has(tag) && instanceByTag.set(tag, target));
@@ -70,7 +70,7 @@ async function deploy(deps: CommandDeps, targets: Targets, request: DeploymentRe
   let count = 0;
   let keepAliveSeconds = Infinity;
   return {
-    url, environment: deps.environment, inject, dependencies, findGap, instances, readCpu,
+    url, environment: deps.environment, inject, findGap, instances, readCpu,
     start: (ending) => targets.start(ending, server.port),
     notes: () =>
       [...targets.notes?.() ?? [], ...(service.url !== undefined || keepAliveSeconds >= albIdleSeconds ? [] : [

@@ -20,6 +20,8 @@ export interface ServiceSpec {
   /** The Compose service whose containers are the instances, and the port on which they listen. */
   readonly compose?: string | undefined;
   readonly port?: number | undefined;
+  /** Set for a container that its clients reach without a gateway. It is run like a worker, and a cut freezes it. */
+  readonly isDirect?: true | undefined;
   /** The path of the health check. Without one, any response to GET / below 500 counts as healthy. */
   readonly ready?: string | undefined;
   /** More variables for the instances, each as NAME=VALUE. */

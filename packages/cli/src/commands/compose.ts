@@ -13,11 +13,17 @@ export const compose = defineCommand({
   name: "compose",
   summary: "Write an override file that runs a Compose service in three zones",
   details: "The file adds a cluster, three instances of SERVICE, and a load balancer that takes the service's " +
-    "name and port. The cluster replaces a DynamoDB emulator of the project. No other file is changed. It needs " +
-    "Compose 2.24.4 or later. See docs/guides/compose.md.",
+    "name and port. The cluster replaces a DynamoDB emulator of the project. The other services get the places " +
+    "that the command prints, and that you can change in a second file. None of your files is changed. It needs " +
+    "Compose 2.24.7 or later. See docs/guides/compose.md.",
   arguments: [{ name: "SERVICE", description: "The HTTP service in the compose file" }],
   flags: {
-    file: { short: "f", value: "FILE", description: "The compose file (default: the one in this folder)" },
+    file: {
+      short: "f", value: "FILE", repeatable: true,
+      description: "A compose file (default: those that Compose would use)",
+    },
+    profile: { value: "NAME", repeatable: true, description: "A profile to activate" },
+    "single-process": { description: "Run the cluster in one container, which needs less CPU and memory" },
     output: { value: "FILE", description: "The file to write (default: compose.azimuth.yaml beside it)" },
     force: { description: "Replace that file" },
     port: { value: "PORT", description: "The port on which SERVICE listens (default: from `ports` or `expose`)" },
@@ -34,7 +40,9 @@ export const compose = defineCommand({
     ["azimuth compose api --tables template.yaml --zone redis=az-2", "Also create tables, and put Redis into a zone"],
   ],
   parse: ({ flags, args: [name = ""] }) => ({
-    kind: "compose", name, file: flags.file, output: flags.output, force: flags.force === true, replace: flags.replace,
+    kind: "compose", name, files: flags.file ?? [], profiles: flags.profile ?? [],
+    isSingleProcess: flags["single-process"] === true,
+    output: flags.output, force: flags.force === true, replace: flags.replace,
     port: flags.port === undefined ? undefined : parseWholeNumber("port", flags.port, 1, 65_535),
     zones: (flags.zone ?? []).map(parseZone), tables: flags.tables ?? [],
     parameters: Object.fromEntries(parametersIn(flags.parameter ?? [])),

@@ -1,5 +1,5 @@
-// Runs `azimuth compose`: checks the request against the user's compose file, writes the override file, and says what
-// it has chosen and what to run next.
+// Runs `azimuth compose`: checks the request against the user's project, writes the override file and the placement,
+// and says what it has chosen and what to run next.
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { parseMessage } from "@azimuth/drills/file/traffic-fields.ts";
@@ -11,116 +11,108 @@ import { CommandError } from "../command-error.ts";
 import type { ServiceOptions } from "../commands/service-flags.ts";
 import type { CommandContext } from "../context.ts";
 import { checkServiceOptions, isReading } from "../drills/service-options.ts";
-import { readOwnServices } from "./cluster-services.ts";
-import { overrideText } from "./override-text.ts";
-import { planOverride, type OverrideRequest } from "./plan-override.ts";
-import {
-  asEmulator, asLiteral, composeFileNames, containerPortsOf, listOf, portsOf, readServices, type Emulator,
-  type ServiceDefinition,
-} from "./user-project.ts";
+import { choicesOf, warningsOf } from "./compose-messages.ts";
+import { placeServices, type PlacementRequest } from "./place-services.ts";
+import { placementText, readEditedPlacement } from "./placement-file.ts";
+import { readOwnServices, type OwnService } from "./plan/cluster-services.ts";
+import { overrideText } from "./plan/override-text.ts";
+import { planOverride } from "./plan/plan-override.ts";
+import type { OverrideRequest, PlannedService } from "./plan/planned-service.ts";
+import { asEmulator, findEmulator, type Emulator } from "./project/find-emulator.ts";
+import { readProject, slashed, type Project, type UserService } from "./project/read-project.ts";
+import { listOf, portsOf } from "./project/service-fields.ts";
+import { asLiteral, readOptional } from "./project/variables.ts";
 
-export interface ComposeCommand extends ServiceOptions, Pick<OverrideRequest, "name" | "zones" | "env"> {
-  readonly file: string | undefined;
+export interface ComposeCommand
+  extends ServiceOptions, Pick<OverrideRequest, "env" | "isSingleProcess">, Pick<PlacementRequest, "port" | "zones"> {
+  readonly name: string;
+  readonly files: readonly string[];
+  readonly profiles: readonly string[];
   readonly output: string | undefined;
   readonly force: boolean;
-  readonly port: number | undefined;
   readonly replace: string | undefined;
   readonly tables: readonly string[];
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-type Services = OverrideRequest["services"];
+const outputName = "compose.azimuth.yaml";
 
 export async function writeOverride(context: CommandContext, command: ComposeCommand): Promise<void> {
-  const { invocation: { folder }, print, warn } = context;
-  const { name, zones, env } = command;
-  const given = command.file ?? composeFileNames.find((each) => existsSync(join(folder, each)));
-  if (given === undefined) throw new CommandError(`${folder} has no compose file; name one with --file.`);
-  const path = resolve(folder, given);
-  const output = resolve(folder, command.output ?? join(dirname(path), "compose.azimuth.yaml"));
-  const written = relative(folder, output);
-  if (output === path) throw new CommandError(`--output must not be ${given} itself.`);
+  const { invocation: { folder }, environment, print, warn } = context;
+  const project =
+    readProject(folder, { given: command.files, environment, output: resolve(folder, command.output ?? outputName) });
+  const output = resolve(folder, command.output ?? join(project.folder, outputName));
+  const written = slashed(relative(folder, output));
+  const own = project.files.find((file) => resolve(folder, file) === output);
+  if (own !== undefined) throw new CommandError(`--output must not be ${own} itself.`);
   if (existsSync(output) && !command.force) throw new CommandError(`${written} already exists; --force replaces it.`);
   checkServiceOptions(command);
-  const services = readServices(path, given);
-  const service = serviceNamed(services, name, given);
-  const emulator = findEmulator(services, command, given);
-  checkPlaces(services, command, emulator, given);
-  const ports = containerPortsOf(service);
-  const port = command.port?.toString() ?? ports[0];
-  if (port === undefined || /^\d+-|\/udp$/.test(port)) {
-    throw new CommandError(`${given} does not say on which port ${name} listens: give --port.`);
-  }
-  const compose = `docker compose -f ${shellWord(given)} -f ${shellWord(written)}`;
+  const { front, emulator, active, profiles } = findRoles(project, command);
+  const file = slashed(join(dirname(written), basename(written).replace(/(\.ya?ml)?$/, ".zones.yaml")));
+  const edited = readEditedPlacement(readOptional(resolve(folder, file)), file);
+  const others = active.filter((each) => each !== front && each !== emulator?.service);
+  const placement = placeServices(project, { ...command, front, active, others, edited, file });
+  const compose = ["docker compose", ...[...project.files, written].map((each) => `-f ${shellWord(each)}`),
+    ...profiles.map((profile) => `--profile ${shellWord(profile)}`)].join(" ");
+  const ownServices = readOwnServices();
   const request: OverrideRequest = {
-    file: basename(path), services, name, port, emulator, zones, env, definition: definitionOf(command, port),
-    tableFlags: await tableFlagsOf(context, command, dirname(path)), command: `${compose} run --rm azimuth`,
-    ...freePortsOf(services, emulator),
+    ...command, project, active, emulator, programs: placement.programs, command: `${compose} run --rm azimuth`,
+    definition: `${placement.definition}${trafficOf(command)}`, own: (name) => ownServices[name] as OwnService,
+    tableFlags: await tableFlagsOf(context, command, project.folder), ...freePortsOf(project, emulator),
   };
-  const planned = planOverride(request, readOwnServices());
-  const taken = planned.find((each) =>
-    services.has(each.name) && !each.replaces && !zones.some((zone) => zone.name === each.name));
-  if (taken !== undefined) throw new CommandError(`${given} has a service ${taken.name}, and Azimuth needs that name.`);
-  const twice = planned.find((each, at) => planned.findIndex((other) => other.name === each.name) !== at)?.name;
-  if (twice !== undefined) {
-    const own = services.has(twice) ? twice : name;
-    throw new CommandError(`Azimuth needs the name ${twice} for another container: rename ${own} in ${given}.`);
+  const planned = planOverride(request);
+  checkNames(request, planned);
+  const next = [`${compose} up -d --build`, `${request.command} drill all`].map((line) => `  ${line}\n`).join("");
+  const header = `This file runs ${front.name} of ${basename(project.files[0] ?? "")} in three zones. ` +
+    `\`azimuth compose\` wrote it, and you may edit it.\n\n${next.trimEnd()}`;
+  write(folder, written, overrideText(header, planned));
+  if (edited === undefined) write(folder, file, placementText(placement.proposalByName));
+  const choices = choicesOf(request, placement).map((line) => `  ${line}\n`).join("");
+  const source = edited === undefined ? `To change these places, edit ${file} and repeat this command with --force.`
+    : `These places follow your changes in ${file}; delete it for a new proposal.`;
+  print(`Wrote ${written}.\n${choices}${source}\n\nNext:\n${next}`);
+  for (const warning of warningsOf(request, { hasTraffic: command.requests !== undefined })) warn(warning);
+}
+
+/** The services that the command names activate their profiles, as they do on Compose's command line. */
+function findRoles(project: Project, { name, replace, zones, profiles: given }: ComposeCommand) {
+  const all = [...project.services.values()];
+  const front = serviceNamed(project, name);
+  const listed = given.length > 0 ? given : project.variables["COMPOSE_PROFILES"]?.split(",") ?? [];
+  const profiles = listed.map((profile) => profile.trim()).filter(Boolean);
+  const profilesOf = ({ fields }: UserService): readonly string[] => listOf(fields["profiles"]).map(String);
+  const isActive = (service: UserService): boolean => profilesOf(service).length === 0 ||
+    profiles.some((profile) => profile === "*" || profilesOf(service).includes(profile));
+  for (const service of [front, ...zones.map((each) => serviceNamed(project, each.name))]) {
+    if (!isActive(service)) profiles.push(...profilesOf(service).slice(0, 1));
   }
-  const next = [`${compose} up -d --build`, `${request.command} drill all`]
-    .map((line) => `  ${line}\n`);
-  const header =
-    `This file runs ${name} of ${basename(path)} in three zones. \`azimuth compose\` wrote it, and you may ` +
-    `edit it.\n\n${next.join("").trimEnd()}`;
-  try {
-    writeFileSync(output, overrideText(header, planned));
-  } catch (error) {
-    throw new CommandError(`${written} cannot be written (${(error as NodeJS.ErrnoException).code}). ` +
-      "With `docker run`, add `--user 0`; the file then gets the owner of its folder.");
-  }
-  const choices = choicesOf(request, command).map((line) => `  ${line}\n`);
-  print(`Wrote ${written}.\n${choices.join("")}\nNext:\n${next.join("")}`);
-  for (const warning of warningsOf(request, command, path)) warn(warning);
-}
-
-function serviceNamed(services: Services, name: string, file: string): ServiceDefinition {
-  const service = services.get(name);
-  if (service !== undefined) return service;
-  throw new CommandError(`${file} has no service ${name}; there are ${[...services.keys()].join(", ")}.`);
-}
-
-function findEmulator(services: Services, { name, replace }: ComposeCommand, file: string): Emulator | undefined {
-  if (replace === "none") return undefined;
-  if (replace !== undefined) return asEmulator(replace, serviceNamed(services, replace, file), true);
-  const found = [...services].flatMap(([each, service]) => (each === name ? [] : asEmulator(each, service) ?? []));
-  // A project that has both keeps LocalStack for its other services.
-  const dedicated = found.filter(({ servesOthers }) => !servesOthers);
-  const candidates = dedicated.length > 0 ? dedicated : found;
-  if (candidates.length <= 1) return candidates[0];
-  const names = candidates.map((each) => each.name);
-  throw new CommandError(`${names.join(" and ")} look like DynamoDB: choose one with --replace.`);
-}
-
-function checkPlaces(
-  services: Services, { name, zones }: ComposeCommand, emulator: Emulator | undefined, file: string,
-) {
-  const names = [name, ...zones.map((each) => each.name), ...(emulator === undefined ? [] : [emulator.name])];
+  const candidates = all.filter((each) => each !== front);
+  const emulator =
+    replace === "none" ? undefined : replace !== undefined ? asEmulator(serviceNamed(project, replace), true)
+    : findEmulator(candidates.filter(isActive), all) ?? findEmulator(candidates, all);
+  const names = [name, ...zones.map((each) => each.name), ...listOf(emulator?.name)];
   const twice = names.find((each, position) => names.indexOf(each) !== position);
   if (twice !== undefined) {
-    throw new CommandError(`${twice} can have only one role: the service, the emulator, or one --zone.`);
+    throw new CommandError(`${String(twice)} can have only one role: the service, the emulator, or one --zone.`);
   }
-  for (const each of names) serviceNamed(services, each, file);
-  if (services.get(name)?.["network_mode"] === undefined) return;
-  throw new CommandError(`${name} has a "network_mode", but each instance needs an address in a Compose network.`);
+  if (front.fields["network_mode"] !== undefined) {
+    throw new CommandError(`${name} has a "network_mode", but each instance needs an address in a Compose network.`);
+  }
+  return { front, emulator, profiles, active: all.filter(isActive) };
 }
 
-/** Returns the fields `service` and `traffic` of a drill file. Compose fills the variables only in the port. */
-function definitionOf({ name, ready, requests = [], verify, rate }: ComposeCommand, port: string): string {
+function serviceNamed({ services, files }: Project, name: string): UserService {
+  const service = services.get(name);
+  if (service !== undefined) return service;
+  throw new CommandError(`${files[0]} has no service ${name}; there are ${[...services.keys()].join(", ")}.`);
+}
+
+/** Returns the field `traffic` of a drill file. */
+function trafficOf({ requests = [], verify, rate }: ComposeCommand): string {
   const entries = requests.map((send) =>
     (verify === undefined || isReading(parseMessage(send)) ? send : { send, verify }));
-  const rest = stringify({ ...(requests.length > 0 && { traffic: { rate: Number(rate ?? 30), requests: entries } }) },
-    { lineWidth: 0 });
-  const service = stringify({ service: { compose: name, ready, startup: "2min" } });
-  return `${asLiteral(service)}  port: ${port}\n${requests.length > 0 ? asLiteral(rest) : ""}`;
+  return requests.length === 0 ? ""
+    : asLiteral(stringify({ traffic: { rate: Number(rate ?? 30), requests: entries } }, { lineWidth: 0 }));
 }
 
 /** Reads the files now, so that an error does not wait for `up`. The endpoint has the project's folder at /work. */
@@ -137,40 +129,35 @@ async function tableFlagsOf(context: CommandContext, { tables, parameters }: Com
   ].map(asLiteral);
 }
 
-function freePortsOf(services: Services, emulator: Emulator | undefined) {
-  const publishedBy = (service: ServiceDefinition | undefined): readonly number[] => listOf(service?.["ports"])
-    .flatMap((entry) => /\d+(?=\}?$)/.exec(portsOf(entry).published ?? "")?.map(Number) ?? []);
+function freePortsOf({ services }: Project, emulator: Emulator | undefined) {
+  const publishedBy = ({ fields }: UserService) => listOf(fields["ports"]).map(portsOf).map(({ target, published }) => {
+    const [first = 0, last = first] = published?.split("-").map(Number) ?? [];
+    return { target, first, last };
+  });
   const taken = [...services.values()].flatMap(publishedBy);
-  const free = (port: number): number => (taken.includes(port) ? free(port + 10) : port);
-  const endpointPort = publishedBy(services.get(emulator?.name ?? ""))[0] ?? free(8000);
-  taken.push(endpointPort);
-  return { endpointPort, consolePort: free(8080) };
+  const free = (port: number): number =>
+    (taken.some(({ first, last }) => port >= first && port <= last) ? free(port + 10) : port);
+  const own = emulator && publishedBy(emulator.service).find(({ target }) => target === emulator.port);
+  return { endpointPort: own?.first || free(8000), consolePort: free(8080) };
 }
 
-function choicesOf({ name, port, emulator, zones, consolePort }: OverrideRequest, { ready }: ComposeCommand) {
-  return [
-    `${name} becomes a load balancer for ${name}-1, ${name}-2 and ${name}-3, which listen on port ${port} (--port).`,
-    `Its health check is GET ${ready ?? "/"} (--ready).`,
-    emulator === undefined ? "The instances get their endpoint in AWS_ENDPOINT_URL_DYNAMODB (--env, --replace)."
-      : `The cluster replaces ${emulator.name}, on port ${emulator.port} (--replace).`,
-    ...zones.map((each) => `${each.name} fails with ${each.zone}.`),
-    `The console will be at http://127.0.0.1:${consolePort}.`,
-  ];
+function checkNames({ project: { services, files }, programs }: OverrideRequest, planned: readonly PlannedService[]) {
+  const twice = planned.find((each, at) => planned.findIndex((other) => other.name === each.name) !== at)?.name;
+  if (twice !== undefined) {
+    const owner =
+      programs.find(({ instances }) => instances.some(({ container }) => container === twice))?.service.name;
+    const own = services.has(twice) ? twice : owner;
+    throw new CommandError(`Azimuth needs the name ${twice} for another container: rename ${own} in ${files[0]}.`);
+  }
+  const taken = planned.find(({ name, existing }) => services.has(name) && existing === undefined)?.name;
+  if (taken !== undefined) throw new CommandError(`${files[0]} has a service ${taken}, and Azimuth needs that name.`);
 }
 
-function warningsOf({ name, emulator, services }: OverrideRequest, { requests, tables }: ComposeCommand, path: string) {
-  const override = basename(path).replace(/(\.ya?ml)$/, ".override$1");
-  const { volumes, build } = services.get(emulator?.name ?? "") ?? {};
-  const mayHaveScripts = build !== undefined || /init/.test(JSON.stringify(volumes ?? []));
-  const warnings: readonly (readonly [applies: boolean, text: string])[] = [
-    [requests === undefined, `${name} has no traffic, so each drill needs its own, such as --request 'GET /path'.`],
-    [emulator === undefined && tables.length === 0, `The cluster starts without tables, unless ${name} creates ` +
-      "them; see --tables. If its code names an endpoint or a profile, it may still reach AWS."],
-    [emulator?.servesOthers === true && tables.length === 0 &&
-      mayHaveScripts, `Scripts that run inside ${emulator?.name} create their ` +
-      "tables there, and not in the cluster; see --tables."],
-    [existsSync(join(dirname(path), override)), `${override} is not used. To include it, save the output of ` +
-      "`docker compose config` in this folder, and name that with --file."],
-  ];
-  return warnings.flatMap(([applies, text]) => (applies ? [text] : []));
+function write(folder: string, file: string, text: string): void {
+  try {
+    writeFileSync(resolve(folder, file), text);
+  } catch (error) {
+    throw new CommandError(`${file} cannot be written (${(error as NodeJS.ErrnoException).code}). ` +
+      "With `docker run`, add `--user 0`; the file then gets the owner of its folder.");
+  }
 }

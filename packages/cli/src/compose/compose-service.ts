@@ -1,19 +1,18 @@
 // Finds the service that runs in the zones of this Compose project. The compose file defines it in the environment of
-// its load balancer and of the service `azimuth`, as the fields `service` and `traffic` of a drill file.
+// its load balancer and of the service `azimuth`, in the fields of a drill file.
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { readDrillFile } from "@azimuth/drills/file/drill-file.ts";
+import { isClusterName } from "@azimuth/drills/file/services-fields.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import type { CallAgent } from "@azimuth/zonal-service/containers/container-claim.ts";
-import type { ZonedContainer } from "@azimuth/zonal-service/containers/protocol.ts";
-import type { ServiceSpec } from "@azimuth/zonal-service/spec.ts";
+import { programsOf } from "@azimuth/zonal-service/programs.ts";
+import { balancerDefaults, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import { CommandError } from "../command-error.ts";
 import type { Environment } from "../context.ts";
 
 export interface ComposeService extends Pick<Drill, "traffic"> {
   readonly service: ServiceSpec;
   readonly call: CallAgent;
-  /** The services that `--zone` has placed. */
-  readonly dependencies: readonly ZonedContainer[];
 }
 
 const agentTimeoutMs = 3_000;
@@ -34,14 +33,27 @@ export function readComposeService(environment: Environment): ComposeService | u
       await fetchJson(`http://${agent}${path}`, { method: "POST", body, keepAlive: true, timeoutMs: agentTimeoutMs });
     return reply.kind === "reply" ? reply : undefined;
   };
-  return { service, traffic, call, dependencies: readDependencies(environment["AZIMUTH_COMPOSE_DEPENDENCIES"] ?? "") };
+  const direct = readDirectDependencies(environment["AZIMUTH_COMPOSE_DEPENDENCIES"] ?? "", service);
+  const backends = [...service.backends ?? [], ...direct];
+  return { service: { ...service, ...(backends.length > 0 && { backends }) }, traffic, call };
 }
 
-function readDependencies(text: string): readonly ZonedContainer[] {
+/** Returns the name of a Compose service in `services`, where it must differ from the other targets of faults. */
+export function programName(service: string): string {
+  const name = service.replace(/^[^A-Za-z\d]+|@.*/g, "").slice(-32).replace(/^[^A-Za-z\d]+/, "");
+  return isClusterName(name) ? `${name}.service` : name;
+}
+
+function readDirectDependencies(text: string, { startupMs }: ServiceSpec): readonly ServiceSpec[] {
   return text.split(/\s+/).filter(Boolean).map((entry) => {
-    const [, name, zone] = /^([^=]+)=([^=]+)$/.exec(entry) ?? [];
-    if (name !== undefined && zone !== undefined) return { name, zone };
-    throw new CommandError(`AZIMUTH_COMPOSE_DEPENDENCIES must list NAME=ZONE, not ${entry}.`);
+    const [, compose, zone] = /^([^=]+)=([^=]+)$/.exec(entry) ?? [];
+    if (compose === undefined || zone === undefined) {
+      throw new CommandError(`AZIMUTH_COMPOSE_DEPENDENCIES must list NAME=ZONE, not ${entry}.`);
+    }
+    return {
+      name: programName(compose), compose, protocol: "none", isDirect: true, zones: [zone], env: [], startupMs,
+      balancer: balancerDefaults,
+    };
   });
 }
 
@@ -57,9 +69,7 @@ export function withComposeService(drill: Drill, composed: ComposeService | unde
   const { service, run, variants = [] } = drill;
   const complete = (own: ServiceSpec | undefined): ServiceSpec | undefined => {
     if (own?.compose === undefined) return own;
-    if (own.compose === composed?.service.compose) {
-      return { ...own, port: composed.service.port, ready: own.ready ?? composed.service.ready };
-    }
+    if (own.compose === composed?.service.compose) return withOwnSettings(composed.service, own);
     throw new CommandError(composed === undefined
       ? `The Compose service ${own.compose} needs \`docker compose up\`, and then \`docker compose run azimuth\`.`
       : `The service in the zones is ${composed.service.compose}, not ${own.compose}.`);
@@ -72,4 +82,20 @@ export function withComposeService(drill: Drill, composed: ComposeService | unde
     ...drill, ...(chosen && { service: chosen }), ...(traffic && { traffic }),
     ...(drill.variants && { variants: completed }),
   };
+}
+
+/** The containers decide which programs exist and where. A drill file may change how they are treated. */
+function withOwnSettings(placed: ServiceSpec, own: ServiceSpec): ServiceSpec {
+  for (const { compose, protocol, zones } of programsOf(own)) {
+    const program = programsOf(placed).find((each) => each.compose === compose);
+    if (program !== undefined && program.protocol === protocol &&
+      `${zones ?? program.zones}` === `${program.zones}`) continue;
+    throw new CommandError(`The drill does not have ${compose} with the protocol and the zones of its containers.`);
+  }
+  const [front, ...backends] = programsOf(placed).map((program) => {
+    const given = programsOf(own).find(({ compose }) => compose === program.compose);
+    const { name, port, zones, ready } = program;
+    return given === undefined ? program : { ...program, ...given, name, port, zones, ready: given.ready ?? ready };
+  });
+  return { ...front as ServiceSpec, ...(backends.length > 0 && { backends }) };
 }

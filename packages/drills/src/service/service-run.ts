@@ -225,9 +225,8 @@ export class ServiceRun {
 
   /** Returns undefined once the traffic has ended. */
   liveReport(): LiveReport | undefined {
-    const members = [...this.#spec.placements, ...this.deployment.dependencies?.() ?? []];
     return this.#stopped === undefined
-      ? liveReportOf(this.evidence, members, this.evidence.requests.length === 0) : undefined;
+      ? liveReportOf(this.evidence, this.#spec.placements, this.evidence.requests.length === 0) : undefined;
   }
 
   /** Resolves when the last request has ended. */

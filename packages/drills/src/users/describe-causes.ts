@@ -124,7 +124,7 @@ export function describeGroup(evidence: CauseEvidence, causes: Causes, group: Ca
   const span = { began, ended: members.reduce((last, each) => Math.max(last, each.ended), ended) };
   if (source !== undefined) {
     const verb = members.some(({ failure }) => failure !== null) ? "failed" : "was slow";
-    return `${serviceNameOf(instances[0] ?? "")} ${verb} because ${source.describe(span)}`;
+    return `${serviceNameOf(instances[0] ?? "") ?? "The service"} ${verb} because ${source.describe(span)}`;
   }
   return describers[cause]({
     ...causes, group, evidence, instances, span, names: listText(instances).replace(/^service$/, "the service"),

@@ -69,6 +69,8 @@ export class Sources {
   #badCallsTo(service: string): readonly (ServiceCall & BadCall)[] {
     const known = this.#badCallsByService.get(service);
     if (known !== undefined) return known;
+    // Containers can call each other in a cycle.
+    this.#badCallsByService.set(service, []);
     const evidence = this.evidenceOf(service, this.#all.serviceCalls.filter(({ name }) => name === service)
       .sort((one, other) => one.began - other.began));
     const causes = findCauses(evidence);

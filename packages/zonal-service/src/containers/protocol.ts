@@ -5,8 +5,15 @@
 //   POST /act       an ActRequest                     → the same
 //   POST /release   { id }
 //   POST /holder                                      → the Holder, or {}
+//
+// Each gateway container (deploy/compose/gateway.ts) connects to the holder's `gatewayPort`. It sends GatewayReports,
+// and gets GatewayLinks whenever they change.
 import type { StopSignal } from "@azimuth/harness/programs/program.ts";
+import type { LinkState } from "../evidence.ts";
 import { isInstanceName } from "../instances/placement.ts";
+import type { LinkCondition } from "../network/link.ts";
+import { programOf } from "../programs.ts";
+import type { ServiceSpec } from "../spec.ts";
 
 export interface Claim {
   readonly id: string;
@@ -15,6 +22,7 @@ export interface Claim {
   /** The caller's ports: that of its load balancer, and by instance that of the relay for DynamoDB calls. */
   readonly balancerPort: number;
   readonly relayPorts: Readonly<Record<string, number>>;
+  readonly gatewayPort?: number | undefined;
   /** Set in each request after the first. */
   readonly isRepeated?: boolean;
 }
@@ -47,20 +55,38 @@ export interface ContainerState {
   readonly address: string | null;
 }
 
-export type ZonedContainer = Pick<ContainerState, "name" | "zone">;
-
 export interface ContainersReply {
   readonly containers: readonly ContainerState[];
   /** The error, if the agent could not find or signal a process during this claim. */
   readonly failure?: string | undefined;
 }
 
+export type GatewayReport =
+  | { readonly kind: "hello"; readonly service: string; readonly dropsPackets: boolean }
+  | { readonly kind: "state"; readonly caller: string; readonly state: LinkState; readonly isActive: boolean };
+
+/** The link of each caller. For an HTTP service, `port` is that of the caller's load balancer in the holder. */
+export type GatewayLinks = Readonly<Record<string, {
+  readonly condition?: LinkCondition | undefined;
+  readonly failovers: number;
+  readonly port?: number | undefined;
+}>>;
+
+/** The name in GatewayLinks of a caller that is in no zone. */
+export const outsider = "outside";
+
 /** A claim ends if it is not repeated within this time, as when a drill is killed. */
 export const claimMsMax = 5_000;
 
+/** Returns the name under which the agent knows an instance. */
+export function containerOf(service: ServiceSpec, instance: string): string {
+  const { isDirect, compose = "" } = programOf(service, instance);
+  return isDirect ? compose : instance;
+}
+
 /**
- * Returns the name under which the agent and the reports know a user's other service in a zone. The name of a Compose
- * service cannot contain "@", so the result is neither that of an instance nor that of another service.
+ * Returns the name under which the agent knows a dependency without a gateway. The name of a Compose service cannot
+ * contain "@", so the result is neither that of an instance nor that of another service.
  */
 export function dependencyName(service: string): string {
   return isInstanceName(service) ? `${service}@dependency` : service;

@@ -83,10 +83,15 @@ export class Fleet {
 
   /**
    * Resolves when all instances are ready or standbys, or throws a ServiceError. A program starts after those that it
-   * calls. Its first instance starts alone, because many services create their tables at the start.
+   * calls. Its first instance starts alone, because many services create their tables at the start. Without
+   * `awaitsBackends`, the backends all start at once, and get calls when they pass their periodic checks.
    */
-  async start(ending: Ending): Promise<void> {
-    await this.#inOrder((program) => calleesOf(this.#service, program), async ([first, ...others]) => {
+  async start(ending: Ending, awaitsBackends = true): Promise<void> {
+    const unawaited = awaitsBackends ? [] : this.#service.backends ?? [];
+    for (const program of unawaited) this.balancerOf(program).startChecks();
+    for (const { program, instance } of this.#members) if (unawaited.includes(program)) instance.set("running");
+    await this.#inOrder((program) => calleesOf(this.#service, program), async (members) => {
+      const [first, ...others] = members.filter(({ program }) => !unawaited.includes(program));
       for (const group of first === undefined ? [] : [[first], others]) {
         if (ending.isOver || this.#phase === "closed") return;
         for (const { instance } of group) instance.set("running");
@@ -95,7 +100,7 @@ export class Fleet {
     });
     if (this.#phase === "closed") return;
     this.#phase = "running";
-    for (const balancer of this.#balancerByProgram.values()) balancer.startChecks();
+    for (const [program, balancer] of this.#balancerByProgram) if (!unawaited.includes(program)) balancer.startChecks();
   }
 
   get results(): readonly InstanceResult[] {
@@ -224,7 +229,8 @@ export class Fleet {
       evidence.setState(name, "shifted", isShifted);
       evidence.setState(name, "cut off", isCutOff);
       evidence.setState(name, "slow network", hasFault(faults, placement, ["delay", "loss"]));
-      instance.set(condition);
+      // A frozen process looks the same from outside as one that is cut off.
+      instance.set(program.isDirect && isCutOff && condition === "running" ? "paused" : condition);
     }
     for (const listener of this.#linkListeners) listener();
   }

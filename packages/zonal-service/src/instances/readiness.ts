@@ -31,6 +31,8 @@ export interface CheckDeps {
   report(message: string): void;
   /** Returns a sentence for a user whose instance does not become ready, if the instance is not a local process. */
   readonly startHint?: ((program: ServiceSpec) => string) | undefined;
+  /** Returns whether a launched instance has a process, where that may come later. */
+  readonly isRunning?: ((instance: string) => boolean) | undefined;
 }
 
 export interface ReadinessDeps extends CheckDeps {
@@ -61,6 +63,8 @@ export class Readiness {
   readonly #ready = new Set<string>();
   /** Since when an instance has answered each health check with an error. */
   readonly #refusingSinceByName = new Map<string, number>();
+  /** When a launched worker was last seen without a process. */
+  readonly #absentAtByName = new Map<string, number>();
   readonly #exitByName = new Map<string, ProgramExit>();
 
   constructor(deps: ReadinessDeps, members: readonly Member[]) {
@@ -134,7 +138,12 @@ export class Readiness {
   }
 
   async #probe({ name, program: { protocol }, instance }: Member, timeoutMs: number): Promise<string | undefined> {
-    if (protocol === "none") return instance.uptimeMs >= workerStartMs ? undefined : "it has not kept running";
+    if (protocol === "none") {
+      const now = this.#deps.clock.now();
+      if (this.#deps.isRunning?.(name) === false) return (this.#absentAtByName.set(name, now), "it is not running");
+      const uptimeMs = Math.min(instance.uptimeMs, now - (this.#absentAtByName.get(name) ?? -Infinity));
+      return uptimeMs >= workerStartMs ? undefined : "it has not kept running";
+    }
     // A database may log each connection that sends nothing, so only a new process is checked.
     return protocol === "tcp" && this.#ready.has(name) ? undefined : this.#deps.check(name, timeoutMs);
   }

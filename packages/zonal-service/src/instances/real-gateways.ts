@@ -4,7 +4,7 @@ import { connect, type Socket } from "node:net";
 import { socketOptions, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import { openBalancerServer, type Upstream } from "../balancer/real-balancer.ts";
 import type { DeploymentRequest } from "../deployment.ts";
-import type { ServiceCall } from "../evidence.ts";
+import type { ServiceCall, ServiceEvidence } from "../evidence.ts";
 import { examineEveryMs, openGateway, type GatewayDeps } from "../network/real-gateway.ts";
 import { loadSilence, readClientEnds } from "../network/real-silence.ts";
 import { calleesOf, programOf } from "../programs.ts";
@@ -17,15 +17,23 @@ import type { Placement } from "./placement.ts";
 export interface Gateways extends Pick<Listener, "close"> {
   /** Returns the address of each program that the instance calls. */
   openFor(caller: Placement): Promise<ReadonlyMap<string, URL>>;
-  /** A sentence for each thing that this machine cannot test. */
-  readonly notes: readonly string[];
+  /** Returns a sentence for each thing that this machine cannot test. */
+  notes(): readonly string[];
 }
 
-type Destination = Pick<GatewayDeps, "link" | "connect" | "setState">;
+export interface Wired {
+  readonly fleet: Fleet;
+  wiringOf(instance: string): Upstream & { readonly hosted: { connect(): Socket } };
+}
+
+type Destination = Pick<GatewayDeps, "link" | "setState"> & { connect(): Socket };
+
+export const heldSilenceNote = "This system cannot drop packets without privileges, so a silent dependency still " +
+  "accepted connections and acknowledged data. TCP keepalive, user timeouts and connect timeouts were not tested.";
 
 export async function openGateways(
   { clock, random }: Pick<GatewayDeps, "clock" | "random">, { service, placements, evidence }: DeploymentRequest,
-  { fleet, wiringOf }: { fleet: Fleet; wiringOf(instance: string): Upstream & { hosted: { connect(): Socket } } },
+  { fleet, wiringOf }: Wired,
 ): Promise<Gateways> {
   const hasDependency = service.backends?.some(({ protocol }) => protocol === "tcp") === true;
   const setSilent = service.backends === undefined ? undefined : await loadSilence();
@@ -45,11 +53,7 @@ export async function openGateways(
     };
   };
   const toBalancer = async (caller: Placement, callee: ServiceSpec): Promise<Destination> => {
-    const server = await openBalancerServer({
-      evidence, route: (preferred) => fleet.balancerOf(callee).route(preferred), onTagged() {},
-      upstreamOf: (name) => ({ target: wiringOf(name).target, agent: wiringOf(name).agent }),
-      onRequest: () => (exchange) => evidence.addServiceCall(callOf(exchange, caller, callee)),
-    }, { ...callee.balancer, port: 0 });
+    const server = await openCalleeBalancer({ fleet, wiringOf }, { evidence, callee, caller });
     opened.push(server);
     const { region } = placements.find(({ name }) => programOf(service, name) === callee) as Placement;
     return {
@@ -58,9 +62,7 @@ export async function openGateways(
     };
   };
   return {
-    notes: setSilent !== undefined || !hasDependency ? []
-      : ["This system cannot drop packets without privileges, so a silent dependency still accepted connections and " +
-        "acknowledged data. TCP keepalive, user timeouts and connect timeouts were not tested."],
+    notes: () => (setSilent !== undefined || !hasDependency ? [] : [heldSilenceNote]),
     async openFor(caller) {
       const urlByName = new Map<string, URL>();
       for (const callee of calleesOf(service, programOf(service, caller.name))) {
@@ -73,6 +75,17 @@ export async function openGateways(
     },
     close: async () => void await Promise.all(opened.map((each) => each.close())),
   };
+}
+
+/** Opens the load balancer of an HTTP service for one caller, and records the calls if that is an instance. */
+export function openCalleeBalancer({ fleet, wiringOf }: Wired, { evidence, callee, caller, listenHost = "127.0.0.1" }: {
+  evidence: ServiceEvidence; callee: ServiceSpec; caller: Placement | undefined; listenHost?: string;
+}): Promise<Listener> {
+  return openBalancerServer({
+    evidence, listenHost, route: (preferred) => fleet.balancerOf(callee).route(preferred), onTagged() {},
+    upstreamOf: (name) => ({ target: wiringOf(name).target, agent: wiringOf(name).agent }),
+    onRequest: () => (exchange) => caller && evidence.addServiceCall(callOf(exchange, caller, callee)),
+  }, { ...callee.balancer, port: 0 });
 }
 
 function callOf({ began, ended, outcome }: Exchange, caller: Placement, { name = "" }: ServiceSpec): ServiceCall {

@@ -21,7 +21,7 @@ import { programOf } from "../programs.ts";
 import type { ServiceSpec } from "../spec.ts";
 import { Fleet } from "./fleet.ts";
 import type { Placement } from "./placement.ts";
-import { openGateways, type Gateways } from "./real-gateways.ts";
+import { openGateways, type Gateways, type Wired } from "./real-gateways.ts";
 
 export interface NetworkDeps {
   readonly clock: Clock;
@@ -36,6 +36,11 @@ export interface InstanceHost {
   readonly listenHost: string;
   /** Returns a sentence for a user whose instance does not become ready. */
   readonly startHint?: (program: ServiceSpec) => string;
+  readonly isRunning?: (instance: string) => boolean;
+  /** With false, the start waits only for the service that gets the traffic. */
+  readonly awaitsBackends?: boolean;
+  /** Replaces the gateways on loopback. */
+  readonly openGateways?: (wired: Wired) => Promise<Gateways>;
   /** Prepares an instance whose calls must go to these ports and addresses. Throws a ServiceError. */
   open(instance: Placement, relayPort: number, urlByService: ReadonlyMap<string, URL>): Promise<HostedInstance>;
 }
@@ -51,7 +56,7 @@ export interface HostedInstance extends Closable {
 /** The targets of the load balancer. */
 export interface Targets
   extends Pick<BalancerServerDeps, "route" | "upstreamOf" | "listenHost">,
-  Pick<Deployment, "inject" | "close" | "dependencies" | "findGap" | "instances" | "notes"> {
+  Pick<Deployment, "inject" | "close" | "findGap" | "instances" | "notes"> {
   start(ending: Ending, balancerPort: number): Promise<void>;
 }
 
@@ -73,7 +78,7 @@ export async function openInstances(
   const opened: Closable[] = [];
   let otherStatus: number | undefined;
   const fleet = new Fleet({
-    clock: deps.clock, evidence, report, startHint: host.startHint,
+    clock: deps.clock, evidence, report, startHint: host.startHint, isRunning: host.isRunning,
     launch: ({ name }) => wiringOf(name).hosted.launch(),
     async check(name, timeoutMs) {
       const { target, hosted } = wiringOf(name);
@@ -84,7 +89,7 @@ export async function openInstances(
       return problem?.replace(/the connection$/, `the connection to ${hosted.addressText()}`);
     },
   }, service, placements);
-  const gateways = await openGateways(deps, request, { fleet, wiringOf });
+  const gateways = await (host.openGateways?.({ fleet, wiringOf }) ?? openGateways(deps, request, { fleet, wiringOf }));
   opened.push(gateways);
   const close = async () => {
     const results = await fleet.close();
@@ -100,9 +105,10 @@ export async function openInstances(
     throw error;
   }
   return {
-    route: (preferred) => fleet.balancerOf().route(preferred), start: (ending) => fleet.start(ending),
+    route: (preferred) => fleet.balancerOf().route(preferred),
+    start: (ending) => fleet.start(ending, host.awaitsBackends),
     inject: (fault) => fleet.inject(fault), instances: () => fleet.results,
-    notes: () => [...gateways.notes, ...(otherStatus === undefined ? [] : [
+    notes: () => [...gateways.notes(), ...(otherStatus === undefined ? [] : [
       `The health check got HTTP ${otherStatus}, which an Application Load Balancer by default counts as a failure.`,
     ])],
     upstreamOf: (name) => ({ target: wiringOf(name).target, agent: wiringOf(name).agent }), close,

@@ -8,12 +8,18 @@ import { joinOverLink } from "./real-link.ts";
 import type { ClientEnd, SetSilent } from "./real-silence.ts";
 
 export interface GatewayDeps extends ChannelDeps {
-  /** Opens a connection to the destination, which must allow half-open connections. */
-  connect(): Socket;
   /** Undefined where silence cannot be real. The gateway then only holds data back. */
   readonly setSilent: SetSilent | undefined;
   readClientEnds(): Promise<ReadonlyMap<string, ClientEnd>>;
   setState(state: LinkState, isActive: boolean): void;
+}
+
+export interface Gateway {
+  /** `connect` opens a connection to the destination, which must allow half-open connections. */
+  accept(client: Socket, connect: () => Socket): void;
+  /** Resets the chosen connections, so that their clients notice. */
+  reset(isChosen: (isDead: boolean) => boolean): void;
+  close(): void;
 }
 
 interface Connection {
@@ -29,39 +35,63 @@ interface Connection {
 export const examineEveryMs = 500;
 const silence: LinkCondition = { isSilent: true, delayMs: 0, jitterMs: 0, lossShare: 0 };
 
-export async function openGateway(deps: GatewayDeps, port = 0): Promise<Listener> {
-  const { clock, link, setSilent, setState } = deps;
-  const connections = new Set<Connection>();
-  let [failovers, isSilent] = [link.failovers?.(), false];
-  const server = createServer(socketOptions, (client) => {
-    const connection: Connection =
-      { client, key: `${client.remotePort} ${client.localPort}`, isDead: false, hasReceived: false };
-    connections.add(connection);
-    client.once("close", () => connections.delete(connection));
-    setState("connected", true);
-    if (isSilent) setSilent?.(client, true);
-    const own = { ...link, condition: () => (connection.isDead ? silence : link.condition()) };
-    joinOverLink({ ...deps, link: own }, client, () => (connection.destination = deps.connect()));
-  });
+/** Opens a gateway on a loopback port. */
+export async function openGateway(deps: GatewayDeps & { connect(): Socket }, port = 0): Promise<Listener> {
+  const { link, setSilent, connect } = deps;
+  const gateway = createGateway(deps);
+  const server = createServer(socketOptions, (client) => gateway.accept(client, connect));
   const listener = await listen(server, "127.0.0.1", port);
-  // This listener was added before those of the connections, so a dead one delivers nothing more.
-  const subscription = link.onChange(() => {
-    const { delayMs = 0, lossShare = 0, ...condition } = link.condition() ?? { isSilent: false };
-    if (failovers !== (failovers = link.failovers?.())) for (const each of connections) abandon(each);
-    ({ isSilent } = condition);
-    setSilent?.(server, isSilent);
-    for (const { client, isDead } of connections) setSilent?.(client, isSilent || isDead);
-    setState("silent link", isSilent);
-    setState("slow link", delayMs > 0 || lossShare > 0);
-    if ([...connections].some(({ isDead }) => isDead)) setState("dead connection", true);
-  });
-  const examining = clock.every(examineEveryMs, () => void examineDead(deps, connections));
+  const subscription = link.onChange(() => setSilent?.(server, link.condition()?.isSilent === true));
   return {
     port: listener.port,
     close() {
       subscription.cancel();
-      examining.cancel();
+      gateway.close();
       return listener.close();
+    },
+  };
+}
+
+export function createGateway(deps: GatewayDeps): Gateway {
+  const { clock, link, setSilent, setState } = deps;
+  const connections = new Set<Connection>();
+  let [failovers, isSilent] = [link.failovers?.(), false];
+  const follow = (): void => {
+    const { delayMs = 0, lossShare = 0, ...condition } = link.condition() ?? { isSilent: false };
+    if (failovers !== (failovers = link.failovers?.())) for (const each of connections) abandon(each);
+    ({ isSilent } = condition);
+    for (const { client, isDead } of connections) setSilent?.(client, isSilent || isDead);
+    setState("silent link", isSilent);
+    setState("slow link", delayMs > 0 || lossShare > 0);
+    if ([...connections].some(({ isDead }) => isDead)) setState("dead connection", true);
+  };
+  follow();
+  // This listener is added before those of the connections, so a dead one delivers nothing more.
+  const subscription = link.onChange(follow);
+  const examining = clock.every(examineEveryMs, () => void examineDead(deps, connections));
+  return {
+    accept(client, connect) {
+      const connection: Connection =
+        { client, key: `${client.remotePort} ${client.localPort}`, isDead: false, hasReceived: false };
+      connections.add(connection);
+      client.once("close", () => connections.delete(connection));
+      setState("connected", true);
+      // A socket inherits the silence of its listener.
+      setSilent?.(client, isSilent);
+      const own = { ...link, condition: () => (connection.isDead ? silence : link.condition()) };
+      joinOverLink({ ...deps, link: own }, client, () => (connection.destination = connect()));
+    },
+    reset(isChosen) {
+      for (const { client, isDead } of connections) {
+        if (!isChosen(isDead) || client.destroyed) continue;
+        if (client.writableEnded) client.destroy();
+        else client.resetAndDestroy();
+      }
+      void examineDead(deps, connections);
+    },
+    close() {
+      subscription.cancel();
+      examining.cancel();
     },
   };
 }

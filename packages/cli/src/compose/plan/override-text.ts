@@ -1,7 +1,7 @@
 // Writes planned services as a compose file for people to read, with the tags by which Compose merges files.
-import { Document, isNode, isScalar, visit, type Node, type YAMLMap } from "yaml";
-import type { PlannedService } from "./plan-override.ts";
-import { listOf, networksOf } from "./user-project.ts";
+import { Document, isCollection, isNode, isScalar, visit, type Node, type YAMLMap } from "yaml";
+import { listOf, networksOf } from "../project/service-fields.ts";
+import type { PlannedService } from "./planned-service.ts";
 
 /** A list of up to this many characters stays on one line. */
 const shortListMax = 90;
@@ -18,13 +18,14 @@ export function overrideText(header: string, planned: readonly PlannedService[])
   }, { anchorPrefix: "shared-", compat: "yaml-1.1" });
   document.commentBefore = header.replaceAll(/^/gm, " ");
   const services = document.get("services") as YAMLMap<Node, YAMLMap<Node, Node>>;
-  for (const [position, { comment, replaces, overrides = [], fields }] of planned.entries()) {
+  for (const [position, { comment, existing, overrides = [], fields }] of planned.entries()) {
     const { key, value } = services.items[position] as (typeof services.items)[number];
     Object.assign(key, { spaceBefore: position > 0, commentBefore: comment && ` ${comment}` });
-    if (value !== null && replaces === true) value.tag = "!override";
+    if (value !== null && existing === "replace") value.tag = "!override";
     for (const field of Object.keys(fields)) {
       const node = value?.get(field, true);
-      const tag = fields[field] === null ? "!reset" : overrides.includes(field) ? "!override" : undefined;
+      const tag = fields[field] === null ? "!reset"
+        : overrides.includes(field) && isCollection(node) ? "!override" : undefined;
       if (isNode(node) && tag !== undefined) node.tag = tag;
     }
   }

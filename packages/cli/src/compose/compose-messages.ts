@@ -1,0 +1,98 @@
+// What `azimuth compose` tells its user: the place of every service, and everything that the override file drops, or
+// that faults will not reach.
+import { listText } from "@azimuth/drills/compare/comparison.ts";
+import type { Placement, Program } from "./place-services.ts";
+import { copiesTables, type OverrideRequest } from "./plan/planned-service.ts";
+import { healthCheckOf, isGrpc, isPort, stopOf } from "./project/service-facts.ts";
+import { containerPortsOf, sharedFieldsOf } from "./project/service-fields.ts";
+import { fillVariables } from "./project/variables.ts";
+
+type Warning = readonly [applies: boolean, text: string];
+
+const portsShownMax = 4;
+
+export function choicesOf(request: OverrideRequest, { proposalByName }: Placement): readonly string[] {
+  const { project, active, programs, emulator, consolePort } = request;
+  const inactive =
+    [...project.services.values()].filter((each) => !active.includes(each) && each !== emulator?.service);
+  return [
+    ...programs.flatMap(programLines),
+    emulator === undefined ? "The instances get their endpoint in AWS_ENDPOINT_URL_DYNAMODB (--env, --replace)."
+      : `The cluster replaces ${emulator.name}, on port ${emulator.port} (--replace).`,
+    ...(copiesTables(request) ? [`It gets a copy of the tables that the scripts of ${emulator?.name} create.`] : []),
+    ...[...proposalByName].flatMap(([name, { reason }]) => (reason ? `${name} is in no zone, because ${reason}.` : [])),
+    ...inactive.map(({ name }) => `${name} is not started, because its profile is not active (--profile).`),
+    `The console will be at http://127.0.0.1:${consolePort}.`,
+  ];
+}
+
+function programLines({ service: { name }, kind, instances, port, place: { ready = "/", failover } }: Program) {
+  const zones = listText(instances.map(({ zone }) => zone));
+  const balanced = `${name} becomes a load balancer for ${listText(instances.map(({ container }) => container))}`;
+  switch (kind) {
+    case "front": return [`${balanced}, which listen on port ${port} (--port).`,
+      `Its health check is GET ${ready} (--ready).`];
+    case "http": return [`${balanced}, on port ${port}, with the health check GET ${ready}.`];
+    case "worker": return [`${name} is a worker in ${zones}.`];
+    case "direct": return [`${name} fails with ${zones}. It has no gateway, so no delay or loss reaches it.`];
+    case "tcp": return [`${name} is a TCP dependency on port ${port} in ${zones}, and ` +
+      `${failover === undefined ? "fails with that zone" : `fails over in ${failover}`}.`];
+  }
+}
+
+export function warningsOf(request: OverrideRequest, { hasTraffic }: { hasTraffic: boolean }): readonly string[] {
+  const { programs, emulator, tableFlags, active } = request;
+  const name = programs[0]?.service.name;
+  const suspect = active.find((each) => /dynamo|localstack/i.test(each.name) && each.name !== name);
+  const dropped = containerPortsOf(emulator?.service.fields ?? {}).filter((port) => port !== emulator?.port);
+  const warnings: readonly Warning[] = [
+    [!hasTraffic, `${name} has no traffic, so each drill needs its own, such as --request 'GET /path'.`],
+    [emulator === undefined && tableFlags.length === 0, `The cluster starts without tables, unless ${name} creates ` +
+      "them; see --tables. If its code names an endpoint or a profile, it may still reach AWS."],
+    [emulator === undefined && suspect !== undefined, `If ${suspect?.name} is the project's DynamoDB, give --replace.`],
+    [emulator?.mayHaveTables === true && !emulator.servesOthers && tableFlags.length === 0,
+      `The cluster lacks any table that the image, scripts or volumes of ${emulator?.name} provide; see --tables.`],
+    [dropped.length > 0, `${emulator?.name} no longer has ${portsText(dropped)}.`],
+    ...programs.flatMap((program) => programWarnings(request, program)),
+  ];
+  return warnings.flatMap(([applies, text]) => (applies ? [text] : []));
+}
+
+function programWarnings(request: OverrideRequest, program: Program): readonly Warning[] {
+  const { project, active, emulator, endpointPort, env } = request;
+  const { service, kind, otherPorts, place, instances: [first] } = program;
+  const { name, fields, environment } = service;
+  const [isHttp, port] = [kind === "front" || kind === "http", fillVariables(program.port, project.variables)];
+  const dropped =
+    isHttp || kind === "tcp" ? containerPortsOf(fields).filter((each) => each !== "" && !isPort(each)) : [];
+  const [check, { unknownSignal }] = [healthCheckOf(service), stopOf(service)];
+  const outside =
+    new RegExp(`(localhost|127\\.0\\.0\\.1|\\.docker\\.internal|\\.localstack\\.cloud):${endpointPort}\\b`);
+  const bypass = Object.keys(environment).find((variable) => /DYNAMO|DDB|AWS|ENDPOINT/i.test(variable) &&
+    variable !== "AWS_ENDPOINT_URL_DYNAMODB" && outside.test(environment[variable] ?? "") &&
+    !env.some((each) => each.startsWith(`${variable}=`)));
+  const isUnconfined = fields["privileged"] === true || /apparmor/.test(String(fields["security_opt"]));
+  const sidecars = active.filter((each) => sharedFieldsOf(each.fields, name).length > 0).map((each) => each.name);
+  return [
+    [isHttp && otherPorts.length > 0, `${name} passes ${portsText(otherPorts)} to ${first?.container} alone.`],
+    [isHttp && isGrpc(service, port), `${name} seems to serve gRPC, but its load balancer serves only HTTP/1.1.`],
+    [dropped.length > 0, `${name} no longer has ${portsText(dropped)}.`],
+    [program.port !== "" && port === "",
+      `The port of ${name}, ${program.port}, has no value here; Compose must have one.`],
+    [isHttp && place.ready === undefined && check !== undefined,
+      `The health check of ${name} uses port ${check?.port}, so its load balancer checks GET / instead.`],
+    [unknownSignal !== undefined, `A drill stops ${name} with SIGTERM, because it cannot send ${unknownSignal}.`],
+    [bypass !== undefined && emulator !== undefined, `${bypass} of ${name} does not name ${emulator?.name}, so ` +
+      `its calls would bypass the zones; give --env '${bypass}={endpoint}'.`],
+    [isUnconfined,
+      `Where Docker uses AppArmor, no fault can signal ${name}, because it is privileged or has its own profile.`],
+    [sidecars.length > 0,
+      `${listText(sidecars)} now shares the container of ${first?.container} alone, and is in no zone.`],
+    [isHttp && "VIRTUAL_HOST" in environment, `A proxy that finds ${name} by VIRTUAL_HOST bypasses its load balancer.`],
+  ];
+}
+
+function portsText(ports: readonly string[]): string {
+  const shown = ports.length > portsShownMax ? [...ports.slice(0, portsShownMax), "others"] : ports;
+  return `the port${ports.length > 1 ? "s" : ""} ${listText(shown)}`;
+}

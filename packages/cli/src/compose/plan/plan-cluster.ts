@@ -1,0 +1,116 @@
+// Plans the cluster of an override file, as eleven containers or as one. Its endpoint takes the place of the project's
+// emulator. An emulator of many AWS services keeps running behind it, under another name.
+import { defaultZones } from "@azimuth/model/topology.ts";
+import type { Emulator } from "../project/find-emulator.ts";
+import { hostNamesOf, mappingOf, networksOf, type ServiceDefinition } from "../project/service-fields.ts";
+import { consoleName, sharedNetwork } from "./cluster-services.ts";
+import {
+  addressOf, awaitedCondition, copiesTables, copyOf, endpointOf, healthy, singleFields, tablesJobName,
+  type OverrideRequest, type PlannedService,
+} from "./planned-service.ts";
+
+const backbone = "azimuth-backbone";
+const nodeCount = 6;
+
+export function planCluster(request: OverrideRequest): readonly PlannedService[] {
+  const { emulator, isSingleProcess } = request;
+  return [
+    planEndpoint(request), ...(emulator?.servesOthers ? planOtherServices(request, emulator) : []),
+    ...(isSingleProcess ? [] : planMembers(request)),
+  ];
+}
+
+export function rootKeyOf({ own }: OverrideRequest): ServiceDefinition {
+  const { AZIMUTH_INITIAL_ACCESS_KEY_ID: id, AZIMUTH_INITIAL_SECRET_ACCESS_KEY: secret } =
+    own("node-1").environment ?? {};
+  return { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret };
+}
+
+/** Returns what the command line needs of a single process, which writes no credentials file. */
+export function clientVariablesOf(request: OverrideRequest): ServiceDefinition {
+  return !request.isSingleProcess ? {}
+    : { ...rootKeyOf(request), AZIMUTH_CONSOLE: `http://${consoleName}:${innerConsolePort(request)}` };
+}
+
+function planEndpoint(request: OverrideRequest): PlannedService {
+  const { project, emulator, tableFlags, endpointPort, isSingleProcess } = request;
+  const { name, port } = endpointOf(request);
+  const balancer = request.own("balancer");
+  const check = balancer["healthcheck"] as { readonly test: readonly string[] };
+  const address = emulator === undefined ? {
+    ports: [`127.0.0.1:\${AZIMUTH_PORT:-${endpointPort}}:8000`],
+    networks: { default: null, [backbone]: null, [sharedNetwork]: null },
+  } : addressOf(project, emulator.service, { networks: [backbone, sharedNetwork], ports: [port] });
+  const others = emulator?.servesOthers === true && awaitedCondition(request, name);
+  const work = tableFlags.length > 0 ? [".:/work:ro"] : [];
+  const common = {
+    ...balancer, ...address, healthcheck: { ...check, test: check.test.with(-1, port) },
+    // A service that waited for the emulator's health check still does.
+    ...(others && others.condition === "service_healthy" && { depends_on: { [`${name}-others`]: others } }),
+  };
+  const own = isSingleProcess ? {
+    command: [
+      `--port=${port}`, `--console-port=${innerConsolePort(request)}`, ...tableFlags,
+      ...(others ? [`--other-services=http://${name}-others:${port}`] : []),
+    ],
+    environment: { AZIMUTH_NO_AUTH: "1", AZIMUTH_LOGIN: request.own("console").environment?.["AZIMUTH_LOGIN"] },
+    healthcheck: { ...check, test: [...check.test.slice(0, 2), port] }, volumes: ["azimuth-cluster:/data", ...work],
+    ports: [...address["ports"] as readonly unknown[], consolePortOf(request)],
+    networks: { ...mappingOf(address["networks"]), [sharedNetwork]: { aliases: [consoleName] } },
+  } : {
+    command: [...(balancer.command ?? "").replace(":8000 ", `:${port} `).split(" "), ...tableFlags],
+    volumes: [...balancer.volumes ?? [], ...work],
+    // Scripts that create tables expect an emulator to respond soon after its start.
+    depends_on: {
+      ...common.depends_on,
+      ...Object.fromEntries(defaultZones.map((_, position) => [`router-${position + 1}`, healthy()])),
+    },
+  };
+  const comment =
+    `The ${isSingleProcess ? "cluster with its console" : "cluster's endpoint"}. It accepts any credentials.`;
+  return { name, existing: emulator && "replace", comment, fields: { ...common, ...own } };
+}
+
+function planOtherServices(request: OverrideRequest, { name, port, service }: Emulator): readonly PlannedService[] {
+  const { image, pull_policy: pullPolicy, init } = request.own("balancer");
+  const others = {
+    name: `${name}-others`, comment: "The cluster passes it the calls of the other AWS services.",
+    ...copyOf(service, {
+      // Its health check and its scripts may call it by name, before the cluster has started.
+      merged: { extra_hosts: hostNamesOf(name, service.fields).map((host) => `${host}:127.0.0.1`) },
+      replaced: { ...singleFields, networks: [...Object.keys(networksOf(service.written)), backbone] },
+    }),
+  };
+  return !copiesTables(request) ? [others] : [others, {
+    name: tablesJobName, comment: `It copies the tables that the scripts of ${name} create into the cluster.`,
+    fields: {
+      image, pull_policy: pullPolicy, init, healthcheck: { disable: true }, networks: [backbone],
+      command: `deploy/compose/copy-tables.ts --from http://${others.name}:${port} --to http://${name}:${port}`,
+      depends_on: { [name]: healthy(), [others.name]: { condition: "service_started" } },
+    },
+  }];
+}
+
+function planMembers(request: OverrideRequest): readonly PlannedService[] {
+  const { emulator, endpointPort, own } = request;
+  const environment = {
+    ...own("router-1").environment, AZIMUTH_NO_AUTH: "1",
+    AZIMUTH_ENDPOINT: `http://127.0.0.1:${emulator === undefined ? `\${AZIMUTH_PORT:-${endpointPort}}` : endpointPort}`,
+    ...(emulator?.servesOthers && { AZIMUTH_OTHER_SERVICES: `http://${emulator.name}-others:${emulator.port}` }),
+  };
+  const names = (kind: string, length: number) => Array.from({ length }, (_, position) => `${kind}-${position + 1}`);
+  return [
+    { name: consoleName, fields: { ...own("console"), ports: [consolePortOf(request)] } },
+    ...names("node", nodeCount).map((name, position) =>
+      ({ name, comment: position === 0 ? "The storage nodes and the routers." : undefined, fields: own(name) })),
+    ...names("router", defaultZones.length).map((name) => ({ name, fields: { ...own(name), environment } })),
+  ];
+}
+
+function consolePortOf(request: OverrideRequest): string {
+  return `127.0.0.1:\${AZIMUTH_CONSOLE_PORT:-${request.consolePort}}:${innerConsolePort(request)}`;
+}
+
+function innerConsolePort({ isSingleProcess, emulator }: OverrideRequest): number {
+  return isSingleProcess && emulator?.port === "8080" ? 8090 : 8080;
+}

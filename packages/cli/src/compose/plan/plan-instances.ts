@@ -1,0 +1,81 @@
+// Plans the containers of one placed service. Each joins the agent's PID namespace and names its zone with a mount.
+// Those that may call DynamoDB do so through the agent.
+import { expandVariables } from "@azimuth/harness/environment/variable-templates.ts";
+import type { Program } from "../place-services.ts";
+import type { UserService } from "../project/read-project.ts";
+import { calls } from "../project/service-facts.ts";
+import { hostNamesOf, listOf, mappingOf, networksOf, type ServiceDefinition } from "../project/service-fields.ts";
+import { asLiteral } from "../project/variables.ts";
+import { sharedNetwork } from "./cluster-services.ts";
+import { rootKeyOf } from "./plan-cluster.ts";
+import {
+  agentName, changeOf, copiesTables, copyOf, endpointOf, healthy, routingLabel, singleFields, tablesJobName,
+  type OverrideRequest, type PlannedService,
+} from "./planned-service.ts";
+
+export function planInstances(
+  request: OverrideRequest, { service, kind, instances }: Program,
+): readonly PlannedService[] {
+  const [{ name, written }, { emulator }] = [service, request];
+  const isClient = (kind !== "tcp" && kind !== "direct") ||
+    (kind === "tcp" && ("build" in written || (emulator !== undefined && calls(service, emulator.service))));
+  const links = isClient ? linksOf(request, service) : [];
+  const networks = [...Object.keys(networksOf(written)), sharedNetwork];
+  const labels = Object.entries(mappingOf(written["labels"]));
+  const image = written["image"] ?? `\${COMPOSE_PROJECT_NAME}-${name.toLowerCase()}`;
+  return instances.map(({ container, zone, mark }, position) => {
+    // The mount tells the agent the zone and the name, and the restart policy starts the container after a kill.
+    const merged = {
+      pid: `service:${agentName}`, tmpfs: [`/.azimuth/${zone}/${mark}`], restart: "unless-stopped",
+      ...("deploy" in written && { deploy: { replicas: 1 } }),
+      depends_on: {
+        [agentName]: healthy(), ...(isClient && { [endpointOf(request).name]: healthy() }),
+        ...(isClient && copiesTables(request) && { [tablesJobName]: { condition: "service_completed_successfully" } }),
+        // The first instance starts alone, because many services create their tables at the start.
+        ...(kind === "http" && position > 0 && { [name]: healthy() }),
+      },
+      ...(isClient && { environment: environmentOf(request, service, zone) }),
+    };
+    const replaced = { scale: null, ...(links.length > 0 && { links }) };
+    const comment = `${mark}, in ${zone}.`;
+    if (container === name) {
+      const joined = isClient && { networks: { ...networksOf(written), [sharedNetwork]: null } };
+      return { ...changeOf(service, { merged, replaced: { ...replaced, ...joined } }), comment };
+    }
+    return {
+      name: container, comment, ...copyOf(service, {
+        merged,
+        replaced: {
+          ...replaced, ...singleFields, develop: null, networks,
+          // Several services that build one image collide.
+          ...("build" in written && { image, ...(position > 0 && { build: null, pull_policy: "never" }) }),
+          ...((kind === "front" || kind === "http") && { healthcheck: { disable: true } }),
+          ...(labels.some(([label]) => routingLabel.test(label)) &&
+            { labels: Object.fromEntries(labels.filter(([label]) => !routingLabel.test(label))) }),
+        },
+      }),
+    };
+  });
+}
+
+function environmentOf(request: OverrideRequest, { written }: UserService, zone: string): ServiceDefinition {
+  const { port } = endpointOf(request);
+  const variables = Object.entries(expandVariables(request.env, `http://${agentName}:${port}`))
+    .map(([variable, value = ""]) => [variable, asLiteral(value)]);
+  // Other credentials may be missing, or be valid on AWS. A key that stands in the file beside an emulator is made up.
+  const hasOwnKey = /^[^$]+$/.test(String(mappingOf(written["environment"])["AWS_ACCESS_KEY_ID"] ?? ""));
+  return {
+    AZIMUTH_ZONE: zone, AWS_ENDPOINT_URL_DYNAMODB: `http://${agentName}:${port}`,
+    ...((request.emulator === undefined || !hasOwnKey) && { ...rootKeyOf(request), AWS_SESSION_TOKEN: "" }),
+    ...Object.fromEntries(variables),
+  };
+}
+
+/** Returns the links of an instance, in which each name of the emulator leads to the agent. */
+function linksOf({ emulator }: OverrideRequest, { written }: UserService): readonly string[] {
+  if (emulator === undefined) return [];
+  const { own = [], other = [] } = Object.groupBy(listOf(written["links"]).map(String), (link) =>
+    (link.split(":")[0] === emulator.name ? "own" : "other"));
+  const names = [...hostNamesOf(emulator.name, emulator.service.written), ...own.map((link) => link.split(":").at(-1))];
+  return [...other, ...[...new Set(names)].map((host) => `${agentName}:${host}`)];
+}

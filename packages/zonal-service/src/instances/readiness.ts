@@ -140,7 +140,10 @@ export class Readiness {
   async #probe({ name, program: { protocol }, instance }: Member, timeoutMs: number): Promise<string | undefined> {
     if (protocol === "none") {
       const now = this.#deps.clock.now();
-      if (this.#deps.isRunning?.(name) === false) return (this.#absentAtByName.set(name, now), "it is not running");
+      if (this.#deps.isRunning?.(name) === false) {
+        this.#absentAtByName.set(name, now);
+        return "it is not running";
+      }
       const uptimeMs = Math.min(instance.uptimeMs, now - (this.#absentAtByName.get(name) ?? -Infinity));
       return uptimeMs >= workerStartMs ? undefined : "it has not kept running";
     }

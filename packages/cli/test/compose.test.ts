@@ -146,7 +146,7 @@ test("includes, override files and .env are resolved as by Compose", async () =>
   }, "api");
   assert.match(output, /listen on port 4000[^]*replaces ddb[^]*127.0.0.1:8090[^]*-f compose.yaml -f compose.override.yaml -f/);
   assert.deepEqual([services.api.ports, services["api-2"].volumes], [["4000:4000"], ["./src:/src"]]);
-  assert.deepEqual([services["cache-1"].extends.file, services["cache-1"].image], ["db/compose.yaml", "redis:7"]);
+  assert.deepEqual([services["cache-1"].extends, services["cache-1"].image], [undefined, "redis:7"]);
   assert.match(text, /volumes: !override/);
   const second =
     await compose({ "a.yml": api, "more/b.yml": "services:\n  worker: { build: ./w }" }, "api", "-f", "a.yml", "-f", "more/b.yml");

@@ -117,9 +117,7 @@ function readIncluded(entry: unknown, scope: Scope): readonly (readonly [string,
   const inner = { ...scope, folder, variables: { ...own, ...scope.variables }, depth: scope.depth + 1 };
   return [...readFiles(paths, inner)].map(([name, { written, base }]) => {
     const bound = bindVariables(written, own);
-    const changed =
-      Object.keys(bound).filter((field) => JSON.stringify(bound[field]) !== JSON.stringify(written[field]));
-    return [name, { written: bound, base: base && { ...base, changed: [...base.changed, ...changed] } }];
+    return [name, { written: bound, base: JSON.stringify(bound) === JSON.stringify(written) ? base : undefined }];
   });
 }
 

@@ -447,7 +447,7 @@ function describeStart({ service, run, load }: Drill, placements: readonly Place
   }
   if (service?.run !== undefined) return `Starting ${commandText(service.run)} in ${placements.length} zones.`;
   if (service?.compose !== undefined) {
-    return `Using the containers of ${service.compose} in ${placements.length} zones.`;
+    return `Using the containers of ${service.compose} in ${new Set(placements.map(({ zone }) => zone)).size} zones.`;
   }
   if (service !== undefined) return `Waiting for ${service.url}.`;
   if (run !== undefined) return `Starting ${commandText(run)}, and waiting for its first request.`;

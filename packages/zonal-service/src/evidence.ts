@@ -109,8 +109,6 @@ export type InstanceState =
   | "losing power" | "killed" | "stopped" | "paused" | "cut off" | "crashed" | "slow network" | "shifted" | "unhealthy"
   /** An instance that stopped responding together with its zone, without an injected fault. */
   | "unreachable"
-  /** The only state of a dependency in a zone, such as a cache. Its detail is the zone. */
-  | "down"
   /** A TCP dependency whose standby accepts no connection yet. */
   | "failing over" | LinkState;
 

@@ -9,8 +9,7 @@ import { durationOf, type Timed } from "../verdict/raised-latency.ts";
 import { commonest } from "./checks/check-context.ts";
 import { overlaps } from "./checks/impairments.ts";
 import {
-  dependencyOutagesIn, downStates, exitSlackMs, leadMs, waitsBehindCalls,
-  type CauseEvidence, type CauseGroup, type Causes,
+  downStates, exitSlackMs, leadMs, waitsBehindCalls, type CauseEvidence, type CauseGroup, type Causes,
 } from "./find-causes.ts";
 import { isFailedCall, isRejectedCall, unreachableStates, type InstanceActivity } from "./instance-activity.ts";
 import type { Cause, FailureGroup } from "./users-summary.ts";
@@ -33,14 +32,14 @@ const slowShareMin = 0.05;
 /** A load is mentioned from this multiple of the steady state's. */
 const raisedLoadFactor = 1.2;
 
-const describers: Readonly<Record<Cause, (subject: Subject) => string>> = {
+/** The other causes always have a source, which describes them. */
+type OwnCause = Exclude<Cause, "dead dependency" | "dead connection">;
+
+const describers: Readonly<Record<OwnCause, (subject: Subject) => string>> = {
   "dead instance": describeDeadInstance,
   "failover": describeFailover,
   "large headers": ({ names }) =>
     `The headers of the responses of ${names} exceeded the load balancer's limit of 32 KB.`,
-  "dead dependency": (subject) => `${downDependenciesText(subject)}, and no DynamoDB call of those requests to ` +
-    `${subject.names} got an error or was slow.`,
-  "dead connection": ({ names }) => `${names} kept a connection that a failover had left silent.`,
   "crash"(subject) {
     const crashes = periodsOf(subject, ["crashed"]);
     return `${subject.names} ${crashes[0]?.detail}${crashes.length > 1 ? ` (${crashes.length} crashes)` : ""}, ` +
@@ -126,7 +125,7 @@ export function describeGroup(evidence: CauseEvidence, causes: Causes, group: Ca
     const verb = members.some(({ failure }) => failure !== null) ? "failed" : "was slow";
     return `${serviceNameOf(instances[0] ?? "") ?? "The service"} ${verb} because ${source.describe(span)}`;
   }
-  return describers[cause]({
+  return describers[cause as OwnCause]({
     ...causes, group, evidence, instances, span, names: listText(instances).replace(/^service$/, "the service"),
     activities: instances.flatMap((name) => causes.activityByInstance.get(name) ?? []),
   }).replaceAll(/(^|\. )the service/g, "$1The service");
@@ -200,15 +199,8 @@ function waitingText({ group: { members }, activityByInstance, steady }: Subject
     `requests and started ${attempts === 0 ? "no" : attempts} ${attempts > 1 ? "attempts" : "attempt"}.`;
 }
 
-/** Returns a clause such as "cache in az-2 was down", or "" if no dependency was. */
-function downDependenciesText({ evidence, span }: Subject): string {
-  const names = [...new Set(dependencyOutagesIn(evidence.periods).filter((period) => overlaps(period, span))
-    .map(({ instance, detail }) => `${instance} in ${detail}`))];
-  return names.length === 0 ? "" : `${listText(names)} ${names.length === 1 ? "was" : "were"} down`;
-}
-
 function describeEmptyRotation(subject: Subject): string {
-  const { evidence: { periods, calls }, span } = subject;
+  const { evidence: { periods, calls, sourceOf }, group: { members }, span } = subject;
   const active = periods.filter(({ began, ended }) => began <= span.began && ended >= span.began);
   const down = new Set(active.filter(({ state }) => state !== "unhealthy" && state !== "slow network")
     .map(({ instance }) => instance));
@@ -217,8 +209,8 @@ function describeEmptyRotation(subject: Subject): string {
   const names = running.map(({ instance }) => instance).sort();
   const hasFailedCalls = calls.some((call) =>
     names.includes(call.instance) && isFailedCall(call) && overlaps(call, span));
-  const dependencies = downDependenciesText(subject);
-  const link = dependencies !== "" ? ` while ${dependencies}`
+  const source = sourceOf?.({ ...members[0] as UserRequest, ...span, instance: names[0] as string });
+  const link = source !== undefined ? ` while ${source.service} was failing, so the check seems to depend on it`
     : hasFailedCalls ? " while DynamoDB calls failed, so the check seems to depend on them" : "";
   return `No instance was in rotation. ${listText(names)} kept running, but failed the health check ` +
     `(${running[0]?.detail})${link}.`;

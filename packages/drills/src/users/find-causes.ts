@@ -60,8 +60,6 @@ export interface SteadyState {
 export const downStates: readonly InstanceState[] = ["killed", "stopped", ...unreachableStates];
 /** The exit of a process is seen this much after its connections have broken. */
 export const exitSlackMs = 500;
-/** A dependency that runs again needs this long until its clients have connected. */
-export const reconnectMs = 5_000;
 const slowRequestMsMin = 500;
 const slowCallMsMin = 250;
 const slowFactor = 5;
@@ -97,7 +95,7 @@ export function findCauses(evidence: CauseEvidence): Causes {
       request.failure === null || activity.periodIn(["killed", "stopped", "crashed"], request) === undefined);
     return [name, new DeferredCalls(received, callsByInstance.get(name) ?? [], steady.callsPerRequest)];
   }));
-  const [outages, stale] = [new Spans(dependencyOutagesIn(periods)), new Spans(staleSpans)];
+  const stale = new Spans(staleSpans);
   const [allCalls, allRequests] = [new Spans(calls).starts, new Spans(requests).starts];
   const isBad = (request: UserRequest): boolean =>
     request.failure !== null || durationOf(request) > limits.slowRequestMs;
@@ -108,8 +106,7 @@ export function findCauses(evidence: CauseEvidence): Causes {
     const source = sourceOf?.(request);
     const context = {
       steady, isObserved: observed.has(instance ?? ""), isAfterFaults: began >= times.faultsEnded,
-      lacksDependency: source !== undefined || outages.countOverlapping(request) > 0,
-      mayBeStale: stale.countOverlapping(request) > 0,
+      lacksDependency: source !== undefined, mayBeStale: stale.countOverlapping(request) > 0,
       deferredCalls: deferredByInstance.get(instance ?? "")?.countAt(began - leadMs) ?? 0,
       // The calls of a worker move with it, which raises those of one instance but not those of all.
       hasMoreCalls: allCalls.countIn(lately) >= totalStormFactor * steady.callsPerRequest * allRequests.countIn(lately),
@@ -149,11 +146,6 @@ function groupCauses(
     group.members.push(request);
   }
   return groups;
-}
-
-/** Returns the periods in which a dependency in a zone was down, or had only just returned. */
-export function dependencyOutagesIn(periods: readonly InstancePeriod[]): readonly InstancePeriod[] {
-  return periods.filter(({ state }) => state === "down").map((each) => ({ ...each, ended: each.ended + reconnectMs }));
 }
 
 /** Tells whether the instance had a slow call during a request, and started calls for under half of its arrivals. */

@@ -45,7 +45,7 @@ export class Impairments {
     this.#faults = faults;
     this.#periods = periods;
     const used = new Set(periods.filter(({ state }) => state === "connected").map(({ peer }) => peer));
-    this.#outages = periods.filter(({ instance, state }) => state === "down" || state === "unacknowledged data" ||
+    this.#outages = periods.filter(({ instance, state }) => state === "unacknowledged data" ||
       (used.has(instance) && unavailableStates.includes(state)));
     this.#impaired = new Spans([...faults.map(({ began, until }) => ({ began, ended: until })),
       ...periods.filter(({ state }) => state !== "connected" && state !== "dead connection")]

@@ -111,3 +111,16 @@ test("a health check that fails with DynamoDB is a warning, and errors on stale 
     serving(({ call, now }) => async () => (await call() && now() > 6_000 && now() < 8_000 ? 500 : 200)));
   assert.deepEqual(causes, ["stale reads"]);
 });
+
+test("a scenario whose last requests contradict its early end runs again", async () => {
+  let [failedAt, hasRelapsed] = [Infinity, false];
+  const { results, messages } = await runVirtualScenarios(drill(), serving(({ call, now, sleep }) => async () => {
+    if (!await call()) return ((failedAt = hasRelapsed ? -Infinity : now()), 503);
+    if (now() < failedAt + 2_000 || now() > failedAt + 5_000) return 200;
+    hasRelapsed = true;
+    await sleep(1_900);
+    return 500;
+  }), ["errors"]);
+  assert.deepEqual([results[0]?.verdict?.outcome, messages],
+    ["passed", ["Users were slow or failed again just as the scenario ended, so the service is restarted and the scenario runs again."]]);
+});

@@ -69,7 +69,8 @@ export async function runScenarios(
       let [running, verdict] = skipped === undefined ? await run(drill, position) : [];
       const reason = verdict?.outcome !== "none" || deps.isInterrupted() ? undefined
         : verdict.limitedBy === "application" && !isFresh ? "The service fails without a fault"
-        : verdict.limitedBy === "machine" && repeats++ < repeatsMax ? "The machine was overloaded" : undefined;
+        : verdict.limitedBy === "machine" ? (repeats++ < repeatsMax ? "The machine was overloaded" : undefined)
+        : hasRelapsed(verdict) ? "Users were slow or failed again just as the scenario ended" : undefined;
       if (reason !== undefined) {
         deps.report(`${reason}, so the service is restarted and the scenario runs again.`);
         await kept.stop();
@@ -92,6 +93,12 @@ export async function runScenarios(
   } finally {
     await kept.stop();
   }
+}
+
+/** A scenario ends as soon as users seem to have recovered, and the requests then in progress may contradict that. */
+function hasRelapsed({ assertions, users }: DrillVerdict): boolean {
+  return users?.recoveryMs === null &&
+    assertions.some(({ kind, result }) => kind === "userRecovery" && result === "untested");
 }
 
 /** A dead worker or a poisoned cache fails no user, but would become the steady state of the next scenario. */

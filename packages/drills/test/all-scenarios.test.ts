@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allHtml, allJunit } from "../src/all/all-reports.ts";
-import { cellsOf, detailsOf, limitsOf, tallyOf } from "../src/all/all-wording.ts";
+import { cellsOf, detailsOf, limitsOf, tallyOf, warningsOfAll } from "../src/all/all-wording.ts";
 import { outcomeOfAll, type ScenarioResult } from "../src/all/run-scenarios.ts";
 import { summaryLines } from "../src/users/report/users-wording.ts";
 import { runVirtual, runVirtualScenarios, type Handler, type Model, type Process } from "./virtual-service.ts";
@@ -50,6 +50,20 @@ test("requests may fail while DynamoDB does, but must not hang", async () => {
     return 200;
   }), ["errors"]);
   assert.match(cellsOf(results[0]!).at(-1) ?? "", /^FAILED: requests hung/);
+  assert.match(limitsOf(allOf(results)).join(" "), /what it tells them after its last attempt was not tested/);
+});
+
+test("the queue behind a call that is retried is no lack of capacity", async () => {
+  const { results } = await runVirtualScenarios(drill(), serving(({ call, sleep }) => {
+    let last: Promise<number> = Promise.resolve(200);
+    return () => (last = last.then(async () => {
+      while (!await call()) await sleep(1_500);
+      await sleep(120);
+      return 200;
+    }));
+  }), ["errors"]);
+  assert.ok(results[0]!.verdict!.users!.causes.some(({ cause }) => cause === "queue"));
+  assert.match(detailsOf(allOf(results), results[0]!).find(([label]) => label === "Fix")?.[1] ?? "", /^Give each DynamoDB call/);
 });
 
 test("the zone whose loss hurt most is also paused", async () => {
@@ -106,7 +120,7 @@ test("a 200 without the value to save is wrong, unless `contains` says what a su
 
 test("a health check that fails with DynamoDB is a warning, and errors on stale reads have that cause", async () => {
   const deep = await runVirtualScenarios(drill(), ({ call }) => async () => (await call() ? 200 : 503), ["errors"]);
-  assert.match(limitsOf(allOf(deep.results)).join(" "), /Every instance failed its health check/);
+  assert.match(warningsOfAll(allOf(deep.results)).join(" "), /^DynamoDB fails: 3 of 3 instances failed the health check/);
   const { causes } = await runVirtual(drill("", "steady: 3s\nsteps: [{ fault: stale-reads, for: 6s }]"),
     serving(({ call, now }) => async () => (await call() && now() > 6_000 && now() < 8_000 ? 500 : 200)));
   assert.deepEqual(causes, ["stale reads"]);

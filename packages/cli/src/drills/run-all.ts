@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { allHtml, allJson, allJunit } from "@azimuth/drills/all/all-reports.ts";
 import {
-  cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, type AllResult,
+  cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, warningsOfAll, type AllResult,
 } from "@azimuth/drills/all/all-wording.ts";
 import { outcomeOfAll, runScenarios, type ScenarioResult } from "@azimuth/drills/all/run-scenarios.ts";
 import { findScenario, scenariosOf, type Scenario } from "@azimuth/drills/all/scenarios.ts";
@@ -128,13 +128,14 @@ function rowText(cells: readonly string[]): string {
 function summaryText({ colour }: CommandContext, all: AllResult): string {
   const paint = painter(colour);
   const open = all.scenarios.filter((result) => stateOf(result) === "failed" || stateOf(result) === "none");
-  const needs = needsOf(all).map((need) => `  ${visibleLines(needText(need))}`);
+  const section = (title: string, texts: readonly string[]): readonly string[] =>
+    (texts.length === 0 ? [] : ["", paint(title, "bold"), ...texts.map((text) => `  ${visibleLines(text)}`)]);
   const ends = { passed: "passed", failed: "FAILED", none: "no verdict" } as const;
   return `${[
     ...open.flatMap((result) => ["", paint(result.title, "bold"),
       ...detailsOf(all, result).map(([label, text]) => `  ${label.padEnd(12)}${visibleLines(text)}`)]),
-    ...(needs.length === 0 ? [] : ["", paint("Which routes need which service", "bold"), ...needs]),
-    "", paint("Not tested, and assumed", "bold"), ...limitsOf(all).map((text) => `  ${visibleLines(text)}`), "",
+    ...section("Which routes need which service", needsOf(all).map(needText)),
+    ...section("Warnings", warningsOfAll(all)), ...section("Not tested, and assumed", limitsOf(all)), "",
     `all: ${paint(ends[all.outcome], tones[all.outcome])}. ${tallyOf(all)}, in ${durationText(all.ended - all.began)}.`,
   ].join("\n")}\n`;
 }

@@ -7,7 +7,7 @@ import { outcomes, reportParts } from "../report/report-html.ts";
 import { timelineStyle } from "../report/timeline-html.ts";
 import { usersStyle } from "../users/report/users-html.ts";
 import {
-  cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, type AllResult,
+  cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, warningsOfAll, type AllResult,
 } from "./all-wording.ts";
 import type { ScenarioResult } from "./run-scenarios.ts";
 
@@ -29,7 +29,7 @@ export function allHtml(all: AllResult): string {
     return `<tr><th scope="row">${name}</th>${cells.map((cell, at) =>
       `<td${at === cells.length - 1 ? ` class="${tones[stateOf(result)]}"` : ""}>${cell}</td>`).join("")}</tr>`;
   });
-  const needs = needsOf(all).map(needText);
+  const [needs, warnings] = [needsOf(all).map(needText), warningsOfAll(all)];
   const isOpen = (result: ScenarioResult): boolean => stateOf(result) === "failed" || stateOf(result) === "none";
   const parts = (select: (result: ScenarioResult) => boolean): string => scenarios
     .map((result, position) => (select(result) ? scenarioHtml(all, result, `scenario-${position + 1}`) : "")).join("");
@@ -48,6 +48,7 @@ seed ${seed}</p>
 </section>
 ${parts(isOpen)}
 ${needs.length === 0 ? "" : `<h2>Which routes need which service</h2>\n${listHtml(needs)}`}
+${warnings.length === 0 ? "" : `<h2>Warnings</h2>\n${listHtml(warnings)}`}
 <h2>Not tested, and assumed</h2>
 ${listHtml(limitsOf(all))}
 ${parts((result) => !isOpen(result))}
@@ -72,7 +73,7 @@ function scenarioHtml(all: AllResult, result: ScenarioResult, id: string): strin
 export function allJunit(all: AllResult): string {
   return junitXml({
     title: "azimuth drills", name: "all", began: all.began, durationMs: all.ended - all.began,
-    properties: { seed: all.seed }, output: limitsOf(all).join("\n"),
+    properties: { seed: all.seed }, output: [...warningsOfAll(all), ...limitsOf(all)].join("\n"),
     cases: all.scenarios.map((result) => ({
       name: result.title, skipped: result.untested,
       failure: stateOf(result) === "failed" || stateOf(result) === "none"
@@ -83,7 +84,7 @@ export function allJunit(all: AllResult): string {
 
 export function allJson(all: AllResult): object {
   return {
-    ...all, limits: limitsOf(all), dependencies: needsOf(all),
+    ...all, limits: limitsOf(all), warnings: warningsOfAll(all), dependencies: needsOf(all),
     scenarios: all.scenarios.map((result) => {
       const [title, usersFailed, outage, data, text] = cellsOf(result);
       const report = result.verdict && `all/${result.verdict.drill.name}.json`;

@@ -5,7 +5,7 @@ import { listText } from "../compare/comparison.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { groupFindings } from "../findings/group-findings.ts";
 import { assumptionText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
-import { fixByCause, summaryLines } from "../users/report/users-wording.ts";
+import { deadConnectionTexts, fixByCause, summaryLines } from "../users/report/users-wording.ts";
 import type { ScenarioResult } from "./run-scenarios.ts";
 
 /** The result of all scenarios. It is also the JSON report, without the verdicts. */
@@ -101,8 +101,12 @@ function haveHung({ assertions }: DrillVerdict): boolean {
 }
 
 /** A dead instance fails some users of any service, so another cause comes first. So does one that has lasted. */
-function mainCauseOf({ users, times }: DrillVerdict) {
-  const { causes = [], recoveryMs } = users ?? {};
+function mainCauseOf({ users, times, drill }: DrillVerdict) {
+  const { causes: all = [], recoveryMs } = users ?? {};
+  // A fault on DynamoDB calls takes no capacity away, so its queue consists of requests that wait behind those calls.
+  const isOnCalls = drill.steps.every(({ fault }) => fault.kind === "answers" || fault.kind === "endpoint") &&
+    all.some(({ cause }) => cause === "failed calls" || cause === "slow calls");
+  const causes = all.filter(({ cause }) => !isOnCalls || cause !== "queue");
   const lasting = causes.filter(({ ended }) => recoveryMs === null && ended > (times.faultsEnded + times.ended) / 2);
   const [largest] = causes.filter(({ cause }) => cause !== "dead instance")
     .toSorted((one, other) => other.failed + other.slow - one.failed - one.slow);
@@ -150,12 +154,14 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
   });
   const inAll = (list: "spared" | "unused"): readonly string[] => verdicts[0]?.users?.[list]
     ?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];
-  const warned = scenarios.flatMap(({ title, verdict }) =>
-    warningsOf(verdict).map((message) => `A warning in "${title}": ${message}`));
+  const hasHung =
+    scenarios.some(({ only, verdict }) => only === "errors" && verdict !== undefined && haveHung(verdict));
   return [
     ...scenarios.flatMap(({ title, untested }) =>
       (untested === undefined ? [] : `"${title}" was not tested: ${untested}.`)),
-    ...unchecked, ...warned, ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
+    ...(hasHung ? ["Users gave up while the service was still retrying, so what it tells them after its last attempt " +
+      "was not tested. Run again when its calls have a timeout."] : []),
+    ...unchecked, ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),
     ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
     "No fault reached a program that the drill does not list in `services`, such as a cache or another database.",
@@ -180,26 +186,32 @@ export function needText({ service, neededBy, notNeededBy }: Need): string {
     `${notNeededBy.length === 0 ? "" : `, and ${listText(notNeededBy)} did not`}.`;
 }
 
+/** Returns a sentence for each suspicion that fails no scenario. */
+export function warningsOfAll({ scenarios }: AllResult): readonly string[] {
+  return scenarios.flatMap(({ title, verdict }) => warningsOf(verdict).map((message) => `${title}: ${message}`));
+}
+
 function warningsOf(verdict: DrillVerdict | undefined): readonly string[] {
   const { users, warnings = [] } = verdict ?? {};
   const stale = users?.causes.filter(({ cause }) => cause === "stale reads")
     .map(({ failed, example }) => `${failed} requests failed on stale reads; for example, ${example}.`);
   return [
     ...users?.findings.filter(({ level }) => level === "warning").map(({ message }) => message) ?? [],
-    ...stale ?? [], ...verdict === undefined ? [] : describeHealthCheck(verdict),
+    ...stale ?? [], ...verdict === undefined ? [] : describeHealthCheck(verdict), ...deadConnectionTexts(users),
     ...groupFindings(warnings).map(({ title, members }) => `${title}: ${members[0].message}`),
   ].slice(0, warningsShown);
 }
 
 /** A load balancer that fails open hides a health check that fails together with DynamoDB. */
-function describeHealthCheck({ users, drill, times }: DrillVerdict): readonly string[] {
+function describeHealthCheck({ users, drill, times, faults }: DrillVerdict): readonly string[] {
   const states = users?.states.filter(({ began }) => began >= times.faultsBegan) ?? [];
   const own = users?.zones.filter(({ name }) => serviceNameOf(name) === drill.service?.name) ?? [];
-  const haveAllFailed = own.every(({ name }) =>
+  const failed = own.filter(({ name }) =>
     states.filter(({ instance }) => instance === name).map(({ state }) => state).join() === "unhealthy");
-  return own.length > 0 && haveAllFailed && drill.service?.balancer.failOpen === true
-    ? ["Every instance failed its health check. This load balancer then uses them all, but Kubernetes would use none."]
-    : [];
+  const isElsewhere = faults.every(({ spec }) => spec.kind === "answers" || spec.kind === "endpoint");
+  if (failed.length === 0 || !isElsewhere || drill.service?.balancer.failOpen !== true) return [];
+  return [`${failed.length} of ${own.length} instances failed the health check, which seems to depend on DynamoDB. ` +
+    "If all fail, this load balancer uses them all, but Kubernetes would use none."];
 }
 
 /** For example "11 passed, 2 failed, 1 not tested". */

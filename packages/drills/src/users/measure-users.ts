@@ -48,6 +48,8 @@ const namesMax = 20;
 const statesMax = 200;
 const lostExamplesMax = 20;
 const lostGroupsMax = 3;
+/** A shorter wait on a dead connection may still end with the client's timeout. */
+const awaitedMsMin = 5_000;
 /** A call that begins within this time after a response may be its write. */
 const lateWriteMs = 1_000;
 
@@ -78,6 +80,9 @@ export function measureUsers(
   const byPhase = Object.groupBy(requests, ({ began, ended }) =>
     (ended < times.faultsBegan || faults.length === 0 ? "before" : began >= times.faultsEnded ? "after" : "during"));
   const causes = findCauses(evidence);
+  const awaited = [...new Set(periods.filter(({ state, began, ended }) =>
+    state === "unacknowledged data" && ended > times.ended && began < times.ended - awaitedMsMin)
+    .flatMap(({ peer = "" }) => serviceNameOf(peer) ?? []))];
   const users = {
     ...total, ...measureRecovery(requests, times, tolerate),
     before: countsOf(byPhase.before), during: countsOf(byPhase.during), after: countsOf(byPhase.after),
@@ -97,7 +102,7 @@ export function measureUsers(
       requests: record.requests.length - total.requests,
       failed: record.requests.filter(({ failure }) => failure !== null).length - total.failed,
     },
-    machine, trafficOutput, skipped,
+    machine, trafficOutput, skipped, ...(awaited.length > 0 && { awaited }),
   };
   return { users, causeByRequest: causes.causeByRequest };
 }

@@ -27,6 +27,8 @@ export interface UsersSummary extends UserCounts, UserRecovery {
   /** With `services`, the programs that no fault reached, and those that no other program called. */
   readonly spared?: readonly string[];
   readonly unused?: readonly string[];
+  /** The TCP dependencies on whose dead connections an instance was still waiting when the drill ended. */
+  readonly awaited?: readonly string[];
   /** The instances that did not return after the faults. */
   readonly absent?: readonly string[];
   /** A sentence for each way in which an Application Load Balancer would treat the service differently. */

@@ -92,7 +92,7 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
   const steady = states.filter(isSteady);
   if (steady.length < steadyCountMin) {
     return result(0, [`${steady.length} of the ${steadyCountMin} requests that a comparison needs were complete ` +
-      "before the first fault; a higher rate or a longer `steady` gives more", ...unchecked]);
+      "before the first fault; a higher rate gives more", ...unchecked]);
   }
   const norm = new RouteNorm(steady);
   if (!norm.isUsable) return result(0, norm.varying.length > 0 ? norm.varying : ["later writes replace their values"]);

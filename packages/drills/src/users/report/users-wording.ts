@@ -60,8 +60,17 @@ export function summaryLines(verdict: DrillVerdict): readonly SummaryLine[] {
     ...shownFindings(users).map(findingLine), ...exitLines(users),
     ...users.causes.slice(0, causesShown).map((group): SummaryLine =>
       ({ label: "Cause", text: `${sizeText(group)}: ${group.message}`, tone: "quiet" })),
-    ...otherCausesLines(users), ...uncheckedLines(users), ...limitLines(verdict),
+    ...otherCausesLines(users),
+    ...deadConnectionTexts(users).map((text): SummaryLine => ({ label: "Warning", text, tone: "open" })),
+    ...uncheckedLines(users), ...limitLines(verdict),
   ];
+}
+
+/** A pool with spare connections hides a dead one from users, until further failovers have used them up. */
+export function deadConnectionTexts(users: UsersSummary | undefined): readonly string[] {
+  const isCause = users?.causes.some(({ cause }) => cause === "dead connection") && users.recoveryMs === null;
+  return isCause ? [] : users?.awaited?.map((name) => `A client still waited on a dead connection to ${name} when ` +
+    "the drill ended. Without a timeout, each failover takes another connection from its pool.") ?? [];
 }
 
 /** The exit of a backend may fail no request, and so be in no cause. */

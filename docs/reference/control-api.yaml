@@ -708,8 +708,8 @@ components:
         rampDownMs: { type: number, description: The time over which the strength falls to zero. }
         effect:
           description: What happens to a request that a `responses` or `endpoint` fault selects. The members below select requests.
-          enum: [late, InternalServerError, ThrottlingException, ProvisionedThroughputExceededException, partial, lost,
-            silent, no-new-connections, unavailable, reset, stall, trickle, wrong-crc32]
+          enum: [late, InternalServerError, ThrottlingException, ProvisionedThroughputExceededException, AccessDeniedException,
+            partial, lost, silent, no-new-connections, unavailable, reset, stall, trickle, wrong-crc32]
         part: { enum: [value, log, database], description: What a `corrupt` fault damages. }
         operation: { type: string }
         table: { type: string }

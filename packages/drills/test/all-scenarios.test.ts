@@ -50,7 +50,6 @@ test("requests may fail while DynamoDB does, but must not hang", async () => {
     return 200;
   }), ["errors"]);
   assert.match(cellsOf(results[0]!).at(-1) ?? "", /^FAILED: requests hung/);
-  assert.match(limitsOf(allOf(results)).join(" "), /what it tells them after its last attempt was not tested/);
 });
 
 test("the queue behind a call that is retried is no lack of capacity", async () => {
@@ -107,7 +106,7 @@ test("an instance that crashes when DynamoDB fails fails the scenario, and the c
     return 200;
   }), ["instances-restart", "errors"]);
   assert.equal(cellsOf(results[1]!).at(-1), "FAILED: instance-1, instance-2 and instance-3 exited with code 1");
-  assert.deepEqual(detailsOf(allOf(results), results[1]!).at(-1), ["Repeat", "azimuth drill all --seed 15 --only errors"]);
+  assert.deepEqual(detailsOf(allOf(results), results[1]!).at(-1), ["Repeat", "azimuth drill all --seed 16 --only errors"]);
 });
 
 test("a 200 without the value to save is wrong, unless `contains` says what a success has", async () => {

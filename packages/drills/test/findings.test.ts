@@ -235,6 +235,15 @@ test("retrying without backoff is a warning, and exponential backoff is not", ()
   acquitted(traffic(tries((number) => 25 * 2 ** number)), traffic(workers), traffic(unread));
 });
 
+test("the retries of one read that a service makes for many users are no loop, but a loop among them is", () => {
+  const read = (at: number, more = {}) => request(at, "GetItem", key(), { client: "aws-sdk-go instance-1", ...more });
+  const steady = Array.from({ length: 10 }, (_, number) => read(300 * number));
+  const failed = (count: number) =>
+    Array.from({ length: count }, (_, number) => read(3_000 + (3_000 * number) / count, { status: 500, error: "InternalServerError" }));
+  acquitted(traffic(steady, failed(60)));
+  assertWarning(traffic(steady, failed(300)), "no back-off", /was sent 300 times in a row/);
+});
+
 test("a write whose response comes late is not lost by a later write that has read it", () => {
   const step = (n: number, overrides = {}) => [
     request(100 * n, "GetItem", key(), { client: `client-${n}`, output: { Item: item(n - 1) } }),

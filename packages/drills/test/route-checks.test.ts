@@ -100,14 +100,26 @@ test("an acknowledged request whose write failed is lost, also if only its respo
   }
 });
 
-test("a request that failed or was redirected is not lost, and its partial work is a note", () => {
+test("a request that failed or was redirected is not lost, and its partial work is a warning", () => {
   for (const status of [503, 307, 308]) {
-    const { found, notes } = judgeScript((step) => {
+    const { findings } = judgeScript((step) => {
       step.put("Orders", { id: step.id });
       step.put("Charges", { id: step.id }, isHit(step) ? { fate: "failed" } : {});
       step.respond(isHit(step) ? status : 201);
     });
-    assert.deepEqual([found, notes], [[], ["6 failed requests left only some of the usual items."]]);
+    assert.deepEqual(findings.map(({ level, message }) => [level, message]), status < 400 ? [] :
+      [["warning", "6 of 300 PUT /orders/{id} failed after some of their writes, and left no item in Charges, but their other items."]]);
+  }
+});
+
+test("a request that is refused although its write was applied is wrong, and one that fails openly is not", () => {
+  for (const [status, expected] of [[409, ["error: 6 wrong"]], [503, []], [429, []]] as const) {
+    const { found, findings } = judgeScript((step) => {
+      step.put("Orders", { id: step.id }, isHit(step) ? { fate: "lost" } : {});
+      step.respond(isHit(step) ? status : 201);
+    });
+    assert.deepEqual(found, expected);
+    if (found.length > 0) assert.match(findings[0]?.message ?? "", /refused with 409, but are stored\. They followed a PutItem whose response was lost/);
   }
 });
 

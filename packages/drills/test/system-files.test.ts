@@ -69,7 +69,7 @@ test("a step may name a service or one of its instances, and an unknown name is 
 });
 
 test("each called program is slowed and silenced, and a scenario with a failover allows for its time", () => {
-  assert.deepEqual(scenariosOf(service).slice(14).map(({ name }) => name), ["cart-slow", "cart-silent", "cache-slow", "cache-silent"]);
+  assert.deepEqual(scenariosOf(service).slice(15).map(({ name }) => name), ["cart-slow", "cart-silent", "cache-slow", "cache-silent"]);
   const drillFor = (name: string, file = system) => {
     const scenario = findScenario(name, service)!;
     const text = readFileSync(new URL(`../../../drills/all/${scenario.file}.yaml`, import.meta.url), "utf8");

@@ -307,6 +307,7 @@ export const faultCatalog = {
             name: "ProvisionedThroughputExceededException",
             help: "The request fails with this error and changes nothing.",
           },
+          { name: "AccessDeniedException", help: "The request fails with this error, which no SDK retries." },
           {
             name: "partial", legacyName: "partly",
             help: "Half of a batch is returned as `UnprocessedItems` or `UnprocessedKeys`.",

@@ -52,6 +52,7 @@ const errorByEffect: Readonly<Record<string, () => DynamoDbException>> = {
   InternalServerError: () => new DynamoDbException("InternalServerError", "Internal server error", 500),
   ThrottlingException: () => new DynamoDbException("ThrottlingException", partitionExceeded),
   ProvisionedThroughputExceededException: throughputExceeded,
+  AccessDeniedException: () => new DynamoDbException("AccessDeniedException", "Access is denied"),
 };
 
 export function createResponseFaultInjector(

@@ -90,7 +90,7 @@ export const drillAll = defineCommand({
   name: "drill all",
   summary: "Try every kind of failure on your HTTP service",
   details: "It starts the service in three zones, and runs the scenarios in turn, in about five minutes: each zone " +
-    "is lost, the instances restart, and DynamoDB fails in six ways. It uses the running cluster, or else starts a " +
+    "is lost, the instances restart, and DynamoDB fails in seven ways. It uses the running cluster, or else starts a " +
     "temporary one. Ctrl-C ends it and reports the finished scenarios. See docs/guides/services.md.\n\n" +
     "Exit codes: 0 passed, 1 failed, 2 no verdict.",
   flags: {

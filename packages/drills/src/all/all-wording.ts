@@ -100,12 +100,15 @@ function haveHung({ assertions }: DrillVerdict): boolean {
   return assertions.some(({ kind, result }) => result === "failed" && kind === "userTimeouts");
 }
 
+function affectsOnlyCalls({ steps }: DrillVerdict["drill"]): boolean {
+  return steps.every(({ fault }) => fault.kind === "answers" || fault.kind === "endpoint");
+}
+
 /** A dead instance fails some users of any service, so another cause comes first. So does one that has lasted. */
 function mainCauseOf({ users, times, drill }: DrillVerdict) {
   const { causes: all = [], recoveryMs } = users ?? {};
   // A fault on DynamoDB calls takes no capacity away, so its queue consists of requests that wait behind those calls.
-  const isOnCalls = drill.steps.every(({ fault }) => fault.kind === "answers" || fault.kind === "endpoint") &&
-    all.some(({ cause }) => cause === "failed calls" || cause === "slow calls");
+  const isOnCalls = affectsOnlyCalls(drill) && all.some(({ cause }) => /^(failed|slow) calls$/.test(cause));
   const causes = all.filter(({ cause }) => !isOnCalls || cause !== "queue");
   const lasting = causes.filter(({ ended }) => recoveryMs === null && ended > (times.faultsEnded + times.ended) / 2);
   const [largest] = causes.filter(({ cause }) => cause !== "dead instance")
@@ -154,13 +157,9 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
   });
   const inAll = (list: "spared" | "unused"): readonly string[] => verdicts[0]?.users?.[list]
     ?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];
-  const hasHung =
-    scenarios.some(({ only, verdict }) => only === "errors" && verdict !== undefined && haveHung(verdict));
   return [
     ...scenarios.flatMap(({ title, untested }) =>
       (untested === undefined ? [] : `"${title}" was not tested: ${untested}.`)),
-    ...(hasHung ? ["Users gave up while the service was still retrying, so what it tells them after its last attempt " +
-      "was not tested. Run again when its calls have a timeout."] : []),
     ...unchecked, ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),
     ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
@@ -203,13 +202,12 @@ function warningsOf(verdict: DrillVerdict | undefined): readonly string[] {
 }
 
 /** A load balancer that fails open hides a health check that fails together with DynamoDB. */
-function describeHealthCheck({ users, drill, times, faults }: DrillVerdict): readonly string[] {
+function describeHealthCheck({ users, drill, times }: DrillVerdict): readonly string[] {
   const states = users?.states.filter(({ began }) => began >= times.faultsBegan) ?? [];
   const own = users?.zones.filter(({ name }) => serviceNameOf(name) === drill.service?.name) ?? [];
   const failed = own.filter(({ name }) =>
     states.filter(({ instance }) => instance === name).map(({ state }) => state).join() === "unhealthy");
-  const isElsewhere = faults.every(({ spec }) => spec.kind === "answers" || spec.kind === "endpoint");
-  if (failed.length === 0 || !isElsewhere || drill.service?.balancer.failOpen !== true) return [];
+  if (failed.length === 0 || !affectsOnlyCalls(drill) || drill.service?.balancer.failOpen !== true) return [];
   return [`${failed.length} of ${own.length} instances failed the health check, which seems to depend on DynamoDB. ` +
     "If all fail, this load balancer uses them all, but Kubernetes would use none."];
 }

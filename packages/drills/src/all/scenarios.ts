@@ -29,7 +29,8 @@ const plain = (needsInstances: boolean, ...names: readonly string[]): readonly S
 export const scenarios: readonly Scenario[] = [
   ...defaultZones.map((zone) => zonal("loses-power", zone)), zonal("paused"), zonal("cut-off"),
   ...plain(true, "slow-zone", "instances-restart", "instance-terminated"),
-  ...plain(false, "lost-responses", "silence", "errors", "throttling", "stale-reads", "partial-batches"),
+  ...plain(false, "lost-responses", "silence", "errors", "throttling", "access-denied"),
+  ...plain(false, "stale-reads", "partial-batches"),
 ];
 
 const retriesDefault = 2;

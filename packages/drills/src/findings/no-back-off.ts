@@ -4,6 +4,7 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { Traffic } from "../traffic/traffic.ts";
+import { instanceOf } from "../users/checks/impairments.ts";
 import { isFailure } from "../verdict/calls.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import type { Finding } from "./finding.ts";
@@ -39,6 +40,7 @@ function detect(same: readonly RequestRecord[]): Finding | undefined {
   if (pauseMs > pauseMsMax && !isFlatLoop(storm, pauses)) return undefined;
   const first = storm[0] as RequestRecord;
   const last = storm.at(-1) as RequestRecord;
+  if (storm.length < attemptsMin * usualCallsIn(ordered, first, last)) return undefined;
   const [table = ""] = first.tables;
   const what = first.keys.length === 1 ? ` (${keyText(first.keys[0] as string)})` : "";
   return {
@@ -51,6 +53,16 @@ function detect(same: readonly RequestRecord[]): Finding | undefined {
     fix: "Leave retries to the SDK (retryMode standard or adaptive), or use exponential backoff with jitter.",
     requests: [...storm.slice(0, requestsShown - 1), last].map((request) => showRequest(request)),
   };
+}
+
+/**
+ * Returns how many new calls the time of these attempts would have had anyway, at the rate of the earlier ones. A
+ * service makes the same read for many users, and the retries of all those calls look like one loop.
+ */
+function usualCallsIn(ordered: readonly RequestRecord[], first: RequestRecord, last: RequestRecord): number {
+  const earlier = ordered.filter(({ began }) => began < first.began);
+  if (instanceOf(first) === undefined || earlier.length === 0) return 0;
+  return (earlier.length * (last.ended - first.began)) / (first.began - (earlier[0] as RequestRecord).began);
 }
 
 /** Whether the attempts come from a program's own loop whose last pauses are still short. */

@@ -124,8 +124,8 @@ function findStepProblem({ service }: Drill, { fault }: DrillStep): string | und
   const { target = "" } = fault;
   const isUnknown = /^[\w.@-]+$/.test(target) && !isClusterName(target) && instancesIn(placements, target).length === 0;
   if (isUnknown && service?.name !== undefined) {
-    const names = target.includes("@") ? placements : programsOf(service);
-    return `The target ${target} names nothing; there are ${names.map(({ name }) => name).join(", ")}.`;
+    const names = (target.includes("@") ? placements : programsOf(service)).map((each) => each.name);
+    return `The target ${target} names nothing; there are ${names.join(", ")}.`;
   }
   const isInstance = namesProgram(target, placements.map(({ name }) => name));
   if ((isServiceFault(fault) || isInstance) && !hasInstances(service)) {

@@ -190,7 +190,7 @@ function causeOf(
   const lately = { began: began - leadMs, ended };
   const calls = activity.calls.starts.countIn(lately);
   const usualCalls = steady.callsPerRequest * activity.requests.starts.countIn(lately) + deferredCalls;
-  const isStorm = hasMoreCalls && usualCalls > 0 &&
+  const isStorm = hasMoreCalls && usualCalls > 0 && !(isOwn && request.status < 500) &&
     calls - activity.failedCalls.starts.countIn(lately) >= Math.max(stormCallsMin, stormFactor * usualCalls);
   // Once its trigger is gone, a storm's own load is what makes calls slow.
   if (isStorm && isAfterFaults) return "retry storm";

@@ -93,7 +93,7 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
       ...untestedChecks([...record.gaps, ...bypass.untested, ...[describeUnsent(requests) ?? []].flat()]),
     ],
     notes: [
-      ...reach?.unused.map(unusedText) ?? [], ...bypass.notes, ...routes.notes,
+      ...reach?.unused.map(unusedText) ?? [], ...bypass.notes,
       ...describeLimits(drill, users), ...record.deploymentNotes ?? [],
       ...(isExpected ? [] : absent.map(({ instance }) => `${instance} was not ready again when the drill ended.`)),
       ...(hasFailed && busyPercent !== null && busyPercent >= busyPercentMax

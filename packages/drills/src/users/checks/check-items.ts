@@ -5,6 +5,7 @@ import type { VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
 import type { TableDescription } from "../../traffic/table-definitions.ts";
 import { percentileOf } from "../../verdict/percentile.ts";
 import type { Timed } from "../../verdict/raised-latency.ts";
+import { checkFailedItems } from "./check-failed-items.ts";
 import { describeDeviation, explainDeviation, type Deviating } from "./describe-items.ts";
 import { overlaps } from "./impairments.ts";
 import { RouteNorm, stateOf, storedByAddressOf, type ItemState, type Route, type StoredItems } from "./item-states.ts";
@@ -33,8 +34,6 @@ export interface ItemsResult extends CheckResult {
   readonly hasOpenWork: boolean;
   /** The routes that store their items before they respond. */
   readonly immediateRoutes: readonly string[];
-  /** The number of failed requests that left only some of their items. */
-  readonly partialCount: number;
 }
 
 const lagMarginMs = 250;
@@ -58,7 +57,6 @@ export function checkItems(
     checks: results.flatMap(({ checks }) => checks), findings: results.flatMap(({ findings }) => findings),
     hasOpenWork: results.some(({ hasOpenWork }) => hasOpenWork),
     immediateRoutes: results.flatMap(({ immediateRoutes }) => immediateRoutes),
-    partialCount: results.reduce((sum, { partialCount }) => sum + partialCount, 0),
   };
 }
 
@@ -75,7 +73,7 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
   const { name } = (traces[0] as Trace).last;
   const result = (checked: number, unchecked: readonly string[]): ItemsResult => ({
     checks: [{ route: name, subject: "items", checked, unchecked }], findings: [], hasOpenWork: false,
-    immediateRoutes: [], partialCount: 0,
+    immediateRoutes: [],
   });
   const acknowledged = traces.filter(({ last }) => last.result === "ok");
   if (acknowledged.length === 0) return result(0, ["no request was acknowledged"]);
@@ -98,15 +96,15 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
   if (!norm.isUsable) return result(0, norm.varying.length > 0 ? norm.varying : ["later writes replace their values"]);
   const route = { name, norm, normal: steady.at(-1) as ItemState, lagMs, checked: states.length };
   const { findings, open } = judgeRoute(input, route, states.filter((state) => !isSteady(state)));
-  const isPartial = (state: ItemState | undefined): boolean => state !== undefined && state.stateByTable.size > 0 &&
-    !traced.isOvertaken(state.trace) && norm.deviationsOf(state).some(({ type }) => type === "lost");
+  const failed = traces.filter((trace) => trace.last.failure !== null && !traced.isOvertaken(trace))
+    .flatMap((trace) => readState(trace) ?? []);
   const waiting = input.stored.isSettled ? 0 : open;
   return {
     ...result(states.length - waiting, [
       ...norm.varying, ...unchecked, ...(waiting === 0 ? [] : [`a worker was still busy with ${waiting} of them`]),
     ]),
-    findings, hasOpenWork: open > 0, immediateRoutes: norm.isImmediate ? [name] : [],
-    partialCount: traces.filter((trace) => trace.last.result !== "ok" && isPartial(readState(trace))).length,
+    findings: [...findings, ...checkFailedItems(context, route, failed, traces.length)],
+    hasOpenWork: open > 0, immediateRoutes: norm.isImmediate ? [name] : [],
   };
 }
 

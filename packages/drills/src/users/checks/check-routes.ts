@@ -29,7 +29,6 @@ export interface ItemsRecord extends StoredItems, Pick<ItemEvidence, "descriptio
 
 export interface RoutesResult extends CheckResult {
   readonly verified: readonly Verified[];
-  readonly notes: readonly string[];
 }
 
 export function contextOf({ drill, record, records, faults, times, tolerate }: RoutesInput): CheckContext {
@@ -52,11 +51,8 @@ export function checkRoutes(input: RoutesInput, stored: ItemsRecord | null): Rou
   const ofReads = findVerificationFindings(context, verified, items?.immediateRoutes ?? []).filter((finding) =>
     finding.type !== "changed" || !ofItems.some(({ route, level, count }) =>
       route === finding.route && level === finding.level && count >= finding.count));
-  const { partialCount = 0 } = items ?? {};
   return {
     verified, checks: [...responses?.checks ?? [], ...items?.checks ?? []],
     findings: [...ofItems, ...ofReads, ...(responses ? [...responses.findings, ...checkRefusals(context)] : [])],
-    notes: partialCount === 0 ? []
-      : [`${partialCount} failed ${partialCount === 1 ? "request" : "requests"} left only some of the usual items.`],
   };
 }

@@ -110,7 +110,7 @@ export function describeBadCall(record: RequestRecord): string | undefined {
   const article = /^[AEIOU]/.test(operation) ? "an" : "a";
   if (wasResponseLost(record) && writing.test(operation)) return `${article} ${operation} whose response was lost`;
   if (injectedEffect(record) === "partly") return `${article} ${operation} that was processed only in part`;
-  if (isFailure(record)) return `a failed ${operation}`;
+  if (isFailure(record) || injectedEffect(record) === "AccessDeniedException") return `a failed ${operation}`;
   return injectedEffect(record) === null ? undefined : `a late ${operation}`;
 }
 

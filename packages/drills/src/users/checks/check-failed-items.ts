@@ -1,0 +1,58 @@
+// Looks at what failed requests have left in DynamoDB. A request that was refused although all of it is stored has
+// misled its user. One that has left only some of its items is a warning, because another attempt may complete it.
+import { commonest, isAccepted, type CheckContext } from "./check-context.ts";
+import type { ItemState, Route } from "./item-states.ts";
+import type { RouteFinding } from "./route-finding.ts";
+import { showOperation } from "./show-operation.ts";
+
+/** These statuses leave open whether the request has had an effect. */
+const undecidedStatuses: readonly number[] = [408, 429, 499];
+
+/** `states` are those of the route's failed requests, and `of` is the number of all its requests. */
+export function checkFailedItems(
+  context: CheckContext, { name, norm, normal }: Route, states: readonly ItemState[], of: number,
+): readonly RouteFinding[] {
+  const show = ({ trace: { attempts, values, writes }, stateByTable }: ItemState) => showOperation(context, {
+    attempts, values, writes, items: [...stateByTable.values()].flatMap(({ items }) => items),
+  });
+  const finding = (members: readonly ItemState[], rest: Pick<RouteFinding, "type" | "level" | "message" | "fix">) => {
+    const [first] = members;
+    return first === undefined || isAccepted(context, { type: rest.type, route: name, table: null }) ? [] : [{
+      ...rest, route: name, table: null, attributes: [], count: members.length, of, normal: show(normal),
+      faulty: show(first), message: `${members.length} of ${of} ${name} ${rest.message}`,
+    }];
+  };
+  const lackOf = (state: ItemState) => norm.deviationsOf(state).find(({ type }) => type === "lost")?.found;
+  const { partial = [], complete = [] } = Object.groupBy(states.filter(({ stateByTable }) => stateByTable.size > 0),
+    (state) => (lackOf(state) === undefined ? "complete" : "partial"));
+  const { repeated = [], single = [] } = Object.groupBy(complete.filter(wasRefused), ({ trace }) =>
+    (trace.last.attempt > 1 ? "repeated" : "single"));
+  // Without a bad call, the service may store what it refuses by design.
+  const explained = single.filter((state) => problemOf(state) !== undefined);
+  const statusOf = (members: readonly ItemState[]) => commonest(members.map(({ trace }) => trace.last.status));
+  const fix = "Store an id of the request in the item. If the item exists and has that id, respond with success.";
+  return [
+    ...finding(explained, {
+      type: "wrong", level: "error", fix,
+      message: `were refused with ${statusOf(explained)}, but are stored. They followed ` +
+        `${commonest(explained.map(problemOf))}.`,
+    }),
+    ...finding(repeated, {
+      type: "wrong", level: "warning", fix,
+      message: `were refused with ${statusOf(repeated)} when their users repeated them, because an earlier attempt ` +
+        "had been stored. Those users were never told of a success.",
+    }),
+    ...finding(partial, {
+      type: "never completed", level: "warning", fix: "Write the items of a request in one transaction.",
+      message: `failed after some of their writes, and left ${commonest(partial.map(lackOf))}, but their other items.`,
+    }),
+  ];
+}
+
+function wasRefused({ trace: { last: { failure, status } } }: ItemState): boolean {
+  return failure === "status" && status >= 400 && status < 500 && !undecidedStatuses.includes(status);
+}
+
+function problemOf({ trace }: ItemState): string | undefined {
+  return trace.writes.find(({ isApplied, problem }) => isApplied && problem !== undefined)?.problem;
+}

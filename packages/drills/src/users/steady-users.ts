@@ -5,7 +5,7 @@ import { isOwnError, type UserRequest } from "@azimuth/zonal-service/evidence.ts
 import { busyPercentMax, type MachineLoad } from "@azimuth/zonal-service/machine-load.ts";
 import type { Assertion } from "../drill.ts";
 import type { NoVerdict } from "../drill-verdict.ts";
-import { describeStalls } from "../verdict/overload.ts";
+import { describeStalls, describeUnsent } from "../verdict/overload.ts";
 import { durationOf } from "../verdict/raised-latency.ts";
 import { steadyCountMin } from "./checks/check-context.ts";
 import { exampleOf } from "./describe-causes.ts";
@@ -44,7 +44,7 @@ export function isWarm(requests: readonly UserRequest[], instanceCount: number):
 
 export function findSteadyProblem({ requests, assertions, machine, isComplete }: SteadyUsers): NoVerdict | undefined {
   const failed = requests.filter(({ failure }) => failure !== null);
-  const stall = isComplete ? describeStalls(machine, requests) : undefined;
+  const stall = isComplete ? describeStalls(machine, requests) : describeUnsent(requests);
   if (stall !== undefined) return { limitedBy: "machine", message: `The machine is overloaded: ${stall}.` };
   const percentMax = Math.min(failedPercentMax,
     ...assertions.map((each) => (each.kind === "userErrors" && each.route === undefined ? each.percentMax : Infinity)));

@@ -92,7 +92,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
   },
   lab: {
     sources: ["packages/lab/"],
-    tests: ["test/lab/", "test/simulation/challenges."],
+    tests: ["test/lab/", ...inside("test/simulation", "challenges.", "counterexamples.", "rule-mutants.")],
     affects: ["manual"],
   },
   containers: {

@@ -37,6 +37,14 @@ test("a change to the drills or the lab selects the tests that start it, and not
   assert.deepEqual([...drills, ...lab].filter((path) => /power-cuts|corpus|compatibility|test\/sdks/.test(path)), []);
 });
 
+test("a change to the lab selects every simulation that imports it", () => {
+  const importing = jobs.filter(({ path }) => path.startsWith("test/simulation/") &&
+    [...graph.modulesOf(path)].some((module) => module.startsWith("packages/lab/")));
+  const lab = selected("packages/lab/src/counterexample/explain-run.ts");
+  assert.ok(importing.length > 0);
+  assert.deepEqual(pathsOf(importing).filter((path) => !lab.includes(path)), []);
+});
+
 test("a change to Raft selects everything, the database first", () => {
   assert.deepEqual(selected("packages/raft/src/raft.ts"), pathsOf(jobs));
   assert.deepEqual(selectAreas(["packages/raft/src/raft.ts"], jobs, graph).slice(0, 2), ["database", "lab"]);

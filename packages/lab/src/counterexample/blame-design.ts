@@ -5,7 +5,7 @@ import { namesOf } from "../group/scenario.ts";
 import { counted, seconds } from "../view/words.ts";
 import type { Cause } from "./cause.ts";
 import { describeStaleness } from "./describe-staleness.ts";
-import { acknowledgedBy, holdersOf, votesFor, type Evidence } from "./evidence.ts";
+import { acknowledgedBy, holdersOf, votersOf, type Evidence } from "./evidence.ts";
 import { hasEntry, stateOf, type FactOf, type Trace } from "./trace.ts";
 
 export function blameDesign(trace: Trace, { kind }: Violation, evidence: Evidence): Cause | undefined {
@@ -81,5 +81,5 @@ function blameCommit(trace: Trace, lost: NonNullable<Evidence["lost"]>): Cause {
 }
 
 function quorumOf(trace: Trace, election: FactOf<"elected">): readonly number[] {
-  return [...new Set([election.node, ...votesFor(trace, election).map(({ envelope }) => envelope.message.from)])];
+  return [election.node, ...votersOf(trace, election)];
 }

@@ -9,7 +9,7 @@ import { namesOf } from "../group/scenario.ts";
 import type { RuleName } from "../rules/rules.ts";
 import type { Cause } from "./cause.ts";
 import { describeStaleness } from "./describe-staleness.ts";
-import { entryWords, holdersOf, votesFor, type Evidence } from "./evidence.ts";
+import { entryWords, holdersOf, votersOf, type Evidence } from "./evidence.ts";
 import { hasEntry, lastTermOf, stateOf, termAt, type FactOf, type NodeState, type Trace } from "./trace.ts";
 
 type Evaluated = FactOf<"evaluated">;
@@ -41,7 +41,7 @@ function blameVote(trace: Trace, { lost, secondElection }: Evidence, granted: re
   }
   if (lost?.election === undefined) return undefined;
   const { election } = lost;
-  const voters = votesFor(trace, election).map(({ envelope }) => envelope.message.from);
+  const voters = votersOf(trace, election);
   const [vote] = votesIn(election.term)
     .filter(({ fact, request }) =>
       request.from === election.node && voters.includes(fact.node) && hasEntry(stateOf(fact), lost))

@@ -5,7 +5,7 @@ import { itemName, labelOf, valueIn } from "../group/item.ts";
 import type { Violation } from "../group/safety.ts";
 import { describeStep, isFault, namesOf, type GroupFault } from "../group/scenario.ts";
 import type { Cause } from "./cause.ts";
-import { acknowledgedBy, entryWords, votesFor, type Evidence } from "./evidence.ts";
+import { acknowledgedBy, entryWords, votersOf, type Evidence } from "./evidence.ts";
 import { hasEntry, stateOf, termAt, type EntryId, type Fact, type FactOf, type Trace } from "./trace.ts";
 
 /** A run, and what has been found out about it. */
@@ -130,8 +130,7 @@ function electionsOf({ trace, evidence, cause }: Case): readonly Event[] {
 
 /** Says why the voters did not protect an entry. */
 function describeVoters(trace: Trace, election: FactOf<"elected">, entry: EntryId): string {
-  const voters = votesFor(trace, election).map(({ envelope }) => envelope.message.from)
-    .filter((node) => node !== election.node);
+  const voters = votersOf(trace, election);
   const holders = voters.filter((node) => hasEntry(stateOf(election, node), entry));
   if (holders.length === 0) return voters.length === 0 ? " It needs no other vote." : " None of its voters has it.";
   // The newest entry is the one that the leader has just added.

@@ -4,7 +4,7 @@
 import type { Envelope } from "../group/group-run.ts";
 import type { Case, Event } from "./choose-events.ts";
 import type { MessageRow } from "./diagram.ts";
-import { acknowledgedBy, votesFor } from "./evidence.ts";
+import { acknowledgedBy, entryWords, votesFor } from "./evidence.ts";
 import { hasEntry, stateOf, type Fact, type FactOf, type Trace } from "./trace.ts";
 
 export interface PlacedMessages {
@@ -75,7 +75,7 @@ function requestsFor(trace: Trace, fact: Fact): readonly Chosen[] {
   const request = isAsked ? trace.preceding("received", fact) : undefined;
   if (request === undefined) return [];
   const { type, from, index, logTerm } = request.envelope.message;
-  const label = type === "append" ? `append after ${index === 0 ? "index 0" : `entry ${index} of term ${logTerm}`}`
+  const label = type === "append" ? `append after ${index === 0 ? "index 0" : entryWords({ index, term: logTerm })}`
     : "vote request";
   return [{ fact: request, label, hub: from }];
 }
@@ -90,7 +90,7 @@ function copiesOf({ trace, entry, violation }: Case, fates: readonly Chosen["fac
     // An append that the follower rejected changes nothing.
     const next = fact.kind === "received" ? trace.following(["changed", "received"], fact) : undefined;
     const isTaken = fact.kind === "sent" || next !== undefined && hasEntry(stateOf(next), copy);
-    return isTaken ? [{ fact, label: `entry ${copy.index} of term ${copy.term}`, hub: message.from }] : [];
+    return isTaken ? [{ fact, label: entryWords(copy), hub: message.from }] : [];
   });
 }
 

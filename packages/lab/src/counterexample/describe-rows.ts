@@ -1,6 +1,7 @@
 // The text alternative of a diagram: one or more sentences for each row, with the logs that it draws.
 import { namesOf } from "../group/scenario.ts";
 import type { Diagram, Log, MessageRow, Row } from "./diagram.ts";
+import { entryWords } from "./evidence.ts";
 
 const stageWords = { memory: " (in memory)", disk: "", committed: " (committed)" };
 
@@ -24,7 +25,7 @@ function describeMessages({ label, arrows }: MessageRow): string {
 
 function describeLog({ last, cells }: Log): string {
   if (last === 0) return "has an empty log";
-  const listed = cells.map(({ index, term, stage }) => `entry ${index} of term ${term}${stageWords[stage]}`);
+  const listed = cells.map((cell) => `${entryWords(cell)}${stageWords[cell.stage]}`);
   const end = cells.at(-1)?.index === last ? [] : [`entries up to ${last}`];
   return `has ${[...listed, ...end].join(", ")}`;
 }

@@ -105,6 +105,12 @@ export function votesFor(trace: Trace, { node, term, order }: FactOf<"elected">)
     && message.type === "vote-response" && message.term === term && !message.reject);
 }
 
+/** Returns the other nodes whose votes a leader had received when it won. */
+export function votersOf(trace: Trace, election: FactOf<"elected">): readonly number[] {
+  return [...new Set(votesFor(trace, election).map(({ envelope }) => envelope.message.from))]
+    .filter((node) => node !== election.node);
+}
+
 /** Returns the nodes that have an entry on disk at the moment of a fact. */
 export function holdersOf(entry: EntryId, { stateByNode }: Fact): readonly number[] {
   return [...stateByNode].filter(([, state]) => hasEntry(state, entry) && state.stored >= entry.index)

@@ -2,6 +2,7 @@
 // around it. A run without a violation gets a diagram of its elections and calls.
 import { describeDesign } from "../group/design.ts";
 import type { Violation } from "../group/safety.ts";
+import { isCondition } from "../rules/rules.ts";
 import { blameDesign } from "./blame-design.ts";
 import { blameGrant } from "./blame-grant.ts";
 import { blameRefusal } from "./blame-refusal.ts";
@@ -51,7 +52,7 @@ function decisionOf({ fact, action, context }: Cause): Decision {
   const evaluation = fact.kind !== "evaluated" ? undefined : {
     holds: fact.evaluation.holds,
     inputs: Object.entries(fact.evaluation.values)
-      .map(([name, value]) => [name, String(name.startsWith("is") ? value === 1 : value)] as const),
+      .map(([name, value]) => [name, String(isCondition(name) ? value === 1 : value)] as const),
   };
   return { at: fact.at, node: fact.node, action, context, evaluation };
 }

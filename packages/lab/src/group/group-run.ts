@@ -30,7 +30,7 @@ export type Action = { readonly node: number } & (
   | { readonly kind: "evaluated"; readonly evaluation: Evaluation }
   | { readonly kind: "elected"; readonly term: number }
   | { readonly kind: "responded"; readonly call: ClientCall; readonly result: Entry | ItemState | string }
-  | { readonly kind: "crashed"; readonly assertion: string });
+  | { readonly kind: "crashed" });
 
 export interface Envelope {
   readonly message: Message;
@@ -101,7 +101,7 @@ export class GroupRun {
         this.#happened("elected", node.id);
       },
       crashed: ({ message }) => {
-        this.witness?.({ kind: "crashed", node: node.id, assertion: message });
+        this.witness?.({ kind: "crashed", node: node.id });
         this.safety.report("crash", describeAssertion(node.name, message));
       },
     }));

@@ -66,7 +66,7 @@ type Condition = (values: Values, index?: number) => boolean;
 /** Compiles a rule, which passes each of its evaluations to `report`. Throws an ExperimentError if it is invalid. */
 export function compileRule({ name, text }: Rule, report?: (evaluation: Evaluation) => void): CompiledRule {
   const types = Object.keys(valuesByRule[name])
-    .map((value) => [value, value.startsWith("is") ? "condition" : "number"] as const);
+    .map((value) => [value, isCondition(value) ? "condition" : "number"] as const);
   const condition = compileCondition(text, new Map(types));
   const holds: Condition = (values, index) => {
     const result = condition(values);
@@ -87,6 +87,11 @@ export function compileRule({ name, text }: Rule, report?: (evaluation: Evaluati
     case "commit": return { decisions: { commitIndex: (core) => lastCommittable(core, holds) } };
     case "read": return { decisions: {}, servesRead: holds };
   }
+}
+
+/** Returns whether a rule's value of this name is true or false, and not a number. */
+export function isCondition(name: string): boolean {
+  return name.startsWith("is");
 }
 
 /** Returns the last index whose entry satisfies the rule. Committing it commits all earlier entries too. */

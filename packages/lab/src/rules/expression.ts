@@ -52,12 +52,11 @@ function parse(written: string): jsep.Expression {
   const [symbol] = /[^\p{L}\p{N} -~]/u.exec(text) ?? [];
   if (symbol !== undefined) {
     const code = `U+${(symbol.codePointAt(0) as number).toString(16).toUpperCase().padStart(4, "0")}`;
-    const plain = plainBySymbol.get(symbol);
-    throw new ExperimentError(plain === undefined ? `A rule may not have the character ${code}. ${grammar}`
-      : `Write ${plain} instead of ${symbol}.`);
+    throw plainBySymbol.has(symbol) ? unknownOperator(symbol)
+      : new ExperimentError(`A rule may not have the character ${code}. ${grammar}`);
   }
   const [reversed] = /=[<>]|<>/.exec(text) ?? [];
-  if (reversed !== undefined) throw new ExperimentError(`Write ${plainBySymbol.get(reversed)} instead of ${reversed}.`);
+  if (reversed !== undefined) throw unknownOperator(reversed);
   if (/(?<![<>=!])=(?!=)/.test(text)) throw new ExperimentError("Write == to compare two values, or <= or >=.");
   try {
     return jsep(text);

@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { join, parse } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
+import { markerVariable } from "@azimuth/harness/programs/descendants.ts";
 import type { AgentReport, ProcessAction, ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
@@ -81,7 +82,7 @@ export function spawnAgent(directory: string, cluster: LocalCluster): AgentProce
     cwd: parse(directory).root, detached: true, windowsHide: true, stdio: ["ignore", output, output],
     // With an empty marker, the cluster does not end with a drill's command that has started it.
     env: {
-      ...process.env, ...(cluster.singleProcess === true ? processEnvironment : compileCache), AZIMUTH_PROGRAM: "",
+      ...process.env, ...(cluster.singleProcess === true ? processEnvironment : compileCache), [markerVariable]: "",
     },
   });
   closeSync(output);

@@ -84,7 +84,10 @@ interface Passage {
   readonly call: Call;
 }
 
-/** An entry point that others use too stays the call site of them all, also behind lines that all callers share. */
+/**
+ * Returns whether a line's callers send different requests through it. An entry point is no wrapper, even if other
+ * entry points call it. A line counts as one if the stacks of all its callers begin with the shortest of them.
+ */
 function isWrapper(passages: readonly Passage[]): boolean {
   const shapes = valuesByCaller(passages, ({ names }) => names.schema.shape);
   const [first = "", ...others] = passages.map(({ caller }) => caller).sort((one, other) => one.length - other.length);

@@ -55,7 +55,8 @@ export function belongsTo(invocation: Invocation, made: readonly Call[], call: C
   const [begun, current] = [sites.testLines(first), sites.testLines(call)];
   if (sites.isByTest(call) || (begun !== "" && current !== "" && begun !== current)) return false;
   const repeats = (calls: readonly Call[]): number => calls.filter((other) => isSameLine(other, first)).length;
-  // After a rejected write or a taken key the application may start again. Any other start is a loop's next turn.
+  // The application may start again after a rejected write, or after reading that a key is in use. Any other start
+  // is the next iteration of a loop.
   const mayRetry = made.some(isRejected) || (!invocation.isInLoop && made.every(({ access }) => access === "read"));
   if (isSameLine(call, first)) return repeats(made) < repeats(invocation.calls) || mayRetry;
   return !invocation.laterStacks.has(stackText(call));

@@ -7,7 +7,7 @@ import { isEventual } from "../faults/stale-read.ts";
 const isWrite = (call: Call): boolean => isItemCall(call) && call.access === "write";
 const mayExpire = ({ access, tables }: Call): boolean => access === "read" && tables.some((each) => each.ttlAttribute);
 
-/** A fault with the cause of one of these, such as throttling, is not listed. */
+/** The faults that are reported. Variants of these, such as throttling for `errors`, are left out. */
 const requirements: readonly (readonly [ExploreFaultKind, canOccur: (call: Call) => boolean, needs: string])[] = [
   ["partial-batch", ({ operation }) => operation.startsWith("Batch"), "a batch of several items"],
   ["short-page", isRangeRead, "a result of several items that is not cut off by its Limit"],

@@ -1,4 +1,4 @@
-// The findings of a search, one for each key. They outlast a search of a script that has to start again.
+// The findings of a search, one for each key. They are kept if the search of a script has to start again.
 import type { ExploreFinding } from "../explore-types.ts";
 
 export class Findings {

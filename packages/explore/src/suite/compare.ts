@@ -133,10 +133,10 @@ function writesDiffer(sites: CallSites, fault: Injected, run: TestRun, dataDiffe
   const hasWritten = run.writes.some(({ call: write }) =>
     write.index > call.index && write.response !== undefined && !sites.isByTest(write));
   if (precedesWrite(call, run.calls, sites)) return dataDiffers && (hasWritten || run.status === "passed");
-  // Prepared data stands for items that are long settled, so it is no fault to refuse work while they seem absent.
   const [missed, { calls }] = [call.missedWrite, planned.test];
   const isOfEarlierTest = !!missed && ![undefined, call.origin.test].includes(missed.origin.test) &&
     !missed.origin.isFixture && !sites.isByTest(missed);
+  // Prepared data stands for items that are long settled, so it is no fault to refuse work while they seem absent.
   if (missed && !isOfEarlierTest && readsPreparedData(planned.call, calls, sites)) return false;
   if (!precedesWrite(planned.call, calls, sites)) return false;
   // A test that fails later may just expect to read its own write, and have ignored a refusal.

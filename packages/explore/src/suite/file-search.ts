@@ -76,7 +76,7 @@ export class FileSearch {
     const group = due.map(groupOf).reduce((best, each) => (priorityOf(each) < priorityOf(best) ? each : best));
     const [runs, priority] = [this.#runsByGroup.get(group), priorityOf(group)];
     this.#runsByGroup.set(group, (runs ?? 0) + Number(stage !== "site"));
-    // Faults that are not yet due come along, which saves runs later. The first faults wait for them only once.
+    // The run also takes faults of later stages, which saves runs. In the stage "site", only a group's first run does.
     const others = stage === "site" && runs !== undefined ? [] : this.#waiting;
     const faults = compatibleFaults([...new Set([...due, ...others])], group);
     await this.#evaluate(faults, await this.#context.scheduler.run({

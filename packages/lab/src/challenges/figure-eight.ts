@@ -1,5 +1,5 @@
 // Plays figure 8 of the Raft paper at chosen terms. Random runs reach it only about once in 150, which is too seldom to
-// meet a rule that is wrong at one term. Two deposed leaders each have an entry at the same index. The older one is
+// refute a rule that is wrong at one term. Two deposed leaders each have an entry at the same index. The older one is
 // elected again and isolated at its first commit, and the other then campaigns first.
 import { playScenario } from "../group/play-scenario.ts";
 import type { Scenario } from "../group/scenario.ts";

@@ -91,7 +91,7 @@ function ruleGoal(driftPercent: number): Goal {
   };
 }
 
-/** Returns the runs for a rule. Those from empty logs come first, because their counterexamples tell a whole story. */
+/** Returns the runs for a rule. Those from empty logs come first, because their counterexamples show every event. */
 export function* ruleAttempts(answer: Setup, driftPercent: number): Generator<Attempt> {
   const setups = ruleDesigns.map((design) => ({ ...answer, design }));
   const faults = { driftPercent, losesMinority: true };

@@ -40,7 +40,7 @@ export function* faultRuns(setup: Setup, driftPercent: number): Generator<Scenar
   }
 }
 
-/** Returns runs in which a replica is cut off from the start, so that it meets a read and a new leader with no log. */
+/** Returns runs in which a replica is cut off from the start, so its log is empty at a read and an election. */
 export function* emptyLogRuns(setup: Setup): Generator<Scenario> {
   const ids = idsOf(setup);
   for (const firstLeader of ids) {

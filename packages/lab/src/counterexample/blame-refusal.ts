@@ -1,6 +1,6 @@
 // Finds the evaluation of a student's rule that stalled a group. Many refusals are right, so this file takes those that
-// lasted until the end of the run, and of those the one with the best claim: the candidate with the most recent log,
-// the append that fitted, the entry with the most copies, or the read with the most confirmations.
+// lasted until the end of the run, and of those the least justified: it refused the candidate with the most recent
+// log, an append that matched, the entry with the most copies, or the read with the most confirmations.
 import { namesOf } from "../group/scenario.ts";
 import type { RuleName } from "../rules/rules.ts";
 import { counted } from "../view/words.ts";

@@ -185,12 +185,14 @@ class DrillRun {
       await this.#heal();
     }
     times.ended = clock.wallNow();
-    if (this.ending.isOver) why ??= this.#injectionError ?? "The drill was stopped early.";
+    why ??= this.#stopReason;
     this.#enter("judging", "Waiting for the last responses, and checking the results.");
     const usageAfter = usageBefore && this.#deps.readUsage?.();
     const [alarms] = await Promise.all([this.#alarms.finish(), this.#service?.stopTraffic()]);
     await load?.stop();
     const commandResults = why === undefined ? await this.#checkWhileRunning(times) : undefined;
+    // A stop cuts those checks short, and they then prove nothing.
+    why ??= this.#stopReason;
     const application = await this.#application?.stop() ?? null;
     const service = await this.#service?.close();
     following.end();
@@ -310,6 +312,10 @@ class DrillRun {
     const start = this.#startCommand;
     if (start === undefined || (this.#service ?? this.#application) === undefined) return undefined;
     return runAssertionCommands({ clock: this.#deps.clock, start, ending: this.ending }, this.#drill);
+  }
+
+  get #stopReason(): string | undefined {
+    return this.ending.isOver ? this.#injectionError ?? "The drill was stopped early." : undefined;
   }
 
   get #startCommand(): DrillDeps["startApplication"] {

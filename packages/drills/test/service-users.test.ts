@@ -171,3 +171,8 @@ test("a saved history gives the same verdict, has no credential, and is refused 
     assert.equal(await readHistory(lines), "it is not the whole history of a drill");
   }
 });
+
+test("a drill that is stopped while it verifies has no verdict", async () => {
+  const { outcome, why } = await runVirtual(drill(outage, { more: "assertions: [command: 'false']" }), correct, { stopOn: "Verifying" });
+  assert.deepEqual([outcome, why], ["none", "The drill was stopped early."]);
+});

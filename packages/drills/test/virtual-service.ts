@@ -19,7 +19,7 @@ import { findScenario } from "../src/all/scenarios.ts";
 import type { DrillDeps } from "../src/drill-deps.ts";
 import { readDrillFile } from "../src/file/drill-file.ts";
 import { injectedEffect } from "../src/legacy-names.ts";
-import { startDrill } from "../src/run-drill.ts";
+import { startDrill, type RunningDrill } from "../src/run-drill.ts";
 import { findServiceProblem, withServiceAssertions } from "../src/service/service-drill.ts";
 import { key, request, start } from "./fixtures.ts";
 
@@ -44,6 +44,8 @@ export interface Options {
   /** The latency of a DynamoDB call that no fault affects. */
   readonly callMsAt?: (ms: number) => number;
   readonly stopAt?: number;
+  /** The start of a progress message at which the drill is stopped. */
+  readonly stopOn?: string;
   /** Whether the CPUs are fully busy from the third second on. */
   readonly isCpuBusy?: boolean;
   /** Whether the load balancer is too busy to accept a request. */
@@ -108,7 +110,9 @@ export async function runVirtual(text: string, model: Model, options: Options = 
   const drill = withServiceAssertions(parse(text));
   assert.equal(findServiceProblem(drill), undefined);
   const { world, clock, deps, untilEnded } = createWorld(model, options);
-  const running = startDrill(deps, drill);
+  const running: RunningDrill = startDrill(deps, drill, {
+    watch: ({ event }) => void (options.stopOn && event.kind === "note" && event.message.startsWith(options.stopOn) && running.stop()),
+  });
   const verdict = await untilEnded(running.verdict, () => void (clock.now() === options.stopAt && running.stop()));
   const failures = verdict.assertions.filter(({ result }) => result !== "passed").map(({ name, result }) => `${result}: ${name}`);
   const causes = verdict.users?.causes.map(({ cause }) => cause);

@@ -102,7 +102,8 @@ async function awaitProgress(
 
 /** An item that cannot be read in time is left out. */
 async function readAll(
-  { clock, checker }: ItemReaderDeps, addresses: readonly ItemAddress[], descriptions: ItemsRecord["descriptions"],
+  { clock, checker, ending }: ItemReaderDeps, addresses: readonly ItemAddress[],
+  descriptions: ItemsRecord["descriptions"],
 ): Promise<readonly StoredItem[]> {
   const stored: StoredItem[] = [];
   const batches = [...Map.groupBy(addresses, ({ region, table }) => `${region} ${table}`).values()].flatMap((own) =>
@@ -113,7 +114,7 @@ async function readAll(
     const names =
       descriptions.find(({ TableName }) => TableName === table)?.KeySchema.map((each) => each.AttributeName);
     let keys: readonly Item[] = batch.map(({ key }) => JSON.parse(key) as Item);
-    while (keys.length > 0 && clock.now() < until) {
+    while (keys.length > 0 && clock.now() < until && !ending.isOver) {
       const request = { RequestItems: { [table]: { Keys: keys, ConsistentRead: true } } };
       const answer = await checker.inRegion(region).callWithRetries("BatchGetItem", request, until);
       if (answer.kind !== "ok") return;

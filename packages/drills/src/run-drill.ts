@@ -214,7 +214,8 @@ class DrillRun {
       },
     }, { traffic: this.#traffic, commandResults });
     const verdict = buildVerdict(this.history);
-    this.#setup?.signal("SIGKILL");
+    // The later scenarios need what the setup has left running. It is killed when this process exits.
+    if (this.#deps.keptService === undefined) this.#setup?.signal("SIGKILL");
     this.#enter("done", `Verdict: ${verdict.outcome}.`);
     return withoutSecrets(verdict, this.#service?.secrets);
   }

@@ -17,9 +17,9 @@ const correct = serving(({ call }) => async () => (await call() ? 200 : 503));
 const allOf = (scenarios: readonly ScenarioResult[]) =>
   ({ version: 1, outcome: outcomeOfAll(scenarios, true), seed: 1, began: 0, ended: 1, command: "azimuth drill all", scenarios }) as const;
 
-test("the service starts once, and a pass says what it assumed", async () => {
+test("the service starts once, what its setup has started keeps running, and a pass says what it assumed", async () => {
   let starts = 0;
-  const { results, messages } = await runVirtualScenarios(drill(), (process) => (starts++, correct(process)),
+  const { results, messages } = await runVirtualScenarios(drill("", "setup: cache &"), (process) => (starts++, correct(process)),
     ["az-3-loses-power", "errors", "instance-terminated"]);
   const all = allOf(results);
   assert.deepEqual([tallyOf(all), all.outcome, messages, starts], ["3 passed", "passed", [], 3 + 2],

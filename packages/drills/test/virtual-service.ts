@@ -98,8 +98,12 @@ function createWorld(model: Model, { callMsAt = () => 5, isBusyAt = () => false,
 export async function runVirtualScenarios(text: string, model: Model, names: readonly string[]) {
   const { deps, untilEnded } = createWorld(model, {});
   const messages: string[] = [];
+  const startApplication = (command: unknown): RunningProgram => ({
+    exit: Promise.resolve({ code: 0, signal: null, stdout: "", output: "" }),
+    signal: (signal) => void messages.push(`${signal} for ${String(command)}`),
+  });
   const results = await untilEnded(runScenarios({
-    drillDeps: deps, start: (own, drill) => startDrill(own, drill), onResult() {}, isInterrupted: () => false,
+    drillDeps: { ...deps, startApplication }, start: (own, drill) => startDrill(own, drill), onResult() {}, isInterrupted: () => false,
     readFile: (name) => parse(readFileSync(new URL(`../../../drills/all/${name}.yaml`, import.meta.url), "utf8")),
     report: (message) => messages.push(message),
   }, { ...parse(text), seed: 1 }, names.map((name) => findScenario(name) ?? assert.fail(name))));

@@ -221,3 +221,10 @@ test("with --single-process one container is the endpoint, the cluster and the c
   assert.deepEqual([services.store.command, services.store.networks.azimuth],
     [["--port=8001", "--console-port=8080"], { aliases: ["azimuth-console"] }]);
 });
+
+const site = `${api}  site: { image: nginx, ports: ["\${SITE}:80"] }`;
+
+test("a variable of .env may refer to one that refers to another", async () => {
+  const { output } = await compose({ "compose.yaml": site, ".env": "WEB=8080\nTOP=${WEB}\nSITE=${TOP}" }, "api");
+  assert.match(output, /console will be at http:\/\/127.0.0.1:8090/);
+});

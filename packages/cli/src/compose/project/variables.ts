@@ -5,6 +5,7 @@ import { isJson } from "@azimuth/harness/data/item.ts";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
+const chainLengthMax = 4;
 const reference = /\$(?:\$|(\w+)|\{(\w+)(?:(:?)([-+?])((?:[^{}]|\{(?:[^{}]|\{[^{}]*\})*\})*))?\})/g;
 
 /** Fills every text in a value. A variable without a value or a default becomes empty. */
@@ -20,8 +21,12 @@ export function bindVariables<Value>(value: Value, variables: Variables): Value 
 /** Returns no variables if the file cannot be read. A value may refer to the others, and to `outer`. */
 export function readEnvFile(path: string, outer: Variables): Variables {
   const own = parseEnv(readOptional(path));
-  return Object.fromEntries(Object.entries(own).map(([name, value = ""]) =>
-    [name, value.includes("${") ? fillVariables(value, { ...own, [name]: undefined, ...outer }) : value]));
+  const referring = Object.entries(own).filter(([, value]) => value?.includes("${"));
+  // Each round resolves one more link of a chain of references.
+  for (let round = 0; round < chainLengthMax; round++) {
+    for (const [name, value] of referring) own[name] = fillVariables(value, { ...own, [name]: undefined, ...outer });
+  }
+  return own;
 }
 
 export function readOptional(path: string): string {

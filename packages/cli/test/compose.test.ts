@@ -228,3 +228,10 @@ test("a variable of .env may refer to one that refers to another", async () => {
   const { output } = await compose({ "compose.yaml": site, ".env": "WEB=8080\nTOP=${WEB}\nSITE=${TOP}" }, "api");
   assert.match(output, /console will be at http:\/\/127.0.0.1:8090/);
 });
+
+test("the files of --env-file replace .env, in their order, and the printed commands name them", async () => {
+  const files = { "compose.yaml": site, ".env": "SITE=1", "a.env": "SITE=2\nWEB=8080", "b.env": "SITE=${WEB}" };
+  const { output } = await compose(files, "api", "--env-file", "a.env", "--env-file", "b.env");
+  assert.match(output, /127.0.0.1:8090[^]*--env-file a.env --env-file b.env up/);
+  assert.match((await compose(files, "api", "--env-file", "c.env")).output, /there is no file c.env/);
+});

@@ -22,6 +22,7 @@ export const compose = defineCommand({
       short: "f", value: "FILE", repeatable: true,
       description: "A compose file (default: those that Compose would use)",
     },
+    "env-file": { value: "FILE", repeatable: true, description: "A file with Compose's variables (default: .env)" },
     profile: { value: "NAME", repeatable: true, description: "A profile to activate" },
     "single-process": { description: "Run the cluster in one container, which needs less CPU and memory" },
     output: { value: "FILE", description: "The file to write (default: compose.azimuth.yaml beside it)" },
@@ -40,7 +41,7 @@ export const compose = defineCommand({
     ["azimuth compose api --tables template.yaml --zone redis=az-2", "Also create tables, and put Redis into a zone"],
   ],
   parse: ({ flags, args: [name = ""] }) => ({
-    kind: "compose", name, files: flags.file ?? [], profiles: flags.profile ?? [],
+    kind: "compose", name, files: flags.file ?? [], envFiles: flags["env-file"] ?? [], profiles: flags.profile ?? [],
     isSingleProcess: flags["single-process"] === true,
     output: flags.output, force: flags.force === true, replace: flags.replace,
     port: flags.port === undefined ? undefined : parseWholeNumber("port", flags.port, 1, 65_535),

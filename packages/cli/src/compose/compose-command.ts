@@ -27,6 +27,7 @@ export interface ComposeCommand
   extends ServiceOptions, Pick<OverrideRequest, "env" | "isSingleProcess">, Pick<PlacementRequest, "port" | "zones"> {
   readonly name: string;
   readonly files: readonly string[];
+  readonly envFiles: readonly string[];
   readonly profiles: readonly string[];
   readonly output: string | undefined;
   readonly force: boolean;
@@ -39,8 +40,9 @@ const outputName = "compose.azimuth.yaml";
 
 export async function writeOverride(context: CommandContext, command: ComposeCommand): Promise<void> {
   const { invocation: { folder }, environment, print, warn } = context;
+  const { files: given, envFiles } = command;
   const project =
-    readProject(folder, { given: command.files, environment, output: resolve(folder, command.output ?? outputName) });
+    readProject(folder, { given, envFiles, environment, output: resolve(folder, command.output ?? outputName) });
   const output = resolve(folder, command.output ?? join(project.folder, outputName));
   const written = slashed(relative(folder, output));
   const own = project.files.find((file) => resolve(folder, file) === output);
@@ -53,6 +55,7 @@ export async function writeOverride(context: CommandContext, command: ComposeCom
   const others = active.filter((each) => each !== front && each !== emulator?.service);
   const placement = placeServices(project, { ...command, front, active, others, edited, file });
   const compose = ["docker compose", ...[...project.files, written].map((each) => `-f ${shellWord(each)}`),
+    ...envFiles.map((each) => `--env-file ${shellWord(each)}`),
     ...profiles.map((profile) => `--profile ${shellWord(profile)}`)].join(" ");
   const ownServices = readOwnServices();
   const request: OverrideRequest = {

@@ -52,13 +52,22 @@ const overrideNames =
   ["compose", "docker-compose"].flatMap((name) => [`${name}.override.yml`, `${name}.override.yaml`]);
 const depthMax = 10;
 
-/** `given` are the files of --file, and `output` is the path of an earlier override file. Throws a CommandError. */
-export function readProject(
-  workingFolder: string,
-  { given, environment, output }: { given: readonly string[]; environment: Variables; output: string },
-): Project {
-  const variablesIn = (folder: string): Variables =>
-    ({ ...readEnvFile(join(folder, ".env"), environment), ...environment });
+interface ProjectRequest {
+  /** The files of --file, and those of --env-file, which replace .env. */
+  readonly given: readonly string[];
+  readonly envFiles: readonly string[];
+  readonly environment: Variables;
+  /** The path of an earlier override file. */
+  readonly output: string;
+}
+
+/** Throws a CommandError. */
+export function readProject(workingFolder: string, { given, envFiles, environment, output }: ProjectRequest): Project {
+  const missing = envFiles.find((file) => !existsSync(resolve(workingFolder, file)));
+  if (missing !== undefined) throw new CommandError(`--env-file: there is no file ${missing}.`);
+  const variablesIn = (folder: string): Variables => (envFiles.length > 0 ? envFiles : [join(folder, ".env")])
+    .reduce((earlier, file) =>
+      ({ ...earlier, ...readEnvFile(resolve(workingFolder, file), environment, earlier), ...environment }), {});
   const files = given.length > 0 ? given
     : defaultFiles(workingFolder, variablesIn(workingFolder)).filter((file) => resolve(workingFolder, file) !== output);
   if (files.length === 0) throw new CommandError(`${workingFolder} has no compose file; name one with --file.`);

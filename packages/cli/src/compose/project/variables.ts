@@ -18,13 +18,15 @@ export function bindVariables<Value>(value: Value, variables: Variables): Value 
   return mapTexts(value, (text) => fill(text, variables, true));
 }
 
-/** Returns no variables if the file cannot be read. A value may refer to the others, and to `outer`. */
-export function readEnvFile(path: string, outer: Variables): Variables {
+/** Returns no variables if the file cannot be read. A value may refer to `outer`, the others and `earlier`. */
+export function readEnvFile(path: string, outer: Variables, earlier: Variables = {}): Variables {
   const own = parseEnv(readOptional(path));
   const referring = Object.entries(own).filter(([, value]) => value?.includes("${"));
   // Each round resolves one more link of a chain of references.
   for (let round = 0; round < chainLengthMax; round++) {
-    for (const [name, value] of referring) own[name] = fillVariables(value, { ...own, [name]: undefined, ...outer });
+    for (const [name, value] of referring) {
+      own[name] = fillVariables(value, { ...earlier, ...own, [name]: earlier[name], ...outer });
+    }
   }
   return own;
 }

@@ -43,23 +43,20 @@ export function readService(fields: Fields): ServiceSpec {
 }
 
 function readBalancer(fields: Fields): BalancerSpec {
-  const whole = (name: string, min: number, max: number): number | undefined =>
-    fields.read(name, `a whole number from ${min} to ${max}`, (value) =>
-      (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max ? value : undefined));
   const given = {
     preset: fields.read("preset", "alb or kubernetes", (value) =>
       (["alb", "kubernetes"] as const).find((name) => name === value)),
     intervalMs: fields.read("interval", `a duration of at least ${intervalMsMin}ms`, (value) =>
       ((parseDuration(value) ?? 0) >= intervalMsMin ? parseDuration(value) : undefined)),
     timeoutMs: fields.read("timeout", durationExample, readPositiveDuration),
-    unhealthyThreshold: whole("unhealthyThreshold", 1, thresholdMax),
-    healthyThreshold: whole("healthyThreshold", 1, thresholdMax),
+    unhealthyThreshold: fields.whole("unhealthyThreshold", 1, thresholdMax),
+    healthyThreshold: fields.whole("healthyThreshold", 1, thresholdMax),
     idleTimeoutMs: fields.read("idleTimeout", durationExample, readPositiveDuration),
     failOpen: fields.read("failOpen", "true or false", readBoolean),
     sticky: fields.read("sticky", "true or false", readBoolean),
     regions: fields.read("regions", "failover or spread", (value) =>
       ["failover", "spread"].find((name) => name === value)),
-    port: whole("port", 0, 65_535),
+    port: fields.whole("port", 0, 65_535),
   };
   fields.end();
   const stated = Object.entries(given).filter(([, value]) => value !== undefined);

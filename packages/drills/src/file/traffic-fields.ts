@@ -68,11 +68,8 @@ export function readTraffic(fields: Fields): TrafficSpec {
 }
 
 function readUsers(fields: Fields): Pick<GeneratedTraffic, "retries" | "users" | "readAfterWritePercent"> {
-  const whole = (name: string, min: number, max: number): number | undefined =>
-    fields.read(name, `a whole number from ${min} to ${max}`, (value) =>
-      (Number.isInteger(value) && Number(value) >= min && Number(value) <= max ? Number(value) : undefined));
   return Object.fromEntries(Object.entries({
-    retries: whole("retries", 0, retriesMax), users: whole("users", 1, usersMax),
+    retries: fields.whole("retries", 0, retriesMax), users: fields.whole("users", 1, usersMax),
     readAfterWritePercent: fields.read("readAfterWrite", "a percentage like 10%", readPercent),
   }).filter(([, value]) => value !== undefined));
 }

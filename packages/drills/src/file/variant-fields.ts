@@ -19,8 +19,7 @@ export const repeatMax = 50;
 export function readVariantFields(
   drill: Fields, lines: LineCounter, readers: SharedReaders,
 ): Pick<Drill, "variants" | "repeat"> {
-  const repeat = drill.read("repeat", `a whole number from 1 to ${repeatMax}`, (value) =>
-    (typeof value === "number" && Number.isInteger(value) && value >= 1 && value <= repeatMax ? value : undefined));
+  const repeat = drill.whole("repeat", 1, repeatMax);
   if (drill.node("variants") === undefined) return { repeat };
   const nodes = drill.list("variants");
   if (nodes.length < 2 || nodes.length > variantsMax) {

@@ -68,6 +68,11 @@ export class Fields {
     return result;
   }
 
+  whole(name: string, min: number, max: number): number | undefined {
+    return this.read(name, `a whole number from ${min} to ${max}`, (value) =>
+      (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max ? value : undefined));
+  }
+
   require<Value>(name: string, expected: string, read: (value: unknown) => Value | undefined): Value {
     const value = this.read(name, expected, read);
     if (value === undefined) throw new DrillFileError(this.line, `${this.#what} needs "${name}": ${expected}`);

@@ -17,7 +17,7 @@ export function readOrder(
       : `"value" must be one of ${setting.values.join(", ")}.`;
   }
   if (drill === undefined) {
-    const isValid = only === undefined || (typeof only === "string" && /^\w[\w-]{0,99}$/.test(only));
+    const isValid = only === undefined || (typeof only === "string" && /^\w[\w.-]{0,99}$/.test(only));
     return isValid ? { kind: "all", only, value } : '"only" must be the name of a scenario.';
   }
   if (name !== undefined) return { kind: "built-in", name: drill.name, value };

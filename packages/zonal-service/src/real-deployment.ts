@@ -75,8 +75,7 @@ async function deploy(deps: CommandDeps, targets: Targets, request: DeploymentRe
     notes: () =>
       [...targets.notes?.() ?? [], ...(service.url !== undefined || keepAliveSeconds >= albIdleSeconds ? [] : [
       `The service closes an idle connection after ${keepAliveSeconds} s. An Application Load Balancer reuses one ` +
-        `for ` +
-        `${albIdleSeconds} s, which now and then gives a user a 502; this one does not show that.`,
+        `for ${albIdleSeconds} s, which now and then gives a user a 502; this one does not show that.`,
     ])],
     async send(message, timeoutMs) {
       const tag = String(++count);

@@ -45,8 +45,8 @@ export function sendHttp(
       const send = base.protocol === "https:" ? requestTls : requestPlain;
       const length = body === undefined ? {} : { "content-length": Buffer.byteLength(body) };
       request = send(base, {
-        method, path, headers: { ...headers, ...length }, agent: agent ??
-          false, maxHeaderSize: 2 * responseHeadBytesMax,
+        method, path, headers: { ...headers, ...length }, agent: agent ?? false,
+        maxHeaderSize: 2 * responseHeadBytesMax,
       });
     } catch {
       // A saved value has made the path or a header invalid.

@@ -138,3 +138,10 @@ test("the compose file offers every flaw of the shop, and an invalid setting is 
   assert.throws(() => read("other"), /Flaw of the shop must be one of none, .*, not other\./);
   for (const text of ["[", "7", "title: x"]) assert.throws(() => readSetting(text), /must be YAML with/);
 });
+
+test("a document cannot run a command through its serviceAssertions", async () => {
+  const { post, poll } = setUp();
+  await poll();
+  assert.equal((await post("drills", { document: { name: "own", serviceAssertions: [{ command: "true" }] } })).status, 400);
+  assert.equal((await post("drills", { document: { name: "own", serviceAssertions: [{ crashes: 0 }] } })).status, 200);
+});

@@ -22,7 +22,8 @@ export function readOrder(
   }
   if (name !== undefined) return { kind: "built-in", name: drill.name, value };
   if (document === undefined) return { kind: "manual", value };
-  if ((drill.service ?? drill.traffic) !== undefined || drill.steps.some(({ fault }) => fault.kind === "command")) {
+  const parts = [...drill.steps.map(({ fault }) => fault), ...drill.serviceAssertions ?? []];
+  if ((drill.service ?? drill.traffic) !== undefined || parts.some(({ kind }) => kind === "command")) {
     return `The drill runs on ${service} with its own traffic: "service", "traffic" and "command" work only in ` +
       "`azimuth drill run`.";
   }

@@ -3,12 +3,12 @@
 import { FollowedFaults } from "@azimuth/drills/service/followed-faults.ts";
 import { liveReportOf, secondsReported } from "@azimuth/drills/service/live-report.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
-import type { CurrentFault } from "@azimuth/faults/fault.ts";
+import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import type { FetchResult } from "@azimuth/operator/http.ts";
 import { listAt } from "@azimuth/operator/json-fields.ts";
-import type { Deployment, OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
+import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import { placePrograms } from "@azimuth/zonal-service/programs.ts";
 import { isGenerated, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
@@ -60,7 +60,7 @@ export async function runStandingService(
     for (; !ending.isOver; await sleep(clock, reportEveryMs, ending)) {
       const reply =
         await deps.callConsole({ ...liveReportOf(evidence, placements, followed === undefined), wantsFaults: true });
-      if (reply.kind === "reply" && reply.status === 200) followed?.follow(faultsByKey(reply.body));
+      if (reply.kind === "reply" && reply.status === 200) followed?.follow(faultsIn(reply.body));
       evidence.forget(evidence.now() - (secondsReported + 1) * 1_000);
     }
   })();
@@ -80,7 +80,7 @@ export async function runStandingService(
   }
 }
 
-function faultsByKey(body: unknown): ReadonlyMap<string, Parameters<Deployment["inject"]>[0]> {
-  return new Map((listAt(body, "faults") as readonly CurrentFault[]).map(({ id, fault, since, until }) =>
-    [id, { ...fault, ...(until !== null && { forMs: until - since }) }]));
+function faultsIn(body: unknown): readonly FaultSpec[] {
+  return (listAt(body, "faults") as readonly CurrentFault[]).map(({ fault, since, until }) =>
+    ({ ...fault, ...(until !== null && { forMs: until - since }) }));
 }

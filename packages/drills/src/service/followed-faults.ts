@@ -15,8 +15,10 @@ export class FollowedFaults {
     this.#placements = placements;
   }
 
-  /** Injects the faults with a new key, and ends those whose key is gone. */
-  follow(activeByKey: ReadonlyMap<string, InstanceFault>): void {
+  /** Injects the faults that are new or have changed, and ends those that are gone. */
+  follow(active: readonly InstanceFault[]): void {
+    // The duration that a poll reports depends on the host agents that it has reached.
+    const activeByKey = new Map(active.map((fault) => [JSON.stringify({ ...fault, forMs: undefined }), fault]));
     for (const [key, injected] of this.#injectedByKey) {
       if (!activeByKey.has(key) && this.#injectedByKey.delete(key)) void injected.end();
     }

@@ -219,8 +219,7 @@ export class ServiceRun {
 
   /** Applies to the instances the faults that someone else has injected, as from the console, and ends the others. */
   followFaults(faults: readonly LoggedFault[]): void {
-    this.#followed.follow(new Map(faults.flatMap(({ fault, began, spec }) =>
-      (isCatalogFault(spec) ? [[`${began} ${fault}`, spec] as const] : []))));
+    this.#followed.follow(faults.map(({ spec }) => spec).filter(isCatalogFault));
   }
 
   /** Returns undefined once the traffic has ended. */

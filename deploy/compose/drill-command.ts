@@ -16,7 +16,7 @@ export function startDrillCommand(
   if (document !== undefined) writeFileSync(join(folder, documentFile), document);
   const program = startRealProgram({
     command: [join(import.meta.dirname, "azimuth"), ...words], folder,
-    environment: { ...environment, AZIMUTH_DRILL_ID: id },
+    environment: { ...withKey(environment), AZIMUTH_DRILL_ID: id },
   });
   return {
     exit: program.exit,
@@ -26,4 +26,12 @@ export function startDrillCommand(
       return path === undefined ? undefined : JSON.parse(readFileSync(path, "utf8")) as unknown;
     },
   };
+}
+
+/**
+ * The command prefers the key in the volume `credentials`. In an older override file the load balancer lacks that
+ * volume, and the cluster accepts any key.
+ */
+export function withKey(environment: Environment): Environment {
+  return { AWS_ACCESS_KEY_ID: "azimuth", AWS_SECRET_ACCESS_KEY: "azimuth", ...environment };
 }

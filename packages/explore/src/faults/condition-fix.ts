@@ -87,7 +87,7 @@ function conditionOf({ part, table, before, isPartial }: Guarded) {
   if (names.length === 0) return { condition: clause(`attribute_exists(${key})`) };
   // A partial read does not show that an attribute is missing, nor that it has returned all of a map or a list.
   const isUnknown = isPartial && names.some((name) => !before[name] || before[name].M || before[name].L);
-  const isCompared = (name: string): boolean => isUnknown || name in before;
+  const isCompared = (name: string): boolean => isUnknown || Object.hasOwn(before, name);
   const terms = names.map((name) => (isCompared(name) ? `${placeholderOf(name)} = :read_${wordOf(name)}`
     : `attribute_not_exists(${placeholderOf(name)})`));
   const values = names.some(isCompared) ? ", with the values that were read," : "";

@@ -9,10 +9,10 @@ import type { HttpReply } from "@azimuth/operator/http.ts";
 import {
   endFaults, sendFault, tablesLedIn, type FaultSources, type FaultsReply,
 } from "@azimuth/operator/send-fault.ts";
-import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
+import { namesProgram } from "@azimuth/zonal-service/instances/placement.ts";
 import { awaitLeaders } from "./await-cluster.ts";
 import { ControlError } from "./control-error.ts";
-import { actOnInstance, sendSplitFault, type InstanceFaultDeps } from "./instance-faults.ts";
+import { actOnProgram, restartInstancesIn, sendSplitFault, type InstanceFaultDeps } from "./instance-faults.ts";
 import type { Observations } from "./observations.ts";
 import { readMembers } from "./read-members.ts";
 
@@ -27,6 +27,7 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
   const { clock, fetchJson, observations } = deps;
   const observed = (restarted: unknown, change: () => Promise<HttpReply>) => observations.around(async () => {
     const began = clock.wallNow();
+    if (typeof restarted === "string") await restartInstancesIn(deps, sources, restarted);
     const reply = await change();
     if (reply.status !== 200 || typeof restarted !== "string") return reply;
     const names = processesIn(sources, canonicalPlace(sources, restarted)).map(({ name }) => name);
@@ -52,8 +53,8 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
   const act = (action: string): Route => async (body) => {
     if (action === "heal") checkHeal(body);
     const { target, from, id } = (body ?? {}) as Readonly<Record<string, unknown>>;
-    if (typeof target === "string" && isInstanceName(target)) {
-      return observed(undefined, () => actOnInstance(deps, sources, { action, target, from }));
+    if (typeof target === "string" && namesProgram(target, deps.instances().map(({ name }) => name))) {
+      return observed(undefined, () => actOnProgram(deps, sources, { action, target, from }));
     }
     return observed(action === "restart" ? target : undefined, () => (action === "heal" && target === undefined
       ? endFaults(deps, sources, id)

@@ -11,7 +11,9 @@ import {
   endFaults, listFaults, sendFault, type FaultDeps, type FaultSources, type FaultsReply,
 } from "@azimuth/operator/send-fault.ts";
 import { instanceFaultKinds } from "@azimuth/zonal-service/instances/conditions.ts";
-import { isInstanceName, type Placement } from "@azimuth/zonal-service/instances/placement.ts";
+import {
+  instancesIn, isInstanceName, namesProgram, type Placement,
+} from "@azimuth/zonal-service/instances/placement.ts";
 
 export interface InstanceFaultDeps extends FaultDeps {
   /** Returns the instances of the service in the zones. */
@@ -57,8 +59,30 @@ export async function sendSplitFault(
     : failure(502, problems.join(" ") || "No host agent has taken the fault.");
 }
 
-/** Like `actOnProcesses`, for a target that names an instance. */
-export async function actOnInstance(
+/** Like `actOnProcesses`, for a target that names an instance or a service. */
+export async function actOnProgram(
+  deps: InstanceFaultDeps, sources: FaultSources, given: InstanceAction,
+): Promise<HttpReply> {
+  const { target } = given;
+  const names = isInstanceName(target) ? [target] : instancesIn(deps.instances(), target).map(({ name }) => name);
+  const replies = await Promise.all(names.map((name) => actOnInstance(deps, sources, { ...given, target: name })));
+  const processes = replies.flatMap(({ body }) => listAt(body, "processes"));
+  return replies.find(({ status }) => status !== 200) ?? { status: 200, body: { target, processes, problems: [] } };
+}
+
+/**
+ * Restarts the instances of a zone or region, because the agents do not list its restart. If the place has a fault,
+ * the end of that fault starts them instead.
+ */
+export async function restartInstancesIn(deps: InstanceFaultDeps, sources: FaultSources, place: string): Promise<void> {
+  const names = instancesIn(deps.instances(), place).map(({ name }) => name);
+  if (names.length === 0 || namesProgram(place, names)) return;
+  const { faults } = (await listFaults(deps, sources)).body as FaultsReply;
+  if (faults.some(({ fault }) => fault.target === place && endedKindsByAction["restart"]?.includes(fault.kind))) return;
+  await Promise.all(names.map((target) => actOnInstance(deps, sources, { action: "restart", target, from: undefined })));
+}
+
+async function actOnInstance(
   deps: InstanceFaultDeps, sources: FaultSources, { action, target, from }: InstanceAction,
 ): Promise<HttpReply> {
   if (from !== undefined) return hasNoSide;

@@ -137,3 +137,8 @@ test("a scenario whose last requests contradict its early end runs again", async
   assert.deepEqual([results[0]?.verdict?.outcome, messages],
     ["passed", ["Users were slow or failed again just as the scenario ended, so the service is restarted and the scenario runs again."]]);
 });
+
+test("an instance that drops its open requests on SIGTERM gets a warning, unless it was drained first", async () => {
+  const { results } = await runVirtualScenarios(drill(), correct, ["instances-restart", "instance-terminated"]);
+  assert.match(warningsOfAll(allOf(results)).join("\n"), /^An instance is terminated while in rotation: .* dropped \d requests in progress\.[^\n]*$/);
+});

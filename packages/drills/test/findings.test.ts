@@ -240,7 +240,8 @@ test("the retries of one read that a service makes for many users are no loop, b
   const steady = Array.from({ length: 10 }, (_, number) => read(300 * number));
   const failed = (count: number) =>
     Array.from({ length: count }, (_, number) => read(3_000 + (3_000 * number) / count, { status: 500, error: "InternalServerError" }));
-  acquitted(traffic(steady, failed(60)));
+  const retried = failed(150).map((each, number) => ({ ...each, invocation: `call-${Math.floor(number / 3)}`, attempt: 1 + (number % 3) }));
+  acquitted(traffic(steady, failed(60)), traffic(steady, retried));
   assertWarning(traffic(steady, failed(300)), "no back-off", /was sent 300 times in a row/);
 });
 

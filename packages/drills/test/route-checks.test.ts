@@ -100,6 +100,15 @@ test("an acknowledged request whose write failed is lost, also if only its respo
   }
 });
 
+test("an item that was never written is not taken for one that a later write removed", () => {
+  const { findings } = judgeScript((step) => {
+    step.put("Orders", { id: `a ${step.id}` });
+    step.put("Orders", { id: `b ${step.id}` }, isHit(step) ? { fate: "failed" } : {});
+    step.respond(201);
+  });
+  assert.match(findings[0]?.message ?? "", /left 1 item in Orders; in the steady state each left 2\. They followed a failed PutItem\.$/);
+});
+
 test("a request that failed or was redirected is not lost, and its partial work is a warning", () => {
   for (const status of [503, 307, 308]) {
     const { findings } = judgeScript((step) => {

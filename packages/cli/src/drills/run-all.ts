@@ -79,7 +79,8 @@ async function runAndReport(
   });
   const done: ScenarioResult[] = [];
   const noun = chosen.length === 1 ? "scenario" : "scenarios";
-  print(`Running ${chosen.length} ${noun} of about 20 s each.\n\n${rowText(columns)}\n`);
+  print(`Running ${chosen.length} ${noun} of about 20 s each, or longer if a route gets few requests.\n\n`);
+  print(`${rowText(columns)}\n`);
   try {
     await runScenarios({
       drillDeps: deps, readFile: readScenario, isInterrupted: () => isInterrupted,

@@ -5,7 +5,7 @@ import { listText } from "../compare/comparison.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { groupFindings } from "../findings/group-findings.ts";
 import { assumptionText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
-import { deadConnectionTexts, fixByCause, summaryLines } from "../users/report/users-wording.ts";
+import { fixByCause, summaryLines, warningTexts } from "../users/report/users-wording.ts";
 import type { ScenarioResult } from "./run-scenarios.ts";
 
 /** The result of all scenarios. It is also the JSON report, without the verdicts. */
@@ -127,10 +127,13 @@ export function detailsOf(
   const isOfData = (users?.verification?.lost ?? 0) > 0;
   const main = mainCauseOf(verdict)?.cause;
   // Requests that hang while calls fail are waiting for the retries.
-  const cause = users?.zones.some(({ crashes }) => crashes > 0) ? "crash"
-    : main === "failed calls" && haveHung(verdict) ? "slow calls" : main;
-  const fix = mainFindingOf(verdict)?.fix ?? findings[0]?.fix ??
-    (isOfData ? "Respond only after DynamoDB has acknowledged the write." : cause && fixByCause[cause]);
+  const cause = main === "failed calls" && haveHung(verdict) ? "slow calls" : main;
+  const hasCrashed = users?.zones.some(({ crashes }) => crashes > 0) === true;
+  const fixes = [
+    mainFindingOf(verdict)?.fix ?? findings[0]?.fix ?? (isOfData
+      ? "Respond only after DynamoDB has acknowledged the write." : !hasCrashed && cause && fixByCause[cause]),
+    hasCrashed && fixByCause.crash,
+  ];
   return [
     ...(why === null ? [] : [["Reason", why] as const]),
     ...assertions.filter(({ result }) => result === "failed")
@@ -139,7 +142,7 @@ export function detailsOf(
       .map(({ label, text }) => [label, text] as const),
     ...groupFindings(findings).slice(0, 2)
       .map(({ title, members }) => ["Finding", `${title}: ${members[0].message}`] as const),
-    ...(outcome === "failed" && fix ? [["Fix", fix] as const] : []),
+    ...fixes.flatMap((fix) => (outcome === "failed" && fix ? [["Fix", fix] as const] : [])),
     ["Repeat", `${command} --seed ${seed} --only ${only}`],
   ];
 }
@@ -196,7 +199,7 @@ function warningsOf(verdict: DrillVerdict | undefined): readonly string[] {
     .map(({ failed, example }) => `${failed} requests failed on stale reads; for example, ${example}.`);
   return [
     ...users?.findings.filter(({ level }) => level === "warning").map(({ message }) => message) ?? [],
-    ...stale ?? [], ...verdict === undefined ? [] : describeHealthCheck(verdict), ...deadConnectionTexts(users),
+    ...stale ?? [], ...verdict === undefined ? [] : describeHealthCheck(verdict), ...warningTexts(users),
     ...groupFindings(warnings).map(({ title, members }) => `${title}: ${members[0].message}`),
   ].slice(0, warningsShown);
 }

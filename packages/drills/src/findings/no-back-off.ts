@@ -25,10 +25,16 @@ export function findMissingBackOff({ calls }: Traffic): readonly Finding[] {
   const requests = calls.flatMap(({ attempts }) => attempts).filter(({ tables }) => tables.length > 0);
   const alike = Map.groupBy(requests, ({ client, operation, tables, keys, input = "" }) =>
     JSON.stringify([client, operation, tables, keys, input]));
-  return [...alike.values()].flatMap((same) => detect(same) ?? []);
+  const byKind = Map.groupBy(requests, kindOf);
+  return [...alike.values()].flatMap((same) => detect(same, byKind.get(kindOf(same[0] as RequestRecord)) ?? []) ?? []);
 }
 
-function detect(same: readonly RequestRecord[]): Finding | undefined {
+function kindOf({ client, operation, tables }: RequestRecord): string {
+  return JSON.stringify([client, operation, tables]);
+}
+
+/** `ofKind` also has the client's requests for other items. */
+function detect(same: readonly RequestRecord[], ofKind: readonly RequestRecord[]): Finding | undefined {
   if (same.length < attemptsMin) return undefined;
   const ordered = same.toSorted((one, other) => one.began - other.began);
   // Concurrent workers that send the same request would look like one that does not pause.
@@ -40,7 +46,7 @@ function detect(same: readonly RequestRecord[]): Finding | undefined {
   if (pauseMs > pauseMsMax && !isFlatLoop(storm, pauses)) return undefined;
   const first = storm[0] as RequestRecord;
   const last = storm.at(-1) as RequestRecord;
-  if (storm.length < attemptsMin * usualCallsIn(ordered, first, last)) return undefined;
+  if (instanceOf(first) !== undefined && mayBeOfManyUsers(storm, ofKind)) return undefined;
   const [table = ""] = first.tables;
   const what = first.keys.length === 1 ? ` (${keyText(first.keys[0] as string)})` : "";
   return {
@@ -56,13 +62,15 @@ function detect(same: readonly RequestRecord[]): Finding | undefined {
 }
 
 /**
- * Returns how many new calls the time of these attempts would have had anyway, at the rate of the earlier ones. A
- * service makes the same read for many users, and the retries of all those calls look like one loop.
+ * A service makes the same read for many users, and their calls with the SDK's retries look like one loop. A loop has
+ * far more calls than would have begun anyway at the earlier rate, or one call with all those attempts.
  */
-function usualCallsIn(ordered: readonly RequestRecord[], first: RequestRecord, last: RequestRecord): number {
-  const earlier = ordered.filter(({ began }) => began < first.began);
-  if (instanceOf(first) === undefined || earlier.length === 0) return 0;
-  return (earlier.length * (last.ended - first.began)) / (first.began - (earlier[0] as RequestRecord).began);
+function mayBeOfManyUsers(storm: readonly RequestRecord[], ofKind: readonly RequestRecord[]): boolean {
+  const [{ began }, { ended }] = [storm[0] as RequestRecord, storm.at(-1) as RequestRecord];
+  const starts = ofKind.map((request) => request.began).filter((time) => time < began);
+  const usual = (starts.length * (ended - began)) / (began - starts.reduce((min, time) => Math.min(min, time), began));
+  const calls = new Set(storm.map(({ invocation, requestId }) => invocation ?? requestId)).size;
+  return (calls === 1 ? storm.length : calls) < attemptsMin * Math.max(1, usual || 0);
 }
 
 /** Whether the attempts come from a program's own loop whose last pauses are still short. */

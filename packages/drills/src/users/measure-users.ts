@@ -50,6 +50,8 @@ const lostExamplesMax = 20;
 const lostGroupsMax = 3;
 /** A shorter wait on a dead connection may still end with the client's timeout. */
 const awaitedMsMin = 5_000;
+/** An instance may not yet have accepted a request that is younger than this. */
+const acceptMs = 100;
 /** A call that begins within this time after a response may be its write. */
 const lateWriteMs = 1_000;
 
@@ -83,6 +85,7 @@ export function measureUsers(
   const awaited = [...new Set(periods.filter(({ state, began, ended }) =>
     state === "unacknowledged data" && ended > times.ended && began < times.ended - awaitedMsMin)
     .flatMap(({ peer = "" }) => serviceNameOf(peer) ?? []))];
+  const dropped = countDropped(requests, periods);
   const users = {
     ...total, ...measureRecovery(requests, times, tolerate),
     before: countsOf(byPhase.before), during: countsOf(byPhase.during), after: countsOf(byPhase.after),
@@ -102,9 +105,15 @@ export function measureUsers(
       requests: record.requests.length - total.requests,
       failed: record.requests.filter(({ failure }) => failure !== null).length - total.failed,
     },
-    machine, trafficOutput, skipped, ...(awaited.length > 0 && { awaited }),
+    machine, trafficOutput, skipped, ...(awaited.length > 0 && { awaited }), ...(dropped > 0 && { dropped }),
   };
   return { users, causeByRequest: causes.causeByRequest };
+}
+
+function countDropped(requests: readonly UserRequest[], periods: readonly InstancePeriod[]): number {
+  const stops = periods.filter(({ state }) => state === "stopped");
+  return requests.filter(({ instance, failure, began, ended }) => (failure === "bad gateway" || failure === "broken") &&
+    stops.some((stop) => stop.instance === instance && began + acceptMs < stop.began && stop.began <= ended)).length;
 }
 
 function statusesOf(requests: readonly UserRequest[]): Readonly<Record<string, number>> {

@@ -64,7 +64,8 @@ export function checkRouteFindings(
     findings.filter(({ level, type, route }) => level === "error" && !(type === "lost" && isAsserted(route)));
   const allowed = Math.max(0, ...assertions.map((each) => (each.kind === "findings" ? each.max : 0)));
   if (errors.length > 0) {
-    return [resultOf(name, totalOf(errors) <= allowed, errors.map(({ count, type }) => `${count} ${type}`).join(", "))];
+    const totals = [...Map.groupBy(errors, ({ type }) => type)].map(([type, own]) => `${totalOf(own)} ${type}`);
+    return [resultOf(name, totalOf(errors) <= allowed, totals.join(", "))];
   }
   const counts = (["responses", "items"] as const).map((subject) => ({
     subject, count: checks.reduce((sum, each) => sum + (each.subject === subject ? each.checked : 0), 0),

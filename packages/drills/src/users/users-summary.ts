@@ -29,6 +29,8 @@ export interface UsersSummary extends UserCounts, UserRecovery {
   readonly unused?: readonly string[];
   /** The TCP dependencies on whose dead connections an instance was still waiting when the drill ended. */
   readonly awaited?: readonly string[];
+  /** The number of requests in progress whose connections broke when their instance was asked to exit. */
+  readonly dropped?: number;
   /** The instances that did not return after the faults. */
   readonly absent?: readonly string[];
   /** A sentence for each way in which an Application Load Balancer would treat the service differently. */

@@ -56,7 +56,9 @@ export function explainDeviation(
     const event = end.state === "crashed" ? "crashed" : end.state === "stopped" ? "was stopped" : "was killed";
     return { sentence: `${last.instance} acknowledged them, and ${event} before that write.`, fix };
   }
-  if (type === "lost" && own.some(({ isApplied }) => isApplied)) {
+  const isUnwritten = own.some((write) =>
+    !write.isApplied && !own.some(({ isApplied, key }) => isApplied && key === write.key));
+  if (type === "lost" && !isUnwritten && own.some(({ isApplied }) => isApplied)) {
     return {
       sentence: "They were stored, and a later write removed them.",
       fix: "Make a write conditional on the version that it has read, and undo only what was not acknowledged.",

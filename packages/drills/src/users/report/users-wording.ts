@@ -61,13 +61,21 @@ export function summaryLines(verdict: DrillVerdict): readonly SummaryLine[] {
     ...users.causes.slice(0, causesShown).map((group): SummaryLine =>
       ({ label: "Cause", text: `${sizeText(group)}: ${group.message}`, tone: "quiet" })),
     ...otherCausesLines(users),
-    ...deadConnectionTexts(users).map((text): SummaryLine => ({ label: "Warning", text, tone: "open" })),
+    ...warningTexts(users).map((text): SummaryLine => ({ label: "Warning", text, tone: "open" })),
     ...uncheckedLines(users), ...limitLines(verdict),
   ];
 }
 
+/** Returns the weaknesses of the instances that fail no assertion. */
+export function warningTexts(users: UsersSummary | undefined): readonly string[] {
+  const { dropped = 0 } = users ?? {};
+  return [...deadConnectionTexts(users), ...(dropped === 0 ? []
+    : [`An instance that was asked to exit dropped ${dropped === 1 ? "a request" : `${dropped} requests`} in ` +
+      "progress. On SIGTERM, stop accepting connections and finish the open requests."])];
+}
+
 /** A pool with spare connections hides a dead one from users, until further failovers have used them up. */
-export function deadConnectionTexts(users: UsersSummary | undefined): readonly string[] {
+function deadConnectionTexts(users: UsersSummary | undefined): readonly string[] {
   const isCause = users?.causes.some(({ cause }) => cause === "dead connection") && users.recoveryMs === null;
   return isCause ? [] : users?.awaited?.map((name) => `A client still waited on a dead connection to ${name} when ` +
     "the drill ended. Without a timeout, each failover takes another connection from its pool.") ?? [];

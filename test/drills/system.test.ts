@@ -67,6 +67,17 @@ test("a failure is followed to its source, and the routes that need it are named
   assertAllEnded();
 });
 
+test("a system without DynamoDB can pass, and the scenarios of DynamoDB are then not tested", { timeout: 300_000 }, async () => {
+  writeFileSync(join(folder, "system.yaml"), `name: system
+services:
+  cart: { ${run("cart")}, ${store} }
+  store: { ${run("store")}, protocol: tcp, zones: [az-2] }
+traffic: { rate: 20, requests: [GET /cart] }`);
+  const { code, output } = await runAll(folder, ["--in-memory", "--service-from", "system.yaml", "--only", "az-1-loses-power,errors"]);
+  assert.equal(code, 0, output);
+  assert.match(output, /^az-1 loses power .* passed\n^DynamoDB fails .* not tested: no program calls DynamoDB$/m);
+});
+
 test("a dependency that never listens gets one sentence, and no process is left", { timeout: 120_000 }, async () => {
   writeFileSync(join(folder, "system.yaml"), system(`${run("idle")}, startup: 2s`));
   const { code, output, verdict } = await runWithDrill("system.yaml", folder, ["--in-memory"]);

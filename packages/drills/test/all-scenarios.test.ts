@@ -140,5 +140,6 @@ test("a scenario whose last requests contradict its early end runs again", async
 
 test("an instance that drops its open requests on SIGTERM gets a warning, unless it was drained first", async () => {
   const { results } = await runVirtualScenarios(drill(), correct, ["instances-restart", "instance-terminated"]);
-  assert.match(warningsOfAll(allOf(results)).join("\n"), /^An instance is terminated while in rotation: .* dropped \d requests in progress\.[^\n]*$/);
+  assert.match(warningsOfAll(allOf(results)).join("\n"),
+    /^An instance is terminated while in rotation: .* dropped \d requests in progress\.[^\n]*$/);
 });

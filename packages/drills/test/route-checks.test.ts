@@ -58,6 +58,24 @@ test("a cache that a failed read has emptied or shortened makes every later resp
   }
 });
 
+test("a new text after failed calls is wrong also on a route with two usual ones, but once is only a warning", () => {
+  const usual = ({ n }: Step) => ({ message: n % 2 === 0 ? "updated" : "already approved" });
+  const { found, findings } = judgeScript(hiding(usual, { message: "no such ticket" }), reading);
+  assert.deepEqual(found, ["error: 6 wrong"]);
+  assert.match(findings[0]?.message ?? "", /each had "message": "already approved" or "updated"\.$/);
+  const once = (step: Step) => (step.n === 90 ? hiding(usual, { message: "rare" })(step) : step.respond(200, usual(step)));
+  assert.deepEqual(judgeScript(once, reading).found, ["warning: 1 wrong"]);
+  assert.deepEqual(judgeScript(hiding(({ n }) => ({ message: `text ${n}` }), { message: "other" }), reading).found, []);
+});
+
+test("a single 4xx after a failed call is a warning", () => {
+  const { found } = judgeScript(({ n, get, respond }) => {
+    get(n === 90 ? { fate: "failed" } : {});
+    respond(n === 90 ? 401 : 200);
+  }, reading);
+  assert.deepEqual(found, ["warning: 1 wrong"]);
+});
+
 test("a date, a leader's name, a list that grows and a value that varies anyway are not wrong, also amid failed calls", () => {
   for (const [name, body] of Object.entries<(n: number) => unknown>({
     "a date": (n) => ({ today: n < 90 ? "2026-12-31" : "2027-01-01", at: `${n < 70 ? "23:59" : "00:00"}`, ms: timeOf(n) }),
@@ -128,7 +146,7 @@ test("a request that is refused although its write was applied is wrong, and one
       step.respond(isHit(step) ? status : 201);
     });
     assert.deepEqual(found, expected);
-    if (found.length > 0) assert.match(findings[0]?.message ?? "", /refused with 409, but are stored\. They followed a PutItem whose response was lost/);
+    for (const { message } of findings) assert.match(message, /409, but are stored\. They followed a PutItem whose response was lost/);
   }
 });
 

@@ -93,6 +93,14 @@ test("what only one instance has in memory is stale, and what is stored with oth
   }
 });
 
+test("a read that denies its own write after a failed call is wrong, and not stale", async () => {
+  const denying = service(({ items }, stored) => async (message) =>
+    (message.method === "PUT" ? (items.add(message.path), 200) : await stored(message) === 200 ? 200 : 404));
+  const { users } = await runVirtual(drill(outage, { traffic: "readAfterWrite: 100%" }), denying);
+  assert.deepEqual(users.findings.map(({ type }) => type), ["wrong"]);
+  assert.match(users.findings[0]?.message ?? "", /reads right after PUT .* denied that write, after a failed GetItem/);
+});
+
 test("a read that misses its own write is stale, but only a warning if the service always stores late", async () => {
   const lagging = (isLate: (ms: number) => boolean) => service(({ now, sleep }, stored) => async (message) =>
     (message.method === "PUT" && isLate(now()) ? (void sleep(200).then(() => stored(message)), 200) : stored(message)));

@@ -74,7 +74,7 @@ test("each called program is slowed and silenced, and a scenario with a failover
     const scenario = findScenario(name, service)!;
     const text = readFileSync(new URL(`../../../drills/all/${scenario.file}.yaml`, import.meta.url), "utf8");
     const { steps, assertions: [first] } = drillOf(parse(text), scenario, parse(file));
-    const step = steps.at(-1);
+    const step = steps.find(({ fault }) => fault.kind !== "answers");
     return [step?.fault.target, step?.fault.forMs, first && "msMax" in first ? first.msMax : undefined];
   };
   assert.deepEqual(["az-1-loses-power", "az-2-loses-power", "cart-silent", "cache-silent", "instance-terminated"]

@@ -5,7 +5,8 @@ import { actOnProgram, restartInstancesIn } from "../src/control/instance-faults
 
 function withAgent() {
   const listed: { id: string; fault: { kind: string; target: string }; processes: string[] }[] = [];
-  const instances = ["az-1", "az-2"].flatMap((zone) => ["web", "cart"].map((name) => ({ name: `${name}@${zone}`, zone, region: "us-east-1" })));
+  const instances = ["az-1", "az-2"].flatMap((zone) =>
+    ["web", "cart"].map((name) => ({ name: `${name}@${zone}`, zone, region: "us-east-1" })));
   const list = (kind: string, target: string) => listed.push({ id: `${kind} ${target}`, fault: { kind, target }, processes: [target] });
   async function fetchJson(_url: string, { body }: { body?: { kind: string; target: string } }) {
     if (body !== undefined) list(body.kind, body.target);

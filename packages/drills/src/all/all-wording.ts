@@ -4,6 +4,7 @@ import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { listText } from "../compare/comparison.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { groupFindings } from "../findings/group-findings.ts";
+import type { RouteFinding } from "../users/checks/route-finding.ts";
 import { assumptionText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
 import { fixByCause, summaryLines, warningTexts } from "../users/report/users-wording.ts";
 import type { ScenarioResult } from "./run-scenarios.ts";
@@ -27,7 +28,7 @@ export interface Need {
   readonly notNeededBy: readonly string[];
 }
 
-const warningsShown = 3;
+const [fixesShown, warningsShown] = [2, 20];
 /** A route needs a service if this share of its requests failed in the scenario that silenced the service. */
 const neededShareMin = 0.05;
 
@@ -74,14 +75,18 @@ function dataText({ users, findings, warnings }: DrillVerdict): string {
 /** Returns a few words on why a drill has failed. Damaged data comes before failed requests. */
 function reasonText(verdict: DrillVerdict): string {
   const { users, findings, assertions, guarantees } = verdict;
-  const finding = mainFindingOf(verdict);
-  if (users?.verification?.lost) return "acknowledged requests were lost";
-  if (finding !== undefined) return `${finding.route}, ${finding.type}${finding.table ? ` in ${finding.table}` : ""}`;
-  if (findings.length > 0) return groupFindings(findings)[0]?.title ?? "";
+  const [finding] = errorsOf(verdict);
+  const ofData = users?.verification?.lost ? "acknowledged requests were lost"
+    : finding !== undefined ? `${finding.route}, ${finding.type}${finding.table ? ` in ${finding.table}` : ""}`
+    : groupFindings(findings)[0]?.title;
+  const crashes = assertions.find(({ kind, result }) => kind === "crashes" && result === "failed");
+  if (ofData !== undefined) {
+    return [ofData, ...(crashes ? ["instances crashed"] : []), ...(haveHung(verdict) ? ["requests hung"] : [])]
+      .join("; ");
+  }
   if (users?.absent?.[0] !== undefined) return `${users.absent.join(" and ")} did not return`;
   const failed = assertions.find(({ result }) => result === "failed");
   if (failed === undefined) return guarantees.find(({ result }) => result === "violated")?.name ?? "";
-  const crashes = assertions.find(({ kind, result }) => kind === "crashes" && result === "failed");
   if (crashes !== undefined) return crashes.actual;
   const group = mainCauseOf(verdict);
   const symptom = users?.recoveryMs === null ? "no recovery" : haveHung(verdict) ? "requests hung" : "";
@@ -90,10 +95,14 @@ function reasonText(verdict: DrillVerdict): string {
   return [symptom, cause].filter(Boolean).join(", ") || failed.actual;
 }
 
-/** A service that has not recovered leaves its work undone too, which is then only a consequence. */
-function mainFindingOf({ users }: DrillVerdict) {
-  return users?.findings.find(({ level, type }) =>
-    level === "error" && (type !== "never completed" || users.recoveryMs !== null));
+/**
+ * Returns the findings that fail the drill, the largest first. A service that has not recovered leaves its work undone
+ * too, which is then only a consequence.
+ */
+function errorsOf({ users }: DrillVerdict): readonly RouteFinding[] {
+  return users?.findings.filter(({ level, type }) =>
+    level === "error" && (type !== "never completed" || users.recoveryMs !== null))
+    .sort((one, other) => other.count - one.count) ?? [];
 }
 
 function haveHung({ assertions }: DrillVerdict): boolean {
@@ -123,17 +132,7 @@ export function detailsOf(
   { command }: AllResult, { only, verdict }: ScenarioResult,
 ): readonly (readonly [string, string])[] {
   if (verdict === undefined) return [];
-  const { users, assertions, findings, why, outcome, seed } = verdict;
-  const isOfData = (users?.verification?.lost ?? 0) > 0;
-  const main = mainCauseOf(verdict)?.cause;
-  // Requests that hang while calls fail are waiting for the retries.
-  const cause = main === "failed calls" && haveHung(verdict) ? "slow calls" : main;
-  const hasCrashed = users?.zones.some(({ crashes }) => crashes > 0) === true;
-  const fixes = [
-    mainFindingOf(verdict)?.fix ?? findings[0]?.fix ?? (isOfData
-      ? "Respond only after DynamoDB has acknowledged the write." : !hasCrashed && cause && fixByCause[cause]),
-    hasCrashed && fixByCause.crash,
-  ];
+  const { assertions, findings, why, outcome, seed } = verdict;
   return [
     ...(why === null ? [] : [["Reason", why] as const]),
     ...assertions.filter(({ result }) => result === "failed")
@@ -142,9 +141,25 @@ export function detailsOf(
       .map(({ label, text }) => [label, text] as const),
     ...groupFindings(findings).slice(0, 2)
       .map(({ title, members }) => ["Finding", `${title}: ${members[0].message}`] as const),
-    ...fixes.flatMap((fix) => (outcome === "failed" && fix ? [["Fix", fix] as const] : [])),
+    ...(outcome === "failed" ? fixesOf(verdict).map((fix) => ["Fix", fix] as const) : []),
     ["Repeat", `${command} --seed ${seed} --only ${only}`],
   ];
+}
+
+/** Returns advice for each kind of failure, in the order of `reasonText`. */
+function fixesOf(verdict: DrillVerdict): readonly string[] {
+  const { users, findings } = verdict;
+  const fixes = [...new Set(errorsOf(verdict).map(({ fix }) => fix))].slice(0, fixesShown);
+  if (fixes.length === 0 && findings[0] !== undefined) fixes.push(findings[0].fix);
+  if (fixes.length === 0 && users?.verification?.lost) {
+    fixes.push("Respond only after DynamoDB has acknowledged the write.");
+  }
+  const main = mainCauseOf(verdict)?.cause;
+  const hasCrashed = users?.zones.some(({ crashes }) => crashes > 0) === true;
+  // Requests that hang while calls fail are waiting for the retries.
+  const cause = hasCrashed ? "crash" : main === "failed calls" && haveHung(verdict) ? "slow calls" : main;
+  const isRelevant = fixes.length === 0 || hasCrashed || haveHung(verdict);
+  return [...fixes, ...(cause !== undefined && isRelevant ? [fixByCause[cause] ?? []].flat() : [])];
 }
 
 /** Returns a sentence for each thing that the run has not tested, and for what it has assumed. */
@@ -161,8 +176,10 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
   const inAll = (list: "spared" | "unused"): readonly string[] => verdicts[0]?.users?.[list]
     ?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];
   return [
-    ...scenarios.flatMap(({ title, untested }) =>
-      (untested === undefined ? [] : `"${title}" was not tested: ${untested}.`)),
+    ...[...Map.groupBy(scenarios, ({ untested }) => untested)].flatMap(([reason, own]) => (reason === undefined ? []
+      : `${listText(own.map(({ title }) => `"${title}"`))} ${own.length > 1 ? "were" : "was"} not tested: ${reason}.`)),
+    ...(verdicts.length > 0 && checks.every(({ subject }) => subject !== "items")
+      ? ["No stored item was traced to its request, so a request that is applied twice may go unnoticed."] : []),
     ...unchecked, ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),
     ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
@@ -188,20 +205,30 @@ export function needText({ service, neededBy, notNeededBy }: Need): string {
     `${notNeededBy.length === 0 ? "" : `, and ${listText(notNeededBy)} did not`}.`;
 }
 
-/** Returns a sentence for each suspicion that fails no scenario. */
+/** Returns a sentence for each suspicion that fails no scenario. One that recurs is shown for its first scenario. */
 export function warningsOfAll({ scenarios }: AllResult): readonly string[] {
-  return scenarios.flatMap(({ title, verdict }) => warningsOf(verdict).map((message) => `${title}: ${message}`));
+  const all = scenarios.flatMap(({ title, verdict }) =>
+    (verdict === undefined ? [] : warningsOf(verdict).map(([kind, text]) => ({ kind, title, text }))));
+  const texts = [...Map.groupBy(all, ({ kind }) => kind).values()].map(([first, ...others]) => {
+    const { size } = new Set(others.map(({ title }) => title).filter((title) => title !== first?.title));
+    const recurrence = size === 0 ? "" : `, and ${size} more ${size === 1 ? "scenario" : "scenarios"}`;
+    return `${first?.title}${recurrence}: ${first?.text}`;
+  });
+  return texts.length <= warningsShown ? texts
+    : [...texts.slice(0, warningsShown), `The scenarios' own reports have ${texts.length - warningsShown} more.`];
 }
 
-function warningsOf(verdict: DrillVerdict | undefined): readonly string[] {
-  const { users, warnings = [] } = verdict ?? {};
+function warningsOf(verdict: DrillVerdict): readonly (readonly [kind: string, text: string])[] {
+  const { users, warnings } = verdict;
   const stale = users?.causes.filter(({ cause }) => cause === "stale reads")
     .map(({ failed, example }) => `${failed} requests failed on stale reads; for example, ${example}.`);
   return [
-    ...users?.findings.filter(({ level }) => level === "warning").map(({ message }) => message) ?? [],
-    ...stale ?? [], ...verdict === undefined ? [] : describeHealthCheck(verdict), ...warningTexts(users),
-    ...groupFindings(warnings).map(({ title, members }) => `${title}: ${members[0].message}`),
-  ].slice(0, warningsShown);
+    ...users?.findings.filter(({ level }) => level === "warning").map(({ route, type, table, fix, message }) =>
+      [[route, type, table, fix].join(), message] as const) ?? [],
+    ...[...stale ?? [], ...describeHealthCheck(verdict), ...warningTexts(users)]
+      .map((text) => [text.replaceAll(/\d+/g, ""), text] as const),
+    ...groupFindings(warnings).map(({ title, members }) => [title, `${title}: ${members[0].message}`] as const),
+  ];
 }
 
 /** A load balancer that fails open hides a health check that fails together with DynamoDB. */

@@ -63,8 +63,8 @@ export async function runScenarios(
         only: choice?.isByHarm === true ? drill.name : scenario.name, title: drill.description,
         ...(scenario.file === "dependency-silent" && { silenced: scenario.dependency }),
       };
-      const skipped = deps.isInterrupted() ? "the run was stopped" : stopReason ??
-        (scenario.needsInstances && !hasInstances(base.service) ? "no fault reaches a service with `url`" : undefined);
+      const skipped = deps.isInterrupted() ? "the run was stopped"
+        : stopReason ?? findNoTarget(scenario, base, results);
       const isFresh = !kept.isRunning;
       let [running, verdict] = skipped === undefined ? await run(drill, position) : [];
       const reason = verdict?.outcome !== "none" || deps.isInterrupted() ? undefined
@@ -93,6 +93,16 @@ export async function runScenarios(
   } finally {
     await kept.stop();
   }
+}
+
+/** Returns a clause if the fault has nothing to act on. A scenario that needs no instance impairs DynamoDB. */
+function findNoTarget(
+  { needsInstances }: Scenario, { service }: Drill, earlier: readonly ScenarioResult[],
+): string | undefined {
+  if (needsInstances) return hasInstances(service) ? undefined : "no fault reaches a service with `url`";
+  const verdicts = earlier.flatMap(({ verdict }) => verdict ?? []);
+  return verdicts.some(({ outcome }) => outcome !== "none") && verdicts.every(({ stats }) => stats.calls === 0)
+    ? "no program calls DynamoDB" : undefined;
 }
 
 /** A scenario ends as soon as users seem to have recovered, and the requests then in progress may contradict that. */

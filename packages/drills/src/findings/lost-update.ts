@@ -177,10 +177,13 @@ function describe(write: ItemWrite, other: ItemWrite, basis: ItemRead, attribute
   const { request, part: { table, key } } = write;
   const names = attributes.map((name) => `"${name}"`).join(" and ");
   const cause = level === "error" ? "it was computed from the read" : "it may have been computed from the read";
+  // Of two calls that overlap, it is only known that the first was applied before the second had ended.
+  const [at, otherAt] = other.request.ended <= request.began ? [request.began, other.request.ended]
+    : [request.ended, other.request.began];
   return {
     type: "lost update", level, table: table.name, key, attributes,
-    message: `${request.operation} on ${table.name} (${keyText(key)}) at ${timeText(request.began)} undid what ` +
-      `another call had written to ${names} at ${timeText(other.request.ended)}: ${cause} at ` +
+    message: `${request.operation} on ${table.name} (${keyText(key)}) at ${timeText(at)} undid what ` +
+      `another call had written to ${names} at ${timeText(otherAt)}: ${cause} at ` +
       `${timeText(basis.request.ended)}, which lacked that write, and it had no condition.`,
     fix: "Use optimistic locking: make the write conditional on the version that was read, and start again if " +
       "that fails. Or let DynamoDB make the change: ADD, list_append.",

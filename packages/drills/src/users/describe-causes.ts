@@ -31,6 +31,8 @@ const groupsMax = 10;
 const slowShareMin = 0.05;
 /** A load is mentioned from this multiple of the steady state's. */
 const raisedLoadFactor = 1.2;
+const credentialErrors = /^(UnrecognizedClient|InvalidSignature|IncompleteSignature|MissingAuthenticationToken)/;
+const noAuthHint = " With --no-auth, the cluster accepts any credentials.";
 
 /** The other causes always have a source, which describes them. */
 type OwnCause = Exclude<Cause, "dead dependency" | "dead connection">;
@@ -50,15 +52,15 @@ const describers: Readonly<Record<OwnCause, (subject: Subject) => string>> = {
   "failed calls"(subject) {
     const calls = callsOf(subject);
     const failed = calls.filter(isFailedCall);
-    return `${failed.length} of ${calls.length} DynamoDB attempts of ${subject.names} failed, ${errorsText(failed)}.` +
-      rotationText(subject);
+    return `${failed.length} of ${calls.length} DynamoDB attempts of ${callerOf(subject)} failed, ` +
+      `${errorsText(failed)}.${rotationText(subject)}`;
   },
   "rejected calls"(subject) {
     const calls = callsOf(subject);
     const rejected = calls.filter(isRejectedCall);
     const failed = calls.filter(isFailedCall).length;
-    return `DynamoDB rejected ${rejected.length} of ${calls.length} attempts of ${subject.names}, ` +
-      `${errorsText(rejected)}.` +
+    return `DynamoDB rejected ${rejected.length} of ${calls.length} attempts of ${callerOf(subject)}, ` +
+      `${errorsText(rejected)}.${rejected.some(({ error }) => credentialErrors.test(error ?? "")) ? noAuthHint : ""}` +
       `${failed === 0 ? "" : ` ${failed} other attempts failed, and may have been applied before their retry.`}`;
   },
   "slow calls": describeSlowCalls,
@@ -243,11 +245,16 @@ function periodsOf(
 }
 
 /** Returns the calls that each instance made between the first and the last of its own requests in the group. */
-function callsOf({ evidence, group }: Subject): CauseEvidence["calls"] {
+function callsOf({ evidence, group, span: whole }: Subject): CauseEvidence["calls"] {
+  if (evidence.unattributedCalls?.length) return evidence.unattributedCalls.filter((call) => overlaps(call, whole));
   return [...Map.groupBy(group.members, ({ instance }) => instance)].flatMap(([name, own]) => {
     const span = { began: own[0]?.began ?? 0, ended: own.reduce((last, { ended }) => Math.max(last, ended), 0) };
     return evidence.calls.filter((call) => call.instance === name && overlaps(call, span));
   });
+}
+
+function callerOf(subject: Subject): string {
+  return isObserved(subject) ? subject.names : "the service";
 }
 
 function isObserved({ evidence, instances }: Subject): boolean {

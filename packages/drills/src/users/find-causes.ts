@@ -19,6 +19,8 @@ export interface CauseEvidence {
   readonly times: DrillTimes;
   /** The instances whose DynamoDB calls went through their relays. Nothing is known about the calls of others. */
   readonly observed: ReadonlySet<string>;
+  /** If no relay has seen a call, the calls that the routers have recorded. Their instances are not known. */
+  readonly unattributedCalls?: readonly RelayedCall[];
   /** The periods in which a fault made reads stale. */
   readonly staleSpans?: readonly Timed[];
   /** Returns the other program that explains a request, if any (sources.ts). */
@@ -74,7 +76,7 @@ const waitingCallsMin = 4;
 export const leadMs = 1_000;
 
 export function findCauses(evidence: CauseEvidence): Causes {
-  const { requests, calls, periods, times, observed, staleSpans = [], sourceOf } = evidence;
+  const { requests, calls, periods, times, observed, unattributedCalls = [], staleSpans = [], sourceOf } = evidence;
   const isSteady = ({ began, ended }: Timed): boolean => began >= times.began && ended < times.faultsBegan;
   const limitOf = (all: readonly Timed[], msMin: number): number =>
     Math.max(msMin, slowFactor * (percentileOf(all.filter(isSteady).map(durationOf), 90) ?? 0));
@@ -96,6 +98,7 @@ export function findCauses(evidence: CauseEvidence): Causes {
     return [name, new DeferredCalls(received, callsByInstance.get(name) ?? [], steady.callsPerRequest)];
   }));
   const stale = new Spans(staleSpans);
+  const unattributed = new InstanceActivity({ requests: [], calls: unattributedCalls, periods: [], ...limits });
   const [allCalls, allRequests] = [new Spans(calls).starts, new Spans(requests).starts];
   const isBad = (request: UserRequest): boolean =>
     request.failure !== null || durationOf(request) > limits.slowRequestMs;
@@ -106,7 +109,7 @@ export function findCauses(evidence: CauseEvidence): Causes {
     const source = sourceOf?.(request);
     const context = {
       steady, isObserved: observed.has(instance ?? ""), isAfterFaults: began >= times.faultsEnded,
-      lacksDependency: source !== undefined, mayBeStale: stale.countOverlapping(request) > 0,
+      unattributed, lacksDependency: source !== undefined, mayBeStale: stale.countOverlapping(request) > 0,
       deferredCalls: deferredByInstance.get(instance ?? "")?.countAt(began - leadMs) ?? 0,
       // The calls of a worker move with it, which raises those of one instance but not those of all.
       hasMoreCalls: allCalls.countIn(lately) >= totalStormFactor * steady.callsPerRequest * allRequests.countIn(lately),
@@ -169,9 +172,9 @@ function steadyStateOf(requests: readonly UserRequest[], calls: number, times: D
 /** The first rule that applies decides. `isObserved` says whether the instance's DynamoDB calls are known. */
 function causeOf(
   request: UserRequest, activity: InstanceActivity | undefined,
-  { steady, isObserved, isAfterFaults, lacksDependency, mayBeStale, deferredCalls, hasMoreCalls }: {
+  { steady, isObserved, isAfterFaults, lacksDependency, mayBeStale, deferredCalls, hasMoreCalls, unattributed }: {
     steady: SteadyState; isObserved: boolean; isAfterFaults: boolean; lacksDependency: boolean; mayBeStale: boolean;
-    deferredCalls: number; hasMoreCalls: boolean;
+    deferredCalls: number; hasMoreCalls: boolean; unattributed: InstanceActivity;
   },
 ): Cause {
   const { began, ended, failure } = request;
@@ -206,6 +209,8 @@ function causeOf(
   if (activity.periodIn(["slow network"], request)) return "slow network";
   if (activity.slowCalls.countOverlapping(request) > 0) return "slow calls";
   if (isStorm) return "retry storm";
+  if (unattributed.failedCalls.countOverlapping(request) > 0) return "failed calls";
+  if (isOwn && unattributed.rejectedCalls.ends.countIn(request) > 0) return "rejected calls";
   // A circuit breaker rightly stays open while the calls that it lets through fail.
   if (isOwn && !isAfterFaults && activity.failedCalls.ends.countIn(lately) > 0) return "failed calls";
   if (isOwn && mayBeStale && activity.calls.ends.countIn(request) > 0) return "stale reads";

@@ -42,6 +42,8 @@ export interface UsersJudgment {
   /** What was not tested besides the assertions. Any of it prevents a pass. */
   readonly checks: readonly Check[];
   readonly notes: readonly string[];
+  /** Whether the programs of `services` called each other, so that faults could act without a DynamoDB call. */
+  readonly hasCallsBetweenPrograms: boolean;
 }
 
 /** An instance that is down gets no requests, so those of this time before its fault count as affected. */
@@ -49,10 +51,10 @@ const beforeFaultMs = 2_000;
 
 export function judgeUsers(given: UsersInput): UsersJudgment {
   const input = { ...given, ...withOutsidePeriods(given.record, given.faults) };
-  const { drill, record, faults, times, isComplete, tolerate } = input;
+  const { drill, record, records, faults, times, isComplete, tolerate } = input;
   const hasFaults = faults.length > 0;
   const routes = checkRoutes(isComplete ? input : { ...input, faults: [] }, record.stored);
-  const { users, causeByRequest } = measureUsers(record, times, { faults, routes, tolerate });
+  const { users, causeByRequest } = measureUsers(record, times, { faults, routes, records, tolerate });
   const requests = countedRequests(record, times);
   const absent = findAbsentInstances(record.periods, times.faultsBegan);
   // What an outside fault has taken, only its author can bring back.
@@ -75,7 +77,9 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   const reach = findReach(drill.service, record, faults);
   const concernsAll = ({ spec, instances = [] }: LoggedFault): boolean => spec.kind === "command" ||
     spec.kind === "shift" || instances.some((name) => reach?.used.includes(serviceNameOf(name) ?? ""));
+  const hasCallsBetweenPrograms = reach?.hasCalls === true;
   return {
+    hasCallsBetweenPrograms,
     summary: {
       ...users, deploymentNotes: record.deploymentNotes, ...(reach && { spared: reach.spared, unused: reach.unused }),
       absent: isExpected ? absent.map(({ instance }) => instance) : [],
@@ -94,6 +98,7 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
     ],
     notes: [
       ...reach?.unused.map(unusedText) ?? [], ...bypass.notes,
+      ...(hasCallsBetweenPrograms && input.routedCalls === 0 ? ["No program made a DynamoDB call."] : []),
       ...describeLimits(drill, users), ...record.deploymentNotes ?? [],
       ...(isExpected ? [] : absent.map(({ instance }) => `${instance} was not ready again when the drill ended.`)),
       ...(hasFailed && busyPercent !== null && busyPercent >= busyPercentMax

@@ -1,6 +1,7 @@
 // Computes what the users of a service saw (users-summary.ts) from the records of the load balancer, the relays and the
 // instances. It is a pure function, and takes O(n log n) time in the number of records.
 import { durationText } from "@azimuth/harness/duration.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type {
   InstancePeriod, RelayedCall, ServiceCall, UserRequest, VerifyingRead,
 } from "@azimuth/zonal-service/evidence.ts";
@@ -65,7 +66,9 @@ export function countedRequests(
 
 export function measureUsers(
   record: ServiceRecord, times: DrillTimes,
-  { faults, routes, tolerate }: { faults: readonly LoggedFault[]; routes: RoutesResult; tolerate?: Tolerate },
+  { faults, routes, records, tolerate }: {
+    faults: readonly LoggedFault[]; routes: RoutesResult; records: readonly RequestRecord[]; tolerate?: Tolerate;
+  },
 ): Pick<Causes, "causeByRequest"> & { readonly users: UsersSummary } {
   const { instances, machine, trafficOutput, skipped } = record;
   const requests = countedRequests(record, times);
@@ -75,8 +78,12 @@ export function measureUsers(
   const serviceCalls = countedRequests({ requests: record.serviceCalls ?? [] }, times) as readonly ServiceCall[];
   const requestsByInstance = Map.groupBy([...requests, ...serviceCalls], ({ instance }) => instance);
   const observed = new Set(record.calls.length === 0 ? [] : instances.map(({ name }) => name));
-  const system =
-    { requests, calls, serviceCalls, periods, instances, times, observed, staleSpans: staleSpansOf(faults) };
+  const unattributedCalls = record.calls.length > 0 ? []
+    : records.map(({ began, ended, status, error }) => ({ instance: "", began, ended, status, error }));
+  const system = {
+    requests, calls, serviceCalls, periods, instances, times, observed, unattributedCalls,
+    staleSpans: staleSpansOf(faults),
+  };
   const evidence = new Sources(system).evidenceOf(serviceNameOf(instances[0]?.name ?? ""), requests);
   const total = countsOf(requests);
   const byPhase = Object.groupBy(requests, ({ began, ended }) =>

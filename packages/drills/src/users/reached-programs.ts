@@ -11,6 +11,8 @@ export interface Reach {
   readonly used: readonly string[];
   readonly unused: readonly string[];
   readonly spared: readonly string[];
+  /** Whether any program called another. */
+  readonly hasCalls: boolean;
 }
 
 export function findReach(
@@ -30,7 +32,7 @@ export function findReach(
   const { used, unused } = Object.groupBy(service.backends, ({ name, protocol }) =>
     (protocol === "none" || called.has(name) ? "used" : "unused"));
   return {
-    used: namesOf(used), unused: namesOf(unused),
+    used: namesOf(used), unused: namesOf(unused), hasCalls: called.size > 0,
     spared: namesOf(programsOf(service)).filter((name) => !reached.has(name)),
   };
 }

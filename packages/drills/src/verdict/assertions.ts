@@ -44,6 +44,8 @@ export interface Evidence {
   readonly results?: Readonly<Record<string, AssertionResult>>;
   /** The number of a service's requests with a finding, and with a warning. */
   readonly ofRoutes?: Readonly<Record<"findings" | "warnings", number>>;
+  /** Whether the programs of a service called each other, which is evidence also without DynamoDB. */
+  readonly hasOtherCalls?: boolean;
   readonly tolerate?: Tolerate;
   readonly regions?: RegionsSummary | undefined;
 }
@@ -207,7 +209,10 @@ function checkFindings(kind: "findings" | "warnings", max: number, evidence: Evi
       "a table must not be deleted or redefined before the verdict");
   }
   if (length <= max && evidence.missingAnalysis !== undefined) return untested(name, evidence.missingAnalysis);
-  if (analysed === 0 && length <= max) return untested(name, "no request could be analysed");
+  if (analysed === 0 && length <= max) {
+    return evidence.hasOtherCalls ? resultOf(name, true, `${length || "none"} in the responses; no item was used`)
+      : untested(name, "no request could be analysed");
+  }
   if (length <= max && regions?.missingEvidence) return untested(name, regions.missingEvidence);
   const types = regions?.tables.length ? findingTypes : singleRegionTypes;
   const gone = evidence.unrecorded?.routers.length ? ", which exclude the time in which a router was gone" : "";

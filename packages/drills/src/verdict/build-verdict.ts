@@ -68,11 +68,11 @@ export function buildVerdict(history: History): DrillVerdict {
   };
   const stats = unrecorded.hasHiddenLoss ? { ...measured, trafficLosses: [] } : measured;
   const resilience = measureResilience(calls, times, stats);
-  const skipReason = run.why ?? missingTrafficReason(run, stats.calls);
   const users = run.service && judgeUsers({
     drill, record: run.service, faults: run.faults, times, routedCalls: stats.calls, isComplete: run.why === undefined,
     records: records.filter(isOfApplication), tolerate,
   });
+  const skipReason = run.why ?? missingTrafficReason(run, stats.calls, users);
   const examination = skipReason !== undefined || readBack === undefined ? unexamined : examine(
     run, { readBack, regional, regionOutages, users, tolerate }, { calls, stats, resilience, times, unrecorded });
   const { findings, warnings, guarantees, notes, regions } = examination;
@@ -194,6 +194,7 @@ function examine(
   const evidence: Evidence = {
     ...seen, hasFaults: faults.some((fault) => !isEnvironment(fault, seen.times)), regions: regions?.summary,
     results: readBack.results, ofRoutes: { findings: countOf("error"), warnings: countOf("warning") },
+    hasOtherCalls: users?.hasCallsBetweenPrograms === true,
     lastOutsideFault: faults.find(({ outside, ended }) => outside && ended === seen.times.faultsEnded),
     findings: kept.filter(({ level }) => level === "error"),
     warnings: kept.filter(({ level }) => level === "warning"),
@@ -240,12 +241,15 @@ function unanalysedTablesOf(segments: readonly Traffic[]): readonly string[] {
   return [...new Set(writes.flatMap(({ tables }) => tables))];
 }
 
-function missingTrafficReason({ log: traffic, service }: History, calls: number): string | undefined {
+function missingTrafficReason(
+  { log: traffic, service }: History, calls: number, users: UsersJudgment | undefined,
+): string | undefined {
   const { hasResponded, requests } = traffic;
   if (!hasResponded) return "No router returned its request log.";
   if (calls > 0) {
     return requests.some(({ input }) => input !== undefined) ? undefined : "The routers recorded no request bodies.";
   }
+  if (users?.hasCallsBetweenPrograms) return undefined;
   if (service !== undefined) return "The service made no DynamoDB call during the drill: send requests that need one.";
   return "No request arrived during the drill: run your application, or give the drill a load.";
 }

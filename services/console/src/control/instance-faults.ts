@@ -79,7 +79,8 @@ export async function restartInstancesIn(deps: InstanceFaultDeps, sources: Fault
   if (names.length === 0 || namesProgram(place, names)) return;
   const { faults } = (await listFaults(deps, sources)).body as FaultsReply;
   if (faults.some(({ fault }) => fault.target === place && endedKindsByAction["restart"]?.includes(fault.kind))) return;
-  await Promise.all(names.map((target) => actOnInstance(deps, sources, { action: "restart", target, from: undefined })));
+  await Promise.all(names.map((target) =>
+    actOnInstance(deps, sources, { action: "restart", target, from: undefined })));
 }
 
 async function actOnInstance(

@@ -2,14 +2,15 @@
 // and no alarm counts it, and a 200 without its usual value says that all is well. Such a response is wrong if its
 // route never gave it without a fault, and nearly each one followed a bad call or a read that could be stale.
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
-import { commonest, explainedShareMin, isAccepted, steadyCountMin, type CheckContext } from "./check-context.ts";
+import {
+  commonest, explainedCountMin, explainedShareMin, isAccepted, steadyCountMin, type CheckContext,
+} from "./check-context.ts";
 import type { RouteFinding } from "./route-finding.ts";
 import { placed, runsOf, runsUnderFaults } from "./runs.ts";
 import { showOperation } from "./show-operation.ts";
 
 /** These statuses tell a client that another attempt may succeed. */
 const temporaryStatuses: readonly number[] = [408, 409, 412, 423, 424, 425, 429, 499];
-const countMin = 3;
 const fixes = {
   refusal: "Respond with 503 if DynamoDB fails, and read consistently before you deny that an item exists.",
   success: "Respond with an error if the data cannot be read or written. If the body reports the error, let " +
@@ -48,13 +49,14 @@ function judge(
   const causes = members.map((request) =>
     impairments.badCallIn(request.instance, request, request.isRead) ?? impairments.badSourceIn(request));
   const explained = causes.filter((cause) => cause !== undefined);
-  if (explained.length < Math.max(countMin, explainedShareMin * members.length)) return undefined;
+  if (explained.length < Math.max(1, explainedShareMin * members.length)) return undefined;
   const cause = commonest(explained);
   const example = members[causes.indexOf(cause)] as UserRequest;
   const isRefusal = example.failure === "status";
   const got = isRefusal ? `${example.status}, which blames the request,` : `${example.status}, but ${example.body},`;
   return {
-    type: "wrong", level: "error", route: normal.name, table: null, attributes: ["(status)"], count: members.length, of,
+    type: "wrong", level: explained.length < explainedCountMin ? "warning" : "error", route: normal.name, table: null,
+    attributes: ["(status)"], count: members.length, of,
     message: `${members.length} of ${of} ${normal.name} got ${got} after ${cause}; in the steady state none did.`,
     fix: fixes[isRefusal ? "refusal" : "success"], normal: showOperation(context, { attempts: [normal] }),
     faulty: showOperation(context, { attempts: [example], content: isRefusal ? example.body ?? "" : "" }),

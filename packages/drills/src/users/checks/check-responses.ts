@@ -10,7 +10,7 @@ import { percentileOf } from "../../verdict/percentile.ts";
 import { Norm, type Difference } from "./differences.ts";
 import { aftermathMs } from "./impairments.ts";
 import {
-  commonest, explainedShareMin, isAccepted, steadyCountMin, type CheckContext, type CheckResult,
+  commonest, explainedCountMin, explainedShareMin, isAccepted, steadyCountMin, type CheckContext, type CheckResult,
 } from "./check-context.ts";
 import type { RouteFinding } from "./route-finding.ts";
 import { placed, runsOf, runsUnderFaults, type Placed } from "./runs.ts";
@@ -102,7 +102,7 @@ function comparerOf(steady: readonly Answered[]): (request: Answered) => readonl
 function judgeDifference(
   context: CheckContext, route: string, all: readonly Member[],
 ): readonly { readonly level: RouteFinding["level"]; readonly members: readonly Member[] }[] {
-  const { kind, path } = (all[0] as Member).difference;
+  const { kind, path, isUncertain } = (all[0] as Member).difference;
   const runs = runsUnderFaults(runsOf(all), ({ request }) => context.impairments.isCalm(request));
   const members = runs.flatMap((run) => run.members);
   const subject = `${path === "" ? "the body" : path} of ${route}`;
@@ -114,7 +114,8 @@ function judgeDifference(
     return [];
   }
   const explained = members.filter(({ request }) => explain(context, request, 0) !== undefined);
-  const isWrong = path !== statusPath && explained.length >= explainedShareMin * members.length;
+  const isWrong = path !== statusPath && explained.length >= explainedShareMin * members.length &&
+    (!isUncertain || explained.length >= explainedCountMin);
   return [{ level: isWrong ? "error" : "warning", members }];
 }
 

@@ -90,7 +90,7 @@ export function describeDeviation(context: CheckContext, route: Route, { level, 
   const sentences = [
     `${distinct.length} of ${route.checked} ${route.name} ` +
       `${type === "never completed" ? "were never completed, and " : ""}` +
-      `left ${isVaried ? "for example " : ""}${found}; in the steady state each left ${usual}.`,
+      `left${isVaried ? ", for example," : ""} ${found}; in the steady state each left ${usual}.`,
     stop ?? sentence ?? [], isRepeated ? "Its method does not promise that a repetition is harmless." : [],
   ];
   const show = ({ trace, stateByTable }: ItemState): ShownOperation => showOperation(context, {

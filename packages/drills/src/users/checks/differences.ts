@@ -8,6 +8,8 @@ export interface Difference {
   /** For example `"products": []`, or `no "products"`. */
   readonly found: string;
   readonly usual: string;
+  /** Whether the path had several texts in the steady state, so that a further one may be normal too. */
+  readonly isUncertain?: boolean;
 }
 
 interface Constant {
@@ -16,8 +18,12 @@ interface Constant {
   readonly allTypes: Set<string>;
   /** The values, if they are equal in all samples. */
   values: string | undefined;
+  readonly countByValues: Map<string, number>;
   count: number;
 }
+
+/** A path has a fixed choice of texts if it has at most this many, and each of them more than once. */
+const choicesMax = 3;
 
 const textByEmptyType: Readonly<Record<string, string>> =
   { "empty list": "[]", "empty object": "{}", "empty text": '""', "null": "null" };
@@ -34,11 +40,12 @@ export class Norm {
     for (const [path, [types, values]] of samples.flatMap((facts) => Object.entries(facts))) {
       const own = types.split(", ");
       const constant = this.#constantByPath.get(path) ??
-        { anyTypes: new Set<string>(), allTypes: new Set(own), values, count: 0 };
+        { anyTypes: new Set<string>(), allTypes: new Set(own), values, countByValues: new Map(), count: 0 };
       this.#constantByPath.set(path, constant);
       for (const type of own) constant.anyTypes.add(type);
       for (const type of constant.allTypes) if (!own.includes(type)) constant.allTypes.delete(type);
       if (constant.values !== values) constant.values = undefined;
+      constant.countByValues.set(values, (constant.countByValues.get(values) ?? 0) + 1);
       constant.count++;
     }
     this.#openPaths = new Set([...this.#constantByPath].filter(([, { count }]) => count < this.#count)
@@ -83,8 +90,13 @@ export class Norm {
     if (hasContent && (isEmptied || isShorter || own.every((type) => !constant.anyTypes.has(type)))) {
       return { path, kind: "loss", found, usual };
     }
-    return constant.values === undefined || constant.values === values ? undefined
-      : { path, kind: "value", found, usual };
+    if (constant.countByValues.has(values)) return undefined;
+    if (constant.values !== undefined) return { path, kind: "value", found, usual };
+    const choices = [...constant.countByValues];
+    return types === "text" && choices.length <= choicesMax && choices.every(([, count]) => count > 1) ? {
+      path, kind: "value", found, usual: factText(path, types, choices.map(([text]) => text).sort().join(" or ")),
+      isUncertain: true,
+    } : undefined;
   }
 }
 

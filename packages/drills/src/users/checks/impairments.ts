@@ -40,6 +40,7 @@ export class Impairments {
   readonly #outages: readonly InstancePeriod[];
   /** The most specific descriptions come first. Each map has an index for an instance, and one for its reads. */
   readonly #indexes: readonly ReadonlyMap<string, CallIndex>[];
+  readonly #failed: ReadonlyMap<string, CallIndex>;
 
   constructor({ faults, periods, calls, serviceCalls = [], records }: ImpairmentInput) {
     this.#faults = faults;
@@ -53,12 +54,14 @@ export class Impairments {
     const relayed = (some: readonly RelayedCall[], adjective: string): readonly BadCall[] =>
       some.map(({ instance, began, ended, operation = "call" }) =>
         ({ instance, began, ended, isRead: !writing.test(operation), text: `a ${adjective} ${operation}` }));
-    const recorded = records.flatMap((record): readonly BadCall[] => {
+    const badOf = (record: RequestRecord): readonly BadCall[] => {
       const { began, ended, operation } = record;
       const text = describeBadCall(record);
       return text === undefined ? []
         : [{ instance: instanceOf(record) ?? "", began, ended, isRead: !writing.test(operation), text }];
-    });
+    };
+    const recorded = records.flatMap(badOf);
+    this.#failed = indexOf(records.filter(hasFailed).flatMap(badOf));
     const slow = calls.filter((call) => durationOf(call) > slowCallMs);
     const failed = serviceCalls.filter(({ failure }) => failure !== null).map(({ caller, name, began, ended }) =>
       ({ instance: caller, began, ended, isRead: true, text: `a failed call to ${name}` }));
@@ -82,6 +85,11 @@ export class Impairments {
   badCallIn(instance: string | null, span: Timed, onlyReads = false): string | undefined {
     const keys = [instance ?? "", ""].map((name) => (onlyReads ? `${name} reads` : name));
     return this.#indexes.flatMap((index) => keys.flatMap((key) => index.get(key)?.find(span) ?? []))[0]?.text;
+  }
+
+  /** Like `badCallIn`, for a read that got no data at all. */
+  failedReadIn(instance: string | null, span: Timed): string | undefined {
+    return [instance ?? "", ""].flatMap((name) => this.#failed.get(`${name} reads`)?.find(span) ?? [])[0]?.text;
   }
 
   /** Returns a noun phrase if reads were stale, or a dependency was down, in this time. */
@@ -110,8 +118,12 @@ export function describeBadCall(record: RequestRecord): string | undefined {
   const article = /^[AEIOU]/.test(operation) ? "an" : "a";
   if (wasResponseLost(record) && writing.test(operation)) return `${article} ${operation} whose response was lost`;
   if (injectedEffect(record) === "partly") return `${article} ${operation} that was processed only in part`;
-  if (isFailure(record) || injectedEffect(record) === "AccessDeniedException") return `a failed ${operation}`;
+  if (hasFailed(record)) return `a failed ${operation}`;
   return injectedEffect(record) === null ? undefined : `a late ${operation}`;
+}
+
+function hasFailed(record: RequestRecord): boolean {
+  return isFailure(record) || injectedEffect(record) === "AccessDeniedException";
 }
 
 /** A relay names its instance, which the router adds to the description of the client. */

@@ -161,7 +161,8 @@ function deviationsIn(tableNorm: TableNorm, state: ItemState): readonly Deviatio
     const type = found > occurrences ? "duplicated" : "lost";
     return [{ type, table, found: `its id ${timesText(found)} in ${table}`, usual: `it ${timesText(occurrences)}` }];
   }
-  const differences: readonly Difference[] = isShared ? [] : norm?.differencesOf(factsIn(state, table)) ?? [];
+  const differences: readonly Difference[] = isShared ? []
+    : norm?.differencesOf(factsIn(state, table)).filter(({ isUncertain }) => !isUncertain) ?? [];
   return differences.map(({ path, found: text, usual }) => ({
     type: applied.length < writesMin ? "never completed" : "changed", table, path: path.replace(/^\[\]\.?/, ""),
     found: `${text.replace('"[].', '"')} in ${table}`, usual: usual.replace('"[].', '"'),

@@ -98,6 +98,11 @@ export function findVerificationFindings(
         message: `reads right after ${route} did not see that write${stale.cause}. ${example(stale.members)}`,
         fix: "Read with ConsistentRead and not from an index or a cache, or return the written data in the response.",
       }),
+      ...finding(stale.failed, {
+        type: "wrong", level: "error", of: stale.of,
+        message: `reads right after ${route} denied that write, after ${stale.failure}. ${example(stale.failed)}`,
+        fix: "Respond with an error if the data cannot be read.",
+      }),
     ];
   });
 }
@@ -113,13 +118,17 @@ function findStaleReads({ times, impairments }: CheckContext, all: readonly Veri
     return read !== undefined && (isKept(read) || isDenial(read.answer) || isStaleError(read))
       ? [{ ...verified, evidence: [read], read }] : [];
   });
-  const members = answered.filter(({ read, fate }) => !isKept(read) && (fate === "kept" || fate === "partial"));
+  const missing = answered.filter(({ read, fate }) => !isKept(read) && (fate === "kept" || fate === "partial"));
+  const failureOf = ({ read }: (typeof answered)[number]): string | undefined =>
+    (impairments.badSourceIn(read) === undefined ? impairments.failedReadIn(read.instance, read) : undefined);
+  const { members = [], failed = [] } = Object.groupBy(missing, (each) => (failureOf(each) ? "failed" : "members"));
   const countSteady = (some: typeof answered): number =>
     some.filter(({ read }) => read.ended < times.faultsBegan).length;
   const isUsual = countSteady(members) > 0 && 2 * countSteady(members) >= countSteady(answered);
   const cause = commonest(members.flatMap(({ read }) =>
     impairments.badSourceIn(read) ?? impairments.badCallIn(read.instance, read) ?? []));
   return {
+    failed, failure: commonest(failed.map(failureOf)),
     members, of: answered.length, level: isUsual && !isImmediate ? "warning" as const : "error" as const,
     cause: isUsual ? ", also in the steady state" : cause === undefined ? "" : `, after ${cause}`,
   };

@@ -63,9 +63,9 @@ export const areas: Readonly<Record<AreaName, Area>> = {
     sources: [...folders("packages", "drills", "zonal-service", "cli/src/drills"), "deploy/compose/"],
     tests: [
       "test/drills/", "test/upgrade/683bcd34/drills.", "test/compose/check-experiments.ts", "test/compose/project/",
-      "packages/cli/test/readme-drill.", "services/console/test/drills-page.",
+      "test/upgrade/d0f350f3/", "packages/cli/test/readme-drill.", "services/console/test/drills-page.",
     ],
-    affects: ["console", "exercises"],
+    affects: ["examples", "console", "exercises"],
   },
   examples: {
     sources: ["drills/", "examples/"],

@@ -22,6 +22,8 @@ const toleratesLoad: readonly string[] = [
   "acceptance", "adapters", "compatibility", "ecosystem", "exercises", "explore", "guard", "lab", "moto", "python",
   "transfer", "upgrade",
 ];
+/** It runs a drill with a service. */
+const timedUpgrade = "test/upgrade/d0f350f3/";
 
 const processModules = ["node:child_process", "playwright-core"];
 const realTimeModules = ["node:timers/promises", "packages/foundation/src/real-clock.ts"];
@@ -35,7 +37,8 @@ export function tierOf(path: string, graph: ImportGraph): Tier {
   if (path.startsWith("test/simulation/")) return "simulation";
   const modules = graph.modulesOf(path);
   const startsProcesses = processModules.some((module) => modules.has(module));
-  if (path.startsWith("test/") && !toleratesLoad.some((folder) => path.startsWith(`test/${folder}/`))) {
+  const isTolerant = toleratesLoad.some((folder) => path.startsWith(`test/${folder}/`));
+  if (path.startsWith("test/") && (!isTolerant || path.startsWith(timedUpgrade))) {
     const ownModules = graph.modulesOf(path, (module) => module.startsWith("test/"));
     if (startsProcesses || realTimeModules.some((module) => ownModules.has(module))) return "timing";
   }

@@ -143,3 +143,14 @@ test("an instance that drops its open requests on SIGTERM gets a warning, unless
   assert.match(warningsOfAll(allOf(results)).join("\n"),
     /^An instance is terminated while in rotation: .* dropped \d requests in progress\.[^\n]*$/);
 });
+
+test("a service that has worked is started again if one of its later starts fails", async () => {
+  let starts = 0;
+  const { results, messages } = await runVirtualScenarios(drill(), (process) => {
+    if (++starts === 5) void process.sleep(1).then(() => process.exit(1));
+    let isOpen = false;
+    return async ({ path }) => (await process.sleep(5), path === "/health" || !(isOpen ||= !await process.call()) ? 200 : 500);
+  }, ["errors", "instances-restart"]);
+  assert.deepEqual(results.map(({ verdict }) => verdict?.outcome), ["failed", "passed"]);
+  assert.match(messages.at(-1) ?? "", /^The service fails without a fault, so/);
+});

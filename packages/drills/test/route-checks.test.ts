@@ -319,3 +319,13 @@ test("a 4xx after a failed call is wrong, unless it invites a retry, also occurs
   }, reading).found, []);
   assert.deepEqual(judgeScript(hiding(() => [1], "", 404), { ...reading, ignore: [{ route: "GET /products" }] }).found, []);
 });
+
+test("a request whose worker in another program was killed is never completed, and not lost", () => {
+  const periods = [{ instance: "mailer@az-1", state: "killed" as const, began: timeOf(90), ended: timeOf(120) }];
+  const { found, findings } = judgeScript(({ n, id, put, respond }) => {
+    respond(202);
+    if (n !== 90) put("Mails", { id }, { after: 300, by: "mailer@az-1" });
+  }, { periods });
+  assert.deepEqual(found, ["error: 1 never completed"]);
+  assert.match(findings[0]?.message ?? "", /mailer@az-1 does this work, and was down at that time\.$/);
+});

@@ -70,3 +70,14 @@ test("a dependency without which users recover is no single point of failure, an
   const idle = period("web@az-1", "dead connection", 0, Infinity, "cache@az-2");
   assert.doesNotMatch(causesOf([connected("web@az-1", "cache@az-2"), idle], 8_000).join(), /dead connection/);
 });
+
+test("a service whose instances are all cut off is a dead dependency, and not a dead instance", () => {
+  const cut = (name: string) => period(name, "cut off", 5_000, 15_000);
+  assert.match(causesOf([cut("cart@az-1"), cut("cart@az-3")], 15_000, true)[0] ?? "", /^dead dependency \(cart\)/);
+});
+
+test("a connection that was dead before the faults is silent only from their start", () => {
+  const old = ["dead connection", "unacknowledged data"]
+    .map((state) => period("web@az-1", state as never, -60_000, Infinity, "orders@az-2"));
+  assert.match(causesOf([connected("web@az-1", "orders@az-2"), ...failovers, ...old], 25_000)[0] ?? "", /stayed silent for 20 s after/);
+});

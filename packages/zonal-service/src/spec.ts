@@ -116,6 +116,8 @@ export const rateDefault = 30;
 export const rateMax = 5_000;
 export const timeoutMsDefault = 2_000;
 export const settleMsDefault = 10_000;
+/** A worker of `services` may take its work from SQS, which delivers a dead worker's message again after 30 s. */
+export const systemSettleMsDefault = 35_000;
 /** The number of users' requests that a drill keeps. */
 export const userRequestsMax = 500_000;
 

@@ -21,13 +21,15 @@ export function addProject({ folder }: Checkout): void {
 
 /** earlier.json in the checkout's folder must be a report of service.yaml. */
 export async function observe(checkout: Checkout): Promise<Observations> {
-  const observations = await observeRoutes(checkout);
+  const observations: Observations = {};
   for (const line of commands) {
     const first = checkout.run(line);
     // A drill has no verdict while the machine is overloaded.
     const { status, stdout } = /machine (is|was) overloaded/.test(first.stdout) ? checkout.run(line) : first;
     const facts = line.includes("--json") && stdout !== "" ? factsOf(JSON.parse(stdout)) : [];
     observations[`azimuth ${line}`] = [`exit code ${status}`, ...facts];
+    // The console shows a service only for a while after its drill.
+    if (line === commands[0]) Object.assign(observations, await observeRoutes(checkout));
   }
   const { drill, users, assertions, outcome, faults } = readReport(checkout, "reports/service.json");
   observations["the drill's JSON report"] = factsOf({ drill, users, assertions, outcome, faults });

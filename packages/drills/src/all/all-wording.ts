@@ -142,6 +142,8 @@ export function detailsOf(
     ...groupFindings(findings).slice(0, 2)
       .map(({ title, members }) => ["Finding", `${title}: ${members[0].message}`] as const),
     ...(outcome === "failed" ? fixesOf(verdict).map((fix) => ["Fix", fix] as const) : []),
+    ...(verdict.limitedBy === "machine"
+      ? [["Fix", "Lower the rate, stop other programs, or put fewer services in the zones."] as const] : []),
     ["Repeat", `${command} --seed ${seed} --only ${only}`],
   ];
 }
@@ -177,7 +179,7 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     ?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];
   return [
     ...[...Map.groupBy(scenarios, ({ untested }) => untested)].flatMap(([reason, own]) => (reason === undefined ? []
-      : `${listText(own.map(({ title }) => `"${title}"`))} ${own.length > 1 ? "were" : "was"} not tested: ${reason}.`)),
+      : `${own.length > 1 ? `${own.length} scenarios were` : `"${own[0]?.title}" was`} not tested: ${reason}.`)),
     ...(verdicts.length > 0 && checks.every(({ subject }) => subject !== "items")
       ? ["No stored item was traced to its request, so a request that is applied twice may go unnoticed."] : []),
     ...unchecked, ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),

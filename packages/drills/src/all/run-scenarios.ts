@@ -37,6 +37,8 @@ export interface ScenarioDeps {
 
 /** A machine that is overloaded more often will not become quiet. */
 const repeatsMax = 3;
+/** The runs of one scenario. A service that has worked may fail a start by chance, as when its instances race. */
+const attemptsMax = 3;
 
 /** `base` has the service, its traffic and its setup. */
 export async function runScenarios(
@@ -65,13 +67,14 @@ export async function runScenarios(
       };
       const skipped = deps.isInterrupted() ? "the run was stopped"
         : stopReason ?? findNoTarget(scenario, base, results);
-      const isFresh = !kept.isRunning;
+      const hasWorked = results.some(({ verdict }) => verdict?.faults.length);
       let [running, verdict] = skipped === undefined ? await run(drill, position) : [];
-      const reason = verdict?.outcome !== "none" || deps.isInterrupted() ? undefined
-        : verdict.limitedBy === "application" && !isFresh ? "The service fails without a fault"
-        : verdict.limitedBy === "machine" ? (repeats++ < repeatsMax ? "The machine was overloaded" : undefined)
-        : hasRelapsed(verdict) ? "Users were slow or failed again just as the scenario ended" : undefined;
-      if (reason !== undefined) {
+      for (let attempt = 1; verdict?.outcome === "none" && attempt < attemptsMax && !deps.isInterrupted(); attempt++) {
+        const reason = hasNotBegun(verdict) && hasWorked ? "The service fails without a fault"
+          : verdict.limitedBy === "machine" ? (repeats++ < repeatsMax ? "The machine was overloaded" : undefined)
+          : attempt === 1 && hasRelapsed(verdict) ? "Users were slow or failed again just as the scenario ended"
+          : undefined;
+        if (reason === undefined) break;
         deps.report(`${reason}, so the service is restarted and the scenario runs again.`);
         await kept.stop();
         [running, verdict] = await run(drill, position);
@@ -82,9 +85,8 @@ export async function runScenarios(
       if (verdict === undefined) continue;
       history = running?.history?.();
       if (scenario.file === "az-1-loses-power") losses.push({ zone: scenario.zone as string, verdict });
-      const hasNotBegun = verdict.faults.length === 0 && verdict.limitedBy !== "machine";
-      if (hasNotBegun) stopReason = "the service does not work without a fault";
-      const damage = hasNotBegun || position === chosen.length - 1 ? undefined : describeDamage(verdict);
+      if (hasNotBegun(verdict)) stopReason = "the service does not work without a fault";
+      const damage = position === chosen.length - 1 ? undefined : describeDamage(verdict);
       if (damage === undefined) continue;
       deps.report(`The service ${damage}, so it is restarted.`);
       await kept.stop();
@@ -105,6 +107,10 @@ function findNoTarget(
     ? "no program calls DynamoDB" : undefined;
 }
 
+function hasNotBegun({ faults, limitedBy }: DrillVerdict): boolean {
+  return faults.length === 0 && limitedBy !== "machine";
+}
+
 /** A scenario ends as soon as users seem to have recovered, and the requests then in progress may contradict that. */
 function hasRelapsed({ assertions, users }: DrillVerdict): boolean {
   return users?.recoveryMs === null &&
@@ -115,6 +121,7 @@ function hasRelapsed({ assertions, users }: DrillVerdict): boolean {
 function describeDamage({ users, faults }: DrillVerdict): string | undefined {
   if (faults.length === 0) return undefined;
   if (users?.recoveryMs === null || users?.absent?.length) return "has not recovered";
+  if (users?.awaited !== undefined) return "still waits on a dead connection";
   return users?.findings.some(({ type, level }) => level === "error" && /^(never completed|wrong|stale)$/.test(type))
     ? "may have kept a wrong state" : undefined;
 }

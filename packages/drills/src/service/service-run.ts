@@ -9,7 +9,8 @@ import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import { MachineWatch } from "@azimuth/zonal-service/machine-load.ts";
 import { programOf, programsOf } from "@azimuth/zonal-service/programs.ts";
 import {
-  isGenerated, ServiceError, settleMsDefault, stickyCookie, userRequestsMax, type ServiceSpec, type TrafficSpec,
+  isGenerated, ServiceError, settleMsDefault, stickyCookie, systemSettleMsDefault, userRequestsMax, type ServiceSpec,
+  type TrafficSpec,
 } from "@azimuth/zonal-service/spec.ts";
 import { Generator, type Acknowledged } from "@azimuth/zonal-service/traffic/generator.ts";
 import { isCredentialName, Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
@@ -237,7 +238,8 @@ export class ServiceRun {
   async check(
     deps: Pick<ItemReaderDeps, "checker" | "traffic">, input: Pick<RoutesInput, "drill" | "faults" | "times">,
   ): Promise<void> {
-    const { clock, traffic: { settleMs = settleMsDefault }, ending, report } = this.#spec;
+    const { clock, service, traffic, ending, report } = this.#spec;
+    const { settleMs = service.backends === undefined ? settleMsDefault : systemSettleMsDefault } = traffic;
     const { requests, periods } = await this.stopTraffic();
     const began = clock.now();
     if (input.faults.length > 0) {

@@ -7,7 +7,7 @@ import type { LoggedFault } from "../fault-log.ts";
 import type { ServiceRecord } from "./measure-users.ts";
 
 export interface Reach {
-  /** The backends that were called, and the workers. */
+  /** The backends that were called or made calls, and the workers. */
   readonly used: readonly string[];
   readonly unused: readonly string[];
   readonly spared: readonly string[];
@@ -25,12 +25,14 @@ export function findReach(
     ...periods.filter(({ state }) => state === "connected").map(({ peer = "" }) => serviceNameOf(peer)),
   ]);
   const callers = [...new Set(calls.map(({ instance }) => instance))];
+  // A worker may serve HTTP only for its health check.
+  const active = new Set([...callers, ...serviceCalls.map(({ caller }) => caller)].map(serviceNameOf));
   const reached = new Set(faults.flatMap(({ spec, instances = [] }) =>
     (spec.kind === "answers" || spec.kind === "endpoint" ? callers.filter((name) => (spec.caller ?? name) === name)
       : instances)).map(serviceNameOf));
   const namesOf = (programs: readonly ServiceSpec[] = []): readonly string[] => programs.map(({ name = "" }) => name);
   const { used, unused } = Object.groupBy(service.backends, ({ name, protocol }) =>
-    (protocol === "none" || called.has(name) ? "used" : "unused"));
+    (protocol === "none" || called.has(name) || active.has(name) ? "used" : "unused"));
   return {
     used: namesOf(used), unused: namesOf(unused), hasCalls: called.size > 0,
     spared: namesOf(programsOf(service)).filter((name) => !reached.has(name)),

@@ -78,9 +78,10 @@ export class Sources {
     const causes = findCauses(evidence);
     const sourceOf = (group: CauseGroup): Source => {
       const single = group.cause === "dead instance" ? this.#singlePointText(service, group) : "";
+      const isGone = single !== "" || (group.cause === "dead instance" && this.#hasNoInstance(service, group));
       const verb = group.members.some(({ failure }) => failure !== null) ? "failed" : "were slow";
       return {
-        cause: single === "" ? group.cause : "dead dependency", service: group.source?.service ?? service,
+        cause: isGone ? "dead dependency" : group.cause, service: group.source?.service ?? service,
         describe: () => `its calls to ${service} ${verb}. ${describeGroup(evidence, causes, group)}${single}`,
       };
     };
@@ -125,7 +126,9 @@ export class Sources {
       const { periods: all, times } = this.#all;
       const kept = all.filter((each) =>
         each.state === "dead connection" && periods.some(({ peer }) => peer === each.peer) && overlaps(each, span));
-      const silentMs = Math.max(0, ...kept.map(({ began, ended }) => Math.min(ended, times.ended) - began));
+      // An idle connection may have been dead since the failover of an earlier scenario.
+      const silentMs = Math.max(0, ...kept.map(({ began, ended }) =>
+        Math.min(ended, times.ended) - Math.max(began, times.faultsBegan)));
       const end = kept.some(({ ended }) => ended >= times.ended) ? ", and was still open when the drill ended" : "";
       return `its connection to ${names} stayed silent for ${durationText(silentMs)} after the failover${end}.`;
     });
@@ -156,6 +159,13 @@ export class Sources {
     const source = this.#sourceByKey.get(key) ?? { cause, service, describe: (span) => describe(service, span) };
     this.#sourceByKey.set(key, source);
     return source;
+  }
+
+  #hasNoInstance(service: string, span: Timed): boolean {
+    const { instances, periods } = this.#all;
+    const down = periods.filter((period) => takenStates.includes(period.state) && overlaps(period, span));
+    return instances.filter(({ name }) => serviceNameOf(name) === service)
+      .every(({ name }) => down.some(({ instance }) => instance === name));
   }
 
   /** Returns a sentence if the service has one instance, and the failures lasted for as long as that was lost. */

@@ -66,9 +66,10 @@ function isDependency({ protocol, isDirect }: ServiceSpec): boolean {
   return protocol === "tcp" || isDirect === true;
 }
 
-function startHint({ compose, protocol, port }: ServiceSpec): string {
-  if (protocol === "none") return "Its container must keep running; `docker compose logs` shows its output.";
+/** `position` is that of the instance among those of its program. The first worker has the service's own name. */
+function startHint({ compose, protocol, port }: ServiceSpec, position: number): string {
+  const name = protocol === "none" && position === 0 ? compose : `${compose}-${position + 1}`;
   const check = protocol === "tcp" ? "" : ", and respond to its `ready` path";
-  return `An instance must listen on 0.0.0.0:${port}${check}. ` +
-    `\`docker compose logs ${compose}-1\` shows the output of the first.`;
+  const need = protocol === "none" ? "keep running" : `listen on 0.0.0.0:${port}${check}`;
+  return `Its container must ${need}. Compose's command \`logs ${name}\` shows its output.`;
 }

@@ -30,7 +30,7 @@ export interface CheckDeps {
   /** Reports progress. */
   report(message: string): void;
   /** Returns a sentence for a user whose instance does not become ready, if the instance is not a local process. */
-  readonly startHint?: ((program: ServiceSpec) => string) | undefined;
+  readonly startHint?: ((program: ServiceSpec, position: number) => string) | undefined;
   /** Returns whether a launched instance has a process, where that may come later. */
   readonly isRunning?: ((instance: string) => boolean) | undefined;
 }
@@ -99,7 +99,8 @@ export class Readiness {
   async require(member: Member, ending: Ending): Promise<void> {
     const { clock, report, startHint, isOver } = this.#deps;
     const { name, program, balancer, instance } = member;
-    const hint = startHint?.(program) ?? hintByProtocol[program.protocol ?? "http"];
+    const position = this.#members.filter((each) => each.program === program).indexOf(member);
+    const hint = startHint?.(program, position) ?? hintByProtocol[program.protocol ?? "http"];
     const [began, limit] = [clock.now(), durationText(program.startupMs)];
     let hasReported = false;
     while (!ending.isOver && !isOver()) {

@@ -35,7 +35,7 @@ export interface InstanceHost {
   /** The address on which the relays and the load balancer listen. */
   readonly listenHost: string;
   /** Returns a sentence for a user whose instance does not become ready. */
-  readonly startHint?: (program: ServiceSpec) => string;
+  readonly startHint?: (program: ServiceSpec, position: number) => string;
   readonly isRunning?: (instance: string) => boolean;
   /** With false, the start waits only for the service that gets the traffic. */
   readonly awaitsBackends?: boolean;

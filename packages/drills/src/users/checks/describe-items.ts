@@ -32,7 +32,7 @@ const fixByType: Partial<Readonly<Record<RouteFindingType, string>>> = {
 
 /** Returns undefined if nothing in the request's own history explains the deviation. */
 export function explainDeviation(
-  { impairments }: CheckContext, { lagMs }: Route, { trace, deviation: { type, table } }: Deviating,
+  { impairments }: CheckContext, { lagMs }: Route, { trace, deviation: { type, table, workers = [] } }: Deviating,
 ): Explanation | undefined {
   const { last, writes } = trace;
   const fix = fixByType[type] as string;
@@ -65,6 +65,9 @@ export function explainDeviation(
     };
   }
   const span = { began, ended: Math.max(last.ended + lagMs, writes.at(-1)?.ended ?? 0) };
+  const [worker] = workers.flatMap((name) =>
+    impairments.periodIn(name, ["losing power", "killed", "stopped", "crashed", "paused", "cut off"], span) ?? []);
+  if (worker !== undefined) return { sentence: `${worker.instance} does this work, and was down at that time.`, fix };
   const problem = [...own, ...writes].find((write) => write.problem !== undefined)?.problem ??
     [last, ...writes].map(({ instance }) => impairments.badCallIn(instance, span)).find(Boolean) ??
     impairments.badSourceIn(span);

@@ -1,6 +1,7 @@
 // Describes what a request has left in DynamoDB, and how that deviates from what the requests of its route left in the
 // steady state. check-items.ts decides which deviations are findings.
 import type { Item } from "@azimuth/harness/data/item.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { factsOf, type Facts } from "@azimuth/zonal-service/traffic/facts.ts";
 import { numberOf } from "@azimuth/zonal-service/traffic/json.ts";
 import type { RouteFindingType } from "../../findings/finding.ts";
@@ -55,6 +56,8 @@ export interface Deviation {
   /** What the request left, such as "2 items in Shipments", and what each left in the steady state. */
   readonly found: string;
   readonly usual: string;
+  /** The instances of another program that write this table after the response. */
+  readonly workers?: readonly string[];
 }
 
 /** What all requests of the steady state have left in one table. */
@@ -68,6 +71,7 @@ interface TableNorm {
   /** Whether the table is written after the acknowledgement, and how many writes it takes at least. */
   readonly isDeferred: boolean;
   readonly writesMin: number;
+  readonly workers: readonly string[];
 }
 
 const passingShareMin = 0.9;
@@ -141,19 +145,24 @@ function normOf(table: string, steady: readonly ItemState[]): TableNorm {
     occurrences: states.every((state) => state?.occurrences === occurrences) ? occurrences : undefined,
     norm: isOwn ? new Norm(steady.map((state) => factsIn(state, table))) : undefined,
     isDeferred: (percentileOf(lags, 50) as number) > 0,
+    workers: [...new Set(writes.flat().flatMap(({ instance }) => instance ?? []))]
+      .filter((name) => serviceNameOf(name) !== serviceNameOf(steady[0]?.trace.last.instance ?? "")),
     writesMin: percentileOf(writes.map(({ length }) => length), 0) as number,
   };
 }
 
 function deviationsIn(tableNorm: TableNorm, state: ItemState): readonly Deviation[] {
-  const { table, count, occurrences, valueCounts, norm, isDeferred, writesMin } = tableNorm;
+  const { table, count, occurrences, valueCounts, norm, isDeferred, writesMin, workers } = tableNorm;
   const { items = [], own = [], occurrences: found = 0 } = state.stateByTable.get(table) ?? {};
   const applied = state.trace.writes.filter((write) => write.table === table && write.isApplied);
   if (items.length !== count) {
-    const isWaiting = isDeferred && applied.length === 0 && state.trace.writes.some(({ isApplied }) => isApplied);
+    // A request may have reached its worker through a queue, which is not recorded.
+    const isWaiting = isDeferred && applied.length === 0 &&
+      (workers.length > 0 || state.trace.writes.some(({ isApplied }) => isApplied));
     const type = items.length < count ? (isWaiting ? "never completed" : "lost")
       : count === 0 ? "never completed" : "duplicated";
-    return [{ type, table, found: `${itemsText(items.length)} in ${table}`, usual: count === 0 ? "none" : `${count}` }];
+    const usual = count === 0 ? "none" : `${count}`;
+    return [{ type, table, found: `${itemsText(items.length)} in ${table}`, usual, ...(isWaiting && { workers }) }];
   }
   const isShared = own.length < count;
   const isComparable = occurrences !== undefined && valueCounts.has(state.trace.values.length);

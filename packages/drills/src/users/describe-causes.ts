@@ -97,7 +97,8 @@ const describers: Readonly<Record<OwnCause, (subject: Subject) => string>> = {
     `${names} responded with errors while reads could be stale, and no DynamoDB call failed during those requests.`,
   "machine": () =>
     "The requests failed before the load balancer had accepted them: this machine was too busy, or had no port left.",
-  "unknown": (subject) => (isObserved(subject) ? `The evidence shows no cause at ${subject.names}.`
+  "unknown": (subject) => (isObserved(subject) || !subject.evidence.unattributedCalls?.length
+    ? `The evidence shows no cause at ${subject.names}.`
     : `The cause is unknown, because the DynamoDB calls of ${subject.names} are not observed.`),
 };
 

@@ -180,6 +180,24 @@ test("a saved history gives the same verdict, has no credential, and is refused 
   }
 });
 
+test("a system without DynamoDB calls has all its assertions checked, and none passes without evidence", async () => {
+  const judge = async (assertion: string, rate = 30) => {
+    const { historyLines } = await runVirtual(`name: test\nsteady: 2s\nrecovery: 4s\nassertions: [${assertion}]
+services: { web: { run: w }, cart: { run: c } }\ntraffic: { rate: ${rate}, requests: [GET /a, GET /b] }
+steps: [{ fault: shift, target: az-1, for: 2s }]`, () => async () => 200);
+    const history = await readHistory(historyLines);
+    if (typeof history === "string" || history.service === undefined) return assert.fail();
+    const serviceCalls = history.service.requests.map((each) => ({ ...each, name: "cart", caller: "web@az-1", instance: "cart@az-1" }));
+    const { outcome, assertions } = buildVerdict({ ...history, service: { ...history.service, serviceCalls } });
+    return `${outcome}, ${assertions.at(-1)?.result}`;
+  };
+  assert.deepEqual([await judge("command: 'false'"), await judge("findings: 0"), await judge("findings: 0", 1)],
+    ["failed, failed", "passed, passed", "none, untested"]);
+  for (const ofCalls of ["errors: 0%", "latency: p99 1s", "outage: 5s", "recovery: 4s"]) {
+    assert.equal(await judge(ofCalls), "none, untested", ofCalls);
+  }
+});
+
 test("a drill that is stopped while it verifies has no verdict", async () => {
   const { outcome, why } = await runVirtual(drill(outage, { more: "assertions: [command: 'false']" }), correct, { stopOn: "Verifying" });
   assert.deepEqual([outcome, why], ["none", "The drill was stopped early."]);

@@ -44,8 +44,8 @@ export interface Evidence {
   readonly results?: Readonly<Record<string, AssertionResult>>;
   /** The number of a service's requests with a finding, and with a warning. */
   readonly ofRoutes?: Readonly<Record<"findings" | "warnings", number>>;
-  /** Whether the programs of a service called each other, which is evidence also without DynamoDB. */
-  readonly hasOtherCalls?: boolean;
+  /** Whether responses of programs that call each other were compared, which is evidence also without DynamoDB. */
+  readonly hasComparedResponses?: boolean;
   readonly tolerate?: Tolerate;
   readonly regions?: RegionsSummary | undefined;
 }
@@ -63,6 +63,7 @@ export interface Unrecorded {
   readonly hasHiddenLoss: boolean;
 }
 
+const noCalls = "no DynamoDB call was made";
 const hiddenLoss = "the recorded traffic stopped or collapsed, but a router that does not respond may have served it";
 
 export function checkAssertion(
@@ -74,9 +75,9 @@ export function checkAssertion(
     case "errors":
       return checkErrors(assertion.percentMax, evidence);
     case "latency": {
-      const ms = percentileOf(calls.map(({ began, ended }) => ended - began), assertion.percentile) ?? 0;
-      return resultOf(`p${assertion.percentile} latency is at most ${durationText(assertion.msMax)}`,
-        ms <= assertion.msMax, durationText(ms));
+      const ms = percentileOf(calls.map(({ began, ended }) => ended - began), assertion.percentile);
+      const name = `p${assertion.percentile} latency is at most ${durationText(assertion.msMax)}`;
+      return ms === undefined ? untested(name, noCalls) : resultOf(name, ms <= assertion.msMax, durationText(ms));
     }
     case "outage": {
       const name = `no table is unavailable for more than ${durationText(assertion.msMax)}`;
@@ -123,8 +124,9 @@ export async function runAssertion(
 
 function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
   const { stats, calls } = evidence;
-  const percent = stats.calls === 0 ? 0 : (100 * stats.failed) / stats.calls;
   const name = `at most ${percentMax}% of calls fail after retries`;
+  if (stats.calls === 0) return untested(name, noCalls);
+  const percent = (100 * stats.failed) / stats.calls;
   const down = evidence.regions?.traffic.find(({ calls: count, downMs }) => count > 0 && downMs > 0);
   if (down !== undefined && percent <= percentMax) {
     return untested(name, `the calls to ${down.region} were not recorded while it was down; assert "outage"`);
@@ -210,7 +212,8 @@ function checkFindings(kind: "findings" | "warnings", max: number, evidence: Evi
   }
   if (length <= max && evidence.missingAnalysis !== undefined) return untested(name, evidence.missingAnalysis);
   if (analysed === 0 && length <= max) {
-    return evidence.hasOtherCalls ? resultOf(name, true, `${length || "none"} in the responses; no item was used`)
+    return evidence.hasComparedResponses
+      ? resultOf(name, true, `${length || "none"} in the responses; no item was used`)
       : untested(name, "no request could be analysed");
   }
   if (length <= max && regions?.missingEvidence) return untested(name, regions.missingEvidence);

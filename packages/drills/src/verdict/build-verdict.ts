@@ -194,7 +194,8 @@ function examine(
   const evidence: Evidence = {
     ...seen, hasFaults: faults.some((fault) => !isEnvironment(fault, seen.times)), regions: regions?.summary,
     results: readBack.results, ofRoutes: { findings: countOf("error"), warnings: countOf("warning") },
-    hasOtherCalls: users?.hasCallsBetweenPrograms === true,
+    hasComparedResponses: users?.hasCallsBetweenPrograms === true &&
+      users.summary.checks.some(({ checked }) => checked > 0),
     lastOutsideFault: faults.find(({ outside, ended }) => outside && ended === seen.times.faultsEnded),
     findings: kept.filter(({ level }) => level === "error"),
     warnings: kept.filter(({ level }) => level === "warning"),
@@ -242,14 +243,14 @@ function unanalysedTablesOf(segments: readonly Traffic[]): readonly string[] {
 }
 
 function missingTrafficReason(
-  { log: traffic, service }: History, calls: number, users: UsersJudgment | undefined,
+  { log: traffic, service, readBack }: History, calls: number, users: UsersJudgment | undefined,
 ): string | undefined {
   const { hasResponded, requests } = traffic;
   if (!hasResponded) return "No router returned its request log.";
   if (calls > 0) {
     return requests.some(({ input }) => input !== undefined) ? undefined : "The routers recorded no request bodies.";
   }
-  if (users?.hasCallsBetweenPrograms) return undefined;
+  if (users?.hasCallsBetweenPrograms && readBack !== undefined) return undefined;
   if (service !== undefined) return "The service made no DynamoDB call during the drill: send requests that need one.";
   return "No request arrived during the drill: run your application, or give the drill a load.";
 }

@@ -31,7 +31,9 @@ export async function collectHistory(deps: DrillDeps, run: DrillRecord, sources:
   const { found: tables, descriptions, gaps: undescribed } =
     await describeTables(client, run.why === undefined ? log.requests : [], clock.now() + readBackMsMax);
   const history = { ...run, version: 1, log, layout: traffic.replication.layout, descriptions, undescribed } as const;
-  if (run.why !== undefined || !log.requests.some(isOfApplication)) return history;
+  // The programs of `services` can get a verdict without a DynamoDB call, so their assertions must run too.
+  const mayGetVerdict = log.requests.some(isOfApplication) || run.drill.service?.backends !== undefined;
+  if (run.why !== undefined || !mayGetVerdict) return history;
   const regional = traffic.replication.isRegional ? new RegionalTables(descriptions, log.requests) : undefined;
   const drained = regional && await awaitRegions(deps, traffic, regional, length);
   const { gaps } = await readWrittenItems(client, log.requests, tables, clock.now() + readBackMsMax, reads);

@@ -30,6 +30,8 @@ const managedStores = [
   [/mongo/, "27017"], [/rabbitmq/, "5672"], [/mssql/, "1433"], [/elasticsearch|opensearch/, "9200"],
 ] as const;
 const otherStores = [[/memcached/, "11211"], [/(^|\/)nats\b/, "4222"], [/cassandra|scylla/, "9042"]] as const;
+/** These tell their clients their own name, so they can have no gateway. */
+const selfNamingStores = /kafka|zookeeper|redpanda/;
 const tools = new RegExp("admin|commander|insight|dashboard|kibana|grafana|prometheus|exporter|jaeger|zipkin|otel|" +
   "opentelemetry|xray|datadog|loki|swagger|mailhog|mailpit|mailcatcher|mongo-express|kafdrop|portainer|devcontainer|" +
   "(\\b|_)(ui|gui|docs|viewer|manager)(\\b|_)");
@@ -53,7 +55,7 @@ export function proposePlace(
   const isUsed = isReached(front, service, active);
   const isOwn = fields["build"] !== undefined || active.some((each) => asEmulator(each) && calls(service, each));
   const words = `${name} ${commandOf(fields)}`;
-  if (otherStores.some(([pattern]) => pattern.test(image)) || /kafka|zookeeper|redpanda/.test(image)) {
+  if (otherStores.some(([pattern]) => pattern.test(image)) || selfNamingStores.test(image)) {
     return { place: asDependency(project, service, singleZone) };
   }
   if (schedulers.test(words) && !isUsed) return { place: { protocol: "none", zones: [singleZone] } };
@@ -88,7 +90,7 @@ export function asDependency(project: Project, service: UserService, zone: strin
   const usual = [...managedStores, ...otherStores].find(([pattern]) => pattern.test(image))?.[1];
   const moved = /(?:--port[ =]|-p )(\d+)/.exec(commandOf(service.fields))?.[1] ?? service.environment["PGPORT"];
   const port = usual === undefined ? listed[0] : moved ?? usual;
-  const isDirect = port === undefined || namesItself(service) || /kafka|zookeeper|redpanda/.test(image);
+  const isDirect = port === undefined || namesItself(service) || selfNamingStores.test(image);
   return { protocol: "tcp", ...(!isDirect && { port: writtenPort(project, service, port) }), zones: [zone] };
 }
 

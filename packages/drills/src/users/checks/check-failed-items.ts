@@ -3,7 +3,7 @@
 import { commonest, isAccepted, type CheckContext } from "./check-context.ts";
 import type { ItemState, Route } from "./item-states.ts";
 import type { RouteFinding } from "./route-finding.ts";
-import { showOperation } from "./show-operation.ts";
+import { showItemState } from "./show-operation.ts";
 
 /** These statuses leave open whether the request has had an effect. */
 const undecidedStatuses: readonly number[] = [408, 429, 499];
@@ -12,14 +12,12 @@ const undecidedStatuses: readonly number[] = [408, 429, 499];
 export function checkFailedItems(
   context: CheckContext, { name, norm, normal }: Route, states: readonly ItemState[], of: number,
 ): readonly RouteFinding[] {
-  const show = ({ trace: { attempts, values, writes }, stateByTable }: ItemState) => showOperation(context, {
-    attempts, values, writes, items: [...stateByTable.values()].flatMap(({ items }) => items),
-  });
   const finding = (members: readonly ItemState[], rest: Pick<RouteFinding, "type" | "level" | "message" | "fix">) => {
     const [first] = members;
     return first === undefined || isAccepted(context, { type: rest.type, route: name, table: null }) ? [] : [{
-      ...rest, route: name, table: null, attributes: [], count: members.length, of, normal: show(normal),
-      faulty: show(first), message: `${members.length} of ${of} ${name} ${rest.message}`,
+      ...rest, route: name, table: null, attributes: [], count: members.length, of,
+      normal: showItemState(context, normal), faulty: showItemState(context, first),
+      message: `${members.length} of ${of} ${name} ${rest.message}`,
     }];
   };
   const lackOf = (state: ItemState) => norm.deviationsOf(state).find(({ type }) => type === "lost")?.found;

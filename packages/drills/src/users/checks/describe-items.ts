@@ -5,9 +5,9 @@ import { aftermathMs } from "./impairments.ts";
 import type { Deviation, ItemState, Route } from "./item-states.ts";
 import type { ItemWrite } from "./item-writes.ts";
 import { commonest, type CheckContext } from "./check-context.ts";
-import type { RouteFinding, ShownOperation } from "./route-finding.ts";
+import type { RouteFinding } from "./route-finding.ts";
 import type { Placed } from "./runs.ts";
-import { showOperation } from "./show-operation.ts";
+import { showItemState } from "./show-operation.ts";
 import { firstOf } from "./traces.ts";
 
 export interface Deviating extends ItemState, Placed {
@@ -96,17 +96,13 @@ export function describeDeviation(context: CheckContext, route: Route, { level, 
       `left${isVaried ? ", for example," : ""} ${found}; in the steady state each left ${usual}.`,
     stop ?? sentence ?? [], isRepeated ? "Its method does not promise that a repetition is harmless." : [],
   ];
-  const show = ({ trace, stateByTable }: ItemState): ShownOperation => showOperation(context, {
-    attempts: trace.attempts, values: trace.values, writes: trace.writes,
-    items: [...stateByTable.values()].flatMap(({ items }) => items),
-  });
   return {
     type, level, route: route.name, table, count: distinct.length, of: route.checked,
     message: sentences.flat().join(" "),
     attributes: [...new Set(members.flatMap(({ deviation }) => deviation.path ?? []))],
     fix: isRepeated ? "Accept an idempotency key, and store it with the write."
       : explanations[position]?.fix ?? fixByType[type] as string,
-    normal: show(route.normal), faulty: show(example),
+    normal: showItemState(context, route.normal), faulty: showItemState(context, example),
   };
 }
 

@@ -16,8 +16,6 @@ interface Constant {
   /** The types that occur at the path in any sample, and in every sample. */
   readonly anyTypes: Set<string>;
   readonly allTypes: Set<string>;
-  /** The values, if they are equal in all samples. */
-  values: string | undefined;
   readonly countByValues: Map<string, number>;
   count: number;
 }
@@ -40,11 +38,10 @@ export class Norm {
     for (const [path, [types, values]] of samples.flatMap((facts) => Object.entries(facts))) {
       const own = types.split(", ");
       const constant = this.#constantByPath.get(path) ??
-        { anyTypes: new Set<string>(), allTypes: new Set(own), values, countByValues: new Map(), count: 0 };
+        { anyTypes: new Set<string>(), allTypes: new Set(own), countByValues: new Map(), count: 0 };
       this.#constantByPath.set(path, constant);
       for (const type of own) constant.anyTypes.add(type);
       for (const type of constant.allTypes) if (!own.includes(type)) constant.allTypes.delete(type);
-      if (constant.values !== values) constant.values = undefined;
       constant.countByValues.set(values, (constant.countByValues.get(values) ?? 0) + 1);
       constant.count++;
     }
@@ -79,19 +76,20 @@ export class Norm {
         : undefined;
     }
     if (constant.count < this.#count) return undefined;
-    const usual = factText(path, [...constant.anyTypes].sort().join(", "), constant.values);
+    const [only] = constant.countByValues.size === 1 ? constant.countByValues.keys() : [];
+    const usual = factText(path, [...constant.anyTypes].sort().join(", "), only);
     if (fact === undefined) return { path, kind: "loss", found: absent, usual };
     const [types, values] = fact;
     const own = types.split(", ");
     const found = factText(path, types, values);
     const hasContent = [...constant.allTypes].some((type) => !(type in textByEmptyType));
     const isEmptied = own.some((type) => type in textByEmptyType && !constant.anyTypes.has(type));
-    const isShorter = types === "list" && Number(values) < Number(constant.values);
+    const isShorter = types === "list" && Number(values) < Number(only);
     if (hasContent && (isEmptied || isShorter || own.every((type) => !constant.anyTypes.has(type)))) {
       return { path, kind: "loss", found, usual };
     }
     if (constant.countByValues.has(values)) return undefined;
-    if (constant.values !== undefined) return { path, kind: "value", found, usual };
+    if (only !== undefined) return { path, kind: "value", found, usual };
     const choices = [...constant.countByValues];
     return types === "text" && choices.length <= choicesMax && choices.every(([, count]) => count > 1) ? {
       path, kind: "value", found, usual: factText(path, types, choices.map(([text]) => text).sort().join(" or ")),

@@ -6,7 +6,7 @@ import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { showRequest } from "../../findings/show-request.ts";
 import type { Timed } from "../../verdict/raised-latency.ts";
 import { instanceOf, overlaps } from "./impairments.ts";
-import type { StoredItem } from "./item-states.ts";
+import type { ItemState, StoredItem } from "./item-states.ts";
 import type { ItemWrite } from "./item-writes.ts";
 import type { CheckContext } from "./check-context.ts";
 import type { ShownOperation } from "./route-finding.ts";
@@ -57,6 +57,13 @@ export function showOperation({ records, impairments }: CheckContext, parts: Ope
     items: limited(items.map(({ table, item }) => `${table} ${itemText(item ?? {})}`)),
     faults: impairments.faultsIn({ began, ended }).map(({ fault }) => fault),
   };
+}
+
+/** Shows a traced request with what it has left. */
+export function showItemState(context: CheckContext, { trace, stateByTable }: ItemState): ShownOperation {
+  const { attempts, values, writes } = trace;
+  const items = [...stateByTable.values()].flatMap((state) => state.items);
+  return showOperation(context, { attempts, values, writes, items });
 }
 
 function limited(lines: readonly string[]): readonly string[] {

@@ -201,6 +201,18 @@ const system = `services:
   adminer: { image: adminer, ports: ["8081:8080"] }
 `;
 
+test("a service that is called gets a place, whatever its name suggests", async () => {
+  for (const name of ["admin-api", "order-manager", "create-order", "docs"]) {
+    const { services } = await compose(`services:
+  api: { build: ., expose: [80], environment: { OTHER: "http://${name}:8080" }, depends_on: [db-init] }
+  ${name}: { build: ./other }
+  db-init: { build: ., expose: [80] }
+`, "api");
+    const { backends } = readComposeService(services.azimuth.environment)!.service;
+    assert.deepEqual(backends?.map((each) => `${each.name} ${each.port}`), [`${name} 8080`]);
+  }
+});
+
 test("every service gets a place or a reason, and an edited placement is followed", async () => {
   const { services, output, places } = await compose(system, "api");
   const placesIn = (own: typeof services) => readComposeService(own.azimuth.environment)?.service.backends

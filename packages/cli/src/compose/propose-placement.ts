@@ -3,7 +3,7 @@
 import { asEmulator } from "./project/find-emulator.ts";
 import type { Project, UserService } from "./project/read-project.ts";
 import {
-  calls, healthCheckOf, imageOf, isGrpc, listeningPortsOf, namesItself, writtenPort,
+  calls, hasAddressOf, healthCheckOf, imageOf, isGrpc, listeningPortsOf, namesItself, writtenPort,
 } from "./project/service-facts.ts";
 import { commandOf, conditionsOf, sharedFieldsOf } from "./project/service-fields.ts";
 
@@ -45,7 +45,7 @@ export function proposePlace(
   project: Project, service: UserService, { front, active }: { front: UserService; active: readonly UserService[] },
 ): Proposal {
   const { name, fields } = service;
-  const reason = findRestriction(project, service) ?? findOtherRole(service, active);
+  const reason = findRestriction(project, service) ?? findOtherRole(service, front, active);
   if (reason !== undefined) return { place: { zones: [] }, reason };
   const [port] = listeningPortsOf(project, service);
   const image = imageOf(service);
@@ -106,15 +106,18 @@ function findRestriction({ services }: Project, { name, fields }: UserService): 
   return sidecar && `${sidecar.name} shares its container`;
 }
 
-function findOtherRole(service: UserService, active: readonly UserService[]): string | undefined {
+function findOtherRole(service: UserService, front: UserService, active: readonly UserService[]): string | undefined {
   const { name, fields } = service;
   const image = imageOf(service).replace(/:.*/, "");
   const isAwaited = active.some((each) => conditionsOf(each.fields).get(name) === "service_completed_successfully");
-  const isJob = jobs.test(`${name} ${image}`) && fields["ports"] === undefined;
-  if (isAwaited || isJob) return "it looks like a job that exits";
+  if (isAwaited) return "it looks like a job that exits";
+  if (asEmulator(service) !== undefined || awsStandIns.test(image)) return "it stands for a regional service of AWS";
+  // The project's own service serves requests if a used one has its address, whatever its name suggests.
+  const isServer = active.some((each) => hasAddressOf(each, service) && isReached(front, each, active));
+  if (isServer && fields["build"] !== undefined && !tools.test(image)) return undefined;
+  if (jobs.test(`${name} ${image}`) && fields["ports"] === undefined) return "it looks like a job that exits";
   const words = fields["build"] === undefined ? `${name} ${image}` : name;
   if (tools.test(words)) return "it looks like a tool or a web page";
-  if (asEmulator(service) !== undefined || awsStandIns.test(image)) return "it stands for a regional service of AWS";
   return jobs.test(name) ? "it looks like a part of the tests or the setup" : undefined;
 }
 

@@ -75,12 +75,16 @@ export function stopOf({ fields, dockerfile }: UserService) {
   };
 }
 
-/** Whether the caller waits for the callee, or has its name as a host in a variable or in its command. */
 export function calls(caller: UserService, callee: UserService): boolean {
+  return conditionsOf(caller.fields).has(callee.name) || hasAddressOf(caller, callee);
+}
+
+/** Whether the caller has the callee's name as a host in a variable or in its command. */
+export function hasAddressOf(caller: UserService, callee: UserService): boolean {
   if (caller === callee) return false;
   const names = hostNamesOf(callee.name, callee.fields);
   const host = new RegExp(`(//|@)(${names.map(escaped).join("|")})(?![\\w.-])`);
-  return conditionsOf(caller.fields).has(callee.name) || portsCalledBy(caller, callee).length > 0 ||
+  return portsCalledBy(caller, callee).length > 0 ||
     Object.entries(caller.environment).some(([variable, value = ""]) =>
       host.test(value) || (/HOST|ADDR|SERVER/i.test(variable) && names.includes(value)));
 }

@@ -58,7 +58,8 @@ export class ScenarioPublisher {
   #viewOf(identity: Pick<DrillView, "id" | "source">, isDone: boolean): DrillView {
     const [now, all] = [this.#clock.wallNow(), this.#result];
     const { position = 0, running } = this.#current ?? {};
-    const message = running?.events.flatMap(({ event }) => (event.kind === "second" ? [] : event.message)).at(-1) ?? "";
+    const messages = running?.events.flatMap(({ event }) => (event.kind === "second" ? [] : event.message));
+    const message = messages?.at(-1) ?? this.#stages[position]?.title ?? "";
     const left = this.#stages.filter(({ ended }) => ended === undefined).length;
     return {
       ...identity, name: "all", description: "Every scenario runs in turn on the service.", isByHand: false, load: null,

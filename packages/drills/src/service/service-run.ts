@@ -75,6 +75,7 @@ export class ServiceRun {
   #stopped: Promise<TrafficResult> | undefined;
   readonly #acknowledged: Acknowledged[] = [];
   #isVerified = false;
+  #isClosed = false;
   #stored: ItemsRecord | null = null;
   #logGaps: ItemsRecord["blindSpans"] = [];
 
@@ -223,10 +224,10 @@ export class ServiceRun {
     this.#followed.follow(faults.map(({ spec }) => spec).filter(isCatalogFault));
   }
 
-  /** Returns undefined once the traffic has ended. */
+  /** Returns undefined after `close`. */
   liveReport(): LiveReport | undefined {
-    return this.#stopped === undefined
-      ? liveReportOf(this.evidence, this.#spec.placements, this.evidence.requests.length === 0) : undefined;
+    return this.#isClosed ? undefined
+      : liveReportOf(this.evidence, this.#spec.placements, this.evidence.requests.length === 0);
   }
 
   /** Resolves when the last request has ended. */
@@ -260,6 +261,7 @@ export class ServiceRun {
   /** Stops the service, and returns all that was recorded. */
   async close(): Promise<ServiceRecord> {
     const result = await this.stopTraffic();
+    this.#isClosed = true;
     const instances = (await this.deployment.close())
       .map((instance) => ({ ...instance, output: this.secrets.removeFrom(instance.output) }));
     return {

@@ -109,6 +109,20 @@ test("an instance that crashes when DynamoDB fails fails the scenario, and the c
   assert.deepEqual(detailsOf(allOf(results), results[1]!).at(-1), ["Repeat", "azimuth drill all --seed 16 --only errors"]);
 });
 
+test("lost responses outlast the usual retries, and a write that still never failed is listed as not repeated", async () => {
+  const limits = async (attempts: number) => {
+    const { results } = await runVirtualScenarios(drill().replace("GET /products", '"PUT /orders/{id}"'),
+      serving(({ call, sleep }) => async () => {
+        for (let attempt = 0; attempt < attempts; attempt++, await sleep(100)) if (await call()) return 200;
+        return 503;
+      }), ["lost-responses"]);
+    assert.equal(results[0]?.verdict?.outcome, "passed");
+    return limitsOf(allOf(results)).filter((line) => line.includes("repeated one"));
+  };
+  assert.deepEqual([await limits(8), await limits(100)],
+    [[], ['In "DynamoDB loses responses" no PUT /orders/{id} failed, so no user repeated one.']]);
+});
+
 test("a 200 without the value to save is wrong, unless `contains` says what a success has", async () => {
   const model = serving(({ call }) => async () => [200, await call() ? '{"id":1}' : "{}"]);
   const run = async (more: string) => (await runVirtualScenarios(

@@ -194,7 +194,8 @@ function launch(world: World, name: string, evidence: DeploymentRequest["evidenc
   const call = async (): Promise<boolean> => {
     const [began, at] = [evidence.now(), clock.now()];
     const fault = world.faults.find(({ spec, until }) =>
-      at < until && (spec.kind === "endpoint" || spec.kind === "answers") && (spec.caller ?? name) === name)?.spec;
+      at < until && (spec.kind === "endpoint" || spec.kind === "answers") && (spec.caller ?? name) === name &&
+      (spec.percent ?? 100) > records.length * 37 % 100)?.spec;
     const isRefused = fault?.kind === "endpoint" || (fault?.kind === "answers" && fault.ms === undefined);
     const [status, effect] = isRefused ? [503, fault.kind === "answers" ? injectedEffect(fault) : fault.effect]
       : [200, fault === undefined ? null : "late"];

@@ -7,7 +7,7 @@ import { groupFindings } from "../findings/group-findings.ts";
 import type { RouteFinding } from "../users/checks/route-finding.ts";
 import { assumptionText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
 import { fixByCause, summaryLines, warningTexts } from "../users/report/users-wording.ts";
-import type { ScenarioResult } from "./run-scenarios.ts";
+import { overloadAdvice, type ScenarioResult } from "./run-scenarios.ts";
 
 /** The result of all scenarios. It is also the JSON report, without the verdicts. */
 export interface AllResult {
@@ -142,8 +142,7 @@ export function detailsOf(
     ...groupFindings(findings).slice(0, 2)
       .map(({ title, members }) => ["Finding", `${title}: ${members[0].message}`] as const),
     ...(outcome === "failed" ? fixesOf(verdict).map((fix) => ["Fix", fix] as const) : []),
-    ...(verdict.limitedBy === "machine"
-      ? [["Fix", "Lower the rate, stop other programs, or put fewer services in the zones."] as const] : []),
+    ...(verdict.limitedBy === "machine" ? [["Fix", overloadAdvice] as const] : []),
     ["Repeat", `${command} --seed ${seed} --only ${only}`],
   ];
 }
@@ -182,11 +181,21 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
       : `${own.length > 1 ? `${own.length} scenarios were` : `"${own[0]?.title}" was`} not tested: ${reason}.`)),
     ...(verdicts.length > 0 && checks.every(({ subject }) => subject !== "items")
       ? ["No stored item was traced to its request, so a request that is applied twice may go unnoticed."] : []),
-    ...unchecked, ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
+    ...unchecked, ...scenarios.flatMap(describeUnrepeated),
+    ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),
     ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
     "No fault reached a program that the drill does not list in `services`, such as a cache or another database.",
   ];
+}
+
+/** A user repeats a write that was applied only if the service's own retries have not hidden its lost responses. */
+function describeUnrepeated({ only, title, verdict }: ScenarioResult): readonly string[] {
+  const users = only === "lost-responses" && verdict?.outcome === "passed" ? verdict.users : undefined;
+  const routes = users?.byRequest.filter(({ name, failed }) =>
+    failed === 0 && users.checks.some(({ route, subject }) => route === name && subject === "items")) ?? [];
+  return routes.length === 0 ? []
+    : [`In "${title}" no ${listText(routes.map(({ name }) => name))} failed, so no user repeated one.`];
 }
 
 /** Returns, for each service that was silenced, the routes that then failed and those that did not. */

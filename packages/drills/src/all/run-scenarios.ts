@@ -39,6 +39,8 @@ export interface ScenarioDeps {
 const repeatsMax = 3;
 /** The runs of one scenario. A service that has worked may fail a start by chance, as when its instances race. */
 const attemptsMax = 3;
+export const overloadAdvice = "Lower the rate, stop other programs, put fewer services in the zones, " +
+  "or leave out a request that lists all items.";
 
 /** `base` has the service, its traffic and its setup. */
 export async function runScenarios(
@@ -75,7 +77,8 @@ export async function runScenarios(
           : attempt === 1 && hasRelapsed(verdict) ? "Users were slow or failed again just as the scenario ended"
           : undefined;
         if (reason === undefined) break;
-        deps.report(`${reason}, so the service is restarted and the scenario runs again.`);
+        const advice = verdict.limitedBy === "machine" ? ` ${overloadAdvice}` : "";
+        deps.report(`${reason}, so the service is restarted and the scenario runs again.${advice}`);
         await kept.stop();
         [running, verdict] = await run(drill, position);
       }

@@ -6,7 +6,7 @@
 // few seconds. If a retry arrives, even later, the attempt counts as retried. So it does if its record is read after
 // that of its retry, which another router has served.
 import { estimateClockOffset } from "@azimuth/drills/traffic/router-clock.ts";
-import { isFailure } from "@azimuth/drills/verdict/calls.ts";
+import { hasFailed, isFailure } from "@azimuth/drills/verdict/calls.ts";
 import type { TimeBucket } from "@azimuth/drills/verdict/time-buckets.ts";
 import { percentileOf } from "@azimuth/drills/verdict/percentile.ts";
 import { ownAgents, type BriefRequests, type RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -134,9 +134,9 @@ export class TrafficLine {
     }
     const first = before?.began ?? began;
     addDuration(second, ended - first);
-    if (!isFailure(request)) return void second.answered++;
+    if (!hasFailed(request)) return void second.answered++;
     // Without an invocation id, a retry cannot be distinguished from a new call.
-    if (callId === undefined) second.failed++;
+    if (callId === undefined || !isFailure(request)) second.failed++;
     else this.#open.set(callId, { began: first, ended, second, isFailed: false });
   }
 

@@ -39,6 +39,13 @@ test("client errors count as responses, and requests of the console and the chec
   assert.deepEqual(line.sum(4_000, 4_000), { answered: 1, failed: 0, retries: 0, longestMs: 10 });
 });
 
+test("an injected denial counts as failed at once", () => {
+  const line = new TrafficLine();
+  const denied = { status: 400, error: "AccessDeniedException", disturbance: "AccessDeniedException" };
+  line.take(records("a", 5_000, request(1, 4_000, denied)), 5_000);
+  assert.deepEqual(line.sum(4_000, 4_000), { answered: 0, failed: 1, retries: 0, longestMs: 10 });
+});
+
 test("a restarted router is read from its first request, and its clock offset is corrected", () => {
   const line = new TrafficLine();
   line.take(records("a", 5_000, request(70, 4_000)), 5_000);

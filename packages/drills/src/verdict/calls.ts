@@ -2,6 +2,7 @@
 // router records each attempt as a request of its own; but the application sees only the end of the last attempt.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { replicatedWriteConflict } from "@azimuth/operator/signed-client.ts";
+import { injectedEffect } from "../legacy-names.ts";
 
 export interface Call {
   readonly client: string;
@@ -52,6 +53,11 @@ export function wasRetried({ attempts }: Call): boolean {
 /** Whether an SDK would retry after this result. */
 export function isFailure({ status, error }: RequestRecord): boolean {
   return status === 0 || status >= 500 || isThrottled(error) || error === replicatedWriteConflict;
+}
+
+/** Also counts an injected denial, which no SDK retries. */
+export function hasFailed(record: RequestRecord): boolean {
+  return isFailure(record) || injectedEffect(record) === "AccessDeniedException";
 }
 
 export function isThrottled(error: string | null): boolean {

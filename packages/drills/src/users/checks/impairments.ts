@@ -7,7 +7,7 @@ import type { LoggedFault } from "../../fault-log.ts";
 import { injectedEffect } from "../../legacy-names.ts";
 import { wasResponseLost } from "../../traffic/injected-effects.ts";
 import { writing } from "../../traffic/traffic.ts";
-import { isFailure } from "../../verdict/calls.ts";
+import { hasFailed } from "../../verdict/calls.ts";
 import { durationOf, type Timed } from "../../verdict/raised-latency.ts";
 import { isFailedCall, Spans, Times, unavailableStates } from "../instance-activity.ts";
 
@@ -120,10 +120,6 @@ export function describeBadCall(record: RequestRecord): string | undefined {
   if (injectedEffect(record) === "partly") return `${article} ${operation} that was processed only in part`;
   if (hasFailed(record)) return `a failed ${operation}`;
   return injectedEffect(record) === null ? undefined : `a late ${operation}`;
-}
-
-function hasFailed(record: RequestRecord): boolean {
-  return isFailure(record) || injectedEffect(record) === "AccessDeniedException";
 }
 
 /** A relay names its instance, which the router adds to the description of the client. */

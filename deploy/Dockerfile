@@ -49,7 +49,7 @@ USER node
 # packages/local-cluster/src/installation.ts explains these settings.
 ENV NODE_COMPILE_CACHE=/cache NODE_OPTIONS=--max-semi-space-size=16 MALLOC_ARENA_MAX=2
 # Without a filled cache, each container would load the TypeScript compiler and keep it in memory.
-RUN azimuth run -- true && for program in services/{host-agent,storage-node,request-router,console}/src/main.ts \
+RUN azimuth run -- true 2>&1 && for program in services/{host-agent,storage-node,request-router,console}/src/main.ts \
   deploy/compose/{endpoint,agent,load-balancer,gateway}.ts; do deploy/entrypoint "$program" --unknown 2>/dev/null || true; done
 # Node keeps a cache for each user. The container agent runs as root, and so does the command line in root's folders.
 RUN for folder in /cache/*-1000; do ln -s "$folder" "${folder%-1000}-0"; done

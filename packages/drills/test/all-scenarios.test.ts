@@ -123,6 +123,16 @@ test("lost responses outlast the usual retries, and a write that still never fai
     [[], ['In "DynamoDB loses responses" no PUT /orders/{id} failed, so no user repeated one.']]);
 });
 
+test("instances that stay unhealthy for one reason are named together", async () => {
+  const { results } = await runVirtualScenarios(drill("startup: 3s"), ({ call }) => {
+    let isBroken = false;
+    return async () => ((isBroken ||= !await call()) ? 500 : 200);
+  }, ["errors"]);
+  assert.equal(cellsOf(results[0]!).at(-1), "FAILED: 3 instances did not return");
+  assert.match(detailsOf(allOf(results), results[0]!).join(),
+    /instance-1, instance-2 and instance-3 did not return: GET \/health got HTTP 500,/);
+});
+
 test("a 200 without the value to save is wrong, unless `contains` says what a success has", async () => {
   const model = serving(({ call }) => async () => [200, await call() ? '{"id":1}' : "{}"]);
   const run = async (more: string) => (await runVirtualScenarios(

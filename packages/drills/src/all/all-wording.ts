@@ -84,11 +84,15 @@ function reasonText(verdict: DrillVerdict): string {
     return [ofData, ...(crashes ? ["instances crashed"] : []), ...(haveHung(verdict) ? ["requests hung"] : [])]
       .join("; ");
   }
-  if (users?.absent?.[0] !== undefined) return `${users.absent.join(" and ")} did not return`;
+  const group = mainCauseOf(verdict);
+  if (users?.absent?.[0] !== undefined) {
+    const absent = users.absent.length > 2 ? `${users.absent.length} instances` : listText(users.absent);
+    const isDeeper = group?.source !== undefined && group.cause !== "dead instance";
+    return `${absent} did not return${isDeeper ? `, ${group.cause} (${group.source})` : ""}`;
+  }
   const failed = assertions.find(({ result }) => result === "failed");
   if (failed === undefined) return guarantees.find(({ result }) => result === "violated")?.name ?? "";
   if (crashes !== undefined) return crashes.actual;
-  const group = mainCauseOf(verdict);
   const symptom = users?.recoveryMs === null ? "no recovery" : haveHung(verdict) ? "requests hung" : "";
   const cause = group?.cause === "failover" ? `the other instances needed ${group.message.split(" ")[0]}`
     : group?.source === undefined ? group?.cause : `${group.cause} (${group.source})`;

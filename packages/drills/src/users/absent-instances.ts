@@ -1,6 +1,7 @@
 // Finds the instances that have not returned after the faults. The other instances may hide that from the users, but
 // the service would not survive the next fault.
 import type { InstancePeriod } from "@azimuth/zonal-service/evidence.ts";
+import { listText } from "../compare/comparison.ts";
 
 const absentStates: readonly InstancePeriod["state"][] = ["killed", "stopped", "crashed", "unhealthy"];
 
@@ -23,11 +24,12 @@ export function findAbsentInstances(
 
 /** Returns a clause such as "instance-2 did not return: it exited with code 1". */
 export function describeAbsence(absent: readonly InstancePeriod[], periods: readonly InstancePeriod[]): string {
-  return absent.map(({ instance }) => {
+  const byReason = Map.groupBy(absent.map(({ instance }) => instance), (instance) => {
     const details = periods.filter((each) => each.instance === instance && each.ended === Infinity && each.detail);
     const crash = details.find(({ state }) => state === "crashed");
     const { detail = "it passed no health check", lastDetail } = details[0] ?? {};
-    const reason = crash === undefined ? lastDetail ?? detail : `it ${crash.detail}`;
-    return `${instance} did not return: ${reason}`;
-  }).join("; ");
+    return crash === undefined ? lastDetail ?? detail : `it ${crash.detail}`;
+  });
+  return [...byReason].map(([reason, names]) =>
+    `${listText(names)} did not return: ${names.length > 1 ? reason.replace(/^it /, "each ") : reason}`).join("; ");
 }

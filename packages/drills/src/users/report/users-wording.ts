@@ -22,7 +22,8 @@ export const callsOnlyText = "Only DynamoDB calls were measured. The drill has n
 /** What to change for each cause. docs/guides/services.md has an example of most. */
 export const fixByCause: Readonly<Record<Cause, string | undefined>> = {
   "dead instance": "Some of these failures are unavoidable. Quicker health checks, or retries in clients, reduce them.",
-  "dead dependency": "Give its calls a short timeout, and serve without it if you can. Run it in more than one zone.",
+  "dead dependency": "Give its calls a short timeout, and serve without it if you can. " +
+    "If it has only one zone, run it in more.",
   "dead connection": "Give the client a socket timeout, or TCP keepalive with a user timeout, so that it reconnects.",
   "failover": "Let every instance serve by itself, or shorten the time until another one takes over.",
   "large headers": "Send fewer or smaller cookies and headers.",

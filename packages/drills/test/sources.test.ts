@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { InstancePeriod, ServiceCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { findAwaited } from "../src/users/awaited-connections.ts";
 import { describeCauses } from "../src/users/describe-causes.ts";
 import { findCauses } from "../src/users/find-causes.ts";
 import { Sources } from "../src/users/sources.ts";
@@ -80,4 +81,12 @@ test("a connection that was dead before the faults is silent only from their sta
   const old = ["dead connection", "unacknowledged data"]
     .map((state) => period("web@az-1", state as never, -60_000, Infinity, "orders@az-2"));
   assert.match(causesOf([connected("web@az-1", "orders@az-2"), ...failovers, ...old], 25_000)[0] ?? "", /stayed silent for 20 s after/);
+});
+
+test("a client waits on a dead connection if it has sent data, and a worker also if it only reads", () => {
+  const open = (instance: string, state: InstancePeriod["state"], began = 5_000) => period(instance, state, began, Infinity, "cache@az-2");
+  assert.deepEqual(findAwaited([
+    open("web@az-1", "unacknowledged data"), open("web@az-3", "unacknowledged data"), open("cart@az-1", "dead connection"),
+    open("mailer@az-1", "dead connection"), open("search@az-1", "unacknowledged data", 24_000),
+  ], times.ended, ["mailer"]), [{ dependency: "cache", clients: ["mailer", "web"] }]);
 });

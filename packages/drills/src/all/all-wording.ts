@@ -178,6 +178,8 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     const where = open.length === own.length ? "" : ` in ${open.length} of ${own.length} scenarios`;
     return open.length === 0 ? [] : [`${part} ${name} were not checked${where}: ${open[0]?.unchecked[0]}.`];
   });
+  const dependencies = verdicts[0]?.drill.service?.backends
+    ?.flatMap(({ name = "", protocol }) => (protocol === "tcp" ? name : [])) ?? [];
   const inAll = (list: "spared" | "unused"): readonly string[] => verdicts[0]?.users?.[list]
     ?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];
   return [
@@ -189,6 +191,7 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),
     ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
+    ...(dependencies.length > 0 ? [`No scenario resets or refuses the connections to ${listText(dependencies)}.`] : []),
     "No fault reached a program that the drill does not list in `services`, such as a cache or another database.",
   ];
 }

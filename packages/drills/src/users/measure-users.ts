@@ -15,6 +15,7 @@ import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf } from "../verdict/raised-latency.ts";
 import { computeTimeline } from "../verdict/time-buckets.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
+import { findAwaited } from "./awaited-connections.ts";
 import type { ItemsRecord, RoutesResult } from "./checks/check-routes.ts";
 import { staleSpansOf } from "./checks/impairments.ts";
 import type { Verification } from "./checks/route-finding.ts";
@@ -49,8 +50,6 @@ const namesMax = 20;
 const statesMax = 200;
 const lostExamplesMax = 20;
 const lostGroupsMax = 3;
-/** A shorter wait on a dead connection may still end with the client's timeout. */
-const awaitedMsMin = 5_000;
 /** An instance may not yet have accepted a request that is younger than this. */
 const acceptMs = 100;
 /** A call that begins within this time after a response may be its write. */
@@ -66,8 +65,9 @@ export function countedRequests(
 
 export function measureUsers(
   record: ServiceRecord, times: DrillTimes,
-  { faults, routes, records, tolerate }: {
+  { faults, routes, records, tolerate, workers }: {
     faults: readonly LoggedFault[]; routes: RoutesResult; records: readonly RequestRecord[]; tolerate?: Tolerate;
+    workers: readonly string[];
   },
 ): Pick<Causes, "causeByRequest"> & { readonly users: UsersSummary } {
   const { instances, machine, trafficOutput, skipped } = record;
@@ -89,9 +89,7 @@ export function measureUsers(
   const byPhase = Object.groupBy(requests, ({ began, ended }) =>
     (ended < times.faultsBegan || faults.length === 0 ? "before" : began >= times.faultsEnded ? "after" : "during"));
   const causes = findCauses(evidence);
-  const awaited = [...new Set(periods.filter(({ state, began, ended }) =>
-    state === "unacknowledged data" && ended > times.ended && began < times.ended - awaitedMsMin)
-    .flatMap(({ peer = "" }) => serviceNameOf(peer) ?? []))];
+  const awaited = findAwaited(periods, times.ended, workers);
   const dropped = countDropped(requests, periods);
   const users = {
     ...total, ...measureRecovery(requests, times, tolerate),

@@ -4,6 +4,7 @@ import type { InstancePeriod } from "@azimuth/zonal-service/evidence.ts";
 import type { InstanceResult } from "@azimuth/zonal-service/instances/instance.ts";
 import type { MachineLoad } from "@azimuth/zonal-service/machine-load.ts";
 import type { TimeBucket } from "../verdict/time-buckets.ts";
+import type { AwaitedDependency } from "./awaited-connections.ts";
 import type { LostRequest, RouteCheck, RouteFinding, Verification } from "./checks/route-finding.ts";
 
 export interface UsersSummary extends UserCounts, UserRecovery {
@@ -28,7 +29,7 @@ export interface UsersSummary extends UserCounts, UserRecovery {
   readonly spared?: readonly string[];
   readonly unused?: readonly string[];
   /** The TCP dependencies on whose dead connections an instance was still waiting when the drill ended. */
-  readonly awaited?: readonly string[];
+  readonly awaited?: readonly AwaitedDependency[];
   /** The number of requests in progress whose connections broke when their instance was asked to exit. */
   readonly dropped?: number;
   /** The instances that did not return after the faults. */

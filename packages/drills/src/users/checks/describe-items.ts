@@ -94,7 +94,7 @@ export function describeDeviation(context: CheckContext, route: Route, { level, 
     `${distinct.length} of ${route.checked} ${route.name} ` +
       `${type === "never completed" ? "were never completed, and " : ""}` +
       `left${isVaried ? ", for example," : ""} ${found}; in the steady state each left ${usual}.`,
-    stop ?? sentence ?? [], isRepeated ? "Its method does not promise that a repetition is harmless." : [],
+    stop ?? sentence ?? [], isRepeated ? "It had no idempotency key that marks a repetition." : [],
   ];
   return {
     type, level, route: route.name, table, count: distinct.length, of: route.checked,

@@ -78,8 +78,9 @@ export function warningTexts(users: UsersSummary | undefined): readonly string[]
 /** A pool with spare connections hides a dead one from users, until further failovers have used them up. */
 function deadConnectionTexts(users: UsersSummary | undefined): readonly string[] {
   const isCause = users?.causes.some(({ cause }) => cause === "dead connection") && users.recoveryMs === null;
-  return isCause ? [] : users?.awaited?.map((name) => `A client still waited on a dead connection to ${name} when ` +
-    "the drill ended. Without a timeout, each failover takes another connection from its pool.") ?? [];
+  return isCause ? [] : users?.awaited?.map(({ dependency, clients }) => `${listText(clients)} still waited on a ` +
+    `dead connection to ${dependency} when the drill ended. Without a timeout, a worker stalls, and each failover ` +
+    "takes another connection from a pool.") ?? [];
 }
 
 /** The exit of a backend may fail no request, and so be in no cause. */

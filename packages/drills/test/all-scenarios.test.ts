@@ -126,7 +126,10 @@ test("lost responses outlast the usual retries, and a write that still never fai
 test("instances that stay unhealthy for one reason are named together", async () => {
   const { results } = await runVirtualScenarios(drill("startup: 3s"), ({ call }) => {
     let isBroken = false;
-    return async () => ((isBroken ||= !await call()) ? 500 : 200);
+    return async () => {
+      isBroken ||= !await call();
+      return isBroken ? 500 : 200;
+    };
   }, ["errors"]);
   assert.equal(cellsOf(results[0]!).at(-1), "FAILED: 3 instances did not return");
   assert.match(detailsOf(allOf(results), results[0]!).join(),

@@ -54,7 +54,8 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   const { drill, record, records, faults, times, isComplete, tolerate } = input;
   const hasFaults = faults.length > 0;
   const routes = checkRoutes(isComplete ? input : { ...input, faults: [] }, record.stored);
-  const workers = drill.service?.backends?.flatMap(({ name = "", protocol }) => (protocol === "none" ? name : [])) ?? [];
+  const workers = drill.service?.backends
+    ?.flatMap(({ name = "", protocol }) => (protocol === "none" ? name : [])) ?? [];
   const { users, causeByRequest } = measureUsers(record, times, { faults, routes, records, tolerate, workers });
   const requests = countedRequests(record, times);
   const absent = findAbsentInstances(record.periods, times.faultsBegan);

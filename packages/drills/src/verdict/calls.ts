@@ -2,7 +2,6 @@
 // router records each attempt as a request of its own; but the application sees only the end of the last attempt.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { replicatedWriteConflict } from "@azimuth/operator/signed-client.ts";
-import { injectedEffect } from "../legacy-names.ts";
 
 export interface Call {
   readonly client: string;
@@ -57,7 +56,7 @@ export function isFailure({ status, error }: RequestRecord): boolean {
 
 /** Also counts an injected denial, which no SDK retries. */
 export function hasFailed(record: RequestRecord): boolean {
-  return isFailure(record) || injectedEffect(record) === "AccessDeniedException";
+  return isFailure(record) || record.disturbance === "AccessDeniedException";
 }
 
 export function isThrottled(error: string | null): boolean {

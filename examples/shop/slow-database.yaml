@@ -5,7 +5,8 @@ setup: node examples/shop/create-table.mjs
 service: { run: node examples/shop/server.mjs, ready: /health }
 traffic:
   requests:
-    - { send: "PUT /orders/{id}", json: { item: tea } }
+    # With fewer writes, the retries of the flaw retry-storm would barely exceed the shop's capacity.
+    - { send: "PUT /orders/{id}", json: { item: tea }, weight: 2 }
     - { send: GET /products }
 steps:
   - { fault: responses, effect: late, ms: 500, for: 5s }

@@ -54,11 +54,6 @@ export function isFailure({ status, error }: RequestRecord): boolean {
   return status === 0 || status >= 500 || isThrottled(error) || error === replicatedWriteConflict;
 }
 
-/** Also counts an injected denial, which no SDK retries. */
-export function hasFailed(record: RequestRecord): boolean {
-  return isFailure(record) || record.disturbance === "AccessDeniedException";
-}
-
 export function isThrottled(error: string | null): boolean {
   return error !== null && throttling.test(error);
 }

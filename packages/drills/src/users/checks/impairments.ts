@@ -5,9 +5,8 @@ import type { InstancePeriod, InstanceState, RelayedCall, ServiceCall } from "@a
 import { isInstanceName, serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { LoggedFault } from "../../fault-log.ts";
 import { injectedEffect } from "../../legacy-names.ts";
-import { wasResponseLost } from "../../traffic/injected-effects.ts";
+import { hasFailed, wasResponseLost } from "../../traffic/injected-effects.ts";
 import { writing } from "../../traffic/traffic.ts";
-import { hasFailed } from "../../verdict/calls.ts";
 import { durationOf, type Timed } from "../../verdict/raised-latency.ts";
 import { isFailedCall, Spans, Times, unavailableStates } from "../instance-activity.ts";
 

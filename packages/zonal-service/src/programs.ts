@@ -26,6 +26,11 @@ export function programOf(service: ServiceSpec, instance: string): ServiceSpec {
   return service.backends?.find(({ name }) => name === serviceNameOf(instance)) ?? service;
 }
 
+/** Returns the names of the workers, or of the TCP dependencies. */
+export function backendNamesOf(service: ServiceSpec | undefined, protocol: "none" | "tcp"): readonly string[] {
+  return service?.backends?.filter((each) => each.protocol === protocol).map(({ name = "" }) => name) ?? [];
+}
+
 /** Returns the programs whose address is in the variables of `caller`. */
 export function calleesOf(service: ServiceSpec, caller: ServiceSpec): readonly ServiceSpec[] {
   const names = referencesOf(caller).map(({ name }) => name);

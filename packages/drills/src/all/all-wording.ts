@@ -1,6 +1,7 @@
 // The table and the sentences of `azimuth drill all`, which its text, HTML and JUnit reports and the console share.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
 import { listText } from "../compare/comparison.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { groupFindings } from "../findings/group-findings.ts";
@@ -178,8 +179,7 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     const where = open.length === own.length ? "" : ` in ${open.length} of ${own.length} scenarios`;
     return open.length === 0 ? [] : [`${part} ${name} were not checked${where}: ${open[0]?.unchecked[0]}.`];
   });
-  const dependencies = verdicts[0]?.drill.service?.backends
-    ?.flatMap(({ name = "", protocol }) => (protocol === "tcp" ? name : [])) ?? [];
+  const dependencies = backendNamesOf(verdicts[0]?.drill.service, "tcp");
   const inAll = (list: "spared" | "unused"): readonly string[] => verdicts[0]?.users?.[list]
     ?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];
   return [

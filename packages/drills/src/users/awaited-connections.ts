@@ -16,10 +16,10 @@ const awaitedMsMin = 5_000;
 export function findAwaited(
   periods: readonly InstancePeriod[], drillEnded: number, workers: readonly string[],
 ): readonly AwaitedDependency[] {
-  const programOf = (instance = ""): string => serviceNameOf(instance) ?? instance;
+  const nameOf = (instance = ""): string => serviceNameOf(instance) ?? instance;
   const open = periods.filter(({ instance, state, began, ended }) =>
-    (state === "unacknowledged data" || (state === "dead connection" && workers.includes(programOf(instance)))) &&
+    (state === "unacknowledged data" || (state === "dead connection" && workers.includes(nameOf(instance)))) &&
     ended > drillEnded && began < drillEnded - awaitedMsMin);
-  return [...Map.groupBy(open, ({ peer }) => programOf(peer))].map(([dependency, own]) =>
-    ({ dependency, clients: [...new Set(own.map(({ instance }) => programOf(instance)))].sort() }));
+  return [...Map.groupBy(open, ({ peer }) => nameOf(peer))].map(([dependency, own]) =>
+    ({ dependency, clients: [...new Set(own.map(({ instance }) => nameOf(instance)))].sort() }));
 }

@@ -4,6 +4,7 @@ import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { isOwnError } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { busyPercentMax } from "@azimuth/zonal-service/machine-load.ts";
+import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
 import type { Drill, UserAssertion } from "../drill.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import { resultOf, untested, type AssertionResult } from "../verdict/assertion-result.ts";
@@ -54,8 +55,7 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   const { drill, record, records, faults, times, isComplete, tolerate } = input;
   const hasFaults = faults.length > 0;
   const routes = checkRoutes(isComplete ? input : { ...input, faults: [] }, record.stored);
-  const workers = drill.service?.backends
-    ?.flatMap(({ name = "", protocol }) => (protocol === "none" ? name : [])) ?? [];
+  const workers = backendNamesOf(drill.service, "none");
   const { users, causeByRequest } = measureUsers(record, times, { faults, routes, records, tolerate, workers });
   const requests = countedRequests(record, times);
   const absent = findAbsentInstances(record.periods, times.faultsBegan);

@@ -52,6 +52,12 @@ test("init chooses the command of the language whose tests use DynamoDB", async 
   })) assert.equal((await init(t, { "package.json": '{"scripts":{"test":"vitest"}}', ...files })).settings.command, command);
 });
 
+test("init uses the manager of the lock file, unless npm has installed the packages", async (t) => {
+  const files = { "package.json": '{"scripts":{"test":"jest"}}', "yarn.lock": "" };
+  assert.equal((await init(t, files)).settings.command, "yarn test");
+  assert.equal((await init(t, { ...files, "node_modules/.package-lock.json": "{}" })).settings.command, "npm test");
+});
+
 test("init reads Maven's profile, execution, endpoint and system property", async (t) => {
   const { settings } = await init(t, {
     "pom.xml": "<artifactId>dynamodb</artifactId>\n<profile><id>slow</id>\n<artifactId>maven-failsafe-plugin</artifactId>\n" +

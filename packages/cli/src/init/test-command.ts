@@ -60,7 +60,9 @@ function commandOfJob(project: Project, job: TestJob | undefined): TestCommand |
 }
 
 function nodeCommand(project: Project): TestCommand | undefined {
-  const manager = has(project, "pnpm-lock.yaml") ? "pnpm" : has(project, "yarn.lock") ? "yarn" : "npm";
+  // npm leaves this file when it installs the packages. The manager of the project's lock file may then be absent.
+  const manager = has(project, "node_modules/.package-lock.json") ? "npm"
+    : has(project, "pnpm-lock.yaml") ? "pnpm" : has(project, "yarn.lock") ? "yarn" : "npm";
   const other = findDynamoDbScript(project);
   if (other !== undefined) {
     const command = commandText([manager, "run", other.name]);

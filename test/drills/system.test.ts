@@ -1,5 +1,6 @@
 // Runs drills with `services` in real processes: a failure that is followed through two services to a TCP dependency, a
-// worker that exits, and a dependency that never listens. test/examples/shop-system.test.ts has a failover of Redis.
+// worker that exits, clients whose connections are reset, and a dependency that never listens.
+// test/examples/shop-system.test.ts has a failover of Redis.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +15,7 @@ writeFileSync(join(folder, "program.mjs"), `import { appendFileSync } from "node
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { connect, createServer as createTcpServer } from "node:net";
-const { PORT, CART, STORE, AWS_ENDPOINT_URL_DYNAMODB } = process.env;
+const { PORT, CART, STORE, ON_RESET, AWS_ENDPOINT_URL_DYNAMODB } = process.env;
 appendFileSync("pids", process.pid + "\\n");
 const serve = (handle) => createServer((request, response) => handle(request.url).then((status) => status ?? 200, () => 503)
   .then((status) => response.writeHead(status).end())).listen(PORT);
@@ -22,6 +23,12 @@ async function ask() {
   const socket = connect(STORE, "127.0.0.1");
   socket.write("?");
   await once(socket, "data", { signal: AbortSignal.timeout(700) }).finally(() => socket.destroy());
+}
+let kept;
+function keepConnection() {
+  kept = connect(STORE, "127.0.0.1").resume();
+  if (ON_RESET !== "crash") kept.on("error", () => {});
+  if (ON_RESET === "reconnect") kept.once("close", () => setTimeout(keepConnection, 200));
 }
 const listTables = () => fetch(AWS_ENDPOINT_URL_DYNAMODB, {
   method: "POST", body: "{}", headers: { "x-amz-target": "DynamoDB_20120810.ListTables", "content-type": "application/x-amz-json-1.0" },
@@ -32,6 +39,7 @@ const programs = {
   cart: () => serve(async (url) => (url === "/cart" ? ask() : 200)),
   store: () => createTcpServer((socket) => socket.on("error", () => {}).pipe(socket)).listen(PORT),
   mailer: () => setInterval(ask, 300),
+  keeper: () => (keepConnection(), serve(async (url) => (url === "/cart" && kept.readyState !== "open" ? 503 : 200))),
   idle: () => setInterval(() => {}, 1000),
 };
 programs[process.argv[2]]();`);
@@ -77,6 +85,30 @@ traffic: { rate: 20, requests: [GET /cart] }`);
   assert.equal(code, 0, output);
   assert.match(output, /^az-1 loses power .* passed\n^DynamoDB fails .* not tested: no program calls DynamoDB$/m);
 });
+
+for (const [onReset, expectedCode, expected] of [
+  ["reconnect", 0, [/^store resets its connections .* passed$/m]],
+  ["crash", 1, [/^store resets its connections .* FAILED: .*exited with code 1/m, /Fix +Handle the error/]],
+  ["ignore", 1, [
+    /^store resets its connections .* FAILED: no recovery, no reconnection \(store\)$/m,
+    /cart failed because it did not reconnect to store for [\d.]+ s after the reset\./, /Fix +Reconnect after a connection error/,
+    /mailer had not reconnected to store when the drill ended/,
+  ]],
+] as const) {
+  test(`clients that ${onReset} on a reset give the exit code ${expectedCode}`, { timeout: 300_000 }, async () => {
+    writeFileSync(join(folder, "system.yaml"), `name: system
+services:
+  cart: { ${run("keeper")}, ${store} }
+  mailer: { ${run("keeper")}, ${store}, protocol: none, zones: [az-1] }
+  store: { ${run("store")}, protocol: tcp }
+traffic: { rate: 20, requests: [GET /cart] }`);
+    const { code, output } = await runAll(folder,
+      ["--in-memory", "--service-from", "system.yaml", "--env", `ON_RESET=${onReset}`, "--only", "store-disconnects"]);
+    assert.equal(code, expectedCode, output);
+    for (const each of expected) assert.match(output, each);
+    assert.equal(/had not reconnected/.test(output), onReset === "ignore", output);
+  });
+}
 
 test("a dependency that never listens gets one sentence, and no process is left", { timeout: 120_000 }, async () => {
   writeFileSync(join(folder, "system.yaml"), system(`${run("idle")}, startup: 2s`));

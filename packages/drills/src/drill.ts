@@ -174,7 +174,11 @@ export function isCatalogFault(fault: StepFault): fault is FaultSpec {
 export function describeStepFault(fault: StepFault): string {
   if (fault.kind === "command") return `\`${fault.command}\` is applied`;
   if (!isServiceFault(fault)) return describeFault(fault);
-  return fault.kind === "shift" ? `traffic is shifted away from ${fault.target}` : `${fault.target} is terminated`;
+  const { kind, target } = fault;
+  return {
+    shift: `traffic is shifted away from ${target}`, terminate: `${target} is terminated`,
+    disconnect: `${target} resets its connections`,
+  }[kind];
 }
 
 /** Returns when the last fault ends, counted from the end of the steady state. Restarts count as instant. */

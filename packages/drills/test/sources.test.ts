@@ -90,3 +90,22 @@ test("a client waits on a dead connection if it has sent data, and a worker also
     open("mailer@az-1", "dead connection"), open("search@az-1", "unacknowledged data", 24_000),
   ], times.ended, ["mailer"]), [{ dependency: "cache", clients: ["mailer", "web"] }]);
 });
+
+test("a client that reconnects after a reset is not blamed, and one that does not is the cause from the reset's end", () => {
+  const after = (ended: number) => [connected("web@az-1", "cache@az-2"), period("cache@az-2", "resetting connections", 5_000, 6_000),
+    period("web@az-1", "disconnected", 5_000, ended, "cache@az-2")];
+  const reset = "dead dependency (cache): web failed because cache reset its connections.";
+  assert.deepEqual(causesOf(after(7_000), 7_000), [reset]);
+  assert.deepEqual(causesOf(after(Infinity), Infinity),
+    ["no reconnection (cache): web failed because it did not reconnect to cache for 19 s after the reset.", reset]);
+});
+
+test("a client that has needed no connection since an earlier scenario's reset is not blamed", () => {
+  const idle = period("web@az-1", "disconnected", -20_000, Infinity, "cache@az-2");
+  assert.match(causesOf([connected("web@az-1", "cache@az-2"), idle], Infinity).join(), /^errors without failed calls/);
+});
+
+test("only a worker is awaited for not reconnecting", () => {
+  assert.deepEqual(findAwaited(["web@az-1", "mailer@az-1"].map((name) => period(name, "disconnected", 5_000, Infinity, "cache@az-2")),
+    times.ended, ["mailer"]), [{ dependency: "cache", clients: ["mailer"], wasReset: true }]);
+});

@@ -63,13 +63,18 @@ test("a step may name a service or one of its instances, and an unknown name is 
   assert.equal(problemOf("fault: kill, target: cahce"), "The target cahce names nothing; there are web, mailer, cart, cache.");
   assert.match(problemOf("fault: kill, target: cache@az-1") ?? "", /names nothing; there are .*cache@az-2\.$/);
   assert.match(problemOf("fault: full-disk, target: cache") ?? "", /applies to the database/);
+  assert.deepEqual(["cache", "cache@az-2", "cart", "az-2"].map((target) => problemOf(`fault: disconnect, target: ${target}`)), [
+    undefined, undefined, 'The fault disconnect applies to a TCP dependency in "services", and not to cart.',
+    'The fault disconnect applies to a TCP dependency in "services", and not to az-2.',
+  ]);
   assert.deepEqual(Object.keys(splitFault({ kind: "kill", target: "cart" }, placements)), ["onInstances"]);
   assert.deepEqual(byCaller({ kind: "endpoint", effect: "silent", target: "az-3" }, placements).map(({ target }) => target),
     ["web@az-3", "mailer@az-3", "cart@az-3"]);
 });
 
 test("each called program is slowed and silenced, and a scenario with a failover allows for its time", () => {
-  assert.deepEqual(scenariosOf(service).slice(15).map(({ name }) => name), ["cart-slow", "cart-silent", "cache-slow", "cache-silent"]);
+  assert.deepEqual(scenariosOf(service).slice(15).map(({ name }) => name),
+    ["cart-slow", "cart-silent", "cache-slow", "cache-silent", "cache-disconnects"]);
   const drillFor = (name: string, file = system) => {
     const scenario = findScenario(name, service)!;
     const text = readFileSync(new URL(`../../../drills/all/${scenario.file}.yaml`, import.meta.url), "utf8");
@@ -77,10 +82,10 @@ test("each called program is slowed and silenced, and a scenario with a failover
     const step = steps.find(({ fault }) => fault.kind !== "answers");
     return [step?.fault.target, step?.fault.forMs, first && "msMax" in first ? first.msMax : undefined];
   };
-  assert.deepEqual(["az-1-loses-power", "az-2-loses-power", "cart-silent", "cache-silent", "instance-terminated"]
+  assert.deepEqual(["az-1-loses-power", "az-2-loses-power", "cart-silent", "cache-silent", "cache-disconnects", "instance-terminated"]
     .map((name) => drillFor(name)), [
     ["az-1", 8_000, 5_000], ["az-2", 12_000, 9_000], ["cart", 5_000, undefined], ["cache", 9_000, undefined],
-    ["web@az-1", 3_000, undefined],
+    ["cache", 1_000, undefined], ["web@az-1", 3_000, undefined],
   ]);
   assert.equal(drillFor("slow-zone", system.replace("run: w,", "run: w, zones: [az-1, az-3],"))[0], "web@az-3");
 });

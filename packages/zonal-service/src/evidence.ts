@@ -109,12 +109,14 @@ export type InstanceState =
   | "losing power" | "killed" | "stopped" | "paused" | "cut off" | "crashed" | "slow network" | "shifted" | "unhealthy"
   /** An instance that stopped responding together with its zone, without an injected fault. */
   | "unreachable"
-  /** A TCP dependency whose standby accepts no connection yet. */
-  | "failing over" | LinkState;
+  /** A TCP dependency whose standby accepts no connection yet, or that has the fault "disconnect". */
+  | "failing over" | "resetting connections" | LinkState;
 
 /** The states of an instance's link to a TCP dependency, which is the `peer` of their periods. */
 export type LinkState =
   | "connected" | "silent link" | "slow link"
+  /** The dependency has reset the instance's connections, and the instance has opened none since. */
+  | "disconnected"
   /** The instance keeps a connection that a failover has left silent, and may have sent data on it since. */
   | "dead connection" | "unacknowledged data";
 

@@ -29,18 +29,25 @@ test("a fault reaches a link if it separates the two ends, and spares a dependen
   [true, true, true, false, false, false]);
 });
 
+test("a dependency resets only the connections that its packets reach", () => {
+  const faults = ([{ kind: "disconnect", target: "cache" }, { kind: "cut", target: "az-1" }] as const)
+    .map((fault) => ({ fault, since: 0 }));
+  assert.deepEqual([[1, cache], [2, cache], [2, at("orders@az-2")]].map(([zone, instance]) =>
+    linkCondition(faults, at(`web@az-${zone}`), { kind: "instance", instance }, 0).isResetting), [undefined, true, undefined]);
+});
+
 const clock = createRealClock();
 
 async function openEcho(context: TestContext, setSilent: SetSilent | undefined) {
   const echo = await listen(createServer((socket) => socket.pipe(socket)), "127.0.0.1", 0);
   const [listeners, states] = [new Set<() => void>(), new Set<string>()];
-  let now = { isSilent: false, failovers: 0 };
+  let now: { isSilent: boolean; failovers: number; isResetting?: true } = { isSilent: false, failovers: 0 };
   const gateway = await openGateway({
     clock, random: createSeededRandom(1), setSilent, readClientEnds,
     connect: () => connect({ ...socketOptions, host: "127.0.0.1", port: echo.port }),
     setState: (state, isActive) => void (isActive ? states.add(state) : states.delete(state)),
     link: {
-      condition: () => (now.isSilent ? { isSilent: true, delayMs: 0, jitterMs: 0, lossShare: 0 } : undefined),
+      condition: () => (now.isSilent || now.isResetting ? { ...now, delayMs: 0, jitterMs: 0, lossShare: 0 } : undefined),
       failovers: () => now.failovers, onChange: (listener) => (listeners.add(listener), { cancel: () => void listeners.delete(listener) }),
     },
   });
@@ -97,3 +104,19 @@ for (const isReal of [true, false]) {
     await link.untilStates("connected");
   });
 }
+
+test("a reset breaks open and new connections, and the client is disconnected until it opens one afterwards", async (context) => {
+  const link = await openEcho(context, undefined);
+  const old = link.open();
+  old.write("a");
+  await once(old, "data");
+  link.set({ isSilent: false, failovers: 0, isResetting: true });
+  const errors = await Promise.all([old, link.open()].map((socket) => once(socket, "error")));
+  assert.deepEqual(errors.map(([{ code }]) => code), ["ECONNRESET", "ECONNRESET"]);
+  link.set({ isSilent: false, failovers: 0 });
+  await link.untilStates("connected,disconnected");
+  const next = link.open();
+  next.write("b");
+  assert.equal(String(await once(next, "data")), "b");
+  await link.untilStates("connected");
+});

@@ -1,7 +1,6 @@
 // The table and the sentences of `azimuth drill all`, which its text, HTML and JUnit reports and the console share.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
-import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
 import { listText } from "../compare/comparison.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { groupFindings } from "../findings/group-findings.ts";
@@ -179,7 +178,6 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     const where = open.length === own.length ? "" : ` in ${open.length} of ${own.length} scenarios`;
     return open.length === 0 ? [] : [`${part} ${name} were not checked${where}: ${open[0]?.unchecked[0]}.`];
   });
-  const dependencies = backendNamesOf(verdicts[0]?.drill.service, "tcp");
   const inAll = (list: "spared" | "unused"): readonly string[] => verdicts[0]?.users?.[list]
     ?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];
   return [
@@ -191,7 +189,6 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),
     ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
-    ...(dependencies.length > 0 ? [`No scenario resets or refuses the connections to ${listText(dependencies)}.`] : []),
     "No fault reached a program that the drill does not list in `services`, such as a cache or another database.",
   ];
 }

@@ -124,7 +124,7 @@ function hasRelapsed({ assertions, users }: DrillVerdict): boolean {
 function describeDamage({ users, faults }: DrillVerdict): string | undefined {
   if (faults.length === 0) return undefined;
   if (users?.recoveryMs === null || users?.absent?.length) return "has not recovered";
-  if (users?.awaited !== undefined) return "still waits on a dead connection";
+  if (users?.awaited !== undefined) return "has not replaced a broken connection";
   return users?.findings.some(({ type, level }) => level === "error" && /^(never completed|wrong|stale)$/.test(type))
     ? "may have kept a wrong state" : undefined;
 }

@@ -33,17 +33,17 @@ export const scenarios: readonly Scenario[] = [
   ...plain(false, "stale-reads", "partial-batches"),
 ];
 
+const kindsByProtocol = { http: ["slow", "silent"], tcp: ["slow", "silent", "disconnects"], none: [] };
 const retriesDefault = 2;
 const readAfterWritePercentDefault = 10;
 /** A zone's loss hurt most, and an instance is the busiest, only by this margin over all others. */
 const harmFactor = 2;
 const callsFactor = 1.3;
 
-/** Returns the scenarios for a service. Each program that it may call is also slowed and silenced. */
+/** Returns the scenarios for a service, with those of each program that it may call. */
 export function scenariosOf({ backends = [] }: Pick<ServiceSpec, "backends"> = {}): readonly Scenario[] {
-  return [...scenarios, ...backends.filter(({ protocol }) => protocol !== "none").flatMap(({ name = "" }) =>
-    ["slow", "silent"].map((kind) =>
-      ({ name: `${name}-${kind}`, file: `dependency-${kind}`, dependency: name, needsInstances: true })))];
+  return [...scenarios, ...backends.flatMap(({ name = "", protocol }) => kindsByProtocol[protocol ?? "http"]
+    .map((kind) => ({ name: `${name}-${kind}`, file: `dependency-${kind}`, dependency: name, needsInstances: true })))];
 }
 
 /** Returns undefined for an unknown name. Besides the usual ones, `az-3-paused` and the like name a zone. */

@@ -2,6 +2,7 @@
 // docs/reference/drill-files.md describes the format; packages/faults defines the fields of a fault.
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { isSeed, parseFault } from "@azimuth/faults/parse-fault.ts";
+import { isServiceFaultKind } from "@azimuth/zonal-service/instances/conditions.ts";
 import { LineCounter, parseDocument } from "yaml";
 import { lastEndMs, type Assertion, type Drill, type DrillStep, type StepFault } from "../drill.ts";
 import { assertionAliases, drillAliases } from "../legacy-names.ts";
@@ -147,8 +148,8 @@ function readCommandFault(fields: Fields, forMs: number | undefined): StepFault 
 
 function readFault(fields: Fields, forMs: number | undefined): StepFault {
   const kind = fields.require("fault", "the kind of a fault, such as kill", readText);
-  if (kind === "shift" || kind === "terminate") {
-    const target = fields.require("target", "a zone, a region or an instance", readText);
+  if (isServiceFaultKind(kind)) {
+    const target = fields.require("target", "a zone, a region, an instance or a service", readText);
     fields.end();
     if (forMs === undefined && kind === "terminate") return { kind, target };
     return { kind, target, forMs: fields.require("for", durationExample, parseDuration) };

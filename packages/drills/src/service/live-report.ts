@@ -30,8 +30,8 @@ export const secondsReported = 4;
 const secondMs = 1_000;
 /** An instance that is in several states is shown in the first of these. */
 export const shownStates = [
-  "killed", "losing power", "stopped", "crashed", "failing over", "paused", "cut off", "shifted", "slow network",
-  "unhealthy",
+  "killed", "losing power", "stopped", "crashed", "failing over", "paused", "cut off", "resetting connections",
+  "shifted", "slow network", "unhealthy",
 ] as const satisfies readonly InstanceState[];
 
 /** `isStarting` says that the instances have not all been ready yet. */

@@ -4,8 +4,10 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import {
   endsProcess, instanceFaultKinds, isServiceFault, startsFailover,
 } from "@azimuth/zonal-service/instances/conditions.ts";
-import { instancesIn, isInstanceName, namesProgram } from "@azimuth/zonal-service/instances/placement.ts";
-import { placePrograms, programOf, programsOf } from "@azimuth/zonal-service/programs.ts";
+import {
+  instancesIn, isInstanceName, namesProgram, serviceNameOf,
+} from "@azimuth/zonal-service/instances/placement.ts";
+import { backendNamesOf, placePrograms, programOf, programsOf } from "@azimuth/zonal-service/programs.ts";
 import {
   hasInstances, isGenerated, isReadingMethod, routeNamesOf, userRequestsMax, type ServiceSpec,
 } from "@azimuth/zonal-service/spec.ts";
@@ -126,6 +128,10 @@ function findStepProblem({ service }: Drill, { fault }: DrillStep): string | und
   if (isUnknown && service?.name !== undefined) {
     const names = (target.includes("@") ? placements : programsOf(service)).map((each) => each.name);
     return `The target ${target} names nothing; there are ${names.join(", ")}.`;
+  }
+  const dependencies = backendNamesOf(service, "tcp");
+  if (fault.kind === "disconnect" && !dependencies.includes(serviceNameOf(target) ?? target)) {
+    return `The fault disconnect applies to a TCP dependency in "services", and not to ${target}.`;
   }
   const isInstance = namesProgram(target, placements.map(({ name }) => name));
   if ((isServiceFault(fault) || isInstance) && !hasInstances(service)) {

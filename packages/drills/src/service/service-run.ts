@@ -178,7 +178,10 @@ export class ServiceRun {
       const requests = countedRequests(this.evidence, times);
       const { recoveryMs } = measureRecovery(requests, times);
       const earlier = requests.filter(({ began }) => began >= times.faultsEnded && began < times.ended - afterReturnMs);
-      return recoveryMs !== null && times.ended - times.faultsEnded - recoveryMs >= recoveredMs &&
+      // A worker that has not reconnected fails no user, and only a longer wait shows that it will not.
+      const isDisconnected = this.evidence.periods.some(({ state, began, ended }) =>
+        state === "disconnected" && began >= times.began && ended === Infinity);
+      return recoveryMs !== null && times.ended - times.faultsEnded - recoveryMs >= recoveredMs && !isDisconnected &&
         isWarm(earlier, service.balancer.sticky ? 1 : this.#activeCount);
     };
     while (clock.wallNow() < given.faultsEnded + msMax && !ending.isOver && !hasRecovered()) {

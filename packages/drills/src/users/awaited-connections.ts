@@ -1,25 +1,30 @@
-// Finds the programs that still wait on a dead connection when a drill ends. They may fail no request: a pool has spare
-// connections, and no user waits for a worker.
-import type { InstancePeriod } from "@azimuth/zonal-service/evidence.ts";
+// Finds the programs that still wait on a dead connection when a drill ends, and the workers that have not replaced a
+// reset one. They may fail no request: a pool has spare connections, and no user waits for a worker.
+import type { InstancePeriod, InstanceState } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 
 export interface AwaitedDependency {
   readonly dependency: string;
   /** The programs that have a dead connection to it. */
   readonly clients: readonly string[];
+  /** Set if their connections were reset instead, and they have opened no other. */
+  readonly wasReset?: true;
 }
 
 /** A shorter wait may yet end by a timeout. */
 const awaitedMsMin = 5_000;
+/** A worker that is blocked in a read has sent nothing, and one that has given up has no connection. */
+const workerStates: readonly InstanceState[] = ["dead connection", "disconnected"];
 
-/** A worker that is blocked in a read has sent nothing, so any of its dead connections counts. */
 export function findAwaited(
   periods: readonly InstancePeriod[], drillEnded: number, workers: readonly string[],
 ): readonly AwaitedDependency[] {
   const nameOf = (instance = ""): string => serviceNameOf(instance) ?? instance;
   const open = periods.filter(({ instance, state, began, ended }) =>
-    (state === "unacknowledged data" || (state === "dead connection" && workers.includes(nameOf(instance)))) &&
+    (state === "unacknowledged data" || (workerStates.includes(state) && workers.includes(nameOf(instance)))) &&
     ended > drillEnded && began < drillEnded - awaitedMsMin);
-  return [...Map.groupBy(open, ({ peer }) => nameOf(peer))].map(([dependency, own]) =>
-    ({ dependency, clients: [...new Set(own.map(({ instance }) => nameOf(instance)))].sort() }));
+  return [...Map.groupBy(open, ({ peer }) => nameOf(peer))].map(([dependency, own]) => ({
+    dependency, clients: [...new Set(own.map(({ instance }) => nameOf(instance)))].sort(),
+    ...(own.every(({ state }) => state === "disconnected") && { wasReset: true }),
+  }));
 }

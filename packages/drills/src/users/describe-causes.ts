@@ -35,7 +35,7 @@ const credentialErrors = /^(UnrecognizedClient|InvalidSignature|IncompleteSignat
 const noAuthHint = " With --no-auth, the cluster accepts any credentials.";
 
 /** The other causes always have a source, which describes them. */
-type OwnCause = Exclude<Cause, "dead dependency" | "dead connection">;
+type OwnCause = Exclude<Cause, "dead dependency" | "dead connection" | "no reconnection">;
 
 const describers: Readonly<Record<OwnCause, (subject: Subject) => string>> = {
   "dead instance": describeDeadInstance,

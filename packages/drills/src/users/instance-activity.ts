@@ -9,7 +9,7 @@ export const unreachableStates: readonly InstanceState[] = ["losing power", "cut
 
 /** The states in which a TCP dependency serves none of the other zones. */
 export const unavailableStates: readonly InstanceState[] =
-  ["failing over", "killed", "stopped", "crashed", "paused", "cut off"];
+  ["failing over", "killed", "stopped", "crashed", "paused", "cut off", "resetting connections"];
 
 /** A sorted list of times. */
 export class Times {

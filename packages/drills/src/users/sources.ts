@@ -115,7 +115,8 @@ export class Sources {
     const cut = own.filter((link) => link.state === "silent link" && used.includes(link.peer) && isRecent(link) &&
       !periods.some((each) =>
         each.instance === link.instance && downStates.includes(each.state) && overlaps(each, link)));
-    return this.#deadConnection(during("unacknowledged data").filter(outlasts)) ?? this.#deadDependency(down) ??
+    return this.#deadConnection(during("unacknowledged data").filter(outlasts)) ??
+      this.#noReconnection(during("disconnected"), request) ?? this.#deadDependency(down) ??
       this.#source("dead dependency", cut, (names) => `a network partition separated it from ${names}.`) ??
       this.#deadConnection(open) ??
       this.#source("slow network", during("slow link"), (names) => `its link to ${names} was slow or lossy.`);
@@ -134,11 +135,24 @@ export class Sources {
     });
   }
 
+  /** A client that connects only on demand does so for the request, which ends its period. */
+  #noReconnection(periods: readonly InstancePeriod[], request: Timed): Source | undefined {
+    const { periods: all, times } = this.#all;
+    const resetEndOf = ({ peer, began }: InstancePeriod): number => all.findLast((each) =>
+      each.instance === peer && each.state === "resetting connections" && each.ended + leadMs >= began &&
+      each.ended <= request.began)?.ended ?? Infinity;
+    const waitOf = (period: InstancePeriod): number => Math.min(period.ended, times.ended) - resetEndOf(period);
+    const late = periods.filter((period) => waitOf(period) > reconnectMs);
+    return this.#source("no reconnection", late, (names) =>
+      `it did not reconnect to ${names} for ${durationText(Math.max(...late.map(waitOf)))} after the reset.`);
+  }
+
   #deadDependency(periods: readonly InstancePeriod[]): Source | undefined {
     return this.#source("dead dependency", periods, (_names, span) => {
       const firsts = [...Map.groupBy(periods, ({ instance }) => instance).values()].map(([first]) => first);
       const clauses = (firsts as readonly InstancePeriod[]).map(({ instance, state, began, ended }) => {
         const [name, zone] = instance.split("@");
+        if (state === "resetting connections") return `${name} reset its connections`;
         return state === "failing over"
           ? `${name} took ${durationText(Math.min(ended, this.#all.times.ended) - began)} to fail over`
           : `${name} ${state === "crashed" ? "crashed" : `was ${state}`} in ${zone}`;

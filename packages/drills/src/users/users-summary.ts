@@ -28,7 +28,7 @@ export interface UsersSummary extends UserCounts, UserRecovery {
   /** With `services`, the programs that no fault reached, and those that no other program called. */
   readonly spared?: readonly string[];
   readonly unused?: readonly string[];
-  /** The TCP dependencies on whose dead connections an instance was still waiting when the drill ended. */
+  /** The TCP dependencies on whose dead or reset connections an instance was still waiting when the drill ended. */
   readonly awaited?: readonly AwaitedDependency[];
   /** The number of requests in progress whose connections broke when their instance was asked to exit. */
   readonly dropped?: number;
@@ -76,7 +76,8 @@ export interface ZoneUsers extends UserCounts, UserRecovery, InstanceResult {
 export type Cause =
   | "dead instance" | "crash" | "no healthy instance" | "slow network" | "failed calls" | "rejected calls"
   | "slow calls" | "retry storm" | "queue" | "no response" | "broken connection" | "errors without failed calls"
-  | "stale reads" | "dead dependency" | "dead connection" | "failover" | "large headers" | "machine" | "unknown";
+  | "stale reads" | "dead dependency" | "dead connection" | "no reconnection" | "failover" | "large headers"
+  | "machine" | "unknown";
 
 export interface FailureGroup {
   readonly cause: Cause;

@@ -7,18 +7,25 @@ import { instancesIn, namesProgram, type Placement } from "./placement.ts";
 
 /**
  * A fault that only a service has. With "shift" the load balancer sends no new requests to the target, as in a zonal
- * shift. With "terminate" the target is asked to exit while it is still in rotation, and is then replaced.
+ * shift. With "terminate" the target is asked to exit while it is still in rotation, and is then replaced. With
+ * "disconnect" a TCP dependency resets its open connections and all new ones, as in a restart, but keeps its data.
  */
 export interface ServiceFault {
-  readonly kind: "shift" | "terminate";
+  readonly kind: (typeof serviceFaultKinds)[number];
   readonly target: string;
   readonly forMs?: number;
 }
 
 export type InstanceFault = FaultSpec | ServiceFault;
 
+const serviceFaultKinds = ["shift", "terminate", "disconnect"] as const;
+
+export function isServiceFaultKind(kind: unknown): kind is ServiceFault["kind"] {
+  return serviceFaultKinds.some((each) => each === kind);
+}
+
 export function isServiceFault(fault: { readonly kind?: unknown }): fault is ServiceFault {
-  return fault.kind === "shift" || fault.kind === "terminate";
+  return isServiceFaultKind(fault.kind);
 }
 
 export interface ActiveFault {
@@ -40,7 +47,7 @@ export type Peer =
 
 /** The kinds of fault that act on an instance. The others concern only the database. */
 export const instanceFaultKinds: readonly string[] =
-  ["kill", "wipe", "stop", "restart", "pause", "cut", "delay", "loss", "shift", "terminate"];
+  ["kill", "wipe", "stop", "restart", "pause", "cut", "delay", "loss", ...serviceFaultKinds];
 
 export const killKinds: readonly string[] = ["kill", "wipe"];
 const stopKinds: readonly string[] = ["stop", "restart", "terminate"];
@@ -106,7 +113,8 @@ export function linkCondition(
     delayMs += level * fault.ms;
     jitterMs += level * (fault.jitterMs ?? 0);
   }
-  return { isSilent, delayMs, jitterMs, lossShare: 1 - deliveredShare };
+  const isResetting = !isSilent && peer.kind === "instance" && hasFault(faults, peer.instance, ["disconnect"]);
+  return { isSilent, delayMs, jitterMs, lossShare: 1 - deliveredShare, ...(isResetting && { isResetting }) };
 }
 
 /** Whether a network fault lies between the instance and the peer. */

@@ -115,7 +115,7 @@ export class Fleet {
         const isFailingOver = failover()?.timer !== undefined;
         if (this.#faults.size === 0 && !isFailingOver) return undefined;
         const condition = linkCondition([...this.#faults], instance, peer, this.#deps.clock.wallNow());
-        return isFailingOver ? { ...condition, isSilent: true } : condition;
+        return isFailingOver ? { ...condition, isSilent: true, isResetting: undefined } : condition;
       },
       failovers: () => failover()?.count ?? 0,
       onChange: (listener): Timer => {
@@ -227,6 +227,7 @@ export class Fleet {
       evidence.setState(name, "losing power", condition !== "killed" && hasFault(faults, placement, killKinds));
       evidence.setState(name, "paused", condition === "paused");
       evidence.setState(name, "shifted", isShifted);
+      evidence.setState(name, "resetting connections", hasFault(faults, placement, ["disconnect"]));
       evidence.setState(name, "cut off", isCutOff);
       evidence.setState(name, "slow network", hasFault(faults, placement, ["delay", "loss"]));
       // A frozen process looks the same from outside as one that is cut off.

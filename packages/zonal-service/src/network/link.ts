@@ -9,6 +9,8 @@ export interface LinkCondition {
   readonly jitterMs: number;
   /** The share of packets that are lost, from 0 to 1. */
   readonly lossShare: number;
+  /** Set while the other end resets every connection. Only a gateway (real-gateway.ts) acts on it. */
+  readonly isResetting?: true | undefined;
 }
 
 export interface Link {

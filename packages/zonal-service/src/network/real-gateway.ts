@@ -56,6 +56,13 @@ export function createGateway(deps: GatewayDeps): Gateway {
   const { clock, link, setSilent, setState } = deps;
   const connections = new Set<Connection>();
   let [failovers, isSilent] = [link.failovers?.(), false];
+  const resetIfAsked = (): boolean => {
+    if (link.condition()?.isResetting !== true) return false;
+    const live = [...connections].filter(({ isDead }) => !isDead);
+    if (live.length > 0) setState("disconnected", true);
+    for (const { client } of live) resetClient(client);
+    return true;
+  };
   const follow = (): void => {
     const { delayMs = 0, lossShare = 0, ...condition } = link.condition() ?? { isSilent: false };
     if (failovers !== (failovers = link.failovers?.())) for (const each of connections) abandon(each);
@@ -64,6 +71,7 @@ export function createGateway(deps: GatewayDeps): Gateway {
     setState("silent link", isSilent);
     setState("slow link", delayMs > 0 || lossShare > 0);
     if ([...connections].some(({ isDead }) => isDead)) setState("dead connection", true);
+    resetIfAsked();
   };
   follow();
   // This listener is added before those of the connections, so a dead one delivers nothing more.
@@ -78,15 +86,13 @@ export function createGateway(deps: GatewayDeps): Gateway {
       setState("connected", true);
       // A socket inherits the silence of its listener.
       setSilent?.(client, isSilent);
+      if (resetIfAsked()) return;
+      setState("disconnected", false);
       const own = { ...link, condition: () => (connection.isDead ? silence : link.condition()) };
       joinOverLink({ ...deps, link: own }, client, () => (connection.destination = connect()));
     },
     reset(isChosen) {
-      for (const { client, isDead } of connections) {
-        if (!isChosen(isDead) || client.destroyed) continue;
-        if (client.writableEnded) client.destroy();
-        else client.resetAndDestroy();
-      }
+      for (const { client, isDead } of connections) if (isChosen(isDead)) resetClient(client);
       void examineDead(deps, connections);
     },
     close() {
@@ -94,6 +100,11 @@ export function createGateway(deps: GatewayDeps): Gateway {
       examining.cancel();
     },
   };
+}
+
+function resetClient(client: Socket): void {
+  if (client.writableEnded) client.destroy();
+  else if (!client.destroyed) client.resetAndDestroy();
 }
 
 /** The standby has none of the old sessions, so their locks and transactions end. */

@@ -30,6 +30,8 @@ interface BadCall extends Timed {
 /** The time after a fault in which partitions fail over, connections return and caches fill. */
 export const aftermathMs = 3_000;
 const slowCallMs = 500;
+/** A client can stay in these states for as long as it has no use for the connection. */
+const harmlessStates: readonly InstanceState[] = ["connected", "dead connection", "disconnected"];
 
 export class Impairments {
   readonly #faults: readonly LoggedFault[];
@@ -48,7 +50,7 @@ export class Impairments {
     this.#outages = periods.filter(({ instance, state }) => state === "unacknowledged data" ||
       (used.has(instance) && unavailableStates.includes(state)));
     this.#impaired = new Spans([...faults.map(({ began, until }) => ({ began, ended: until })),
-      ...periods.filter(({ state }) => state !== "connected" && state !== "dead connection")]
+      ...periods.filter(({ state }) => !harmlessStates.includes(state))]
       .map(({ began, ended }) => ({ began, ended: ended + aftermathMs })));
     const relayed = (some: readonly RelayedCall[], adjective: string): readonly BadCall[] =>
       some.map(({ instance, began, ended, operation = "call" }) =>

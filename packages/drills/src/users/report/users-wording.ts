@@ -25,6 +25,7 @@ export const fixByCause: Readonly<Record<Cause, string | undefined>> = {
   "dead dependency": "Give its calls a short timeout, and serve without it if you can. " +
     "If it has only one zone, run it in more.",
   "dead connection": "Give the client a socket timeout, or TCP keepalive with a user timeout, so that it reconnects.",
+  "no reconnection": "Reconnect after a connection error, or use a pool that replaces broken connections.",
   "failover": "Let every instance serve by itself, or shorten the time until another one takes over.",
   "large headers": "Send fewer or smaller cookies and headers.",
   "crash": "Handle the error that the instance's output shows.",
@@ -78,9 +79,10 @@ export function warningTexts(users: UsersSummary | undefined): readonly string[]
 /** A pool with spare connections hides a dead one from users, until further failovers have used them up. */
 function deadConnectionTexts(users: UsersSummary | undefined): readonly string[] {
   const isCause = users?.causes.some(({ cause }) => cause === "dead connection") && users.recoveryMs === null;
-  return isCause ? [] : users?.awaited?.map(({ dependency, clients }) => `${listText(clients)} still waited on a ` +
-    `dead connection to ${dependency} when the drill ended. Without a timeout, a worker stalls, and each failover ` +
-    "takes another connection from a pool.") ?? [];
+  return isCause ? [] : users?.awaited?.map(({ dependency, clients, wasReset }) => (wasReset
+    ? `${listText(clients)} had not reconnected to ${dependency} when the drill ended, and may have stalled.`
+    : `${listText(clients)} still waited on a dead connection to ${dependency} when the drill ended. Without a ` +
+      "timeout, a worker stalls, and each failover takes another connection from a pool.")) ?? [];
 }
 
 /** The exit of a backend may fail no request, and so be in no cause. */

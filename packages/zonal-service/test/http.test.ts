@@ -8,7 +8,7 @@ import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { listen } from "@azimuth/harness/guard/real-listeners.ts";
 import { connect } from "node:net";
 import { Balancer } from "../src/balancer/balancer.ts";
-import { openBalancerServer } from "../src/balancer/real-balancer.ts";
+import { failureHeader, openBalancerServer } from "../src/balancer/real-balancer.ts";
 import { openLink } from "../src/network/real-link.ts";
 import { withHeaderLimit } from "../src/network/real-proxy.ts";
 import { balancerDefaults } from "../src/spec.ts";
@@ -74,6 +74,12 @@ test("headers pass up to the limits of an Application Load Balancer, and a respo
     results.push(`${status} ${failure}`);
   }
   assert.deepEqual(results, ["200 null", "502 large headers", "200 null", "400 null", "414 null"]);
+});
+
+test("another load balancer's 502, which a proxy passes on, is the proxy's response and no broken connection", async (context) => {
+  const { send } = await balance(context, (_, response) => response.writeHead(502, { [failureHeader]: "bad gateway" }).end());
+  const { status, failure } = await send({});
+  assert.deepEqual([status, failure], [502, null]);
 });
 
 test("a 413 that comes before the request has been read reaches the user", async (context) => {

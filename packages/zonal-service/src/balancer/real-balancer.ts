@@ -90,6 +90,8 @@ function serve(
   const hasTimedOut = (): boolean => deps.evidence.now() - began >= idleTimeoutMs - timerSlackMs;
   forward(request, response, {
     ...deps.upstreamOf(route.target), xfwd: true, proxyTimeout: idleTimeoutMs, onEnd,
+    // A target that is a proxy passes on the responses of another load balancer, which are not this one's own.
+    removedHeader: failureHeader,
     cookie: sticky === true ? `${stickyCookie}=${route.target}; Path=/` : undefined,
     requestBytes: record === undefined ? 0 : requestBytesMax,
     responseBytes: () => (record === undefined ? 0 : responseBytesMax),

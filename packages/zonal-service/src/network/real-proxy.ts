@@ -15,6 +15,8 @@ export interface Forwarding {
   readonly proxyTimeout?: number;
   /** A cookie that is added to the response. */
   readonly cookie?: string | undefined;
+  /** A header that is removed from the response. */
+  readonly removedHeader?: string;
   /** How many bytes of the request's body are kept. */
   readonly requestBytes: number;
   /** Returns how many bytes of a response's body are kept. */
@@ -47,9 +49,10 @@ const noBody = (): Body => ({ body: "" });
 
 const proxy = createProxyServer().on("proxyRes", (incoming, _request, response) => {
   const progress = progressByResponse.get(response) as Progress;
-  const { cookie, responseBytes } = progress.forwarding;
+  const { cookie, removedHeader, responseBytes } = progress.forwarding;
   progress.incoming = incoming;
   incoming.once("error", () => (progress.isBroken ||= !(response as ServerResponse).destroyed));
+  if (removedHeader !== undefined) delete incoming.headers[removedHeader];
   if (cookie !== undefined) incoming.headers["set-cookie"] = [...incoming.headers["set-cookie"] ?? [], cookie];
   // The head must reach the client even if the body stalls. Most bodies have arrived by the next turn.
   setImmediate(() => incoming.complete || (response as ServerResponse).flushHeaders());
@@ -58,7 +61,9 @@ const proxy = createProxyServer().on("proxyRes", (incoming, _request, response) 
 });
 
 export function forward(request: IncomingMessage, response: ServerResponse, forwarding: Forwarding): void {
-  const { onError, onEnd, cookie: _cookie, requestBytes, responseBytes: _responseBytes, ...options } = forwarding;
+  const {
+    onError, onEnd, requestBytes, cookie: _cookie, removedHeader: _header, responseBytes: _responseBytes, ...options
+  } = forwarding;
   const progress: Progress = { forwarding, isBroken: false, readBody: noBody };
   progressByResponse.set(response, progress);
   // Java's client offers HTTP/2 in this header, and continues with HTTP/1.1 if the offer is ignored.

@@ -88,7 +88,7 @@ traffic: { rate: 20, requests: [GET /cart] }`);
 
 for (const [onReset, expectedCode, expected] of [
   ["reconnect", 0, [/^store resets its connections .* passed$/m]],
-  ["crash", 1, [/^store resets its connections .* FAILED: .*exited with code 1/m, /Fix +Handle the error/]],
+  ["crash", 1, [/^store resets its connections .* FAILED: 4 instances of cart and mailer exited with code 1$/m, /Fix +Handle the error/]],
   ["ignore", 1, [
     /^store resets its connections .* FAILED: no recovery, no reconnection \(store\)$/m,
     /cart failed because it did not reconnect to store for [\d.]+ s after the reset\./, /Fix +Reconnect after a connection error/,

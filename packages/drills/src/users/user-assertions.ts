@@ -1,6 +1,7 @@
 // Checks the assertions about the users of a service. An assertion without evidence is untested, never passed.
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { InstancePeriod, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { listText } from "../compare/comparison.ts";
 import type { Assertion, UserAssertion } from "../drill.ts";
 import { resultOf, untested, type AssertionResult } from "../verdict/assertion-result.ts";
@@ -118,7 +119,10 @@ function checkCrashes(max: number, { periods, zones }: UserEvidence): AssertionR
   const name = max === 0 ? "no instance crashes" : `instances crash at most ${max} times`;
   if (zones.length === 0) return untested(name, "the drill did not start the service");
   const count = zones.reduce((sum, { crashes }) => sum + crashes, 0);
-  const names = listText(zones.filter(({ crashes }) => crashes > 0).map((each) => each.name));
+  const crashed = zones.filter(({ crashes }) => crashes > 0).map((each) => each.name);
+  const services = [...new Set(crashed.flatMap((each) => serviceNameOf(each) ?? []))];
+  const names = crashed.length > 2 && services.length > 0 ? `${crashed.length} instances of ${listText(services)}`
+    : listText(crashed);
   const { detail = "exited" } = periods.find(({ state }) => state === "crashed") ?? {};
   return resultOf(name, count <= max, count === 0 ? "none did" : `${names} ${detail}`);
 }

@@ -98,6 +98,7 @@ test("a client that reconnects after a reset is not blamed, and one that does no
   assert.deepEqual(causesOf(after(7_000), 7_000), [reset]);
   assert.deepEqual(causesOf(after(Infinity), Infinity),
     ["no reconnection (cache): web failed because it did not reconnect to cache for 19 s after the reset.", reset]);
+  assert.doesNotMatch(causesOf([...after(12_000), period("web@az-1", "crashed", 5_100, 11_000)], 13_000).join(), /no reconnection/);
 });
 
 test("a client that has needed no connection since an earlier scenario's reset is not blamed", () => {

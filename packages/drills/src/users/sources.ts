@@ -142,7 +142,10 @@ export class Sources {
       each.instance === peer && each.state === "resetting connections" && each.ended + leadMs >= began &&
       each.ended <= request.began)?.ended ?? Infinity;
     const waitOf = (period: InstancePeriod): number => Math.min(period.ended, times.ended) - resetEndOf(period);
-    const late = periods.filter((period) => waitOf(period) > reconnectMs);
+    // An instance that has crashed or was down could not reconnect.
+    const wasDown = (link: InstancePeriod): boolean => all.some((each) =>
+      each.instance === link.instance && unavailableStates.includes(each.state) && overlaps(each, link));
+    const late = periods.filter((period) => waitOf(period) > reconnectMs && !wasDown(period));
     return this.#source("no reconnection", late, (names) =>
       `it did not reconnect to ${names} for ${durationText(Math.max(...late.map(waitOf)))} after the reset.`);
   }

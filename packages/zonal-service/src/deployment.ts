@@ -45,7 +45,7 @@ export interface Deployment {
   /** Starts a command of the user's with the load balancer's URL in AZIMUTH_SERVICE_URL. */
   startProgram(command: CommandLine): RunningProgram;
   readCpu(): CpuTimes;
-  /** Returns the instances as they are now. The output is that of their processes that have ended. */
+  /** Returns the instances as they are now. */
   instances(): readonly InstanceResult[];
   /** Returns a sentence for each way in which an Application Load Balancer would treat the service differently. */
   readonly notes?: (() => readonly string[]) | undefined;

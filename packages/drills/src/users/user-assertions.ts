@@ -123,7 +123,8 @@ function checkCrashes(max: number, { periods, zones }: UserEvidence): AssertionR
   const services = [...new Set(crashed.flatMap((each) => serviceNameOf(each) ?? []))];
   const names = crashed.length > 2 && services.length > 0 ? `${crashed.length} instances of ${listText(services)}`
     : listText(crashed);
-  const { detail = "exited" } = periods.find(({ state }) => state === "crashed") ?? {};
+  const [first, other] = new Set(periods.filter(({ state }) => state === "crashed").map(({ detail }) => detail));
+  const detail = (other === undefined ? first : undefined) ?? "exited";
   return resultOf(name, count <= max, count === 0 ? "none did" : `${names} ${detail}`);
 }
 

@@ -49,6 +49,8 @@ export interface RunningProgram {
   readonly exit: Promise<ProgramExit>;
   /** Signals the program and every process that it started, also after its own exit. */
   signal(signal: ProgramSignal): void;
+  /** Returns what the program has printed until now, as in `ProgramExit`. */
+  readOutput?(): string;
   /** Whether the program or a process that it started is still running. */
   hasMembers?(): boolean;
   /** Writes to the standard input of a program with `onOutput`. The text is dropped if the program has closed it. */

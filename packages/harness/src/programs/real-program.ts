@@ -57,6 +57,7 @@ export function startRealProgram(spec: ProgramSpec): RunningProgram {
   });
   return {
     exit,
+    readOutput: () => captured.output,
     hasMembers: () => tree?.hasMembers() ?? false,
     write: (text) => void child.stdin?.write(text),
     signal(signal) {

@@ -32,6 +32,10 @@ export interface InstanceResult extends Placement {
 /** An orchestrator does not restart a process at once. */
 export const restartDelayMs = 2_000;
 const outputLines = 100;
+/** Node prints an unhandled error first, and then all objects that it refers to. */
+const crashOutputLines = 1_000;
+/** The result is polled, so it reads only the lines within this many characters of a running process's output. */
+const runningOutputMax = 100_000;
 
 export class Instance {
   readonly placement: Placement;
@@ -66,8 +70,11 @@ export class Instance {
   }
 
   get result(): InstanceResult {
-    const output = this.#output.endsWith(this.#crashOutput) ? this.#output
-      : `${this.#output}\n(The process that exited unasked had printed:)\n${this.#crashOutput}`;
+    const running = this.#program?.readOutput?.() ?? "";
+    const start = running.length > runningOutputMax ? running.indexOf("\n", running.length - runningOutputMax) + 1 : 0;
+    const [last, crash] = [this.#outputWith(running.slice(start)), this.#crashOutput];
+    const output = last.endsWith(crash) ? last : crash.endsWith(last) ? crash
+      : `${last}\n(The process that exited unasked had printed:)\n${crash}`;
     return { ...this.placement, starts: this.#starts, crashes: this.#crashes, output };
   }
 
@@ -103,16 +110,20 @@ export class Instance {
       // A shell or a package manager may exit before the server that it has started.
       program.signal("SIGKILL");
       this.#program = undefined;
-      this.#output = lastLines([this.#output, exit.output].filter(Boolean).join("\n"), outputLines);
+      this.#output = this.#outputWith(exit.output);
       if (!hasCrashed) continue;
       this.#crashes++;
-      this.#crashOutput = lastLines(exit.output, outputLines);
+      this.#crashOutput = lastLines(exit.output, crashOutputLines);
       evidence.setState(this.placement.name, "crashed", true, exitText(exit));
       this.#restartWait = new Ending();
       this.#deps.onCrash(exit);
       if (this.#wantsProcess) await sleep(clock, restartDelayMs, this.#restartWait);
     }
     this.#supervising = undefined;
+  }
+
+  #outputWith(added: string): string {
+    return lastLines([this.#output, added].filter(Boolean).join("\n"), outputLines);
   }
 
   #enforce(): void {

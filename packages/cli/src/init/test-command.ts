@@ -60,7 +60,7 @@ function commandOfJob(project: Project, job: TestJob | undefined): TestCommand |
 }
 
 function nodeCommand(project: Project): TestCommand | undefined {
-  // npm leaves this file when it installs the packages. The manager of the project's lock file may then be absent.
+  // npm writes this file when it installs the packages. A user who has done that may have neither pnpm nor yarn.
   const manager = has(project, "node_modules/.package-lock.json") ? "npm"
     : has(project, "pnpm-lock.yaml") ? "pnpm" : has(project, "yarn.lock") ? "yarn" : "npm";
   const other = findDynamoDbScript(project);

@@ -8,6 +8,8 @@ export interface Evidence {
   readonly hasFailed: boolean;
   /** Whether a service did not become ready. That has been reported, and explains the absence of requests. */
   readonly hasFailedStart?: boolean;
+  /** Whether it is a system of several programs, which need not use DynamoDB. Its verdict says if it did not. */
+  readonly isSystem?: boolean;
   readonly events: GuardEvents;
   /** The requests that the cluster received; undefined if they are not known. */
   readonly calls: readonly SeenCall[] | undefined;
@@ -36,7 +38,8 @@ export function diagnose(evidence: Evidence): string[] {
   const { hasFailed, events, calls, tableFlags = "--tables FILE" } = evidence;
   const { refusedHosts, closedPorts } = events;
   const messages = refusedHosts.length > 0 ? [refusalText(refusedHosts)] : [];
-  if (calls?.length === 0 && evidence.hasFailedStart && evidence.noRequestText === undefined) {
+  const isExplained = evidence.hasFailedStart ? evidence.noRequestText === undefined : evidence.isSystem;
+  if (calls?.length === 0 && isExplained) {
     return closedPorts.length > 0 ? [...messages, closedPortText(closedPorts)] : messages;
   }
   if (calls?.length === 0) return [...messages, evidence.noRequestText ?? noRequestText(evidence)];

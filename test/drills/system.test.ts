@@ -39,7 +39,8 @@ const programs = {
   cart: () => serve(async (url) => (url === "/cart" ? ask() : 200)),
   store: () => createTcpServer((socket) => socket.on("error", () => {}).pipe(socket)).listen(PORT),
   mailer: () => setInterval(ask, 300),
-  keeper: () => (keepConnection(), serve(async (url) => (url === "/cart" && kept.readyState !== "open" ? 503 : 200))),
+  keeper: () => (console.log("keeper runs"), keepConnection(),
+    serve(async (url) => (url === "/cart" && kept.readyState !== "open" ? 503 : 200))),
   idle: () => setInterval(() => {}, 1000),
 };
 programs[process.argv[2]]();`);
@@ -84,6 +85,7 @@ traffic: { rate: 20, requests: [GET /cart] }`);
   const { code, output } = await runAll(folder, ["--in-memory", "--service-from", "system.yaml", "--only", "az-1-loses-power,errors"]);
   assert.equal(code, 0, output);
   assert.match(output, /^az-1 loses power .* passed\n^DynamoDB fails .* not tested: no program calls DynamoDB$/m);
+  assert.doesNotMatch(output, /received no DynamoDB request/);
 });
 
 for (const [onReset, expectedCode, expected] of [
@@ -107,6 +109,9 @@ traffic: { rate: 20, requests: [GET /cart] }`);
     assert.equal(code, expectedCode, output);
     for (const each of expected) assert.match(output, each);
     assert.equal(/had not reconnected/.test(output), onReset === "ignore", output);
+    // The instances are still running when the report is written.
+    const { users } = JSON.parse(readFileSync(join(folder, "drill-reports/all/store-disconnects.json"), "utf8"));
+    assert.match(users.zones[0].output, onReset === "crash" ? /ECONNRESET/ : /^keeper runs$/);
   });
 }
 

@@ -68,7 +68,9 @@ test("every built-in drill can run with a service", () => {
   const folder = join(import.meta.dirname, "../../../drills");
   for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((each) => each.endsWith(".yaml"))) {
     const file = readDrillFile(readFileSync(join(folder, name), "utf8"));
-    const { service: own, traffic } = parse(writing);
+    const { service: alone, traffic } = parse(writing);
+    const system = "services: { web: { run: w }, dependency: { run: d, protocol: tcp } }";
+    const own = name.includes("dependency-") ? parse(system).service : alone;
     const drill = withServiceAssertions({ ...(file.kind === "drill" ? file.drill : assert.fail(name)), service: own, traffic });
     assert.equal(findServiceProblem(drill), undefined, name);
     assert.ok(["user", "lost"].every((word) => drill.assertions.some(({ kind }) => kind.startsWith(word))), name);

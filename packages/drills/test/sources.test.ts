@@ -101,6 +101,14 @@ test("a client that reconnects after a reset is not blamed, and one that does no
   assert.doesNotMatch(causesOf([...after(12_000), period("web@az-1", "crashed", 5_100, 11_000)], 13_000).join(), /no reconnection/);
 });
 
+test("a client that replaces only some connections is the cause of the failures that outlast the reset", () => {
+  const periods = [connected("web@az-1", "cache@az-2"), period("cache@az-2", "resetting connections", 5_000, 6_000),
+    period("web@az-1", "fewer connections", 5_000, Infinity, "cache@az-2")];
+  assert.doesNotMatch(causesOf(periods, 8_000).join(), /no reconnection/);
+  assert.equal(causesOf(periods, Infinity)[0],
+    "no reconnection (cache): web failed because it did not replace all its connections to cache for 19 s after the reset.");
+});
+
 test("a client that has needed no connection since an earlier scenario's reset is not blamed", () => {
   const idle = period("web@az-1", "disconnected", -20_000, Infinity, "cache@az-2");
   assert.match(causesOf([connected("web@az-1", "cache@az-2"), idle], Infinity).join(), /^errors without failed calls/);

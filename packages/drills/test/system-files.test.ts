@@ -48,6 +48,7 @@ test("an error in the services names its line and its cause", () => {
     [system.replace("traffic: {", "traffic: { to: cache,"), /^7: to must be one of the HTTP services web, cart, not cache/],
     ["services:\n  a: { run: a, protocol: none }", /one of the services must serve HTTP/],
     [`services:\n${many}`, /a drill has 1 to 12 services, not 13/], [`service: { run: a }\n${system}`, /not both/],
+    [`${system}steps: [{ fault: disconnects }]`, /There is no fault "disconnects"\. There are: kill, .*, shift, terminate, disconnect$/],
     ['service: { run: a, env: { A: "{services.b.url}" } }', /^2: {services.b.url} needs "services"/],
   ] as const) {
     const file = readDrillFile(`name: x\n${text}`);
@@ -64,8 +65,8 @@ test("a step may name a service or one of its instances, and an unknown name is 
   assert.match(problemOf("fault: kill, target: cache@az-1") ?? "", /names nothing; there are .*cache@az-2\.$/);
   assert.match(problemOf("fault: full-disk, target: cache") ?? "", /applies to the database/);
   assert.deepEqual(["cache", "cache@az-2", "cart", "az-2"].map((target) => problemOf(`fault: disconnect, target: ${target}`)), [
-    undefined, undefined, 'The fault disconnect applies to a TCP dependency in "services", and not to cart.',
-    'The fault disconnect applies to a TCP dependency in "services", and not to az-2.',
+    undefined, undefined, 'The fault disconnect applies to a TCP dependency in "services", and not to cart; the drill has cache.',
+    'The fault disconnect applies to a TCP dependency in "services", and not to az-2; the drill has cache.',
   ]);
   assert.deepEqual(Object.keys(splitFault({ kind: "kill", target: "cart" }, placements)), ["onInstances"]);
   assert.deepEqual(byCaller({ kind: "endpoint", effect: "silent", target: "az-3" }, placements).map(({ target }) => target),

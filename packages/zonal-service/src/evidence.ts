@@ -115,8 +115,8 @@ export type InstanceState =
 /** The states of an instance's link to a TCP dependency, which is the `peer` of their periods. */
 export type LinkState =
   | "connected" | "silent link" | "slow link"
-  /** The dependency has reset the instance's connections, and the instance has opened none since. */
-  | "disconnected"
+  /** The dependency has reset the instance's connections, and the instance has since had none, or fewer than then. */
+  | "disconnected" | "fewer connections"
   /** The instance keeps a connection that a failover has left silent, and may have sent data on it since. */
   | "dead connection" | "unacknowledged data";
 

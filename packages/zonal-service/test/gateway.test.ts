@@ -32,7 +32,7 @@ test("a fault reaches a link if it separates the two ends, and spares a dependen
 test("a dependency resets only the connections that its packets reach", () => {
   const faults = ([{ kind: "disconnect", target: "cache" }, { kind: "cut", target: "az-1" }] as const)
     .map((fault) => ({ fault, since: 0 }));
-  assert.deepEqual([[1, cache], [2, cache], [2, at("orders@az-2")]].map(([zone, instance]) =>
+  assert.deepEqual(([[1, cache], [2, cache], [2, at("orders@az-2")]] as const).map(([zone, instance]) =>
     linkCondition(faults, at(`web@az-${zone}`), { kind: "instance", instance }, 0).isResetting), [undefined, true, undefined]);
 });
 
@@ -105,18 +105,22 @@ for (const isReal of [true, false]) {
   });
 }
 
-test("a reset breaks open and new connections, and the client is disconnected until it opens one afterwards", async (context) => {
+test("a reset breaks open and new connections, and the client has fewer until it has replaced them all", async (context) => {
   const link = await openEcho(context, undefined);
-  const old = link.open();
-  old.write("a");
-  await once(old, "data");
+  const use = async () => {
+    const socket = link.open();
+    socket.write("a");
+    await once(socket, "data");
+    return socket;
+  };
+  const old = [await use(), await use()];
   link.set({ isSilent: false, failovers: 0, isResetting: true });
-  const errors = await Promise.all([old, link.open()].map((socket) => once(socket, "error")));
-  assert.deepEqual(errors.map(([{ code }]) => code), ["ECONNRESET", "ECONNRESET"]);
+  const errors = await Promise.all([...old, link.open()].map((socket) => once(socket, "error")));
+  assert.deepEqual(errors.map(([{ code }]) => code), ["ECONNRESET", "ECONNRESET", "ECONNRESET"]);
   link.set({ isSilent: false, failovers: 0 });
-  await link.untilStates("connected,disconnected");
-  const next = link.open();
-  next.write("b");
-  assert.equal(String(await once(next, "data")), "b");
+  await link.untilStates("connected,disconnected,fewer connections");
+  await use();
+  await link.untilStates("connected,fewer connections");
+  await use();
   await link.untilStates("connected");
 });

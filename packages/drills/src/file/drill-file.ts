@@ -1,8 +1,8 @@
 // Parses a drill file (a fault experiment, in YAML) into a Drill, or returns one error message with its line.
 // docs/reference/drill-files.md describes the format; packages/faults defines the fields of a fault.
-import { seedMax } from "@azimuth/faults/catalog.ts";
+import { findCatalogEntry, seedMax } from "@azimuth/faults/catalog.ts";
 import { isSeed, parseFault } from "@azimuth/faults/parse-fault.ts";
-import { isServiceFaultKind } from "@azimuth/zonal-service/instances/conditions.ts";
+import { isServiceFaultKind, serviceFaultKinds } from "@azimuth/zonal-service/instances/conditions.ts";
 import { LineCounter, parseDocument } from "yaml";
 import { lastEndMs, type Assertion, type Drill, type DrillStep, type StepFault } from "../drill.ts";
 import { assertionAliases, drillAliases } from "../legacy-names.ts";
@@ -161,7 +161,10 @@ function readFault(fields: Fields, forMs: number | undefined): StepFault {
     rampDownMs: fields.read("rampDown", durationExample, parseDuration),
   });
   const parsed = parseFault({ ...details, ...ramps, kind, ...(forMs === undefined ? {} : { forMs }) });
-  if (parsed.kind === "invalid") throw fields.error("fault", withoutFullStop(parsed.message));
+  if (parsed.kind === "invalid") {
+    const furtherKinds = findCatalogEntry(kind) === undefined ? serviceFaultKinds : [];
+    throw fields.error("fault", [withoutFullStop(parsed.message), ...furtherKinds].join(", "));
+  }
   if (forMs === undefined && !["restart", "failed-sync", "wipe", "corrupt"].includes(kind)) {
     throw fields.error("fault", `say how long the fault "${kind}" lasts, such as "for: 10s"`);
   }

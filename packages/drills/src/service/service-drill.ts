@@ -131,7 +131,8 @@ function findStepProblem({ service }: Drill, { fault }: DrillStep): string | und
   }
   const dependencies = backendNamesOf(service, "tcp");
   if (fault.kind === "disconnect" && !dependencies.includes(serviceNameOf(target) ?? target)) {
-    return `The fault disconnect applies to a TCP dependency in "services", and not to ${target}.`;
+    return `The fault disconnect applies to a TCP dependency in "services", and not to ${target}; ` +
+      `the drill has ${dependencies.join(", ") || "none"}.`;
   }
   const isInstance = namesProgram(target, placements.map(({ name }) => name));
   if ((isServiceFault(fault) || isInstance) && !hasInstances(service)) {

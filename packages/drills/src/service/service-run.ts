@@ -178,7 +178,7 @@ export class ServiceRun {
       const requests = countedRequests(this.evidence, times);
       const { recoveryMs } = measureRecovery(requests, times);
       const earlier = requests.filter(({ began }) => began >= times.faultsEnded && began < times.ended - afterReturnMs);
-      // A worker that has not reconnected fails no user, and only a longer wait shows that it will not.
+      // A client that has not reconnected may fail no user, and only a longer wait shows that it will not.
       const isDisconnected = this.evidence.periods.some(({ state, began, ended }) =>
         state === "disconnected" && began >= times.began && ended === Infinity);
       return recoveryMs !== null && times.ended - times.faultsEnded - recoveryMs >= recoveredMs && !isDisconnected &&

@@ -23,8 +23,10 @@ export function findAwaited(
   const open = periods.filter(({ instance, state, began, ended }) =>
     (state === "unacknowledged data" || (workerStates.includes(state) && workers.includes(nameOf(instance)))) &&
     ended > drillEnded && began < drillEnded - awaitedMsMin);
-  return [...Map.groupBy(open, ({ peer }) => nameOf(peer))].map(([dependency, own]) => ({
-    dependency, clients: [...new Set(own.map(({ instance }) => nameOf(instance)))].sort(),
-    ...(own.every(({ state }) => state === "disconnected") && { wasReset: true }),
-  }));
+  return [false, true].flatMap((wasReset) =>
+    [...Map.groupBy(open.filter(({ state }) => (state === "disconnected") === wasReset), ({ peer }) => nameOf(peer))]
+      .map(([dependency, own]) => ({
+        dependency, clients: [...new Set(own.map(({ instance }) => nameOf(instance)))].sort(),
+        ...(wasReset && { wasReset }),
+      })));
 }

@@ -118,7 +118,7 @@ export class Sources {
     return this.#deadConnection(during("unacknowledged data").filter(outlasts)) ??
       this.#noReconnection(during("disconnected"), request) ?? this.#deadDependency(down) ??
       this.#source("dead dependency", cut, (names) => `a network partition separated it from ${names}.`) ??
-      this.#deadConnection(open) ??
+      this.#noReconnection(during("fewer connections"), request) ?? this.#deadConnection(open) ??
       this.#source("slow network", during("slow link"), (names) => `its link to ${names} was slow or lossy.`);
   }
 
@@ -143,11 +143,12 @@ export class Sources {
       each.ended <= request.began)?.ended ?? Infinity;
     const waitOf = (period: InstancePeriod): number => Math.min(period.ended, times.ended) - resetEndOf(period);
     // An instance that has crashed or was down could not reconnect.
-    const wasDown = (link: InstancePeriod): boolean => all.some((each) =>
-      each.instance === link.instance && unavailableStates.includes(each.state) && overlaps(each, link));
+    const wasDown = (link: InstancePeriod): boolean => all.some((each) => each.instance === link.instance &&
+      (each.state === "crashed" || downStates.includes(each.state)) && overlaps(each, link));
     const late = periods.filter((period) => waitOf(period) > reconnectMs && !wasDown(period));
+    const verb = late[0]?.state === "disconnected" ? "reconnect" : "replace all its connections";
     return this.#source("no reconnection", late, (names) =>
-      `it did not reconnect to ${names} for ${durationText(Math.max(...late.map(waitOf)))} after the reset.`);
+      `it did not ${verb} to ${names} for ${durationText(Math.max(...late.map(waitOf)))} after the reset.`);
   }
 
   #deadDependency(periods: readonly InstancePeriod[]): Source | undefined {
@@ -172,7 +173,7 @@ export class Sources {
     if (periods.length === 0) return undefined;
     const names = periods.map(({ peer, instance }) => serviceNameOf(peer ?? instance) ?? "");
     const service = listText([...new Set(names)].sort());
-    const key = `${cause} ${service} ${cause === "dead dependency" ? periods[0]?.state : ""}`;
+    const key = `${cause} ${service} ${cause === "dead connection" ? "" : periods[0]?.state}`;
     const source = this.#sourceByKey.get(key) ?? { cause, service, describe: (span) => describe(service, span) };
     this.#sourceByKey.set(key, source);
     return source;

@@ -8,7 +8,7 @@ import { instancesIn, namesProgram, type Placement } from "./placement.ts";
 /**
  * A fault that only a service has. With "shift" the load balancer sends no new requests to the target, as in a zonal
  * shift. With "terminate" the target is asked to exit while it is still in rotation, and is then replaced. With
- * "disconnect" a TCP dependency resets its open connections and all new ones, as in a restart, but keeps its data.
+ * "disconnect" a TCP dependency resets its open connections and all new ones, but keeps running.
  */
 export interface ServiceFault {
   readonly kind: (typeof serviceFaultKinds)[number];
@@ -18,7 +18,7 @@ export interface ServiceFault {
 
 export type InstanceFault = FaultSpec | ServiceFault;
 
-const serviceFaultKinds = ["shift", "terminate", "disconnect"] as const;
+export const serviceFaultKinds = ["shift", "terminate", "disconnect"] as const;
 
 export function isServiceFaultKind(kind: unknown): kind is ServiceFault["kind"] {
   return serviceFaultKinds.some((each) => each === kind);

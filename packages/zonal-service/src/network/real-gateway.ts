@@ -56,11 +56,20 @@ export function createGateway(deps: GatewayDeps): Gateway {
   const { clock, link, setSilent, setState } = deps;
   const connections = new Set<Connection>();
   let [failovers, isSilent] = [link.failovers?.(), false];
+  const live = (): readonly Connection[] =>
+    [...connections].filter(({ client, isDead }) => !isDead && !client.destroyed);
+  /** The most connections that a reset has broken at once, until the client has as many again. */
+  let lost = 0;
+  const setLost = (count: number): void => {
+    lost = count;
+    setState("fewer connections", lost > 0);
+  };
   const resetIfAsked = (): boolean => {
     if (link.condition()?.isResetting !== true) return false;
-    const live = [...connections].filter(({ isDead }) => !isDead);
-    if (live.length > 0) setState("disconnected", true);
-    for (const { client } of live) resetClient(client);
+    const broken = live();
+    if (broken.length > 0) setState("disconnected", true);
+    setLost(Math.max(lost, broken.length));
+    for (const { client } of broken) resetClient(client);
     return true;
   };
   const follow = (): void => {
@@ -88,6 +97,7 @@ export function createGateway(deps: GatewayDeps): Gateway {
       setSilent?.(client, isSilent);
       if (resetIfAsked()) return;
       setState("disconnected", false);
+      if (lost === 0 || live().length >= lost) setLost(0);
       const own = { ...link, condition: () => (connection.isDead ? silence : link.condition()) };
       joinOverLink({ ...deps, link: own }, client, () => (connection.destination = connect()));
     },

@@ -31,7 +31,7 @@ interface BadCall extends Timed {
 export const aftermathMs = 3_000;
 const slowCallMs = 500;
 /** A client can stay in these states for as long as it has no use for the connection. */
-const harmlessStates: readonly InstanceState[] = ["connected", "dead connection", "disconnected"];
+const harmlessStates: readonly InstanceState[] = ["connected", "dead connection", "disconnected", "fewer connections"];
 
 export class Impairments {
   readonly #faults: readonly LoggedFault[];

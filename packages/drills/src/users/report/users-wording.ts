@@ -28,7 +28,7 @@ export const fixByCause: Readonly<Record<Cause, string | undefined>> = {
   "no reconnection": "Reconnect after a connection error, or use a pool that replaces broken connections.",
   "failover": "Let every instance serve by itself, or shorten the time until another one takes over.",
   "large headers": "Send fewer or smaller cookies and headers.",
-  "crash": "Handle the error that the instance's output shows.",
+  "crash": "Handle the error that the instance's output shows, in the HTML report or in its container's log.",
   "no healthy instance": "Let the health check test only the instance itself, or let the load balancer fail open.",
   "slow network": "Shift traffic away from an impaired zone, or raise the timeouts.",
   "failed calls": "Retry with backoff, serve from a cache, or move traffic away from where the calls fail.",
@@ -79,10 +79,12 @@ export function warningTexts(users: UsersSummary | undefined): readonly string[]
 /** A pool with spare connections hides a dead one from users, until further failovers have used them up. */
 function deadConnectionTexts(users: UsersSummary | undefined): readonly string[] {
   const isCause = users?.causes.some(({ cause }) => cause === "dead connection") && users.recoveryMs === null;
-  return isCause ? [] : users?.awaited?.map(({ dependency, clients, wasReset }) => (wasReset
-    ? `${listText(clients)} had not reconnected to ${dependency} when the drill ended, and may have stalled.`
+  const awaited = users?.awaited?.filter(({ wasReset }) => wasReset || !isCause) ?? [];
+  return awaited.map(({ dependency, clients, wasReset }) => (wasReset
+    ? `${listText(clients)} had not reconnected to ${dependency} when the drill ended. Such a worker has stalled, ` +
+      "unless it connects only on demand."
     : `${listText(clients)} still waited on a dead connection to ${dependency} when the drill ended. Without a ` +
-      "timeout, a worker stalls, and each failover takes another connection from a pool.")) ?? [];
+      "timeout, a worker stalls, and each failover takes another connection from a pool."));
 }
 
 /** The exit of a backend may fail no request, and so be in no cause. */

@@ -1,8 +1,10 @@
 // Tests the recovery time of a verdict, and the detection of lost traffic.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { callsOf } from "../src/verdict/calls.ts";
 import { computeCallStats } from "../src/verdict/call-stats.ts";
+import { findTrafficLosses } from "../src/verdict/traffic-loss.ts";
 import { key, request, start } from "./fixtures.ts";
 
 const times = { began: start, faultsBegan: start + 2_000, faultsEnded: start + 4_000, ended: start + 14_000 };
@@ -67,6 +69,22 @@ test("a worker that dies is noticed by its table, but a table that is only used 
   const worker = statsOf(() => 50, (at) => (at < 3_000 && at % 200 === 0 ? "Jobs" : "Things"));
   assert.deepEqual(worker.trafficLosses.map(({ kind, table }) => [kind, table]), [["stopped", "Jobs"]]);
   assert.deepEqual(statsOf(() => 50, (at) => (at < 600 ? "Settings" : "Things")).trafficLosses, []);
+});
+
+test("a table that gets a random share of the calls is accused only if its traffic has really fallen", () => {
+  const own = { began: 0, faultsBegan: 5_000, faultsEnded: 15_000, ended: 20_000 };
+  const countAccused = (shareBefore: number, shareAfter: number) => Array.from({ length: 1_000 }, (_, seed) => {
+    const random = createSeededRandom(seed);
+    const calls = Array.from({ length: 400 }, (_each, number) => ({
+      began: 50 * number, ended: 50 * number + 5,
+      tables: [random.chance(number < 120 ? shareBefore : shareAfter) ? "Stock" : "Products"],
+    }));
+    return findTrafficLosses(calls as never, own).some(({ table }) => table === "Stock");
+  }).filter(Boolean).length;
+  // With the ratio of the rates alone, four of these seeds were accused by chance.
+  assert.equal(countAccused(0.2, 0.2), 0);
+  assert.equal(countAccused(0.25, 0), 1_000);
+  assert.ok(countAccused(0.25, 0.025) > 700);
 });
 
 test("traffic that returns late recovers late, and an application that calls rarely is not silent", () => {

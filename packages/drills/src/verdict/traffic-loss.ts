@@ -25,6 +25,8 @@ const collapsedShare = 1 / 3;
 const expectedCallsMin = 10;
 /** A table with fewer calls before the faults has no regular traffic of its own. */
 const tableCallsMin = 6;
+/** Traffic at random times rarely falls short by this many standard deviations. */
+const deviationsMin = 3.7;
 
 /** `calls` are in the order in which they began. */
 export function findTrafficLosses(calls: readonly Call[], times: DrillTimes): readonly TrafficLoss[] {
@@ -56,7 +58,16 @@ function lossOf(calls: readonly Call[], times: DrillTimes, table: string | null)
   // The lower rate of the two halves counts, because an application may begin with a burst, or begin late.
   const middle = (began + faultsBegan) / 2;
   const rateBefore = Math.min(rateIn(began, middle) || Infinity, rateIn(middle, faultsBegan));
-  if (ended - lastHeard > silenceMsOf(calls, times)) {
+  const isBeyondChance = (since: number): boolean => {
+    const usual = (rateBefore * (faultsBegan - began)) / 1_000;
+    const actual = (rateIn(since, ended) * (ended - since)) / 1_000;
+    // At a constant rate, the calls of both periods would be divided between them by their lengths.
+    const share = (ended - since) / (ended - since + faultsBegan - began);
+    const variance = irregularityOf(calls, times) * (usual + actual) * share * (1 - share);
+    return (usual + actual) * share - actual >= deviationsMin * Math.sqrt(variance);
+  };
+  // An application that still calls other tables may have had no request for this one.
+  if (ended - lastHeard > silenceMsOf(calls, times) && (table === null || isBeyondChance(lastHeard))) {
     return { kind: "stopped", table, since: lastHeard, lastHeard, rateBefore, rateAfter: 0 };
   }
   const tail = (faultsEnded + ended) / 2;
@@ -67,7 +78,15 @@ function lossOf(calls: readonly Call[], times: DrillTimes, table: string | null)
   if (!isMeasurable || rateAfter >= collapsedShare * rateBefore) return undefined;
   let since = tail;
   while (since - spanMs >= faultsBegan && rateIn(since - spanMs, since) < collapsedShare * rateBefore) since -= spanMs;
-  return { kind: "collapsed", table, since, lastHeard, rateBefore, rateAfter };
+  return isBeyondChance(since) ? { kind: "collapsed", table, since, lastHeard, rateBefore, rateAfter } : undefined;
+}
+
+/** Returns the squared coefficient of variation of the gaps before the faults: 0 for a fixed period, at most 1. */
+function irregularityOf(calls: readonly Call[], { faultsBegan }: DrillTimes): number {
+  const starts = calls.map(({ began }) => began).filter((began) => began < faultsBegan);
+  const gaps = starts.slice(1).map((began, at) => began - (starts[at] as number));
+  const mean = gaps.reduce((sum, gap) => sum + gap, 0) / gaps.length;
+  return mean > 0 ? Math.min(1, gaps.reduce((sum, gap) => sum + (gap / mean - 1) ** 2, 0) / gaps.length) : 1;
 }
 
 function silenceMsOf(calls: readonly Call[], { began, faultsBegan }: DrillTimes): number {

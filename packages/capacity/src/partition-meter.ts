@@ -28,9 +28,9 @@ export interface Metered extends Throughput {
 export const nothingMetered: Metered = { readUnits: 0, writeUnits: 0, readsOver: 0, writesOver: 0, refused: 0 };
 
 export class PartitionMeter {
-  readonly #deps: HeatDeps;
-  readonly #ceiling: Throughput;
-  readonly #heat: KeyHeat;
+  #deps: HeatDeps;
+  #ceiling: Throughput;
+  #heat: KeyHeat;
   readonly #metered = { ...nothingMetered };
   #left = burstMax;
   #filledAt: number;
@@ -40,6 +40,16 @@ export class PartitionMeter {
     this.#ceiling = ceiling;
     this.#heat = new KeyHeat(deps);
     this.#filledAt = deps.clock.now();
+  }
+
+  /** Changes the limits. The traffic so far was measured against the old ones, so a new window begins. */
+  limitTo(ceiling: Throughput, heatWindowMs: number): void {
+    const isSameCeiling =
+      ceiling.readUnits === this.#ceiling.readUnits && ceiling.writeUnits === this.#ceiling.writeUnits;
+    if (isSameCeiling && heatWindowMs === this.#deps.heatWindowMs) return;
+    this.#deps = { ...this.#deps, heatWindowMs };
+    this.#ceiling = ceiling;
+    this.#heat = new KeyHeat(this.#deps);
   }
 
   /** The totals since the replica was opened. */

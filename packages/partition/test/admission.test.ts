@@ -76,3 +76,29 @@ test("a partition that has long been too busy is to be split between its keys, a
   assert.ok(bench.partition.descriptor.lastToken < at, "it was split there");
   assert.equal(bench.partition.splitPoint(Infinity), undefined, "what was hot is elsewhere now");
 });
+
+test("a table's tags replace the cluster's limits until they are removed, and invalid ones have no effect", () => {
+  const bench = busyBench(false);
+  const splitsWithin = (seconds: number, tags: Record<string, string>): boolean => {
+    bench.table = { ...bench.table!, tags };
+    bench.partition.splitPoint(Infinity);
+    for (let second = 0; second < seconds; second++, bench.now += 1000) put(bench, `user-${bench.now}`);
+    return bench.partition.splitPoint(Infinity) !== undefined;
+  };
+  assert.equal(splitsWithin(4, { "azimuth:heat-seconds": "3" }), true);
+  assert.equal(splitsWithin(4, {}), false);
+  assert.equal(splitsWithin(12, { "azimuth:partition-units": "30/10" }), false);
+  assert.equal(splitsWithin(12, { "azimuth:partition-units": "30/0", "azimuth:heat-seconds": "never" }), true);
+});
+
+test("a table's tag lowers the size at which its partitions split", () => {
+  const bench = busyBench(false);
+  for (const id of ["a", "b", "c", "d"]) put(bench, id, 0, 300_000);
+  const splits = ["2", "1"].map((megabytes) => {
+    bench.table = { ...bench.table!, tags: { "azimuth:partition-mb": megabytes } };
+    bench.partition.splitPoint(Infinity);
+    bench.settle();
+    return bench.partition.splitPoint(Infinity) !== undefined;
+  });
+  assert.deepEqual(splits, [false, true]);
+});

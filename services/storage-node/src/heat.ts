@@ -2,6 +2,7 @@
 // the most throttled first, and for one of them what each of its partitions served in the last hours. The console and
 // `azimuth capacity --heat` merge the responses of all nodes.
 import type { HeatHistory, HeatSpan } from "@azimuth/capacity/heat-history.ts";
+import { limitsOfTable } from "@azimuth/capacity/table-limits.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Throughput } from "@azimuth/model/table.ts";
 import { nameOf } from "./status.ts";
@@ -23,5 +24,6 @@ export function heatOf(
   const [name = "", index] = wanted?.split("/") ?? [];
   const table = follower.tableByName(name);
   const tableId = index === undefined ? table?.tableId : table?.indexes?.find((each) => each.name === index)?.indexId;
-  return { tables, ceiling, spans: tableId === undefined ? [] : history.of(tableId) };
+  const spans = tableId === undefined ? [] : history.of(tableId);
+  return { tables, ceiling: limitsOfTable(table).ceiling ?? ceiling, spans };
 }

@@ -5,6 +5,7 @@
 // A retry is never throttled: an earlier attempt may have been executed, and only the write path can find that out.
 import { probe } from "@azimuth/foundation/probe.ts";
 import { nothingMetered, PartitionMeter, type Metered } from "@azimuth/capacity/partition-meter.ts";
+import type { PartitionLimits } from "@azimuth/capacity/table-limits.ts";
 import { throttled } from "@azimuth/capacity/throttling.ts";
 import type { PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import type { PartitionDeps } from "../deps.ts";
@@ -28,6 +29,13 @@ export class Admission {
     this.#deps = deps;
     this.#state = state;
     if (capacity !== undefined) this.#meter = new PartitionMeter({ clock, ...capacity }, capacity.ceiling);
+  }
+
+  /** Applies the limits that the table sets for itself, and the cluster's for the rest. */
+  limitTo({ ceiling, heatWindowMs }: Partial<PartitionLimits>): void {
+    const { capacity } = this.#deps;
+    if (capacity === undefined) return;
+    this.#meter?.limitTo(ceiling ?? capacity.ceiling, heatWindowMs ?? capacity.heatWindowMs);
   }
 
   get metered(): Metered {

@@ -1,0 +1,35 @@
+// The partition limits that one table sets with tags, in place of the cluster's. A user can thus watch a small table
+// split without restarting the cluster or affecting its other tables. A tag with an invalid value has no effect.
+import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";
+
+/** The tags are named like the start options. A tag's value cannot contain a comma, so the units are "READ/WRITE". */
+export const limitTags = {
+  megabytes: "azimuth:partition-mb", units: "azimuth:partition-units", heatSeconds: "azimuth:heat-seconds",
+} as const;
+
+export interface PartitionLimits {
+  /** The size above which a partition is split. */
+  readonly bytesMax: number;
+  /** The units per second that a partition serves. */
+  readonly ceiling: Throughput;
+  /** How long a partition must be hot before it is split. */
+  readonly heatWindowMs: number;
+}
+
+/** Returns only the limits that the table sets. They also apply to its global indexes. */
+export function limitsOfTable(table: Pick<TableDefinition, "tags"> | undefined): Partial<PartitionLimits> {
+  const [megabytes] = numbersIn(table?.tags[limitTags.megabytes], 1);
+  const [readUnits, writeUnits] = numbersIn(table?.tags[limitTags.units], 2);
+  const [seconds] = numbersIn(table?.tags[limitTags.heatSeconds], 1);
+  return {
+    ...(megabytes !== undefined && { bytesMax: megabytes * 2 ** 20 }),
+    ...(readUnits !== undefined && writeUnits !== undefined && { ceiling: { readUnits, writeUnits } }),
+    ...(seconds !== undefined && { heatWindowMs: seconds * 1000 }),
+  };
+}
+
+/** Parses `count` whole numbers from 1 to 999,999 between slashes. Returns none for any other text. */
+function numbersIn(text: string | undefined, count: number): readonly number[] {
+  const parts = text?.split("/") ?? [];
+  return parts.length === count && parts.every((part) => /^[1-9]\d{0,5}$/.test(part)) ? parts.map(Number) : [];
+}

@@ -1,5 +1,5 @@
-// Runs the user's application for a drill (a fault experiment): its setup, the application itself until the drill ends,
-// and a shutdown that is graceful first. It keeps the output for the report.
+// Runs the user's application until a drill (a fault experiment) ends, with a shutdown that is graceful first. It keeps
+// the output for the report.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import {
   commandText, exitText, lastLines, type CommandLine, type ProgramExit, type RunningProgram,
@@ -23,12 +23,8 @@ export interface ApplicationResult {
 const outputLines = 200;
 const errorLines = 20;
 
-/** Throws a LoadError if the setup fails. The caller kills what the setup left running when the drill ends. */
-export async function runSetup(program: RunningProgram, command: string, ending: Ending): Promise<void> {
-  const unsubscribe = ending.onEnd(() => program.signal("SIGKILL"));
-  const exit = await program.exit;
-  unsubscribe();
-  if (exit.code !== 0 && !ending.isOver) throw failure(`the setup \`${command}\` ${exitText(exit)}`, exit.output);
+export function setupFailure(command: string, exit: ProgramExit): LoadError {
+  return failure(`the setup \`${command}\` ${exitText(exit)}`, exit.output);
 }
 
 export class Application {

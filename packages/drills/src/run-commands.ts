@@ -1,5 +1,6 @@
-// Runs the shell commands of a drill's steps and assertions, each to its end or to a limit.
+// Runs the shell commands of a drill's setup, steps and assertions, each to its end or to a limit.
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { ProgramExit } from "@azimuth/harness/programs/program.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import type { StartApplication } from "./application.ts";
 import type { Assertion, Drill } from "./drill.ts";
@@ -18,20 +19,20 @@ export const commandMsMax = 600_000;
 const trialMsMax = 30_000;
 const outputCharactersMax = 500;
 
-/** What the command leaves running is killed when this process exits. */
+/** Runs a command, without a limit if `msMax` is absent. What it leaves running is killed when this process exits. */
 export async function runToEnd(
-  { clock, start, ending }: CommandDeps, command: string, msMax: number,
-): Promise<CommandResult> {
+  { clock, start, ending }: CommandDeps, command: string, msMax?: number,
+): Promise<CommandResult & { readonly exit: ProgramExit }> {
   const program = start(command);
   const over = new Ending();
   const unsubscribe = ending.onEnd(() => over.end());
   let hasExited = false;
   void program.exit.then(() => ((hasExited = true), over.end()));
-  if (!ending.isOver) await sleep(clock, msMax, over);
+  if (!ending.isOver) await (msMax === undefined ? over.over : sleep(clock, msMax, over));
   unsubscribe();
   if (!hasExited) program.signal("SIGKILL");
-  const { code, output } = await program.exit;
-  return { exitCode: code ?? 1, output: output.slice(-outputCharactersMax).trim() };
+  const exit = await program.exit;
+  return { exit, exitCode: exit.code ?? 1, output: exit.output.slice(-outputCharactersMax).trim() };
 }
 
 /**
@@ -45,8 +46,8 @@ export async function runAssertionCommands(
   for (const assertion of assertions) {
     if (assertion.kind !== "command" || assertion.when === "stopped") continue;
     const isFinal = assertion.when === "running" || service !== undefined;
-    const result = await runToEnd(deps, assertion.command, isFinal ? commandMsMax : trialMsMax);
-    if (isFinal || result.exitCode === 0) resultByAssertion.set(assertion, result);
+    const { exitCode, output } = await runToEnd(deps, assertion.command, isFinal ? commandMsMax : trialMsMax);
+    if (isFinal || exitCode === 0) resultByAssertion.set(assertion, { exitCode, output });
   }
   return resultByAssertion;
 }

@@ -9,7 +9,7 @@ import { placePrograms, programsOf } from "@azimuth/zonal-service/programs.ts";
 import { hasInstances, ServiceError, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
 import { withoutCredentials } from "@azimuth/zonal-service/traffic/traffic-credentials.ts";
 import { AlarmWatch } from "./alarm-watch.ts";
-import { Application, runSetup } from "./application.ts";
+import { Application, setupFailure } from "./application.ts";
 import { listText } from "./compare/comparison.ts";
 import { lastEndMs, type Drill } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
@@ -25,7 +25,7 @@ import { makeGlobal } from "./regions/make-global.ts";
 import { inOneRegion } from "./regions/one-region.ts";
 import { planRegions, RegionsError, type RegionPlan } from "./regions/region-plan.ts";
 import { withoutSecrets } from "./report/conceal.ts";
-import { runAssertionCommands } from "./run-commands.ts";
+import { runAssertionCommands, runToEnd } from "./run-commands.ts";
 import { randomSeeds, runSteps } from "./run-steps.ts";
 import type { LiveReport } from "./service/live-report.ts";
 import { ServiceRun } from "./service/service-run.ts";
@@ -242,7 +242,9 @@ class DrillRun {
     for (const difference of this.#drill.template?.differences ?? []) this.#addNote(difference);
     if (setup !== undefined) {
       this.#enter("preparing", `Running the setup ${setup}.`);
-      await runSetup((this.#setup = startApplication(setup)), setup, this.ending);
+      const start = (): RunningProgram => (this.#setup = startApplication(setup));
+      const { exit } = await runToEnd({ clock, start, ending: this.ending }, setup);
+      if (exit.code !== 0 && !this.ending.isOver) throw setupFailure(setup, exit);
     }
     for (const table of this.ending.isOver ? [] : globalTables) {
       this.#enter("preparing", `Replicating ${table} to ${plan.regions.slice(1).join(" and ")}.`);

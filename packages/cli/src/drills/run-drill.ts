@@ -14,6 +14,7 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import { defaultTimeScale, type TemplateOptions } from "@azimuth/drills/fis/template-drill.ts";
 import { usesGlobalTable } from "@azimuth/drills/load/load-names.ts";
 import { verdictText, visibleLines } from "@azimuth/drills/report/report-text.ts";
+import { runToEnd } from "@azimuth/drills/run-commands.ts";
 import { startDrill, type DrillOptions, type RunningDrill } from "@azimuth/drills/run-drill.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { scaleTime } from "@azimuth/drills/time-scale.ts";
@@ -74,8 +75,6 @@ interface Plan extends Pick<RunDrill, "reports"> {
   /** Runs instead of the drill, with its commands and its service. Returns the exit code. */
   readonly replacement?: (cluster: OpenedCluster) => Promise<number>;
 }
-
-const outputCharactersMax = 500;
 
 /** Returns the exit code. */
 export async function runDrill(context: CommandContext, command: RunDrill): Promise<number> {
@@ -302,14 +301,13 @@ function withFlags(drill: Drill, { run, setup, seed, mayExit, consistency, globa
 
 /** Lets the drill run the user's commands. */
 function withCommands(deps: DrillDeps, { invocation: { folder }, environment }: CommandContext): DrillDeps {
+  const start = (command: CommandLine) => startRealProgram({ command, folder, environment });
   return {
     ...deps,
-    startApplication: (command) => startRealProgram({ command, folder, environment }),
-    async runCommand(command) {
-      const program = startRealProgram({ command, folder, environment });
-      const removeHandlers = onInterrupt(() => program.signal("SIGKILL"));
-      const { code, output } = await program.exit.finally(removeHandlers);
-      return { exitCode: code ?? 1, output: output.slice(-outputCharactersMax).trim() };
+    startApplication: start,
+    runCommand(command) {
+      const ending = new Ending();
+      return runToEnd({ clock: deps.clock, start, ending }, command).finally(onInterrupt(() => ending.end()));
     },
   };
 }

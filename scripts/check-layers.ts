@@ -1,25 +1,39 @@
 // Checks the layers of ARCHITECTURE.md: a package imports only from lower layers, and names the file that defines what
 // it imports. Barrel files, import cycles and relative imports across packages are errors. Only tests, scripts and the
-// lab may import the simulation.
+// lab may import the simulation, and the database (its core and its features) imports no tool.
 //   node scripts/check-layers.ts        prints each violation as path:line: message
 import { posix } from "node:path";
 import { findCycles, importPattern } from "./import-cycles.ts";
 import { sourceFiles, type SourceFile } from "./source-files.ts";
 
-const layerOf: Readonly<Record<string, number>> = {
-  foundation: 0,
-  model: 1, raft: 1, faults: 1, http: 1,
-  storage: 2, rpc: 2, expression: 2, auth: 2, iam: 2, placement: 2, history: 2, partiql: 2, capacity: 2,
-  streams: 2,
-  transfer: 2, regions: 2,
-  operations: 3, replication: 3, workloads: 3, archive: 3,
-  consumers: 3, harness: 3,
-  "aws-protocol": 4, cluster: 4, operator: 4, "zonal-service": 4,
-  partition: 5, "control-plane": 5, drills: 5, access: 5, "aws-services": 5, tracing: 5, "global-tables": 5,
-  "request-router": 6, "storage-node": 6, console: 6, "host-agent": 6, explore: 6,
-  simulation: 7, "local-cluster": 7,
-  lab: 8, cli: 8,
+/** The layer of each package, under the headings of ARCHITECTURE.md. */
+const layersByGroup = {
+  "Core database": {
+    foundation: 0,
+    model: 1, raft: 1, faults: 1, http: 1,
+    storage: 2, rpc: 2, expression: 2, auth: 2, placement: 2, capacity: 2,
+    operations: 3, replication: 3,
+    "aws-protocol": 4, cluster: 4, operator: 4,
+    partition: 5, "control-plane": 5, access: 5, tracing: 5,
+    "request-router": 6, "storage-node": 6,
+  },
+  "DynamoDB features": {
+    iam: 2, partiql: 2, streams: 2, transfer: 2, regions: 2,
+    archive: 3, consumers: 3,
+    "aws-services": 5, "global-tables": 5,
+  },
+  Tools: {
+    history: 2,
+    workloads: 3, harness: 3,
+    "zonal-service": 4,
+    drills: 5,
+    console: 6, "host-agent": 6, explore: 6,
+    simulation: 7, "local-cluster": 7,
+    lab: 8, cli: 8,
+  },
 };
+
+const layerOf: Readonly<Record<string, number>> = Object.assign({}, ...Object.values(layersByGroup));
 
 export interface Violation {
   readonly path: string;
@@ -31,19 +45,24 @@ export function findViolations(files: readonly SourceFile[]): readonly Violation
   return files.filter(({ path }) => /\.(tsx?|js|cjs|mjs)$/.test(path)).flatMap(violationsOf);
 }
 
-/** Finds differences between ARCHITECTURE.md's table of layers and `layerOf`. */
+/** Finds differences between ARCHITECTURE.md's tables of packages and `layersByGroup`. */
 export function findDocumentedLayers({ path, text }: SourceFile): readonly Violation[] {
-  const documented = new Map<string, { readonly layer: number; readonly line: number }>();
+  const documented = new Map<string, { readonly layer: number; readonly line: number; readonly group: string }>();
+  let heading = "";
   for (const [index, row] of text.split("\n").entries()) {
+    if (row.startsWith("### ")) heading = row.slice(4);
     const [, layer, names] = /^\| (\d) \| ((?:`[a-z-]+`(?:, )?)+) \|/.exec(row) ?? [];
     for (const [, name] of names?.matchAll(/`([^`]+)`/g) ?? []) {
-      documented.set(name as string, { layer: Number(layer), line: index + 1 });
+      documented.set(name as string, { layer: Number(layer), line: index + 1, group: heading });
     }
   }
   const names = new Set([...Object.keys(layerOf), ...documented.keys()]);
   return [...names].flatMap((name) => {
-    const { layer, line = 1 } = documented.get(name) ?? {};
-    if (layer === layerOf[name]) return [];
+    const { layer, group, line = 1 } = documented.get(name) ?? {};
+    if (layer === layerOf[name]) {
+      if (group === groupOf(name)) return [];
+      return [{ path, line, message: `has ${name} under ${group}, not ${groupOf(name)}` }];
+    }
     return [{ path, line, message: `has ${name} on layer ${layer ?? "none"}, not ${layerOf[name] ?? "none"}` }];
   });
 }
@@ -79,6 +98,7 @@ function checkImport(path: string, owner: string | undefined, target: string): s
   if (to === owner) return isTest(path) ? undefined : `imports its own package by name: ${target}`;
   if (isTest(path)) return undefined;
   if (to === "simulation" && owner !== "lab") return "imports the simulation, which only tests and scripts may";
+  if (groupOf(to) === "Tools" && groupOf(owner) !== "Tools") return `is in the database and imports the tool ${to}`;
   if ((layerOf[to] as number) >= (from as number)) return `on layer ${from} imports ${to} of layer ${layerOf[to]}`;
   return undefined;
 }
@@ -94,6 +114,10 @@ function isBarrel(file: SourceFile): boolean {
   if (file.path.endsWith("/src/index.ts")) return true;
   const code = file.text.split("\n").filter((line) => line.trim() !== "" && !line.startsWith("//"));
   return code.length > 0 && code.every((line) => /^export (type )?(\*|\{).* from ".*";$/.test(line));
+}
+
+function groupOf(name: string): string | undefined {
+  return Object.entries(layersByGroup).find(([, layers]) => Object.hasOwn(layers, name))?.[0];
 }
 
 function packageOf(path: string): string | undefined {

@@ -34,6 +34,13 @@ test("ARCHITECTURE's table of layers matches the check", () => {
   assert.deepEqual(findings(document.text.replace("| 1 | `model`", "| 1 | `modal`")), [
     "has model on layer none, not 1", "has modal on layer 1, not none",
   ]);
+  assert.deepEqual(findings(`${document.text}\n### Tools\n| 1 | \`raft\` |`), ["has raft under Tools, not Core database"]);
+});
+
+test("the database may not import a tool, even from a lower layer", () => {
+  const text = 'import { sleep } from "@azimuth/harness/sleep.ts";';
+  const paths = ["services/request-router/src", "packages/global-tables/src", "packages/drills/src", "packages/partition/test"];
+  assert.deepEqual(paths.map((path) => findViolations([{ path: `${path}/a.ts`, text }]).length), [1, 1, 0, 0]);
 });
 
 test("import cycles are found for every form of import", () => {

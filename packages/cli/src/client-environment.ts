@@ -1,7 +1,8 @@
 // Builds the output of `azimuth env`, which points AWS tools at the local cluster. Settings for the real AWS (a
 // profile, a session, a proxy) would take precedence over an endpoint and a key, so the shell script clears them.
 // Services that the cluster does not provide keep their AWS endpoints, unless `allServices` is set.
-import { endpointVariables, regionVariables } from "@azimuth/harness/environment/endpoint-variables.ts";
+import { endpointVariables } from "@azimuth/model/aws-apis.ts";
+import { regionVariables } from "@azimuth/harness/environment/endpoint-variables.ts";
 import { conflictingVariables, endpointSettings } from "@azimuth/harness/environment/application-environment.ts";
 import type { RegionEndpoint } from "@azimuth/operator/regions/region-sources.ts";
 import type { Credentials } from "@azimuth/local-cluster/local-files.ts";

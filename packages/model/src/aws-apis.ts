@@ -53,3 +53,12 @@ export const allAwsApis: readonly AwsApi[] = Object.values(awsApis);
 export function namespaceOf({ namespace, signingName }: AwsApi): string {
   return namespace ?? signingName;
 }
+
+/**
+ * Returns the environment variables that point AWS tools at the services of a cluster's endpoint. Other services are
+ * left alone: an application may use the real S3 beside a local table.
+ */
+export function endpointVariables(endpoint: string): Readonly<Record<string, string>> {
+  return Object.fromEntries(allAwsApis.flatMap(({ sdkId }) =>
+    sdkId === undefined ? [] : [[`AWS_ENDPOINT_URL_${sdkId.toUpperCase().replaceAll(" ", "_")}`, endpoint]]));
+}

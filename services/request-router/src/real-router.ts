@@ -14,7 +14,7 @@ import type { PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { settleWithin } from "@azimuth/foundation/scope/process-scope.ts";
 import { checkTlsFolder, publicCertificates, publicNames } from "@azimuth/foundation/tls/real-certificates.ts";
-import { endpointVariables } from "@azimuth/harness/environment/endpoint-variables.ts";
+import { endpointVariables } from "@azimuth/model/aws-apis.ts";
 import type { MemberHost } from "@azimuth/operator/hosting/process-host.ts";
 import { readinessResponse } from "@azimuth/operator/hosting/readiness.ts";
 import { networkRoute } from "@azimuth/rpc/network-route.ts";

@@ -1,7 +1,8 @@
 // Builds the environment for an application that Azimuth starts itself, so that its AWS SDK uses the cluster. Profiles
 // and sessions for the real AWS would take precedence over these variables, so they are removed.
 import type { Credentials } from "@azimuth/auth/sign-request.ts";
-import { endpointVariables, regionVariables, type RegionEndpoint } from "./endpoint-variables.ts";
+import { endpointVariables } from "@azimuth/model/aws-apis.ts";
+import { regionVariables, type RegionEndpoint } from "./endpoint-variables.ts";
 import type { Environment } from "../programs/program.ts";
 
 export interface ApplicationTarget {

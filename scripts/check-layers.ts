@@ -25,7 +25,7 @@ const layersByGroup = {
   Tools: {
     history: 2,
     workloads: 3, harness: 3,
-    "zonal-service": 4,
+    "zonal-service": 4, problems: 4,
     drills: 5,
     console: 6, "host-agent": 6, explore: 6,
     simulation: 7, "local-cluster": 7,

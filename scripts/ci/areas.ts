@@ -11,7 +11,7 @@ export interface Area {
 }
 
 export type AreaName =
-  | "database" | "console" | "commands" | "harness" | "drills" | "examples" | "search" | "exercises" | "clients" | "lab"
+  | "database" | "console" | "commands" | "harness", "problems" | "drills" | "examples" | "search" | "exercises" | "clients" | "lab"
   | "containers" | "package" | "manual" | "scripts";
 
 const inside = (folder: string, ...names: readonly string[]): readonly string[] =>

@@ -1,7 +1,8 @@
 // Tests on virtual time that `drill all` runs its scenarios on one service, restarts a broken one, and reports them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { allHtml, allJunit } from "../src/all/all-reports.ts";
+import { allHtml } from "../src/all/all-html.ts";
+import { allJunit } from "../src/all/all-reports.ts";
 import { cellsOf, detailsOf, limitsOf, tallyOf, warningsOfAll } from "../src/all/all-wording.ts";
 import { outcomeOfAll, type ScenarioResult } from "../src/all/run-scenarios.ts";
 import { summaryLines } from "../src/users/report/users-wording.ts";

@@ -1,7 +1,7 @@
 // Shows `azimuth drill all` in the console as one drill, with a stage and a line of results for each scenario. A failed
 // scenario has its reasons there as soon as it has ended.
 import type { DrillView } from "@azimuth/console/drill-view.ts";
-import { allHtml } from "@azimuth/drills/all/all-reports.ts";
+import { allHtml } from "@azimuth/drills/all/all-html.ts";
 import { cellsOf, detailsOf, stateOf, tallyOf, type AllResult } from "@azimuth/drills/all/all-wording.ts";
 import { fillIn, type Scenario } from "@azimuth/drills/all/scenarios.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";

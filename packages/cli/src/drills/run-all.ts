@@ -2,7 +2,8 @@
 // and writes one report for all scenarios beside those of each. Ctrl-C ends the run with a report.
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { allHtml, allJson, allJunit } from "@azimuth/drills/all/all-reports.ts";
+import { allHtml } from "@azimuth/drills/all/all-html.ts";
+import { allJson, allJunit } from "@azimuth/drills/all/all-reports.ts";
 import {
   cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, warningsOfAll, type AllResult,
 } from "@azimuth/drills/all/all-wording.ts";

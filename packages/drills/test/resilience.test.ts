@@ -76,18 +76,14 @@ test("a timeout is missing only if a client waited longer than the limit", () =>
   assert.match(checkWaits(waited(5_020, "ClientDisconnected"), waited(900, "NoResponse")), /^passed: after at most 5 s$/);
   assert.match(checkWaits(waited(8_000, "ClientDisconnected"), waited(7_000, "NoResponse")), /^failed: .+ after at most 8 s\. Shorten/);
   assert.match(checkWaits(waited(1_000, "ClientDisconnected"), waited(9_000, "NoResponse")),
-    /^failed: .+ for 9 s, so its timeout is longer.+Set a request timeout in the SDK$/);
+    /^failed: .+ for 9 s, so its timeout is longer.+a timeout of 5000 ms that includes its retries$/);
 });
 
 test("the advice on a missing timeout names the setting of the SDK that waited", () => {
   const adviceFor = (userAgent: string) => check({ kind: "timeout", msMax: 5_000 }, steady(),
-    [get(5_000, "a", { status: 0, error: "NoResponse", ended: start + 14_000, client: `KEY 127.0.0.1 ${userAgent}` })]).split("SDK: ")[1];
-  assert.equal(adviceFor("Boto3/1.35.0 md/Botocore#1.35.0 ua/2.0"), "read_timeout in boto3");
-  assert.equal(adviceFor("aws-sdk-js/3.700.0 ua/2.1"), "requestTimeout with throwOnRequestTimeout, and socketTimeout, in JavaScript");
-  assert.equal(adviceFor("aws-sdk-java/2.29.0 md/io#sync"), "apiCallAttemptTimeout in Java");
-  assert.equal(adviceFor("aws-sdk-java/1.12.700 Linux/6.1"), "ClientConfiguration.setRequestTimeout in Java v1");
-  assert.equal(adviceFor("aws-sdk-go-v2/1.32.0 os/linux"), "config.WithHTTPClient with a client that has a timeout, in Go");
-  assert.equal(adviceFor("aws-sdk-go/1.55.5 (go1.23; linux; amd64)"), "aws.Config.HTTPClient with a Timeout in Go v1");
+    [get(5_000, "a", { status: 0, error: "NoResponse", ended: start + 14_000, client: `KEY 127.0.0.1 ${userAgent}` })]);
+  assert.match(adviceFor("Boto3/1.35.0 md/Botocore#1.35.0 ua/2.0"), /boto3.+read_timeout=/);
+  assert.match(adviceFor("aws-sdk-js/3.700.0 ua/2.1"), /JavaScript v3.+throwOnRequestTimeout/);
 });
 
 test("a backlog delays the recovery only if calls suffer while the database serves others", () => {

@@ -103,6 +103,8 @@ export interface RelayedCall {
 /** A request from an instance to another HTTP service, whose name is `name`. Only a 5xx status is a failure. */
 export interface ServiceCall extends UserRequest {
   readonly caller: string;
+  /** The start of its User-Agent. */
+  readonly client?: string | undefined;
 }
 
 export type InstanceState =
@@ -125,6 +127,8 @@ export interface InstancePeriod {
   readonly instance: string;
   readonly state: InstanceState;
   readonly peer?: string;
+  /** In the state "connected", the client library or else the protocol, if the first bytes of a connection show it. */
+  client?: string | undefined;
   readonly began: number;
   /** Infinity while the state lasts. */
   ended: number;

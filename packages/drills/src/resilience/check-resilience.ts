@@ -2,8 +2,8 @@
 // helps. Without evidence either way, an assertion is untested.
 import type { ResilienceAssertion } from "../drill.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
+import { deadlineFixOf } from "@azimuth/problems/advice/sdk-settings.ts";
 import { amplificationText, backlogText, stillWaitingText, timedOutText, type Resilience } from "./resilience.ts";
-import { timeoutFix } from "./timeout-settings.ts";
 import { timeoutSlackMs, unexplainedWaits } from "./unanswered-requests.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
 
@@ -38,7 +38,7 @@ function checkTimeout(msMax: number, resilience: Resilience, tolerate?: Tolerate
   const [{ timedOut }, stillWaiting] = [resilience, unexplainedWaits(resilience)];
   if (stillWaiting !== null && stillWaiting.longestMs > msMax + timeoutSlackMs) {
     const actual = `${stillWaitingText(stillWaiting)}, so its timeout is longer than that, or it has none`;
-    return { result: "failed", actual: `${actual}. ${timeoutFix(stillWaiting.sdk)}` };
+    return { result: "failed", actual: `${actual}. ${deadlineFixOf(stillWaiting.sdk, msMax).replace(/\.$/, "")}` };
   }
   if (timedOut !== null && timedOut.longestMs > msMax + timeoutSlackMs) {
     return { result: "failed", actual: `${timedOutText(timedOut)}. Shorten the SDK's request timeout` };

@@ -4,8 +4,8 @@
 // A router sees a timeout only as a closed connection. A client that was still waiting when the fault ended has a
 // timeout longer than its wait, or none; the traffic cannot tell which.
 import { connectionErrors, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import { sdkOf, type SdkName } from "@azimuth/problems/advice/sdk-settings.ts";
 import type { Call } from "../verdict/calls.ts";
-import { sdkOf, type SdkName } from "./timeout-settings.ts";
 
 export interface Waits {
   readonly requests: number;

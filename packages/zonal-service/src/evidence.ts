@@ -98,7 +98,14 @@ export interface RelayedCall {
   readonly operation?: string;
   /** The body of a write, for the time in which a router that vanishes takes its request log with it. */
   readonly input?: string | undefined;
+  /** The lines that made the call, if the instance's hooks know them. Equal stacks share one array. */
+  readonly stack?: CallStack | undefined;
+  /** The header amz-sdk-invocation-id, which most SDKs keep for all attempts of a call. */
+  readonly invocation?: string | undefined;
 }
+
+/** The project's own frames, innermost first. The paths are relative to the drill's folder, with forward slashes. */
+export type CallStack = readonly { readonly file: string; readonly line: number }[];
 
 /** A request from an instance to another HTTP service, whose name is `name`. Only a 5xx status is a failure. */
 export interface ServiceCall extends UserRequest {

@@ -18,7 +18,7 @@ async function main() {
   for await (const page of paginateScan({ client }, { TableName: "pages" })) mock.fn()(page); // pages
   await findOrder();
   const headers = { "x-amz-target": "DynamoDB_20120810.GetItem" };
-  await fetch(process.env.AWS_ENDPOINT_URL, { method: "POST", headers, body: '{"TableName":"fetch"}' });
+  await fetch(process.env.AWS_ENDPOINT_URL, { method: "POST", headers, body: '{"TableName":"fetch"}' }); // fetch
   await fetch(process.env.AWS_ENDPOINT_URL, { method: "POST", body: '{"TableName":"other service"}' });
 }
 

@@ -38,7 +38,7 @@ export function hostService(
   const { allowAws, redirect, allowRemote = false, env = [], composed, restartsInstances: restarts = false } = command;
   const events: GuardEvents[] = [];
   let hasFailedStart = false;
-  const openOwnGuard = async (spec: Pick<GuardSpec, "target" | "env">): Promise<Guard> => {
+  const openOwnGuard = async (spec: Pick<GuardSpec, "target" | "env" | "variables">): Promise<Guard> => {
     const own = await openGuard({
       ...spec, environment, allowAws, redirect, programs: planned, env: [...spec.env ?? [], ...env],
     });

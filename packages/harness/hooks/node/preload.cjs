@@ -8,4 +8,4 @@ if (folder) require("./guard.cjs").guardProcess(folder);
 // The other hooks use the syntax of Node 16.
 const isRecent = parseInt(process.versions.node) >= 16;
 if (process.env["AZIMUTH_REDIRECT_PORT"] && isRecent) require("./redirect.cjs").redirectRequests();
-if (process.env["AZIMUTH_TESTS"] && isRecent) require("./search/install.cjs");
+if ((process.env["AZIMUTH_TESTS"] || process.env["AZIMUTH_STACKS"]) && isRecent) require("./search/install.cjs");

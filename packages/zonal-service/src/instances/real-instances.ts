@@ -14,6 +14,7 @@ import type { Ending } from "@azimuth/harness/sleep.ts";
 import type { BalancerServerDeps, Upstream } from "../balancer/real-balancer.ts";
 import { checkConnection, checkHealth } from "../balancer/real-health-check.ts";
 import type { Deployment, DeploymentRequest } from "../deployment.ts";
+import type { CallStacks } from "../network/call-stacks.ts";
 import { openLink } from "../network/real-link.ts";
 import { withHeaderLimit } from "../network/real-proxy.ts";
 import { openRelay } from "../network/real-relay.ts";
@@ -34,6 +35,8 @@ export interface NetworkDeps {
 export interface InstanceHost {
   /** The address on which the relays and the load balancer listen. */
   readonly listenHost: string;
+  /** It is present if the instances have hooks that send the stacks of their calls. */
+  readonly stacks?: CallStacks;
   /** Returns a sentence for a user whose instance does not become ready. */
   readonly startHint?: (program: ServiceSpec, position: number) => string;
   readonly isRunning?: (instance: string) => boolean;
@@ -129,7 +132,7 @@ async function wire(
     const back = { clock, random, link: fleet.linkOf(instance, { kind: "database", region }) };
     linkPortByRegion.set(region, keep(await openLink(back, () => connectTo(new URL(cluster.endpoint)))).port);
   }
-  const relay = keep(await openRelay(evidence, instance, linkPortByRegion, host.listenHost));
+  const relay = keep(await openRelay(evidence, instance, linkPortByRegion, host));
   const hosted = keep(await host.open(instance, relay.port, await gateways.openFor(instance)));
   const front =
     keep(await openLink({ clock, random, link: fleet.linkOf(instance, { kind: "users" }) }, hosted.connect));

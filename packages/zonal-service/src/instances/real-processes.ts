@@ -1,10 +1,12 @@
 // Runs the instances of a service as processes of this machine. Each gets a port and an AWS guard of its own.
+import { realpathSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { GuardError, type Guard, type GuardSpec } from "@azimuth/harness/guard/guard.ts";
 import { listen, socketOptions } from "@azimuth/harness/guard/real-listeners.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
+import { CallStacks } from "../network/call-stacks.ts";
 import { programOf, withAddresses } from "../programs.ts";
 import { ServiceError, type ServiceSpec } from "../spec.ts";
 import { localZone } from "./placement.ts";
@@ -14,7 +16,7 @@ export interface ProcessDeps extends NetworkDeps {
   readonly folder: string;
   readonly target: GuardSpec["target"];
   /** Opens the guard of one instance. `env` has the service's own variables. */
-  openGuard(spec: Pick<GuardSpec, "target" | "env">): Promise<Guard>;
+  openGuard(spec: Pick<GuardSpec, "target" | "env" | "variables">): Promise<Guard>;
 }
 
 /** These ports lie below those that systems give to outgoing connections, so none is taken while a process starts. */
@@ -23,15 +25,18 @@ const portAttemptsMax = 100;
 
 export function hostInProcesses(deps: ProcessDeps, service: ServiceSpec): InstanceHost {
   const portByName = new Map<string, number>();
+  // Runtimes report the paths of their files without symbolic links.
+  const folder = realpathSync(deps.folder);
+  const variables = { AZIMUTH_STACKS: folder };
   return {
-    listenHost: "127.0.0.1",
+    listenHost: "127.0.0.1", stacks: new CallStacks(folder),
     async open(instance, relayPort, urlByService) {
       const { name, region } = instance;
       const program = programOf(service, name);
       const endpoint = `http://127.0.0.1:${relayPort}`;
       const regions = deps.target.regions?.map((each) => ({ name: each.name, endpoint }));
       const env = withAddresses(program.env, urlByService);
-      const guard = await deps.openGuard({ target: { ...deps.target, endpoint, region, regions }, env })
+      const guard = await deps.openGuard({ target: { ...deps.target, endpoint, region, regions }, env, variables })
         .catch((error: unknown) => {
           throw error instanceof GuardError ? new ServiceError(error.message) : error;
         });

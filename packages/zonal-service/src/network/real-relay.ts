@@ -8,6 +8,7 @@ import { Agent, createServer } from "@azimuth/foundation/real-http.ts";
 import { joinSockets, listen, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import type { ServiceEvidence } from "../evidence.ts";
 import type { Placement } from "../instances/placement.ts";
+import { originHeader, type CallStacks } from "./call-stacks.ts";
 import { forward } from "./real-proxy.ts";
 
 const signedRegion = /\/\d{8}\/([\w-]+)\/[\w-]+\/aws4_request/;
@@ -15,11 +16,13 @@ const errorType = /"__type"\s*:\s*"(?:[^"#]*#)?(\w+)/;
 const writes = /^(Put|Update|Delete|BatchWrite)Item$|^TransactWrite|Execute/;
 const writeBytesMax = 64 << 10;
 const errorBytesMax = 1_000;
+const invocationId = /^[!-~]{1,64}$/;
 const http2Preface = "PRI ";
 
 /** `linkPortByRegion` has the port of the instance's link to each region. */
 export function openRelay(
-  evidence: ServiceEvidence, instance: Placement, linkPortByRegion: ReadonlyMap<string, number>, listenHost: string,
+  evidence: ServiceEvidence, instance: Placement, linkPortByRegion: ReadonlyMap<string, number>,
+  { listenHost, stacks }: { readonly listenHost: string; readonly stacks?: CallStacks },
 ): Promise<Listener> {
   const ownPort = linkPortByRegion.get(instance.region) as number;
   const agentBySocket = new WeakMap<Socket, HttpAgent>();
@@ -29,6 +32,10 @@ export function openRelay(
     const began = evidence.now();
     headers[instanceHeader] = instance.name;
     const [service = "", operation = ""] = String(headers["x-amz-target"]).split(".");
+    const origin = headers[originHeader];
+    const stack = typeof origin === "string" ? stacks?.read(origin) : undefined;
+    if (!headers.authorization?.includes(originHeader)) delete headers[originHeader];
+    const invocation = invocationId.exec(String(headers["amz-sdk-invocation-id"] ?? ""))?.[0];
     forward(request, response, {
       target: new URL(`http://127.0.0.1:${port}`), agent: agentBySocket.get(socket) as HttpAgent,
       requestBytes: writes.test(operation) ? writeBytesMax : 0,
@@ -39,6 +46,7 @@ export function openRelay(
         evidence.addCall({
           instance: instance.name, began, ended: evidence.now(), status: end === "complete" ? status : 0, operation,
           error: errorType.exec(body)?.[1] ?? null, input: sent.isCut === false ? sent.body : undefined,
+          stack, invocation,
         });
       },
     });

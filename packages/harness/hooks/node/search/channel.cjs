@@ -7,6 +7,8 @@ const { join } = require("node:path");
 /** @typedef {{ file: string, name: string }} TestRef */
 
 const folder = process.env["AZIMUTH_TESTS"] ?? "";
+/** It is false in a drill, where the hooks change no behaviour and have no folder. */
+const isSearching = folder !== "";
 /** @type {Record<string, string[] | null> | undefined} */
 const selection = JSON.parse(readLines("selection.json").join("") || "null") ?? undefined;
 const hasSelection = selection !== undefined;
@@ -38,7 +40,7 @@ function isSelected({ file, name }) {
 /** @param {string} name */
 function readLines(name) {
   try {
-    return readFileSync(join(folder, name), "utf8").split("\n");
+    return isSearching ? readFileSync(join(folder, name), "utf8").split("\n") : [];
   } catch {
     return [];
   }
@@ -50,10 +52,10 @@ function readLines(name) {
  */
 function appendLine(name, line) {
   try {
-    appendFileSync(join(folder, name), `${line}\n`);
+    if (isSearching) appendFileSync(join(folder, name), `${line}\n`);
   } catch {
     // The search has ended and removed the folder.
   }
 }
 
-module.exports = { emit, note, hasSelection, isFileSelected, isSelected, readLines, appendLine };
+module.exports = { isSearching, emit, note, hasSelection, isFileSelected, isSelected, readLines, appendLine };

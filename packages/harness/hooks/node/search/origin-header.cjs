@@ -6,7 +6,9 @@ const { AsyncLocalStorage } = require("node:async_hooks");
 const { channel } = require("node:diagnostics_channel");
 const { ClientRequest } = require("node:http");
 const { isLoopbackHost } = require("../aws-hosts.cjs");
-const { attempt, beforeCall } = require("./patches.cjs");
+const { isSearching } = require("./channel.cjs");
+const { captureFrames } = require("./frames.cjs");
+const { attempt, beforeCall, wrap } = require("./patches.cjs");
 const { currentTest } = require("./tests.cjs");
 
 /**
@@ -36,14 +38,28 @@ function adaptHttp() {
   }));
 }
 
+/** Captures the stack where the program calls `fetch`, which creates its request later. */
+function traceFetch() {
+  attempt("fetch", () => wrap(globalThis, "fetch", (proceed) => callOrigin.run(currentOrigin(), proceed)));
+}
+
+/**
+ * Returns the origin of the SDK's call. For a plain HTTP client, a drill takes the current stack.
+ * @returns {Origin}
+ */
+function currentOrigin() {
+  return callOrigin.getStore() ??
+    (isSearching ? { test: currentTest() } : { frames: attempt("Node", captureFrames)?.frames });
+}
+
 /**
  * @param {Origin} origin
  * @returns {string}
  */
-function encodeOrigin({ test, frames } = callOrigin.getStore() ?? { test: currentTest() }) {
+function encodeOrigin({ test, frames } = currentOrigin()) {
   const value = encodeURIComponent(JSON.stringify({ test, frames }));
   if (value.length <= headerBytesMax) return value;
   return encodeOrigin(frames?.length ? { test, frames: frames.slice(0, -1) } : {});
 }
 
-module.exports = { adaptHttp, originHeader, callOrigin, encodeOrigin };
+module.exports = { adaptHttp, traceFetch, originHeader, callOrigin, encodeOrigin };

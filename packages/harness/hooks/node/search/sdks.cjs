@@ -3,6 +3,7 @@
 // @ts-check
 "use strict";
 const { isLoopbackHost } = require("../aws-hosts.cjs");
+const { isSearching } = require("./channel.cjs");
 const { bypassFakeTimers } = require("./fake-timers.cjs");
 const { captureFrames } = require("./frames.cjs");
 const { callOrigin, encodeOrigin, originHeader } = require("./origin-header.cjs");
@@ -43,7 +44,7 @@ function adaptVersion3(classes) {
 function adaptVersion2(service) {
   // This SDK ignores the variable, and its ten retries would take up to 51 s at each lasting error.
   const attempts = Number(process.env["AWS_MAX_ATTEMPTS"]);
-  if (attempts >= 1) service.prototype.defaultRetryCount = attempts - 1;
+  if (isSearching && attempts >= 1) service.prototype.defaultRetryCount = attempts - 1;
   wrap(service.prototype, "addAllRequestListeners", (proceed, _, /** @type {[Version2Request]} */ [request]) => {
     proceed();
     const value = encodeOrigin(captureOrigin());
@@ -92,7 +93,7 @@ function traceMethods(prototype, names) {
 }
 
 function captureOrigin() {
-  attempt("Node", () => bypassFakeTimers(() => isRetrying || callOrigin.getStore() !== undefined));
+  if (isSearching) attempt("Node", () => bypassFakeTimers(() => isRetrying || callOrigin.getStore() !== undefined));
   const { frames, isDirect } = attempt("Node", captureFrames) ?? {};
   const outerFrames = isDirect ? undefined : callOrigin.getStore()?.frames;
   return { test: currentTest(), frames: outerFrames?.length ? outerFrames : frames };

@@ -47,7 +47,7 @@ const rows: readonly Row[] = [
   ["pass an instance that never returns", `${users}/absent-instances.ts`,
     "absent.length > absentAt", "0 > absentAt", virtual],
   ["see no failover", `${users}/failovers.ts`,
-    "const failuresMin = 5;", "const failuresMin = Infinity;", virtual],
+    "< failoverFailuresMin", "< Infinity", virtual],
   ["pass a drill with findings about routes", `${users}/user-assertions.ts`,
     "totalOf(errors) <= allowed", "allowed >= 0", virtual],
 ];

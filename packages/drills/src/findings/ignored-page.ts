@@ -1,6 +1,7 @@
 // Finds pages of a Query, Scan or statement that announce more and are never continued. It is a warning: the traffic
 // does not show whether the application needed the rest. A read that got as many items as its Limit is left alone.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { continueWithinMs } from "../thresholds.ts";
 import type { Traffic } from "../traffic/traffic.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
 import type { Finding } from "./finding.ts";
@@ -18,9 +19,6 @@ interface Read {
   readonly NextToken?: string;
   readonly Limit?: number;
 }
-
-/** An application may take this long to ask for the next page. */
-export const continueWithinMs = 2_000;
 
 export function findIgnoredPages({ requests, ended }: Traffic, tolerate?: Tolerate): readonly Finding[] {
   const reads = requests.filter(({ range }) => range !== undefined)

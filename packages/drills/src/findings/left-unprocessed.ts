@@ -1,13 +1,11 @@
 // Finds items of a batch that came back as unprocessed and that the application never retried. The response has status
 // 200, so an application that does not inspect it loses those writes, or treats those items as absent.
+import { nextAttemptMs } from "../thresholds.ts";
 import type { Traffic } from "../traffic/traffic.ts";
 import type { ItemPart, ParsedRequest } from "../traffic/parsed-request.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
 import type { Finding } from "./finding.ts";
 import { keyText, showRequest, timeText } from "./show-request.ts";
-
-/** The time that an application gets to retry. Batches this close to the end of the drill are not checked. */
-const retryWithinMs = 1_000;
 
 export function findLeftUnprocessed(traffic: Traffic, tolerate?: Tolerate): readonly Finding[] {
   // An application may retry the write to a global table in another region.
@@ -24,7 +22,7 @@ export function findLeftUnprocessed(traffic: Traffic, tolerate?: Tolerate): read
   const requestsOf = (part: ItemPart) => byItem.get(idOf(part)) as readonly ParsedRequest[];
   return traffic.requests.flatMap((parsed) => {
     const finding = detect(parsed, requestsOf);
-    if (finding === undefined || parsed.request.ended + retryWithinMs <= traffic.ended) return finding ?? [];
+    if (finding === undefined || parsed.request.ended + nextAttemptMs <= traffic.ended) return finding ?? [];
     tolerate?.("end-of-traffic", finding.table);
     return [];
   });

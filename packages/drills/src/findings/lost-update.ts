@@ -13,6 +13,7 @@ import { decodeItem } from "@azimuth/model/item-codec.ts";
 import { keyNames } from "@azimuth/model/key.ts";
 import { equalValues } from "@azimuth/model/value-compare.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
+import { counterStepsMin, lookBackCount, sameDirectionShare, staleMsMax } from "../thresholds.ts";
 import { membersOf } from "../traffic/attribute-members.ts";
 import type { ItemHistory, ItemRead, ItemWrite } from "../traffic/item-histories.ts";
 import { isLate } from "../traffic/injected-effects.ts";
@@ -22,13 +23,6 @@ import { accumulatedBy, assignedBy } from "../traffic/written-attributes.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
 import type { Finding } from "./finding.ts";
 import { keyText, showOtherCall, showRequest, timeText } from "./show-request.ts";
-
-/** Only the latest reads and writes before a write are considered. */
-const lookBack = 4;
-/** An eventually consistent read may lack a write that ended this long before it. */
-const staleMsMax = 2_000;
-const stepsMin = 8;
-const sameDirectionShare = 0.9;
 
 /**
  * A write without a condition that would detect a change, with the latest reads of its item before it, newest first.
@@ -60,11 +54,11 @@ function blindWritesOf({ writes, reads }: ItemHistory): readonly BlindWrite[] {
     if (!write.isCertain || count === 0 || /:|\battribute_not_exists\s*\(/.test(condition)) return [];
     return [{
       write, assigned: assignedBy(write.part.command as WriteCommand),
-      reads: byEnd.slice(Math.max(0, count - lookBack), count).reverse().flatMap((read) => {
+      reads: byEnd.slice(Math.max(0, count - lookBackCount), count).reverse().flatMap((read) => {
         const seen = seenItem(read);
         return seen === undefined ? [] : [{ ...read, seen }];
       }),
-      earlier: writes.slice(Math.max(0, at - lookBack), at).reverse().filter(({ isCertain, request }) =>
+      earlier: writes.slice(Math.max(0, at - lookBackCount), at).reverse().filter(({ isCertain, request }) =>
         isCertain && (request.invocation === null || request.invocation !== write.request.invocation)),
     }];
   });
@@ -78,7 +72,7 @@ function accumulatingAttributes(writes: readonly BlindWrite[]): ReadonlySet<stri
   }));
   return new Set([...Map.groupBy(steps, ({ name }) => name)].filter(([, own]) => {
     const up = own.filter(({ isUp }) => isUp).length;
-    return own.length >= stepsMin && Math.max(up, own.length - up) >= sameDirectionShare * own.length;
+    return own.length >= counterStepsMin && Math.max(up, own.length - up) >= sameDirectionShare * own.length;
   }).map(([name]) => name));
 }
 

@@ -3,6 +3,7 @@
 // disabled that, or has its own retry loop, sends dozens in a row.
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { backoffFactorMin, flatPauseMsMax, loopAttemptsMin, loopPauseMsMax } from "../thresholds.ts";
 import type { Traffic } from "../traffic/traffic.ts";
 import { instanceOf } from "../users/checks/impairments.ts";
 import { isFailure } from "../verdict/calls.ts";
@@ -10,14 +11,6 @@ import { percentileOf } from "../verdict/percentile.ts";
 import type { Finding } from "./finding.ts";
 import { keyText, showRequest, timeText } from "./show-request.ts";
 
-/** The fewest consecutive attempts that count. An SDK gives up earlier. */
-const attemptsMin = 8;
-/** The longest median pause that counts as no backoff. An SDK's fourth pause averages 100 ms. */
-const pauseMsMax = 25;
-/** The same limit for a program's own loop, which can be this slow on a busy machine but does not slow down. */
-const flatPauseMsMax = 200;
-/** Pauses that have grown by this factor are a backoff. */
-const growthFactorMin = 3;
 const requestsShown = 6;
 
 export function findMissingBackOff({ calls }: Traffic): readonly Finding[] {
@@ -35,15 +28,15 @@ function kindOf({ client, operation, tables }: RequestRecord): string {
 
 /** `ofKind` also has the client's requests for other items. */
 function detect(same: readonly RequestRecord[], ofKind: readonly RequestRecord[]): Finding | undefined {
-  if (same.length < attemptsMin) return undefined;
+  if (same.length < loopAttemptsMin) return undefined;
   const ordered = same.toSorted((one, other) => one.began - other.began);
   // Concurrent workers that send the same request would look like one that does not pause.
   if (ordered.some(({ began }, at) => at > 0 && began < (ordered[at - 1] as RequestRecord).ended)) return undefined;
   const storm = longestStorm(ordered);
-  if (storm.length < attemptsMin) return undefined;
+  if (storm.length < loopAttemptsMin) return undefined;
   const pauses = storm.slice(1).map(({ began }, at) => began - (storm[at] as RequestRecord).ended);
   const pauseMs = percentileOf(pauses, 50) as number;
-  if (pauseMs > pauseMsMax && !isFlatLoop(storm, pauses)) return undefined;
+  if (pauseMs > loopPauseMsMax && !isFlatLoop(storm, pauses)) return undefined;
   const first = storm[0] as RequestRecord;
   const last = storm.at(-1) as RequestRecord;
   if (instanceOf(first) !== undefined && mayBeOfManyUsers(storm, ofKind)) return undefined;
@@ -70,7 +63,7 @@ function mayBeOfManyUsers(storm: readonly RequestRecord[], ofKind: readonly Requ
   const starts = ofKind.map((request) => request.began).filter((time) => time < began);
   const usual = (starts.length * (ended - began)) / (began - starts.reduce((min, time) => Math.min(min, time), began));
   const calls = new Set(storm.map(({ invocation, requestId }) => invocation ?? requestId)).size;
-  return (calls === 1 ? storm.length : calls) < attemptsMin * Math.max(1, usual || 0);
+  return (calls === 1 ? storm.length : calls) < loopAttemptsMin * Math.max(1, usual || 0);
 }
 
 /** Whether the attempts come from a program's own loop whose last pauses are still short. */
@@ -79,7 +72,7 @@ function isFlatLoop(storm: readonly RequestRecord[], pauses: readonly number[]):
   const isOwnLoop = storm.every(({ attempt, inferred }) => attempt === 1 || inferred !== undefined);
   // An SDK without an attempt number looks like a loop, and its jitter makes some late pauses short.
   const grows = (percentileOf(last, 75) as number) > flatPauseMsMax &&
-    (percentileOf(last, 75) as number) > growthFactorMin * (percentileOf(pauses.slice(0, -last.length), 50) as number);
+    (percentileOf(last, 75) as number) > backoffFactorMin * (percentileOf(pauses.slice(0, -last.length), 50) as number);
   return isOwnLoop && !grows && (percentileOf(last, 25) as number) <= flatPauseMsMax;
 }
 

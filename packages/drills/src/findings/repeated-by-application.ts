@@ -10,6 +10,7 @@ import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { amountsMin, repeatWithinMs, repeatedShareMax } from "../thresholds.ts";
 import { membersOf } from "../traffic/attribute-members.ts";
 import type { ItemHistory, ItemWrite } from "../traffic/item-histories.ts";
 import { identityOf } from "../traffic/repetitions.ts";
@@ -22,12 +23,6 @@ import type { Tolerate } from "../verdict/tolerances.ts";
 import type { Finding } from "./finding.ts";
 import { findOwnFailures } from "./retry-failed-own-condition.ts";
 import { keyText, laterText, showRequest, timeText } from "./show-request.ts";
-
-const retryWithinMs = 30_000;
-/** If more of the acknowledged requests are repeated than this, a repetition proves nothing. */
-const repeatedShareMax = 0.05;
-/** A repeated amount counts as evidence only if the attribute was changed by at least this many different amounts. */
-const amountsMin = 5;
 
 export function findRepeatedByApplication(traffic: Traffic, tolerate?: Tolerate): readonly Finding[] {
   return [...findRepeatedRequests(traffic), ...findRepeatedChanges(traffic, tolerate)];
@@ -60,7 +55,7 @@ function findRepeatedRequests({ calls, parsed }: Traffic): readonly Finding[] {
 function isRepetition(first: AppliedCall, second: AppliedCall): boolean {
   const waitedMs = second.write.request.began - (first.attempts.at(-1) as RequestRecord).began;
   const identity = identityOf(first.write);
-  return waitedMs > 0 && waitedMs < retryWithinMs && (identity === undefined || identity !== identityOf(second.write));
+  return waitedMs > 0 && waitedMs < repeatWithinMs && (identity === undefined || identity !== identityOf(second.write));
 }
 
 function bodyOf({ request }: ParsedRequest): string {
@@ -106,7 +101,7 @@ function findRepeatedChanges(traffic: Traffic, tolerate?: Tolerate): readonly Fi
     .flatMap((all) => {
       const pairs = [...Map.groupBy(all, ({ write, text }) => `${write.part.item} ${text}`).values()].flatMap((same) =>
         same.slice(1).map((second, at) => ({ first: same[at] as (typeof same)[number], second })))
-        .filter(({ first, second }) => second.write.request.began - first.write.request.ended < retryWithinMs);
+        .filter(({ first, second }) => second.write.request.began - first.write.request.ended < repeatWithinMs);
       const usual = pairs.filter(({ first }) => !failed.has(first.write.request)).length;
       const distinct = new Set(all.map(({ text }) => text)).size;
       const isRoutine = usual > repeatedShareMax * all.length || (all[0]?.isAmount === true && distinct < amountsMin);

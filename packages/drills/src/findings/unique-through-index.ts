@@ -4,6 +4,7 @@
 import { parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
+import { decidedWithinMs } from "../thresholds.ts";
 import type { ItemWrite } from "../traffic/item-histories.ts";
 import { valueText } from "../traffic/item-text.ts";
 import type { Traffic } from "../traffic/traffic.ts";
@@ -11,9 +12,6 @@ import type { ParsedRequest } from "../traffic/parsed-request.ts";
 import { assignedBy } from "../traffic/written-attributes.ts";
 import type { Finding } from "./finding.ts";
 import { keyText, showRequest, timeText } from "./show-request.ts";
-
-/** A write is assumed to depend on a query's result if it starts within this time after the query ends. */
-const decidedWithinMs = 5_000;
 
 interface IndexUse {
   /** The first write of each item, by the value of the index's partition key. */

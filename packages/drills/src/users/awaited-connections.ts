@@ -2,6 +2,7 @@
 // reset one. They may fail no request: a pool has spare connections, and no user waits for a worker.
 import type { InstancePeriod, InstanceState } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { awaitedMsMin } from "../thresholds.ts";
 
 export interface AwaitedDependency {
   readonly dependency: string;
@@ -11,8 +12,6 @@ export interface AwaitedDependency {
   readonly wasReset?: true;
 }
 
-/** A shorter wait may yet end by a timeout. */
-const awaitedMsMin = 5_000;
 /** A worker that is blocked in a read has sent nothing, and one that has given up has no connection. */
 const workerStates: readonly InstanceState[] = ["dead connection", "disconnected"];
 

@@ -4,13 +4,12 @@ import type { InstancePeriod, InstanceState, UserRequest } from "@azimuth/zonal-
 import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { listText } from "../compare/comparison.ts";
+import { exitSlackMs, leadMs } from "../thresholds.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
 import { commonest } from "./checks/check-context.ts";
 import { overlaps } from "./checks/impairments.ts";
-import {
-  downStates, exitSlackMs, leadMs, waitsBehindCalls, type CauseEvidence, type CauseGroup, type Causes,
-} from "./find-causes.ts";
+import { downStates, waitsBehindCalls, type CauseEvidence, type CauseGroup, type Causes } from "./find-causes.ts";
 import { isFailedCall, isRejectedCall, unreachableStates, type InstanceActivity } from "./instance-activity.ts";
 import type { Cause, FailureGroup } from "./users-summary.ts";
 

@@ -2,6 +2,9 @@
 // leader. A lack of capacity looks different: its failures begin only after a queue has grown, and its instances keep
 // serving as many requests as before.
 import type { InstancePeriod, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import {
+  failoverFailedShareMin, failoverFailuresMin, failoverOnsetMsMax, failoverWindowMs, groupGapMs,
+} from "../thresholds.ts";
 import type { Timed } from "../verdict/raised-latency.ts";
 import type { Cause } from "./users-summary.ts";
 
@@ -29,13 +32,6 @@ const inwardCauses: readonly Cause[] = [
 ];
 /** A failover also includes these: the lost instance's own requests, and DynamoDB's short failover in its zone. */
 const accompanyingCauses: readonly Cause[] = ["dead instance", "crash", "slow calls", "failed calls"];
-/** The load balancer may take this long to send the other instances their first request. */
-const onsetMsMax = 3_500;
-const windowMs = 2_000;
-const gapMs = 3_000;
-const failuresMin = 5;
-/** The others fail at least this share of what they served before. */
-const failedShareMin = 0.25;
 
 export function findFailovers(evidence: FailoverEvidence): readonly Failover[] {
   const { requests, causeByRequest, downPeriods, steadyRate, instanceCount } = evidence;
@@ -46,17 +42,20 @@ export function findFailovers(evidence: FailoverEvidence): readonly Failover[] {
     const others = inward.filter(({ instance }) => instance !== period.instance);
     const start = others.findIndex(({ ended }) => ended >= period.began);
     const first = others[start];
-    if (first === undefined || first.began > Math.min(period.began + onsetMsMax, period.ended)) continue;
+    if (first === undefined || first.began > Math.min(period.began + failoverOnsetMsMax, period.ended)) continue;
     // The failures had another cause if they came before the loss, or if several instances were gone.
-    const isEarlier = (others[start - 1]?.ended ?? -Infinity) > period.began - gapMs;
+    const isEarlier = (others[start - 1]?.ended ?? -Infinity) > period.began - groupGapMs;
     const isAlone = downPeriods.every((other) =>
-      other.instance === period.instance || other.began > first.began + windowMs || other.ended < first.began);
+      other.instance === period.instance || other.began > first.began + failoverWindowMs || other.ended < first.began);
     if (isEarlier || !isAlone || (failovers.at(-1)?.ended ?? -Infinity) >= first.began) continue;
-    const isInWindow = ({ began }: UserRequest): boolean => began >= first.began && began < first.began + windowMs;
+    const isInWindow = ({ began }: UserRequest): boolean =>
+      began >= first.began && began < first.began + failoverWindowMs;
     const served = requests.filter((each) => isInWindow(each) && each.failure === null).length;
-    const usual = (steadyRate * windowMs * (instanceCount - 1)) / instanceCount / 1_000;
-    if (others.filter(isInWindow).length < failuresMin || served > (1 - failedShareMin) * usual) continue;
-    const last = others.slice(start).find(({ began }, at, rest) => (rest[at + 1]?.began ?? Infinity) - began > gapMs);
+    const usual = (steadyRate * failoverWindowMs * (instanceCount - 1)) / instanceCount / 1_000;
+    if (others.filter(isInWindow).length < failoverFailuresMin ||
+      served > (1 - failoverFailedShareMin) * usual) continue;
+    const last = others.slice(start)
+      .find(({ began }, at, rest) => (rest[at + 1]?.began ?? Infinity) - began > groupGapMs);
     const span = { began: Math.min(first.began, period.began), ended: (last as UserRequest).began };
     const periods = downPeriods.filter((each) =>
       each.instance === period.instance && each.began <= span.ended && each.ended >= span.began);
@@ -69,7 +68,7 @@ export function findFailovers(evidence: FailoverEvidence): readonly Failover[] {
 export function failoverOf(failovers: readonly Failover[], request: UserRequest, cause: Cause): Failover | undefined {
   if (!inwardCauses.includes(cause) && !accompanyingCauses.includes(cause)) return undefined;
   return failovers.find(({ began, ended, periods }) => request.ended >= began &&
-    (request.began <= ended + windowMs ||
+    (request.began <= ended + failoverWindowMs ||
       (cause === "dead instance" &&
         periods.some((each) => each.instance === request.instance && request.began <= each.ended))));
 }

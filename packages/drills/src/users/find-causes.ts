@@ -3,6 +3,10 @@
 import {
   isOwnError, type InstancePeriod, type InstanceState, type RelayedCall, type UserRequest,
 } from "@azimuth/zonal-service/evidence.ts";
+import {
+  exitSlackMs, groupGapMs, leadMs, slowCallMsMin, slowFactor, slowMs, stormCallsMin, stormFactor, totalStormFactor,
+  waitingCallsMin,
+} from "../thresholds.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
@@ -60,27 +64,13 @@ export interface SteadyState {
 }
 
 export const downStates: readonly InstanceState[] = ["killed", "stopped", ...unreachableStates];
-/** The exit of a process is seen this much after its connections have broken. */
-export const exitSlackMs = 500;
-const slowRequestMsMin = 500;
-const slowCallMsMin = 250;
-const slowFactor = 5;
-/** A longer pause separates two groups of one cause. */
-const groupGapMs = 3_000;
-const stormFactor = 2;
-const totalStormFactor = 1.25;
-const stormCallsMin = 10;
-/** Fewer expected calls do not show that an instance has held any back. */
-const waitingCallsMin = 4;
-/** The time before a request in which its instance's load is counted. */
-export const leadMs = 1_000;
 
 export function findCauses(evidence: CauseEvidence): Causes {
   const { requests, calls, periods, times, observed, unattributedCalls = [], staleSpans = [], sourceOf } = evidence;
   const isSteady = ({ began, ended }: Timed): boolean => began >= times.began && ended < times.faultsBegan;
   const limitOf = (all: readonly Timed[], msMin: number): number =>
     Math.max(msMin, slowFactor * (percentileOf(all.filter(isSteady).map(durationOf), 90) ?? 0));
-  const limits = { slowRequestMs: limitOf(requests, slowRequestMsMin), slowCallMs: limitOf(calls, slowCallMsMin) };
+  const limits = { slowRequestMs: limitOf(requests, slowMs), slowCallMs: limitOf(calls, slowCallMsMin) };
   const callsByInstance = Map.groupBy(calls, ({ instance }) => instance);
   const requestsByInstance = Map.groupBy(requests, ({ instance }) => instance);
   const names = new Set([...requestsByInstance.keys(), ...periods.map(({ instance }) => instance)]);

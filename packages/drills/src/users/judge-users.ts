@@ -7,6 +7,7 @@ import { busyPercentMax } from "@azimuth/zonal-service/machine-load.ts";
 import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
 import type { Drill, UserAssertion } from "../drill.ts";
 import type { LoggedFault } from "../fault-log.ts";
+import { beforeFaultMs } from "../thresholds.ts";
 import { resultOf, untested, type AssertionResult } from "../verdict/assertion-result.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { noVerdict, untestedChecks, type Check } from "../verdict/outcome.ts";
@@ -46,9 +47,6 @@ export interface UsersJudgment {
   /** Whether the programs of `services` called each other, so that faults could act without a DynamoDB call. */
   readonly hasCallsBetweenPrograms: boolean;
 }
-
-/** An instance that is down gets no requests, so those of this time before its fault count as affected. */
-const beforeFaultMs = 2_000;
 
 export function judgeUsers(given: UsersInput): UsersJudgment {
   const input = { ...given, ...withOutsidePeriods(given.record, given.faults) };

@@ -2,11 +2,8 @@
 // what such a fault did to the instance, so it counts only if the instance exited or failed its health checks then.
 import type { InstancePeriod } from "@azimuth/zonal-service/evidence.ts";
 import type { LoggedFault } from "../fault-log.ts";
+import { outsideExitMsMax, outsideRemovalMsMax } from "../thresholds.ts";
 import type { ServiceRecord } from "./measure-users.ts";
-
-/** The largest difference between the loss of a zone's nodes and the exit of its instance, or its removal. */
-const exitMsMax = 3_000;
-const removalMsMax = 10_000;
 
 /** Returns the record with such periods added, and the faults with the instances that they have taken. */
 export function withOutsidePeriods(
@@ -18,8 +15,8 @@ export function withOutsidePeriods(
     if (instance === undefined) return fault;
     const find = (wanted: InstancePeriod["state"], withinMs: number): InstancePeriod | undefined => periods.find(
       ({ instance: name, state, began }) => name === instance.name && state === wanted &&
-        began >= fault.began - exitMsMax && began <= Math.min(fault.until, fault.began + withinMs));
-    const [crash, removal] = [find("crashed", exitMsMax), find("unhealthy", removalMsMax)];
+        began >= fault.began - outsideExitMsMax && began <= Math.min(fault.until, fault.began + withinMs));
+    const [crash, removal] = [find("crashed", outsideExitMsMax), find("unhealthy", outsideRemovalMsMax)];
     if (crash !== undefined) {
       const killed = { ...crash, state: "killed", began: Math.min(crash.began, fault.began),
         detail: undefined } as const;

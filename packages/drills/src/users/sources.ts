@@ -7,12 +7,11 @@ import {
 } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf, type Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import { listText } from "../compare/comparison.ts";
+import { leadMs, reconnectMs } from "../thresholds.ts";
 import type { Timed } from "../verdict/raised-latency.ts";
 import { overlaps } from "./checks/impairments.ts";
 import { describeGroup } from "./describe-causes.ts";
-import {
-  downStates, findCauses, leadMs, type CauseEvidence, type CauseGroup, type Source,
-} from "./find-causes.ts";
+import { downStates, findCauses, type CauseEvidence, type CauseGroup, type Source } from "./find-causes.ts";
 import { Times, unavailableStates } from "./instance-activity.ts";
 
 export interface SystemEvidence extends Omit<CauseEvidence, "sourceOf"> {
@@ -25,8 +24,6 @@ type BadCall = Timed & { readonly source: Source };
 
 /** These states of a program's only instance show that it is a single point of failure. */
 const takenStates: readonly InstanceState[] = ["killed", "paused", "cut off"];
-/** A dependency that runs again needs this long until its clients have connected. */
-const reconnectMs = 5_000;
 
 export class Sources {
   readonly #all: SystemEvidence;

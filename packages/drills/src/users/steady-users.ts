@@ -5,9 +5,9 @@ import { isOwnError, type UserRequest } from "@azimuth/zonal-service/evidence.ts
 import { busyPercentMax, type MachineLoad } from "@azimuth/zonal-service/machine-load.ts";
 import type { Assertion } from "../drill.ts";
 import type { NoVerdict } from "../drill-verdict.ts";
+import { clearFailuresMin, slowMs, steadyCountMin, steadyFailedPercentMax, steadySlowCountMin } from "../thresholds.ts";
 import { describeStalls, describeUnsent } from "../verdict/overload.ts";
 import { durationOf } from "../verdict/raised-latency.ts";
-import { steadyCountMin } from "./checks/check-context.ts";
 import { exampleOf } from "./describe-causes.ts";
 
 export interface SteadyUsers {
@@ -19,10 +19,6 @@ export interface SteadyUsers {
   readonly isComplete: boolean;
 }
 
-const failedPercentMax = 5;
-const clearFailuresMin = 10;
-/** A request that is slower than this may still be the first of its kind. */
-const warmMs = 500;
 /** The steady state is extended until each route has this many responses, but by at most `extensionMsMax`. */
 const routeCountMin = 2 * steadyCountMin;
 export const extensionMsMax = 15_000;
@@ -39,14 +35,14 @@ export function isWarm(requests: readonly UserRequest[], instanceCount: number):
   const latest = requests.slice(-count);
   const firstMs = Math.max(...requests.slice(0, count).map(durationOf));
   return requests.length >= 2 * count && new Set(latest.map(({ instance }) => instance)).size >= instanceCount &&
-    latest.every((request) => request.failure === null && durationOf(request) <= Math.max(warmMs, firstMs));
+    latest.every((request) => request.failure === null && durationOf(request) <= Math.max(slowMs, firstMs));
 }
 
 export function findSteadyProblem({ requests, assertions, machine, isComplete }: SteadyUsers): NoVerdict | undefined {
   const failed = requests.filter(({ failure }) => failure !== null);
   const stall = isComplete ? describeStalls(machine, requests) : describeUnsent(requests);
   if (stall !== undefined) return { limitedBy: "machine", message: `The machine is overloaded: ${stall}.` };
-  const percentMax = Math.min(failedPercentMax,
+  const percentMax = Math.min(steadyFailedPercentMax,
     ...assertions.map((each) => (each.kind === "userErrors" && each.route === undefined ? each.percentMax : Infinity)));
   const isFailing = isComplete
     ? failed.length >= Math.min(2, requests.length) && 100 * failed.length > percentMax * requests.length
@@ -69,7 +65,7 @@ function describeLatency(requests: readonly UserRequest[], assertions: readonly 
   return assertions.filter((each) => each.kind === "userLatency").filter(({ route }) => !route)
     .map(({ percentile, msMax }) => {
     const { length } = requests.filter((request) => request.failure === null && durationOf(request) > msMax);
-    const isExceeded = length >= 3 && 100 * length > (100 - percentile) * requests.length;
+    const isExceeded = length >= steadySlowCountMin && 100 * length > (100 - percentile) * requests.length;
     return isExceeded ? `${length} of ${requests.length} requests took more than ${durationText(msMax)}` : undefined;
   }).find(Boolean);
 }

@@ -4,8 +4,8 @@ import type { InstancePeriod, UserRequest } from "@azimuth/zonal-service/evidenc
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { listText } from "../compare/comparison.ts";
 import type { Assertion, UserAssertion } from "../drill.ts";
+import { quietMs, routeCountMin } from "../thresholds.ts";
 import { resultOf, untested, type AssertionResult } from "../verdict/assertion-result.ts";
-import { quietMs } from "../verdict/call-stats.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf } from "../verdict/raised-latency.ts";
@@ -29,8 +29,6 @@ export interface UserEvidence extends Pick<UsersSummary, "findings" | "checks" |
 const userKinds: readonly string[] =
   ["userErrors", "userTimeouts", "userLatency", "userOutage", "userRecovery", "lost", "noHealthyInstance", "crashes"];
 const timeoutFailures: readonly UserRequest["failure"][] = ["timeout", "unfinished", "gateway timeout"];
-/** A route with fewer requests during the faults is not judged by itself. */
-const routeCountMin = 10;
 
 export function isUserAssertion(assertion: Assertion): assertion is UserAssertion {
   return userKinds.includes(assertion.kind);

@@ -1,7 +1,7 @@
 // Measures the outage and the recovery that the users of a service saw. Requests count at the time of their arrival: a
 // period is bad if a user who came in it failed, however long the failure took.
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
-import { quietMs } from "../verdict/call-stats.ts";
+import { failureDeviationsMin, failureWindowCountMin, quietCount, quietMs } from "../thresholds.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { findRaisedLatency, windowsOf } from "../verdict/raised-latency.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
@@ -14,11 +14,6 @@ interface FailurePeriod {
   failed: number;
   isOngoing: boolean;
 }
-
-/** A period of failures ends after `quietMs` and this many requests without one. */
-const quietCount = 10;
-/** The smallest window whose share of failures is compared with that of the steady state. */
-const windowCountMin = 20;
 
 /** `requests` are in the order in which they began. */
 export function measureRecovery(
@@ -67,8 +62,8 @@ function excessFailuresOf(requests: readonly UserRequest[], { faultsBegan }: Dri
   const hasFailed = ({ failure }: UserRequest): boolean => failure !== null;
   const before = requests.filter(({ ended }) => ended < faultsBegan);
   const share = before.filter(hasFailed).length / Math.max(1, before.length);
-  return new Set(windowsOf(requests, windowCountMin).flatMap((own) => {
+  return new Set(windowsOf(requests, failureWindowCountMin).flatMap((own) => {
     const [failed, expected] = [own.filter(hasFailed), own.length * share];
-    return failed.length > expected + 3 * Math.sqrt(expected) ? failed : [];
+    return failed.length > expected + failureDeviationsMin * Math.sqrt(expected) ? failed : [];
   }));
 }

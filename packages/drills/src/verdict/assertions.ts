@@ -13,6 +13,7 @@ import { checkRegionAssertion } from "../regions/region-assertions.ts";
 import type { RegionsSummary } from "../regions/regions-summary.ts";
 import { backlogFix, checkResilience } from "../resilience/check-resilience.ts";
 import { backlogText, type Resilience } from "../resilience/resilience.ts";
+import { quietMs } from "../thresholds.ts";
 import { endsWithWrongChecksum, wrongChecksumText } from "../traffic/wrong-checksums.ts";
 import { resultOf, untested, type AssertionResult } from "./assertion-result.ts";
 import type { Call } from "./calls.ts";
@@ -21,7 +22,7 @@ import { plainRow, sameRows } from "./plain-rows.ts";
 import type { Tolerate } from "./tolerances.ts";
 import type { TrafficLoss } from "./traffic-loss.ts";
 import type { DrillTimes } from "./drill-times.ts";
-import { quietMs, type CallStats } from "./call-stats.ts";
+import type { CallStats } from "./call-stats.ts";
 
 export interface Evidence {
   readonly stats: CallStats;

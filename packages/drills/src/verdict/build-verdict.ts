@@ -13,6 +13,7 @@ import { measureResilience } from "../resilience/resilience.ts";
 import { RegionsExamination } from "../regions/examine-regions.ts";
 import { findRegionOutages, type RegionOutage } from "../regions/region-outages.ts";
 import { RegionalTables } from "../regions/regional-tables.ts";
+import { cutOffMs } from "../thresholds.ts";
 import { segmentsOf, tableReplacements, type Silence } from "../traffic/segments.ts";
 import { defineTables } from "../traffic/table-definitions.ts";
 import { readTraffic, writing, type Traffic } from "../traffic/traffic.ts";
@@ -37,9 +38,6 @@ import { computeCallStats } from "./call-stats.ts";
 import { describeTolerance, Tolerances, type Tolerate } from "./tolerances.ts";
 import { describeGaps, findUncheckedPeriod, narrowGaps, narrowOutsideGaps } from "./unchecked-calls.ts";
 import { findMissingAnalysis, findUntestedFaults } from "./untested.ts";
-
-/** A call that began earlier than this before the end has been waiting, and still counts. */
-const cutOffMs = 1_000;
 
 export function buildVerdict(history: History): DrillVerdict {
   const run = { ...history, ...placeFaults(history.faults, history.times) };

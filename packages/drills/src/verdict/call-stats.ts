@@ -1,6 +1,7 @@
 // Computes the statistics of the application's calls in a drill: failed and retried calls, latency before, during and
 // after the faults, the longest outage of each table, and the recovery time.
 import { replicatedWriteConflict } from "@azimuth/operator/signed-client.ts";
+import { noticeableMs, outageMsMin, quietMs, slowFactor } from "../thresholds.ts";
 import { isFailure, wasRetried, type Call } from "./calls.ts";
 import type { Silence } from "../traffic/segments.ts";
 import type { DrillTimes } from "./drill-times.ts";
@@ -38,14 +39,6 @@ export interface CallStats {
   /** The time from the end of the last fault; null if calls still failed or were slow at the end, or if none came. */
   readonly recoveryMs: number | null;
 }
-
-/** A shorter time without a successful response is a slow request, not an outage. */
-const outageMsMin = 250;
-/** A call is slow if it takes longer than this, and `slowFactor` times the p99 before the faults. */
-const slowMsMin = 100;
-const slowFactor = 5;
-/** This long without a failed or slow call counts as recovered. */
-export const quietMs = 1_000;
 
 /**
  * `unserved` are the periods in which no router ran, so that no request was recorded. `expectsTraffic` is false if the
@@ -126,7 +119,7 @@ function longestOutage(
 
 /** Returns the latency above which a call is slow, given the p99 before the faults. */
 export function slowLimitMs(usualMs: number): number {
-  return Math.max(slowMsMin, usualMs * slowFactor);
+  return Math.max(noticeableMs, usualMs * slowFactor);
 }
 
 function recoveryOf(

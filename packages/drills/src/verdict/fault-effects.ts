@@ -9,6 +9,7 @@ import { namesProgram } from "@azimuth/zonal-service/instances/placement.ts";
 import { isCatalogFault } from "../drill.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import { injectedEffect } from "../legacy-names.ts";
+import { beforeFaultMs } from "../thresholds.ts";
 import { tableKey } from "../traffic/table-definitions.ts";
 import { writing } from "../traffic/traffic.ts";
 
@@ -19,8 +20,6 @@ export interface EffectEvidence {
   readonly isGlobal?: (region: string | undefined, table: string) => boolean;
 }
 
-/** A router that is down records nothing, so the requests of this period before the fault count as affected. */
-const beforeRouterMs = 2_000;
 const reading = /^(GetItem|BatchGetItem|Query|Scan|ExecuteStatement|BatchExecuteStatement)$/;
 
 export function countTouched(fault: LoggedFault, evidence: EffectEvidence): number {
@@ -32,7 +31,7 @@ export function countTouched(fault: LoggedFault, evidence: EffectEvidence): numb
   if (instances.length > 0 && namesProgram(spec.target, instances)) return 0;
   const stopsRouter = /^(kill|stop|restart|pause)$/.test(spec.kind) &&
     processes.some((name) => /(^|\/)router/.test(name));
-  const from = stopsRouter ? began - beforeRouterMs : began;
+  const from = stopsRouter ? began - beforeFaultMs : began;
   return evidence.requests.filter((request) =>
     request.ended >= from && request.began <= until && reaches(spec, request, evidence) &&
     touches(spec, request, evidence)).length;

@@ -4,10 +4,11 @@
 // otherwise have no evidence.
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { DrillDeps } from "../drill-deps.ts";
-import { continueWithinMs, findIgnoredPages } from "../findings/ignored-page.ts";
+import { findIgnoredPages } from "../findings/ignored-page.ts";
 import { findLeftUnprocessed } from "../findings/left-unprocessed.ts";
 import { findRetriesFailingOwnCondition } from "../findings/retry-failed-own-condition.ts";
 import { ServiceClient } from "../load/service-client.ts";
+import { continueWithinMs } from "../thresholds.ts";
 import { readTraffic } from "../traffic/traffic.ts";
 import { describeTables } from "./read-back.ts";
 

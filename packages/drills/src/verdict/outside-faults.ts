@@ -3,13 +3,11 @@
 import type { OutsideEffects } from "../drill-verdict.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
+import { nextAttemptMs } from "../thresholds.ts";
 import type { Silence } from "../traffic/segments.ts";
 import { computeCallStats, findOutages } from "./call-stats.ts";
 import { wasRetried, type Call } from "./calls.ts";
 import type { DrillTimes } from "./drill-times.ts";
-
-/** The time in which an SDK usually sends its next attempt. */
-const nextAttemptMs = 1_000;
 
 /**
  * Returns the faults that belong to the drill, with the outside ones cut to its period, and the times that follow from

@@ -9,6 +9,10 @@ import type { MachineLoad } from "@azimuth/zonal-service/machine-load.ts";
 import type { NoVerdict } from "../drill-verdict.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import { injectedEffect } from "../legacy-names.ts";
+import {
+  aftermathMs, overloadCallsMin, overloadPercentMin, overloadPercentile, overloadSlowCallsMin, overloadSlowShareMax,
+  slowFactor, slowMs, stallMsMax, stalledPercentMax, unsentMin, unsentPercentMax,
+} from "../thresholds.ts";
 import { Spans, unreachableStates } from "../users/instance-activity.ts";
 import type { ServiceRecord } from "../users/measure-users.ts";
 import type { Cause } from "../users/users-summary.ts";
@@ -17,22 +21,6 @@ import type { DrillTimes } from "./drill-times.ts";
 import { percentileOf } from "./percentile.ts";
 import { durationOf, type Timed } from "./raised-latency.ts";
 
-const shedPercentMin = 10;
-const failedPercentMin = 10;
-/** The machine is slow if the p75 latency reaches this. */
-const slowMs = 500;
-const slowPercentile = 75;
-/** Fewer calls than this are no evidence. */
-const callsMin = 5;
-const stalledPercentMax = 20;
-const stallMsMax = 1_500;
-const unsentPercentMax = 1;
-const unsentMin = 10;
-/** The time in which partitions fail over, or a node that has returned catches up. */
-const settleMs = 3_000;
-const slowFactor = 5;
-const slowShareMax = 0.1;
-const slowCallsMin = 10;
 /** The causes that a lack of CPU time has too. The last two count only if no fault of the database explains them. */
 const waitingCauses: readonly Cause[] = ["queue", "no response", "unknown", "machine"];
 const callCauses: readonly Cause[] = ["slow calls", "failed calls"];
@@ -50,7 +38,7 @@ export function findUnsteadyCalls(calls: readonly Call[], hasFaults: boolean): N
   const overload = findOverload(calls, Infinity);
   if (overload !== undefined) return { limitedBy: "machine", message: `The machine is overloaded: ${overload}.` };
   const failed = calls.filter(({ outcome }) => outcome === "failed");
-  if (calls.length < callsMin || !isShare(failed.length, calls.length, failedPercentMin)) return undefined;
+  if (calls.length < overloadCallsMin || !isShare(failed.length, calls.length, overloadPercentMin)) return undefined;
   const message = `The steady state is already failing: ${failed.length} of ${calls.length} calls failed before the ` +
     `first fault, such as ${failed[0]?.operation} with ${failed[0]?.attempts.at(-1)?.error ?? "no response"}.`;
   return { limitedBy: "application", message };
@@ -59,16 +47,16 @@ export function findUnsteadyCalls(calls: readonly Call[], hasFaults: boolean): N
 function findOverload(calls: readonly Call[], faultsBegan: number): string | undefined {
   const attempts = calls.flatMap((call) => call.attempts);
   const shed = attempts.filter(wasShed).length;
-  if (attempts.length >= callsMin && isShare(shed, attempts.length, shedPercentMin)) {
+  if (attempts.length >= overloadCallsMin && isShare(shed, attempts.length, overloadPercentMin)) {
     return `its routers shed ${shed} of ${attempts.length} requests because too many were waiting`;
   }
   const before = calls.filter(({ ended }) => ended < faultsBegan);
-  if (before.length < callsMin) return undefined;
+  if (before.length < overloadCallsMin) return undefined;
   const failed = before.filter(({ attempts: own }) => isOwnFailure(own.at(-1) as RequestRecord)).length;
-  if (isShare(failed, before.length, failedPercentMin)) {
+  if (isShare(failed, before.length, overloadPercentMin)) {
     return `${failed} of ${before.length} calls failed before the first fault`;
   }
-  const ms = percentileOf(before.map(({ began, ended }) => ended - began), slowPercentile) as number;
+  const ms = percentileOf(before.map(({ began, ended }) => ended - began), overloadPercentile) as number;
   if (ms < slowMs) return undefined;
   return `a quarter of the calls took ${Math.round(ms)} ms or more before the first fault`;
 }
@@ -151,7 +139,7 @@ function describeSlowDatabase(
   const steady = others.filter(({ ended }) => ended < times.faultsBegan).map(durationOf);
   const limitMs = Math.max(slowMs, slowFactor * (percentileOf(steady, 90) ?? 0));
   const { length } = others.filter((call) => durationOf(call) > limitMs);
-  return length >= slowCallsMin && length > slowShareMax * others.length
+  return length >= overloadSlowCallsMin && length > overloadSlowShareMax * others.length
     ? `DynamoDB was slow for ${length} of ${others.length} calls that no fault affected` : undefined;
 }
 
@@ -161,6 +149,6 @@ function explainedSpansOf(fault: LoggedFault, all: readonly LoggedFault[]): read
   const isAlone = all.every((other) => other === fault || other.began > ended || other.ended < began);
   const keepsQuorum = isAlone && /^(kill|stop|pause|cut|shift|terminate)$/.test(kind) &&
     /(^(az|node|instance)|@az)-\d+$/.test(target);
-  return keepsQuorum ? [{ began, ended: began + settleMs }, { began: ended, ended: ended + settleMs }]
-    : [{ began, ended: ended + settleMs }];
+  return keepsQuorum ? [{ began, ended: began + aftermathMs }, { began: ended, ended: ended + aftermathMs }]
+    : [{ began, ended: ended + aftermathMs }];
 }

@@ -1,5 +1,6 @@
 // Finds out for how long latency stayed raised after the faults. It compares short windows with the steady state as a
 // whole, so it also sees a rise that no single call makes remarkable, as after a steady state with a long tail.
+import { latencyWindowCountMin, noticeableMs, raisedP75Factor, raisedP90Factor, windowMsMin } from "../thresholds.ts";
 import type { DrillTimes } from "./drill-times.ts";
 import { percentileOf } from "./percentile.ts";
 
@@ -15,14 +16,11 @@ export interface RaisedLatency<Each> {
   readonly isOngoing: boolean;
 }
 
-const windowMsMin = 1_000;
-const windowCountMin = 10;
-const raisedMsMin = 100;
-
 /** Returns the latency that a quarter of a window must exceed for the window to be slow. */
 export function raisedLimitMs(before: readonly Timed[]): number {
   const durations = before.map(durationOf);
-  return Math.max(raisedMsMin, 3 * (percentileOf(durations, 75) ?? 0), 1.5 * (percentileOf(durations, 90) ?? 0));
+  return Math.max(noticeableMs, raisedP75Factor * (percentileOf(durations, 75) ?? 0),
+    raisedP90Factor * (percentileOf(durations, 90) ?? 0));
 }
 
 /**
@@ -35,7 +33,7 @@ export function findRaisedLatency<Each extends Timed>(
   const before = all.filter(({ ended }) => ended < faultsBegan);
   if (before.length === 0) return undefined;
   const limitMs = raisedLimitMs(before);
-  const windows = windowsOf(all.filter(({ began }) => began >= faultsEnded), windowCountMin);
+  const windows = windowsOf(all.filter(({ began }) => began >= faultsEnded), latencyWindowCountMin);
   const isSlow = windows.map((own) => (percentileOf(own.map(durationOf), 75) as number) > limitMs);
   const position = isSlow.findLastIndex((slow, at) => slow && (isSlow[at - 1] ?? true));
   const last = windows[position]?.findLast((each) => durationOf(each) > limitMs);

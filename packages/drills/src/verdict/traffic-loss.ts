@@ -1,5 +1,8 @@
 // Detects traffic that stopped or collapsed and did not return. An application that has died makes no failing calls, so
 // only its missing calls show that it has not recovered. The baseline is its own traffic before the faults.
+import {
+  collapsedShare, expectedCallsMin, shortfallDeviationsMin, silenceFactor, silenceMsMin, tableCallsMin,
+} from "../thresholds.ts";
 import type { Call } from "./calls.ts";
 import type { DrillTimes } from "./drill-times.ts";
 
@@ -16,17 +19,6 @@ export interface TrafficLoss {
   readonly rateBefore: number;
   readonly rateAfter: number;
 }
-
-/** A pause is silence if it is this long, and several times the longest pause before the faults. */
-const silenceMsMin = 1_500;
-const silenceFactor = 3;
-const collapsedShare = 1 / 3;
-/** A lower rate says nothing unless at least this many calls were expected. */
-const expectedCallsMin = 10;
-/** A table with fewer calls before the faults has no regular traffic of its own. */
-const tableCallsMin = 6;
-/** Traffic at random times rarely falls short by this many standard deviations. */
-const deviationsMin = 3.7;
 
 /** `calls` are in the order in which they began. */
 export function findTrafficLosses(calls: readonly Call[], times: DrillTimes): readonly TrafficLoss[] {
@@ -64,7 +56,7 @@ function lossOf(calls: readonly Call[], times: DrillTimes, table: string | null)
     // At a constant rate, the calls of both periods would be divided between them by their lengths.
     const share = (ended - since) / (ended - since + faultsBegan - began);
     const variance = irregularityOf(calls, times) * (usual + actual) * share * (1 - share);
-    return (usual + actual) * share - actual >= deviationsMin * Math.sqrt(variance);
+    return (usual + actual) * share - actual >= shortfallDeviationsMin * Math.sqrt(variance);
   };
   // An application that still calls other tables may have had no request for this one.
   if (ended - lastHeard > silenceMsOf(calls, times) && (table === null || isBeyondChance(lastHeard))) {

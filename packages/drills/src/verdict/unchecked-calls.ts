@@ -4,15 +4,11 @@ import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { RelayedCall } from "@azimuth/zonal-service/evidence.ts";
 import { endsProcess } from "@azimuth/zonal-service/instances/conditions.ts";
 import type { LoggedFault } from "../fault-log.ts";
+import { lateEffectMs, outsideNoticeMs } from "../thresholds.ts";
 import type { Silence } from "../traffic/segments.ts";
 import type { Traffic } from "../traffic/traffic.ts";
 import type { Call } from "./calls.ts";
 import type { DrillTimes } from "./drill-times.ts";
-
-/** A write that a router sent just before its end may take effect this much later. */
-const settleMs = 1_000;
-/** An outside fault is dated from the last response to a poll, and may have begun this much later. */
-const noticeMs = 500;
 
 /**
  * A router serves nothing while the drill keeps it down, nor while it starts again. Only the ends of such a gap can
@@ -22,8 +18,8 @@ export function narrowGaps(gaps: readonly Silence[], faults: readonly LoggedFaul
   return gaps.flatMap((gap) => {
     const { injectedAt = Infinity, ended = 0 } = faults.find((fault) => /^(kill|stop)$/.test(fault.spec.kind) &&
       fault.processes.includes(gap.router ?? "") && fault.began < gap.ended && fault.ended > gap.began) ?? {};
-    const isDown = injectedAt + settleMs < ended && ended <= gap.ended;
-    return isDown ? [{ ...gap, ended: injectedAt + settleMs }, { ...gap, began: Math.max(ended, gap.resumed ?? 0) }]
+    const isDown = injectedAt + lateEffectMs < ended && ended <= gap.ended;
+    return isDown ? [{ ...gap, ended: injectedAt + lateEffectMs }, { ...gap, began: Math.max(ended, gap.resumed ?? 0) }]
       : [gap];
   });
 }
@@ -40,7 +36,8 @@ export function narrowOutsideGaps(
   return gaps.flatMap((gap) => {
     const fault = faults.find(({ outside, processes, began, ended }) => outside?.hasRestarted === true &&
       processes.includes(gap.router ?? "") && began < gap.ended && ended > gap.began);
-    const [from, to] = [Math.max(gap.began, fault?.began ?? Infinity) + noticeMs + settleMs, gap.resumed ?? 0];
+    const from = Math.max(gap.began, fault?.began ?? Infinity) + outsideNoticeMs + lateEffectMs;
+    const to = gap.resumed ?? 0;
     const answered = relayed.filter(({ began, ended, status }) => status > 0 && began >= from && ended <= to).length;
     const known = recorded.filter(({ began, ended }) => ended >= from && began <= to).length;
     return answered > 0 && known >= answered ? [{ ...gap, ended: from }, { ...gap, began: to }] : [gap];

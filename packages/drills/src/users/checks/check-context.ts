@@ -24,13 +24,6 @@ export interface CheckContext {
   readonly tolerate: Tolerate;
 }
 
-/** Fewer requests of the steady state do not show what is constant. */
-export const steadyCountMin = 10;
-/** A difference that could be harmless is held against a service if faults explain this share of it. */
-export const explainedShareMin = 0.8;
-/** A response that the steady state may have lacked by chance needs this many explained cases. */
-export const explainedCountMin = 3;
-
 /** Whether a rule of the drill accepts this difference. A rule's attribute also matches the paths below it. */
 export function isAccepted(
   { ignore, tolerate }: Pick<CheckContext, "ignore" | "tolerate">,

@@ -2,6 +2,7 @@
 // left in DynamoDB with what the requests of its route left in the steady state. What cannot be compared is reported
 // with the reason, and never counts as passed.
 import type { VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
+import { explainedShareMin, lagMarginMs, overdueLagFactor, steadyCountMin } from "../../thresholds.ts";
 import type { TableDescription } from "../../traffic/table-definitions.ts";
 import { percentileOf } from "../../verdict/percentile.ts";
 import type { Timed } from "../../verdict/raised-latency.ts";
@@ -10,9 +11,7 @@ import { describeDeviation, explainDeviation, type Deviating } from "./describe-
 import { overlaps } from "./impairments.ts";
 import { RouteNorm, stateOf, storedByAddressOf, type ItemState, type Route, type StoredItems } from "./item-states.ts";
 import { listItemWrites, type ItemWrite } from "./item-writes.ts";
-import {
-  explainedShareMin, isAccepted, steadyCountMin, type CheckContext, type CheckResult,
-} from "./check-context.ts";
+import { isAccepted, type CheckContext, type CheckResult } from "./check-context.ts";
 import type { RouteFinding } from "./route-finding.ts";
 import { placed, runsOf, runsUnderFaults } from "./runs.ts";
 import { firstOf, traceRequests, type Trace, type Traces } from "./traces.ts";
@@ -35,8 +34,6 @@ export interface ItemsResult extends CheckResult {
   /** The routes that store their items before they respond. */
   readonly immediateRoutes: readonly string[];
 }
-
-const lagMarginMs = 250;
 
 /** Uses the writes that began before `until`. */
 export function traceItems({ requests, records }: CheckContext, evidence: ItemEvidence, until: number): Traced {
@@ -181,7 +178,7 @@ function judgeDeviation(
   const { type, table, path } = (all[0] as Deviating).deviation;
   // Later requests may do the work, so the last ones before the end of the traffic prove nothing.
   const isDue = ({ trace }: Deviating): boolean =>
-    type !== "never completed" || trace.last.ended + 3 * route.lagMs < times.ended;
+    type !== "never completed" || trace.last.ended + overdueLagFactor * route.lagMs < times.ended;
   const due = runsOf(all).filter(({ first }) => isDue(first));
   const runs = runsUnderFaults(due, (first) => impairments.isCalm(spanOf(first, route)));
   const members = runs.flatMap((run) => run.members);

@@ -2,9 +2,8 @@
 // and no alarm counts it, and a 200 without its usual value says that all is well. Such a response is wrong if its
 // route never gave it without a fault, and nearly each one followed a bad call or a read that could be stale.
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
-import {
-  commonest, explainedCountMin, explainedShareMin, isAccepted, steadyCountMin, type CheckContext,
-} from "./check-context.ts";
+import { explainedCountMin, explainedShareMin, steadyCountMin } from "../../thresholds.ts";
+import { commonest, isAccepted, type CheckContext } from "./check-context.ts";
 import type { RouteFinding } from "./route-finding.ts";
 import { placed, runsOf, runsUnderFaults } from "./runs.ts";
 import { showOperation } from "./show-operation.ts";

@@ -6,12 +6,10 @@
 //   value returned afterwards.
 import type { ResponseSummary, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { listText } from "../../compare/comparison.ts";
+import { aftermathMs, explainedCountMin, explainedShareMin, pageSizeFactor, steadyCountMin } from "../../thresholds.ts";
 import { percentileOf } from "../../verdict/percentile.ts";
 import { Norm, type Difference } from "./differences.ts";
-import { aftermathMs } from "./impairments.ts";
-import {
-  commonest, explainedCountMin, explainedShareMin, isAccepted, steadyCountMin, type CheckContext, type CheckResult,
-} from "./check-context.ts";
+import { commonest, isAccepted, type CheckContext, type CheckResult } from "./check-context.ts";
 import type { RouteFinding } from "./route-finding.ts";
 import { placed, runsOf, runsUnderFaults, type Placed } from "./runs.ts";
 import { showOperation } from "./show-operation.ts";
@@ -24,8 +22,6 @@ interface Member extends Placed {
 
 const statusPath = "(status)";
 const bodyPath = "(body)";
-/** A page is wrong if it is smaller than the smallest of the steady state by this factor. */
-const sizeFactor = 4;
 const differencesShown = 2;
 const fix = "Respond with an error if the data cannot be read or written. If the response is a deliberate fallback, " +
   "accept it with `ignore`. If it reports the error in its body, let `contains` say what a success has.";
@@ -93,8 +89,8 @@ function comparerOf(steady: readonly Answered[]): (request: Answered) => readonl
     }
     if (facts !== null && norm !== undefined) return norm.differencesOf(facts);
     const usual = `at least ${smallest} bytes`;
-    if (sizeFactor * size < smallest) return [{ path: bodyPath, kind: "loss", found: `${size} bytes`, usual }];
-    return facts === null && hasFacts && norm !== undefined && size > sizeFactor * smallest
+    if (pageSizeFactor * size < smallest) return [{ path: bodyPath, kind: "loss", found: `${size} bytes`, usual }];
+    return facts === null && hasFacts && norm !== undefined && size > pageSizeFactor * smallest
       ? [{ path: bodyPath, kind: "value", found: "a body of another kind", usual: "JSON or a short text" }] : [];
   };
 }

@@ -1,7 +1,7 @@
 // Explains why the items of a request deviate from the steady state, and writes the finding for such requests.
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { RouteFindingType } from "../../findings/finding.ts";
-import { aftermathMs } from "./impairments.ts";
+import { aftermathMs } from "../../thresholds.ts";
 import type { Deviation, ItemState, Route } from "./item-states.ts";
 import type { ItemWrite } from "./item-writes.ts";
 import { commonest, type CheckContext } from "./check-context.ts";

@@ -1,5 +1,6 @@
 // Finds the facts that are equal in all samples of the steady state, and how another sample differs from them.
 import { cutPath, type Facts } from "@azimuth/zonal-service/traffic/facts.ts";
+import { choicesMax } from "../../thresholds.ts";
 
 export interface Difference {
   readonly path: string;
@@ -19,9 +20,6 @@ interface Constant {
   readonly countByValues: Map<string, number>;
   count: number;
 }
-
-/** A path has a fixed choice of texts if it has at most this many, and each of them more than once. */
-const choicesMax = 3;
 
 const textByEmptyType: Readonly<Record<string, string>> =
   { "empty list": "[]", "empty object": "{}", "empty text": '""', "null": "null" };

@@ -5,6 +5,7 @@ import type { InstancePeriod, InstanceState, RelayedCall, ServiceCall } from "@a
 import { isInstanceName, serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { LoggedFault } from "../../fault-log.ts";
 import { injectedEffect } from "../../legacy-names.ts";
+import { aftermathMs, slowMs } from "../../thresholds.ts";
 import { hasFailed, wasResponseLost } from "../../traffic/injected-effects.ts";
 import { writing } from "../../traffic/traffic.ts";
 import { durationOf, type Timed } from "../../verdict/raised-latency.ts";
@@ -27,9 +28,6 @@ interface BadCall extends Timed {
   readonly text: string;
 }
 
-/** The time after a fault in which partitions fail over, connections return and caches fill. */
-export const aftermathMs = 3_000;
-const slowCallMs = 500;
 /** A client can stay in these states for as long as it has no use for the connection. */
 const harmlessStates: readonly InstanceState[] = ["connected", "dead connection", "disconnected", "fewer connections"];
 
@@ -63,7 +61,7 @@ export class Impairments {
     };
     const recorded = records.flatMap(badOf);
     this.#failed = indexOf(records.filter(hasFailed).flatMap(badOf));
-    const slow = calls.filter((call) => durationOf(call) > slowCallMs);
+    const slow = calls.filter((call) => durationOf(call) > slowMs);
     const failed = serviceCalls.filter(({ failure }) => failure !== null).map(({ caller, name, began, ended }) =>
       ({ instance: caller, began, ended, isRead: true, text: `a failed call to ${name}` }));
     // The call of a service that others call may serve a request of any instance.

@@ -6,6 +6,7 @@ import { factsOf, type Facts } from "@azimuth/zonal-service/traffic/facts.ts";
 import { numberOf } from "@azimuth/zonal-service/traffic/json.ts";
 import type { RouteFindingType } from "../../findings/finding.ts";
 import { timesText } from "../../report/report-wording.ts";
+import { transientShareMin } from "../../thresholds.ts";
 import { percentileOf } from "../../verdict/percentile.ts";
 import { Norm, type Difference } from "./differences.ts";
 import { addressOf, type ItemAddress } from "./item-writes.ts";
@@ -74,8 +75,6 @@ interface TableNorm {
   readonly workers: readonly string[];
 }
 
-const passingShareMin = 0.9;
-
 /** Returns undefined if an item was not read. */
 export function stateOf(
   trace: Trace, { index }: Traces, storedByAddress: ReadonlyMap<string, StoredItem>,
@@ -113,7 +112,7 @@ export class RouteNorm {
         .join(" or ")} items in ${table}`);
     this.#norms = tables.filter((table) => countsOf(table).length === 1).map((table) => normOf(table, steady))
       .filter(({ table, count }) => count > 0 || steady.filter(({ trace }) => trace.writes
-        .some((write) => write.table === table && write.isDelete)).length >= passingShareMin * steady.length);
+        .some((write) => write.table === table && write.isDelete)).length >= transientShareMin * steady.length);
   }
 
   /** Whether there is any table to compare. */

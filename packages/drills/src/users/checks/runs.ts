@@ -1,6 +1,7 @@
 // Tells whether the faults account for a difference. Consecutive requests of one instance that have the difference form
 // a run. A fault's effect may last, as in a cache or a dead worker, so only the start of a run needs a fault. A
 // difference that also begins in calm times is part of the service's usual behaviour.
+import { othersPerCalmRun } from "../../thresholds.ts";
 
 export interface Run<Member> {
   readonly first: Member;
@@ -15,9 +16,6 @@ export interface Placed {
   readonly position: number;
   readonly length: number;
 }
-
-/** One run in a calm time is tolerated for this many others, because a busy machine causes failures too. */
-const othersPerCalmRun = 10;
 
 /** `samples` are in the order in which they began. */
 export function placed<Sample>(

@@ -2,6 +2,7 @@
 // that only its own response returned. A trace has the writes that carry such a value, and all writes of the items that
 // belong to the request alone.
 import type { UserRequest, VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
+import { clockErrorMs, writingShareMin } from "../../thresholds.ts";
 import type { Timed } from "../../verdict/raised-latency.ts";
 import { overlaps } from "./impairments.ts";
 import { addressOf, type ItemWrite } from "./item-writes.ts";
@@ -34,10 +35,6 @@ export interface Traces {
   /** Whether a later request may have changed the items, so that they say nothing about this one. */
   isOvertaken(trace: Trace): boolean;
 }
-
-/** A route whose reads this often coincide with a write of what they read is taken to cause those writes. */
-const writingShareMin = 0.8;
-const clockErrorMs = 100;
 
 /** `requests` and `writes` are in the order in which they began. */
 export function traceRequests(

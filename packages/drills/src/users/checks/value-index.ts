@@ -1,10 +1,9 @@
 // Finds which of many values occur in an item, in a time that does not grow with their number.
 import { isJson } from "@azimuth/harness/data/item.ts";
+import { distinctLengthMin } from "../../thresholds.ts";
 
 const word = /[A-Za-z\d]+/g;
 const wordCharacter = /[A-Za-z\d]/;
-/** A value of this length is also found directly after a prefix, as in "orderUUID". */
-const distinctLengthMin = 20;
 
 export class ValueIndex<Owner> {
   readonly #ownerByValue: ReadonlyMap<string, Owner>;

@@ -3,8 +3,8 @@
 // changed, and one that only some instances have, or that was missing only right after its write, is stale.
 import { isDenial, type UserRequest, type VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
 import { listText } from "../../compare/comparison.ts";
+import { aftermathMs } from "../../thresholds.ts";
 import { commonest, isAccepted, type CheckContext } from "./check-context.ts";
-import { aftermathMs } from "./impairments.ts";
 import type { RouteFinding, Verification } from "./route-finding.ts";
 import { showOperation } from "./show-operation.ts";
 

@@ -11,7 +11,7 @@ export interface Area {
 }
 
 export type AreaName =
-  | "database" | "console" | "commands" | "harness", "problems" | "drills" | "examples" | "search" | "exercises" | "clients" | "lab"
+  | "database" | "console" | "commands" | "harness" | "drills" | "examples" | "search" | "exercises" | "clients" | "lab"
   | "containers" | "package" | "manual" | "scripts";
 
 const inside = (folder: string, ...names: readonly string[]): readonly string[] =>
@@ -55,7 +55,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
     affects: ["manual", "package", "harness", "drills", "search", "exercises", "clients", "scripts"],
   },
   harness: {
-    sources: ["packages/harness/"],
+    sources: folders("packages", "harness", "problems"),
     tests: folders("test", "adapters", "guard", "moto", "runners"),
     affects: ["search", "drills", "exercises", "commands", "clients", "package"],
   },

@@ -45,6 +45,9 @@ const beforeTimeoutMsMin = 15_000;
 const retryPauseMs = 250;
 /** With sticky sessions, one user would use one instance only. */
 const stickyUsersDefault = 12;
+/** HTTP defines these headers to describe the sender or the content, so none of them identifies a request. */
+const describingHeaders =
+  /^(cookie|(proxy-)?authorization|from|host|origin|referer|user-agent|forwarded|(x-forwarded|content)-.+)$/;
 
 export class Generator {
   readonly #deps: GeneratorDeps;
@@ -165,9 +168,7 @@ export class Generator {
       .filter(([value]) => value.length >= identifierLengthMin);
     const record = this.#recorder.record(exchange, {
       ...position, name: this.#nameOf(request), user: session.user, statuses: request.statuses, problem,
-      placeholderByValue: new Map(carried),
-      // A header with a value that is unique to the request is an idempotency key.
-      isIdempotent: placeholdersIn(request.headers).some((name) => arrivalNames.includes(name)),
+      placeholderByValue: new Map(carried), isIdempotent: hasIdempotencyKey(request),
     });
     return [record, new Map([...values, ...own])];
   }
@@ -194,6 +195,12 @@ export class Generator {
   #nameOf(request: RequestSpec): string {
     return this.#nameByRequest.get(request) as string;
   }
+}
+
+/** Whether a header that can be an idempotency key has a value that is unique to the request. */
+function hasIdempotencyKey({ headers }: RequestSpec): boolean {
+  return Object.entries(headers).some(([header, value]) =>
+    !describingHeaders.test(header) && placeholdersIn(value).some((name) => arrivalNames.includes(name)));
 }
 
 /** A user repeats a request that may succeed next time, and not one that the service has refused. */

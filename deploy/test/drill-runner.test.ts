@@ -132,7 +132,7 @@ test("the compose file offers every flaw of the shop, and an invalid setting is 
   const read = (flaw: string) =>
     readSetting(readComposeServices({ SHOP_FLAW: flaw }).get("shop")?.environment?.["AZIMUTH_COMPOSE_SETTING"]);
   const server = readFileSync(join(root, "examples/shop/server.mjs"), "utf8");
-  const flaws = /const flaws = \[(.*?)\]/s.exec(server)?.[1]?.match(/[\w-]+/g) ?? [];
+  const flaws = /const known = \[(.*?)\]/s.exec(server)?.[1]?.match(/[\w-]+/g) ?? [];
   assert.deepEqual(read("")?.values, ["none", ...flaws]);
   assert.deepEqual([read("")?.value, read("stale-read")?.value], ["none", "stale-read"]);
   assert.throws(() => read("other"), /Flaw of the shop must be one of none, .*, not other\./);

@@ -1,5 +1,5 @@
-// A small shop over HTTP that passes the drills. SHOP_FLAW switches on one of ten common flaws, and each fails a
-// drill. docs/guides/services.md goes from each failure to its fix.
+// A small shop over HTTP that passes the drills. SHOP_FLAW switches on any of ten common flaws, separated by
+// commas, and each fails a drill. docs/guides/services.md goes from each failure to its fix.
 //
 //   GET /products      the catalog, from a cache that is refreshed every second
 //   PUT /orders/ID     stores an order, such as {"item": "tea"}, and charges it; a worker then ships it
@@ -10,39 +10,40 @@ import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createBreaker, createWorker } from "./limits.mjs";
 import { startShipping } from "./shipping.mjs";
-import { createStore, readFlaw } from "./store.mjs";
+import { createStore, parseFlaws, readFlaw } from "./store.mjs";
 
-const flaws = [
+const known = [
   "write-behind", "no-spare-capacity", "stuck-breaker", "deep-health-check", "retry-storm", "double-charge",
   "unfenced-lease", "dead-worker", "hidden-error", "stale-read",
 ];
 const { PORT = "3000", SHOP_FLAW = "", SHOP_CACHE, SHOP_WORKER = "inside" } = process.env;
-if (SHOP_CACHE !== undefined) flaws.push("no-cache-timeout", "essential-cache");
-if (SHOP_FLAW !== "" && !flaws.includes(SHOP_FLAW)) {
-  process.stderr.write(`SHOP_FLAW must be one of ${flaws.join(", ")}, not ${SHOP_FLAW}.\n`);
+if (SHOP_CACHE !== undefined) known.push("no-cache-timeout", "essential-cache");
+const unknown = [...parseFlaws(SHOP_FLAW)].find((name) => !known.includes(name));
+if (unknown !== undefined) {
+  process.stderr.write(`SHOP_FLAW must be one or more of ${known.join(", ")}, not ${unknown}.\n`);
   process.exit(2);
 }
-const flaw = await readFlaw() ?? SHOP_FLAW;
-const { SHOP_CAPACITY = flaw === "no-spare-capacity" ? "12" : "40" } = process.env;
+const flaws = parseFlaws(await readFlaw() ?? SHOP_FLAW);
+const { SHOP_CAPACITY = flaws.has("no-spare-capacity") ? "12" : "40" } = process.env;
 
 // Each instance serves this many requests per second. When a zone is lost, the other two need half as much again.
 const work = createWorker(Number(SHOP_CAPACITY));
 // A correct breaker lets a call through after half a second, to see whether DynamoDB is back.
-const breaker = createBreaker({ failuresMax: 8, retryAfterMs: flaw === "stuck-breaker" ? Infinity : 500 });
-const store = createStore(breaker, flaw);
-if (SHOP_WORKER === "inside") startShipping(store, flaw);
+const breaker = createBreaker({ failuresMax: 8, retryAfterMs: flaws.has("stuck-breaker") ? Infinity : 500 });
+const store = createStore(breaker, flaws);
+if (SHOP_WORKER === "inside") startShipping(store, flaws);
 
 let products = await store.listProducts();
 // While DynamoDB fails, the shop keeps showing the last catalog.
 setInterval(() => store.listProducts().then((latest) => (products = latest), () => {}), 1000).unref();
 const readCatalog = SHOP_CACHE === undefined ? async () => products
-  : (await import("./cache.mjs")).createCache(SHOP_CACHE, flaw, () => products);
+  : (await import("./cache.mjs")).createCache(SHOP_CACHE, flaws, () => products);
 
 async function placeOrder(id, given) {
   if (typeof given?.item !== "string") return [400, { error: "An order needs an item." }];
   const order = { item: given.item, day: new Date().toDateString() };
   // The flaw responds first, and stores the order three seconds later. Until then only this process has it.
-  if (flaw === "write-behind") sleep(3000).then(() => store.putOrder(id, order)).catch(() => {});
+  if (flaws.has("write-behind")) sleep(3000).then(() => store.putOrder(id, order)).catch(() => {});
   else await store.putOrder(id, order);
   return [201, { id, ...order }];
 }
@@ -52,7 +53,7 @@ async function serve(method, path, order) {
   const [, id] = /^\/orders\/([\w-]{1,100})$/.exec(path) ?? [];
   if (method === "GET" && path === "/products") {
     // The flaw asks DynamoDB each time, and hides a failure behind an empty list.
-    return [200, flaw === "hidden-error" ? await store.listProducts().catch(() => []) : await readCatalog()];
+    return [200, flaws.has("hidden-error") ? await store.listProducts().catch(() => []) : await readCatalog()];
   }
   if (method === "PUT" && id !== undefined) return placeOrder(id, order);
   const found = method === "GET" && id !== undefined ? await store.getOrder(id) : undefined;
@@ -72,11 +73,11 @@ async function respond(request) {
   const { method, url } = request;
   if (url === "/health") {
     // The flaw makes every instance unhealthy at once, although each could still show the catalog.
-    if (flaw === "deep-health-check") await store.listProducts();
+    if (flaws.has("deep-health-check")) await store.listProducts();
     return [200, { zone: process.env.AZIMUTH_ZONE }];
   }
   const order = method === "PUT" ? await json(request).catch(() => undefined) : undefined;
-  return (flaw === "retry-storm" ? serveWithRetries : serve)(method, url, order);
+  return (flaws.has("retry-storm") ? serveWithRetries : serve)(method, url, order);
 }
 
 // An idle connection must outlast the load balancer's timeout of a minute.

@@ -7,7 +7,7 @@ const leaseMs = 3000;
 const packingMs = 400;
 const batchSize = 25;
 
-export function startShipping(store, flaw) {
+export function startShipping(store, flaws) {
   const owner = randomUUID();
   let isLeader = false;
   // The lease only saves work, so an instance that cannot reach DynamoDB keeps its last answer.
@@ -16,7 +16,7 @@ export function startShipping(store, flaw) {
 
   async function shipOutbox() {
     // With the flaw every worker polls, so an outage ends them all, whichever holds the lease afterwards.
-    const listed = isLeader || flaw === "dead-worker" ? await store.listOutbox() : [];
+    const listed = isLeader || flaws.has("dead-worker") ? await store.listOutbox() : [];
     const ids = isLeader ? listed : [];
     await sleep(packingMs);
     while (ids.length > 0) await store.ship(ids.splice(0, batchSize));
@@ -25,7 +25,7 @@ export function startShipping(store, flaw) {
   async function work() {
     for (;;) {
       // The flaw lets the first error end the loop, while the instance keeps the lease and passes its health checks.
-      if (flaw === "dead-worker") await shipOutbox();
+      if (flaws.has("dead-worker")) await shipOutbox();
       else await shipOutbox().catch(() => sleep(packingMs));
     }
   }

@@ -13,6 +13,11 @@ const db = new DynamoDB({
 const deadline = () => ({ abortSignal: AbortSignal.timeout(1700) });
 const key = (id) => ({ id: { S: id } });
 
+/** Returns the set of names in a list such as "double-charge,stale-read". */
+export function parseFlaws(list) {
+  return new Set(list.split(",").map((name) => name.trim()).filter(Boolean));
+}
+
 /** Returns the flaw that was chosen in the console, if any. docker-compose.yml has the statement that stores it. */
 export async function readFlaw() {
   const { Item } = await db.getItem({ TableName: "Shop", Key: key("catalog"), ConsistentRead: true });
@@ -20,7 +25,7 @@ export async function readFlaw() {
 }
 
 /** Every call goes through `breaker`. */
-export function createStore(breaker, flaw) {
+export function createStore(breaker, flaws) {
   const put = (id, more) => ({ PutRequest: { Item: { ...key(id), ...more } } });
   const get = async (id, ConsistentRead = true) =>
     (await breaker(() => db.getItem({ TableName: "Shop", Key: key(id), ConsistentRead }, deadline()))).Item;
@@ -38,12 +43,12 @@ export function createStore(breaker, flaw) {
     putOrder: (id, { item, day }) => write({
       Shop: [put(`order ${id}`, { item: { S: item }, day: { S: day } })],
       // The flaw gives each charge a new key, so a user who repeats the request pays again.
-      Charges: [put(flaw === "double-charge" ? randomUUID() : id, { order: { S: id }, cents: { N: "450" } })],
+      Charges: [put(flaws.has("double-charge") ? randomUUID() : id, { order: { S: id }, cents: { N: "450" } })],
       Outbox: [put(id)],
     }),
     async getOrder(id) {
       // The flaw reads from any replica, which may not have the order yet.
-      const order = await get(`order ${id}`, flaw !== "stale-read");
+      const order = await get(`order ${id}`, !flaws.has("stale-read"));
       return order && { id, item: order.item.S };
     },
     async listOutbox() {
@@ -53,7 +58,7 @@ export function createStore(breaker, flaw) {
     async ship(ids) {
       // The flaw trusts the lease alone. With the order as its key, a second shipment only replaces the first.
       await write({ Shipments: ids.map((id) =>
-        put(flaw === "unfenced-lease" ? randomUUID() : id, { order: { S: id } })) });
+        put(flaws.has("unfenced-lease") ? randomUUID() : id, { order: { S: id } })) });
       await write({ Outbox: ids.map((id) => ({ DeleteRequest: { Key: key(id) } })) });
     },
     /** Takes or renews the lease, unless another owner has it. Returns whether `owner` holds it. */

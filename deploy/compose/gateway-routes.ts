@@ -7,6 +7,7 @@ import type { Socket } from "node:net";
 import { joinSockets } from "@azimuth/harness/guard/real-listeners.ts";
 import { outsider, type GatewayLinks, type GatewayReport } from "@azimuth/zonal-service/containers/protocol.ts";
 import type { LinkState } from "@azimuth/zonal-service/evidence.ts";
+import { betterClientName } from "@azimuth/zonal-service/network/client-name.ts";
 import type { Link } from "@azimuth/zonal-service/network/link.ts";
 import { createGateway, type Gateway, type GatewayDeps } from "@azimuth/zonal-service/network/real-gateway.ts";
 import type { ContainerRun } from "./containers.ts";
@@ -35,6 +36,7 @@ interface Caller {
 export class GatewayRoutes {
   readonly #deps: RoutesDeps;
   readonly #callerByName = new Map<string, Caller>();
+  readonly #clientByCaller = new Map<string, string>();
   readonly #listeners = new Set<() => void>();
   /** The connections that were opened to an HTTP service while it had no load balancer. */
   readonly #unbalanced = new Set<Socket>();
@@ -72,6 +74,7 @@ export class GatewayRoutes {
     for (const [caller, { states }] of this.#callerByName) {
       for (const state of states) holder.report({ kind: "state", caller, state, isActive: true });
     }
+    for (const [caller, client] of this.#clientByCaller) this.#reportClient(caller, client);
   }
 
   update(links: GatewayLinks): void {
@@ -105,8 +108,18 @@ export class GatewayRoutes {
         states[isActive ? "add" : "delete"](state);
         this.#holder?.report({ kind: "state", caller: name, state, isActive });
       },
+      setClient: (client) => {
+        const earlier = this.#clientByCaller.get(name);
+        if (betterClientName(earlier, client) === earlier) return;
+        this.#clientByCaller.set(name, client);
+        this.#reportClient(name, client);
+      },
     });
     this.#callerByName.set(name, { run, gateway, states });
     return gateway;
+  }
+
+  #reportClient(caller: string, client: string): void {
+    this.#holder?.report({ kind: "state", caller, state: "connected", isActive: true, client });
   }
 }

@@ -2,6 +2,7 @@
 // of its instances. All of it is recorded outside the zones, so no fault loses any. Times are in fractional
 // milliseconds since 1970.
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import { betterClientName } from "./network/client-name.ts";
 import { userRequestsMax } from "./spec.ts";
 import type { Facts } from "./traffic/facts.ts";
 
@@ -224,6 +225,12 @@ export class ServiceEvidence {
   /** Like `setState`, for the link from an instance to a TCP dependency. */
   setLinkState(instance: string, peer: string, state: LinkState, isActive: boolean): void {
     this.#set(`${instance} ${state} ${peer}`, isActive, { instance, state, peer });
+  }
+
+  /** Names the client of a link that is in the state "connected". */
+  setLinkClient(instance: string, peer: string, client: string): void {
+    const open = this.#openByKey.get(`${instance} connected ${peer}`);
+    if (open !== undefined) open.client = betterClientName(open.client, client);
   }
 
   #set(key: string, isActive: boolean, subject: Omit<InstancePeriod, "began" | "ended">): void {

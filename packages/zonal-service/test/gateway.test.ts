@@ -4,13 +4,12 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { test, type TestContext } from "node:test";
-import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import { listen, socketOptions } from "@azimuth/harness/guard/real-listeners.ts";
+import { listen } from "@azimuth/harness/guard/real-listeners.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
 import { linkCondition, startsFailover, type InstanceFault } from "../src/instances/conditions.ts";
-import { openGateway } from "../src/network/real-gateway.ts";
 import { loadSilence, readClientEnds, type SetSilent } from "../src/network/real-silence.ts";
+import { openControlledGateway } from "./controlled-gateway.ts";
 
 const at = (name: string) => ({ name, zone: name.split("@")[1]!, region: "us-east-1" });
 const cache = at("cache@az-2");
@@ -40,30 +39,17 @@ const clock = createRealClock();
 
 async function openEcho(context: TestContext, setSilent: SetSilent | undefined) {
   const echo = await listen(createServer((socket) => socket.pipe(socket)), "127.0.0.1", 0);
-  const [listeners, states] = [new Set<() => void>(), new Set<string>()];
-  let now: { isSilent: boolean; failovers: number; isResetting?: true } = { isSilent: false, failovers: 0 };
-  const gateway = await openGateway({
-    clock, random: createSeededRandom(1), setSilent, readClientEnds,
-    connect: () => connect({ ...socketOptions, host: "127.0.0.1", port: echo.port }),
-    setState: (state, isActive) => void (isActive ? states.add(state) : states.delete(state)),
-    link: {
-      condition: () => (now.isSilent || now.isResetting ? { ...now, delayMs: 0, jitterMs: 0, lossShare: 0 } : undefined),
-      failovers: () => now.failovers, onChange: (listener) => (listeners.add(listener), { cancel: () => void listeners.delete(listener) }),
-    },
-  });
+  const gateway = await openControlledGateway(echo.port, setSilent);
   context.after(() => Promise.all([gateway.close(), echo.close()]));
   return {
-    set(next: typeof now) {
-      now = next;
-      for (const listener of listeners) listener();
-    },
+    set: gateway.set,
     open() {
       const socket = connect(gateway.port, "127.0.0.1").on("error", () => {});
       context.after(() => socket.destroy());
       return socket;
     },
     async untilStates(expected: string) {
-      while ([...states].sort().join() !== expected) await sleep(clock, 20);
+      while ([...gateway.seen.states].sort().join() !== expected) await sleep(clock, 20);
     },
   };
 }

@@ -63,7 +63,11 @@ export interface ContainersReply {
 
 export type GatewayReport =
   | { readonly kind: "hello"; readonly service: string; readonly dropsPackets: boolean }
-  | { readonly kind: "state"; readonly caller: string; readonly state: LinkState; readonly isActive: boolean };
+  | {
+    readonly kind: "state"; readonly caller: string; readonly state: LinkState; readonly isActive: boolean;
+    /** The caller's library or protocol. The state "connected" is reported again when it becomes known. */
+    readonly client?: string;
+  };
 
 /** The link of each caller. For an HTTP service, `port` is that of the caller's load balancer in the holder. */
 export type GatewayLinks = Readonly<Record<string, {

@@ -100,7 +100,10 @@ export class RemoteGateways {
     readMessages<GatewayReport>(socket, (report) => {
       if (report.kind === "state") {
         if (callee?.program.protocol !== "tcp" || !callee.routeByCaller.has(report.caller)) return;
-        return this.#request.evidence.setLinkState(report.caller, callee.instance.name, report.state, report.isActive);
+        const { evidence } = this.#request;
+        evidence.setLinkState(report.caller, callee.instance.name, report.state, report.isActive);
+        if (report.client !== undefined) evidence.setLinkClient(report.caller, callee.instance.name, report.client);
+        return;
       }
       callee = this.#callees.find(({ program }) => program.compose === report.service);
       if (callee === undefined) return void socket.destroy();

@@ -26,7 +26,9 @@ export interface Wired {
   wiringOf(instance: string): Upstream & { readonly hosted: { connect(): Socket } };
 }
 
-type Destination = Pick<GatewayDeps, "link" | "setState"> & { connect(): Socket };
+type Destination = Pick<GatewayDeps, "link" | "setState" | "setClient"> & { connect(): Socket };
+
+const clientCharactersMax = 64;
 
 export const heldSilenceNote = "This system cannot drop packets without privileges, so a silent dependency still " +
   "accepted connections and acknowledged data. TCP keepalive, user timeouts and connect timeouts were not tested.";
@@ -50,6 +52,7 @@ export async function openGateways(
       link: fleet.linkOf(caller, { kind: "instance", instance }),
       connect: () => wiringOf(instance.name).hosted.connect(),
       setState: (state, isActive) => evidence.setLinkState(caller.name, instance.name, state, isActive),
+      setClient: (client) => evidence.setLinkClient(caller.name, instance.name, client),
     };
   };
   const toBalancer = async (caller: Placement, callee: ServiceSpec): Promise<Destination> => {
@@ -88,11 +91,13 @@ export function openCalleeBalancer({ fleet, wiringOf }: Wired, { evidence, calle
   }, { ...callee.balancer, port: 0 });
 }
 
-function callOf({ began, ended, outcome }: Exchange, caller: Placement, { name = "" }: ServiceSpec): ServiceCall {
+function callOf(
+  { began, ended, message, outcome }: Exchange, caller: Placement, { name = "" }: ServiceSpec,
+): ServiceCall {
   const { instance, status } = outcome;
   const failure = outcome.failure ?? (status >= 500 ? "status" : null);
   return {
     name, caller: caller.name, arrival: 0, attempt: 1, began, ended, instance, status, failure,
-    result: resultOf(status, failure),
+    result: resultOf(status, failure), client: message.headers["user-agent"]?.slice(0, clientCharactersMax),
   };
 }

@@ -3,6 +3,7 @@
 import { createServer, type Socket } from "node:net";
 import { listen, socketOptions, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import type { LinkState } from "../evidence.ts";
+import { watchClientName } from "./client-name.ts";
 import type { ChannelDeps, LinkCondition } from "./link.ts";
 import { joinOverLink } from "./real-link.ts";
 import type { ClientEnd, SetSilent } from "./real-silence.ts";
@@ -12,6 +13,8 @@ export interface GatewayDeps extends ChannelDeps {
   readonly setSilent: SetSilent | undefined;
   readClientEnds(): Promise<ReadonlyMap<string, ClientEnd>>;
   setState(state: LinkState, isActive: boolean): void;
+  /** Is told the library or the protocol of each connection that shows one. */
+  setClient?(client: string): void;
 }
 
 export interface Gateway {
@@ -100,6 +103,7 @@ export function createGateway(deps: GatewayDeps): Gateway {
       if (lost === 0 || live().length >= lost) setLost(0);
       const own = { ...link, condition: () => (connection.isDead ? silence : link.condition()) };
       joinOverLink({ ...deps, link: own }, client, () => (connection.destination = connect()));
+      if (deps.setClient !== undefined) watchClientName(client, deps.setClient);
     },
     reset(isChosen) {
       for (const { client, isDead } of connections) if (isChosen(isDead)) resetClient(client);

@@ -1,5 +1,10 @@
 // Gives the settings with which a DynamoDB call ends within a limit, in the SDK that sent a request. The SDK is
-// recognised by its user agent. Code stands between backticks.
+// recognised by its user agent. Where it has no timeout for a whole call, the settings limit the attempts, the time of
+// each, and the backoff, which after throttling is up to a second by default.
+//
+// Code stands between backticks, and test/sdks/advice applies all of it to the real SDKs. The advice for an SDK that
+// has no such test only names the options of its manual.
+import { timeoutsWithin, type Timeouts } from "./timeouts.ts";
 
 const sdks = [
   { name: "boto3", userAgent: /\b(boto3|botocore|aiobotocore)\//i },
@@ -23,19 +28,60 @@ export function sdkOf(client: string): SdkName | undefined {
 
 /** Returns sentences on how to end each call, with its retries, within the limit. `client` contains a user agent. */
 export function sdkDeadlineFix(client: string, limitMs: number): string {
-  return deadlineFixOf(sdkOf(client), limitMs);
+  const fix = deadlineFixOf(sdkOf(client), limitMs);
+  // PynamoDB does not announce itself. It uses botocore without boto3, and takes no Config.
+  const mayBePynamoDb = /\bBotocore\//.test(client) && !/\b(boto3|aiobotocore)\//i.test(client);
+  return mayBePynamoDb ? `${pynamoDbFix(timeoutsWithin(limitMs))} ${fix}` : fix;
 }
 
 /** Does the same for an SDK that is known by its name. */
 export function deadlineFixOf(sdk: SdkName | undefined, limitMs: number): string {
-  const ms = Math.floor(limitMs * 0.3);
-  if (sdk === "boto3") {
-    return `In boto3, pass \`config=Config(connect_timeout=${ms / 1000}, read_timeout=${ms / 1000}, ` +
-      'retries={"mode": "legacy", "total_max_attempts": 2})` to the client or resource.';
-  }
-  if (sdk === "JavaScript") {
-    return "In the SDK for JavaScript v3, create the client with the timeouts `{ maxAttempts: 2, requestHandler: " +
-      `{ requestTimeout: ${ms}, throwOnRequestTimeout: true, socketTimeout: ${ms} } }\`.`;
-  }
-  return `Give each DynamoDB call a timeout of ${limitMs} ms that includes its retries.`;
+  return sdk === undefined ? `Give each DynamoDB call a timeout of ${limitMs} ms that includes its retries.`
+    : fixBySdk[sdk](timeoutsWithin(limitMs));
+}
+
+/** The mode "legacy" waits 50 ms before the retry, and the other modes up to a second. */
+const botocoreRetries = '{"mode": "legacy", "total_max_attempts": 2}';
+
+const fixBySdk: Readonly<Record<SdkName, (timeouts: Timeouts) => string>> = {
+  "boto3": ({ waitMs }) => "In boto3 or botocore, create the client or resource with a timeout and one retry: " +
+    `\`config=Config(connect_timeout=${waitMs / 1000}, read_timeout=${waitMs / 1000}, retries=${botocoreRetries})\`. ` +
+    "It needs `from botocore.config import Config`.",
+  "JavaScript": ({ waitMs, backoffMs }) =>
+    "In the SDK for JavaScript v3 (3.521 or later), create the DynamoDB client with a timeout and one retry: " +
+    `\`{ requestHandler: { connectionTimeout: ${waitMs}, requestTimeout: ${waitMs}, socketTimeout: ${waitMs}, ` +
+    `throwOnRequestTimeout: true }, retryStrategy: new ConfiguredRetryStrategy(2, ${backoffMs}) }\`. ` +
+    'Install @smithy/util-retry, and add `import { ConfiguredRetryStrategy } from "@smithy/util-retry"`.',
+  "JavaScript v2": ({ waitMs, backoffMs }) =>
+    "In the SDK for JavaScript v2, create the DynamoDB client or DocumentClient with a timeout and one retry: " +
+    `\`{ httpOptions: { connectTimeout: ${waitMs}, timeout: ${waitMs} }, maxRetries: 1, ` +
+    `retryDelayOptions: { base: ${backoffMs} } }\`.`,
+  "Java": ({ callMs, waitMs }) => "In the SDK for Java v2, add a timeout to the builder of the DynamoDB client: " +
+    `\`.overrideConfiguration(c -> c.apiCallTimeout(Duration.ofMillis(${callMs}))` +
+    `.apiCallAttemptTimeout(Duration.ofMillis(${waitMs})))\`.`,
+  "Java v1": ({ callMs, waitMs }) => "In the SDK for Java v1, add a timeout to the builder of the DynamoDB client: " +
+    `\`.withClientConfiguration(new ClientConfiguration().withClientExecutionTimeout(${callMs})` +
+    `.withConnectionTimeout(${waitMs}).withSocketTimeout(${waitMs}))\`.`,
+  "Go": ({ waitMs, backoffMs }) => "In the SDK for Go v2, pass a timeout and one retry to dynamodb.NewFromConfig: " +
+    `\`func(o *dynamodb.Options) { o.HTTPClient = &http.Client{Timeout: ${waitMs} * time.Millisecond}; ` +
+    "o.Retryer = retry.NewStandard(func(r *retry.StandardOptions) { r.MaxAttempts = 2; " +
+    `r.MaxBackoff = ${backoffMs} * time.Millisecond }) }\`. ` +
+    'It needs `import "github.com/aws/aws-sdk-go-v2/aws/retry"`.',
+  "Go v1": ({ waitMs, backoffMs }) => "In the SDK for Go v1, pass a timeout and one retry to dynamodb.New: " +
+    `\`&aws.Config{HTTPClient: &http.Client{Timeout: ${waitMs} * time.Millisecond}, ` +
+    `Retryer: client.DefaultRetryer{NumMaxRetries: 1, MaxRetryDelay: ${backoffMs} * time.Millisecond, ` +
+    `MaxThrottleDelay: ${backoffMs} * time.Millisecond}}\`. ` +
+    'It needs `import "github.com/aws/aws-sdk-go/aws/client"`.',
+  "Ruby": ({ waitMs }) => "In the SDK for Ruby, set the client's http_open_timeout and http_read_timeout to " +
+    `${waitMs / 1000} seconds, its retry_mode to legacy, and its retry_limit to 1.`,
+  "Rust": ({ callMs, waitMs }) => "In the SDK for Rust, give the client a TimeoutConfig with an operation_timeout of " +
+    `${callMs} ms and an operation_attempt_timeout of ${waitMs} ms.`,
+  ".NET": ({ callMs }) => "In the SDK for .NET, pass each asynchronous call the token of a new " +
+    `CancellationTokenSource with a timeout of ${callMs} ms. The client's Timeout does not limit such a call.`,
+};
+
+/** A model's `max_retry_attempts` cannot shorten the backoff, and also limits the retries of unprocessed items. */
+function pynamoDbFix({ waitMs }: Timeouts): string {
+  return "In PynamoDB (6.1 or later), set the variable PYNAMODB_CONFIG to the path of a Python file that contains " +
+    `\`connect_timeout_seconds = read_timeout_seconds = ${waitMs / 1000}; retry_configuration = ${botocoreRetries}\`.`;
 }

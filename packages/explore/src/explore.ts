@@ -17,6 +17,9 @@ import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import { TemplateError } from "@azimuth/harness/templates/template-error.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
 import { commandText, type Environment } from "@azimuth/harness/programs/program.ts";
+import {
+  acceptedFileDefault, acceptedText, parseAccepted, type AcceptedEntry,
+} from "@azimuth/problems/accepted-file.ts";
 import type { Call } from "./calls/call.ts";
 import { checkOptions } from "./check-options.ts";
 import type { ExploreDeps } from "./explore-deps.ts";
@@ -29,7 +32,6 @@ import { coverageText, listText, stopReasons, suspectsOf } from "./report/wordin
 import { Budget } from "./sandbox/budget.ts";
 import { testShapeLength } from "./sandbox/call-log.ts";
 import { Sandbox, sdkAttempts } from "./sandbox/sandbox.ts";
-import { acceptedFileDefault, acceptedText, parseAccepted, type AcceptedEntry } from "./search/accepted-file.ts";
 import { addBuiltFiles, changesSince, type Changes } from "./search/changed-files.ts";
 import { countFaults } from "./search/evaluation.ts";
 import { Findings } from "./search/findings.ts";
@@ -169,7 +171,9 @@ class Exploration {
   async #readInputs(): Promise<void> {
     const { command, setup, check, cwd: folder, env: environment, allowAws, tables = [], parameters } = this.#request;
     const { acceptedFile = acceptedFileDefault } = this.#request;
-    this.#accepted = parseAccepted(this.#deps.readFile(this.#acceptedPath), acceptedFile);
+    const accepted = parseAccepted(this.#deps.readFile(this.#acceptedPath), acceptedFile);
+    if (typeof accepted === "string") throw new ExploreError(accepted);
+    this.#accepted = accepted;
     for (const each of [setup, this.#request.service, command, check]) {
       if (each === undefined) continue;
       const warnings = this.#deps.checkCommand({ command: each, folder, environment, allowAws });
@@ -247,7 +251,7 @@ class Exploration {
     if (isRecorded) {
       const isComplete = stopped === null && [faults, id, since, shard, copies].every((each) => each === undefined);
       this.#deps.writeFile(this.#acceptedPath,
-        acceptedText(this.#accepted, commandText(command), findings, isComplete));
+        acceptedText(this.#accepted, commandText(command), acceptableEntries(findings), isComplete));
       findings = findings.map((finding) => ({ ...finding, isAccepted: finding.level === "difference" }));
     }
     const refusedHosts = [...this.#guarded.refusedHosts];
@@ -337,4 +341,10 @@ function mayBeSuiteSearch(options: ExploreOptions, replayed: RunPlan | undefined
   if (replayed !== undefined) return replayed.faults.some(({ target }) => target.shape.length === testShapeLength);
   const { oneAtATime = false, suite = true, copies = 1, check } = options;
   return suite && copies === 1 && !oneAtATime && check === undefined && suiteKinds(options).length > 0;
+}
+
+/** A violation (a failed check or a hang) can never be accepted. */
+function acceptableEntries(findings: ExploreReport["findings"]): readonly Omit<AcceptedEntry, "command">[] {
+  return findings.filter(({ level }) => level === "difference").map(({ key, faults, summary }) =>
+    ({ key, summary, call: faults.map(({ kind, call }) => `${kind} at ${call.title}`).join(", then ") || "no fault" }));
 }

@@ -2,7 +2,7 @@
 // keeps them from being taken for control sequences, markup or formulas.
 import { visible } from "@azimuth/harness/data/item.ts";
 import type { ChallengeGrade, Graded, GradedFile } from "@azimuth/harness/hand-in-grade.ts";
-import { junitXml, type JunitCase } from "@azimuth/harness/report/junit-xml.ts";
+import { junitXml, type JunitCase } from "@azimuth/problems/junit-xml.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 
 const notedCopiesMax = 3;

@@ -2,7 +2,7 @@
 // progress and findings (bugs in the program) as they occur, prints the summary and writes the reports. Ctrl-C ends the
 // search, and the findings so far are still reported.
 import { existsSync, statSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
 import type { ExploreOptions, ExploreProgress, ExploreReport } from "@azimuth/explore/explore-types.ts";
 import { explore } from "@azimuth/explore/explore.ts";
@@ -11,10 +11,11 @@ import { exploreJunit } from "@azimuth/explore/report/explore-junit.ts";
 import { exploreSarif, type SarifOptions } from "@azimuth/explore/report/explore-sarif.ts";
 import { findingText, summaryText, type TextOptions } from "@azimuth/explore/report/explore-text.ts";
 import { progressText } from "@azimuth/explore/report/progress-text.ts";
-import { acceptedFileDefault } from "@azimuth/explore/search/accepted-file.ts";
 import { refusalText } from "@azimuth/harness/guard/diagnosis.ts";
+import { acceptedFileDefault } from "@azimuth/problems/accepted-file.ts";
 import type { CommandContext } from "../context.ts";
 import type { Invocation } from "../invocation.ts";
+import { pathInRepository } from "../real-repository.ts";
 import { quoteWord } from "../shell.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { realExploreDeps } from "./real-explore-deps.ts";
@@ -103,13 +104,6 @@ function reportFiles({ options, reports, files }: ExploreCommand, report: Explor
     [place(files.junit, "explore.xml"), exploreJunit(report, text)],
     [place(files.sarif, "explore.sarif"), exploreSarif(report, text)],
   ].filter((entry): entry is [string, string] => entry[0] !== undefined);
-}
-
-function pathInRepository(folder: string): string {
-  for (let root = folder; root !== dirname(root); root = dirname(root)) {
-    if (existsSync(join(root, ".git"))) return relative(root, folder).replaceAll("\\", "/");
-  }
-  return "";
 }
 
 export function replayCommand(

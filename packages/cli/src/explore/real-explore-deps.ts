@@ -1,5 +1,5 @@
 // The real dependencies of fault search (`azimuth explore`), for the command line and the library.
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { ExploreDeps } from "@azimuth/explore/explore-deps.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
@@ -12,6 +12,7 @@ import { checkCommand } from "@azimuth/harness/guard/real-check-command.ts";
 import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
 import type { Environment } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
+import { readOptionalText } from "@azimuth/harness/programs/real-text-file.ts";
 import { readTableFiles } from "@azimuth/harness/tables/real-table-files.ts";
 import { startCluster } from "../start-cluster.ts";
 
@@ -33,7 +34,7 @@ export function realExploreDeps(environment: Environment): ExploreDeps {
     }).catch((error: Error) => {
       throw new ExploreError(`The temporary cluster did not start: ${error.message}`);
     }),
-    readFile: (path) => withPath(path, () => (existsSync(path) ? readFileSync(path, "utf8") : undefined)),
+    readFile: (path) => withPath(path, () => readOptionalText(path)),
     writeFile: (path, text) => withPath(path, () => {
       mkdirSync(dirname(path), { recursive: true });
       writeFileSync(path, text);

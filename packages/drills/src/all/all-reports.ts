@@ -1,5 +1,5 @@
 // Writes the result of `azimuth drill all` as JUnit XML with a test for each scenario, and as JSON.
-import { junitXml } from "@azimuth/harness/report/junit-xml.ts";
+import { junitXml } from "@azimuth/problems/junit-xml.ts";
 import { cellsOf, detailsOf, limitsOf, needsOf, stateOf, warningsOfAll, type AllResult } from "./all-wording.ts";
 
 export function allJunit(all: AllResult): string {

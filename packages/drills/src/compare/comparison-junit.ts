@@ -1,5 +1,5 @@
 // Writes the runs of a comparison in JUnit's XML, with a test for each run.
-import { junitXml, type JunitCase } from "@azimuth/harness/report/junit-xml.ts";
+import { junitXml, type JunitCase } from "@azimuth/problems/junit-xml.ts";
 import type { Comparison } from "./comparison.ts";
 import { headlineText } from "./comparison-wording.ts";
 

@@ -5,7 +5,7 @@ import { resilienceText } from "../resilience/resilience.ts";
 import { regionsSections } from "../regions/report/regions-text.ts";
 import { usersSections } from "../users/report/users-text.ts";
 import { summaryLines } from "../users/report/users-wording.ts";
-import { junitXml, type JunitCase } from "@azimuth/harness/report/junit-xml.ts";
+import { junitXml, type JunitCase } from "@azimuth/problems/junit-xml.ts";
 
 export function reportJunit(verdict: DrillVerdict): string {
   const { drill, seed, assertions, guarantees, faults, outcome, why, times, application, regions, users } = verdict;

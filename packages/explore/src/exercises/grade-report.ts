@@ -1,7 +1,7 @@
 // Writes a grade as text and as JUnit XML. A failure shows what happened, and leaves the fix to the student.
 import { visible } from "@azimuth/harness/data/item.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
-import { junitXml, type JunitCase } from "@azimuth/harness/report/junit-xml.ts";
+import { junitXml, type JunitCase } from "@azimuth/problems/junit-xml.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import { plural } from "../report/wording.ts";
 import type { Failure, Grade, ScenarioResult } from "./grade.ts";

@@ -1,6 +1,6 @@
 // Writes the report of a fault search as JUnit XML: a test case for each fault at each call. A run fails if it is a
 // finding that has not been accepted, and is skipped if it is untested or could not have shown a difference.
-import { junitXml, type JunitCase } from "@azimuth/harness/report/junit-xml.ts";
+import { junitXml, type JunitCase } from "@azimuth/problems/junit-xml.ts";
 import type { ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { findingText } from "./explore-text.ts";
 import { attemptName, faultsText, hasVerdict, uncheckedLines, uncheckedTitle, type ReportOptions } from "./wording.ts";

@@ -21,6 +21,7 @@ x-internal-routes:
   - GET /api/nodes
   - POST /api/nodes
   - POST /api/heat
+  - POST /api/locate
   - POST /api/scrub
   - POST /api/split
   - POST /api/record
@@ -440,8 +441,8 @@ paths:
                 from: { type: number, description: Selects the requests that ended at this time or later. }
                 to: { type: number, description: Selects the requests that began at this time or earlier. }
                 outcome:
-                  enum: [ok, rejected, throttled, failed, retried]
-                  description: "`failed` is a 5xx or a lost response, and `rejected` any 4xx except throttling."
+                  enum: [ok, rejected, throttled, failed, retried, unauthenticated]
+                  description: "`failed` is a 5xx or a lost response, and `rejected` any 4xx except throttling. `unauthenticated` is a wrong signature or key."
                 client: { type: string, description: A part of the client's name. }
                 order: { enum: [newest, slowest], default: newest }
       responses:

@@ -87,6 +87,20 @@ export function placeReplicas<Node extends RingNode>(
   return chosen;
 }
 
+/**
+ * Returns the positions with which a ring is drawn, as fractions of a turn. An angle is drawn at the control point at
+ * which its walk begins, because the package does not disclose the angle's own position.
+ */
+export function layOutRing(nodes: readonly RingNode[]) {
+  const points = new ConsistentHash<number>({ range: ringPositions });
+  for (const point of nodes.flatMap(({ name }) => controlPoints(name))) points.add(point, undefined, [point]);
+  const fractionOf = (point: number): number => Number((point / ringPositions).toFixed(6));
+  return {
+    pointsOf: ({ name }: RingNode): readonly number[] => controlPoints(name).map(fractionOf),
+    positionOf: (angle: string): number => fractionOf(points.get(angle) ?? 0),
+  };
+}
+
 /** A cache of control points, because every planning round builds a ring from the same records. */
 const pointsByNode = new WeakMap<RingNode, readonly number[]>();
 

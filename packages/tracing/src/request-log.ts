@@ -42,7 +42,7 @@ export async function collectRequestLog(
 }
 
 const choicesByMember: Readonly<Record<string, readonly unknown[]>> =
-  { outcome: [...outcomes, "retried"], order: ["newest", "slowest"] };
+  { outcome: [...outcomes, "retried", "unauthenticated"], order: ["newest", "slowest"] };
 
 /** Returns the query, or a sentence that says what is wrong with it. Null and "" count as absent. */
 export function parseRequestLogQuery(body: unknown = {}): RequestLogQuery | string {

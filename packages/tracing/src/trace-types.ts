@@ -16,8 +16,11 @@ export interface RequestLogQuery {
   readonly to?: number | undefined;
   readonly table?: string | undefined;
   readonly operation?: string | undefined;
-  /** "retried" selects the requests that an SDK or the router repeated, whatever their outcome. */
-  readonly outcome?: Outcome | "retried" | undefined;
+  /**
+   * "retried" selects the requests that an SDK or the router repeated, whatever their outcome, and "unauthenticated"
+   * those that were rejected for their signature or key.
+   */
+  readonly outcome?: Outcome | "retried" | "unauthenticated" | undefined;
   /**
    * A part of the client's name. Without it, the console's own requests and the consistency checks of a drill (a chaos
    * experiment) are left out.

@@ -1,7 +1,10 @@
 // The access page: a form that simulates a request by a user or role, and the latest denials. Both show which policy
-// statement decided, and why each other one does not apply.
+// statement decided, and why each other one does not apply. Requests that failed authentication never reach a
+// policy, so they come from the request log.
 import { byId, element, patch } from "./dom.js";
+import { linkTo } from "./route.js";
 import { post } from "./server.js";
+import { clockText } from "./words.js";
 
 /**
  * @typedef {{ name: string, effect: string, decides: boolean, finding: string }} Finding
@@ -9,12 +12,34 @@ import { post } from "./server.js";
  *   statements: Finding[], time?: string }} Explanation
  */
 
-export async function showAccess() {
+const failuresListed = 10;
+
+export function showAccess() {
+  return Promise.all([showAuthenticationFailures(), showDenials()]);
+}
+
+async function showAuthenticationFailures() {
+  try {
+    /** @type {import("@azimuth/tracing/trace-types.ts").RequestLog} */
+    const { requests, problems } = await post("request-log", { outcome: "unauthenticated", limit: failuresListed });
+    const none = element("p", { class: "none" }, "No request in the routers' logs has a wrong signature or key.");
+    patch(byId("unauthenticated"), requests.length === 0 ? none : null,
+      ...requests.map(({ requestId, began, operation, router, error }) =>
+        element("p", { key: requestId }, `${clockText(began)} ${router} refused `,
+          element("a", { href: linkTo("requests", requestId) }, operation), ": ",
+          element("strong", { class: "bad" }, error))),
+      ...problems.map((problem) => element("p", { class: "quiet" }, problem)));
+  } catch (error) {
+    patch(byId("unauthenticated"), element("p", { class: "bad" }, error.message));
+  }
+}
+
+async function showDenials() {
   try {
     /** @type {{ Principals: string[], Denials: Explanation[] }} */
     const { Principals, Denials } = await post("requests", { operation: "DescribeAccess", input: {} });
     patch(byId("principals"), ...Principals.map((name) => element("option", { key: name }, name)));
-    const none = element("p", { class: "none" }, "The router has denied nothing since it started.");
+    const none = element("p", { class: "none" }, "No policy has denied a request since the router started.");
     patch(byId("denials"), ...(Denials.length === 0 ? [none] : Denials.map(explanationPart)));
   } catch (error) {
     patch(byId("denials"), element("p", { class: "bad" }, error.message));

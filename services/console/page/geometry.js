@@ -29,11 +29,15 @@ export function linkAround(from, to, depth) {
  * @param {{ radius: number, from: number, to: number }} arc
  */
 export function arcPath({ radius, from, to }) {
-  const at = (/** @type {number} */ turn) =>
-    pointText({ x: radius * Math.sin(turn * 2 * Math.PI), y: -radius * Math.cos(turn * 2 * Math.PI) });
+  const at = (/** @type {number} */ turn) => pointText(pointAt(turn, radius));
   return `M${at(from)}A${radius} ${radius} 0 ${to - from > 0.5 ? 1 : 0} 1 ${at(to)}`;
 }
 
-function pointText(/** @type {Point} */ { x, y }) {
+/** Returns the point at a fraction of a turn around the origin. @param {number} turn @param {number} radius */
+export function pointAt(turn, radius) {
+  return { x: radius * Math.sin(turn * 2 * Math.PI), y: -radius * Math.cos(turn * 2 * Math.PI) };
+}
+
+export function pointText(/** @type {Point} */ { x, y }) {
   return `${Math.round(x * 10) / 10} ${Math.round(y * 10) / 10}`;
 }

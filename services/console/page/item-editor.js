@@ -1,6 +1,7 @@
 // The dialog in which an item is read, changed, added and deleted.
 import { byId, element } from "./dom.js";
 import { parseItem, plainItem } from "./plain-items.js";
+import { linkTo } from "./route.js";
 import { keyOf, saveRequest } from "./table-requests.js";
 
 /** @typedef {import("./table-requests.js").Table} Table */
@@ -41,10 +42,17 @@ export function openEditor(table, item, call, changed) {
     element("div", { class: "buttons" },
       element("button", { type: "button", class: "primary", onclick: save }, "Save"),
       item === null ? null : element("button", { type: "button", class: "kill", onclick: remove }, "Delete"),
-      element("button", { type: "button", onclick: () => dialog.close() }, "Close")),
+      element("button", { type: "button", onclick: () => dialog.close() }, "Close"),
+      item === null ? null : locateLink(table, item)),
   );
   dialog.showModal();
   text.focus();
+}
+
+/** @param {Table} table @param {Item} item */
+function locateLink({ TableName, KeySchema }, item) {
+  const [key] = Object.values(item[KeySchema.find(({ KeyType }) => KeyType === "HASH").AttributeName]);
+  return element("a", { class: "close", href: linkTo("locate", TableName, { key }) }, "Show its partition and nodes");
 }
 
 /** @param {Table} table @returns {Item} */

@@ -6,6 +6,7 @@ import { showCapacity } from "./capacity.js";
 import { byId, element, patch } from "./dom.js";
 import { showDrills } from "./drills-page.js";
 import { showHeat } from "./heat.js";
+import { drawLocate, openLocate } from "./locate-page.js";
 import { drawOverview } from "./overview.js";
 import { drawPartitions } from "./partitions-page.js";
 import { pictureOf } from "./picture.js";
@@ -30,6 +31,7 @@ const pages = {
   overview: { draw: (picture) => drawOverview(picture, state) },
   requests: { open: openRequests, draw: drawRequests },
   partitions: { open: () => void Promise.all([showCapacity(), showHeat()]), draw: drawPartitions },
+  locate: { open: openLocate, draw: (picture) => void drawLocate(picture) },
   tables: { open: ({ name }) => void openTable(name), draw: ({ tableNames }) => showTables(tableNames) },
   drills: { draw: (picture) => showDrills(picture, state.offer) },
   access: { draw: () => void showAccess() },

@@ -14,6 +14,7 @@ import { clockText, instantText, msText, plural } from "./words.js";
 
 const outcomes = {
   ok: "succeeded", retried: "retried", failed: "failed", throttled: "throttled", rejected: "rejected (4xx)",
+  unauthenticated: "not authenticated",
 };
 
 const state = {

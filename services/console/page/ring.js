@@ -29,10 +29,14 @@ export function ringShapes(table) {
   ];
 }
 
+/** Returns the place of a hash among all hashes, from 0 to 1. */
+export function shareOf(/** @type {string} */ token) {
+  return Number.parseInt(token, 16) / 2 ** 64;
+}
+
 /** @param {ShownPartition} partition @param {{ name: string, radius: number, width: number }} circle */
 function arc({ group, firstToken, lastToken, leader, accent }, { name, radius, width }) {
-  const share = (/** @type {string} */ token) => Number.parseInt(token.slice(0, 8), 16) / 2 ** 32;
-  const [first, last] = [share(firstToken), lastToken.startsWith("ffffffff") ? 1 : share(lastToken)];
+  const [first, last] = [shareOf(firstToken), shareOf(lastToken)];
   const gap = Math.min(0.004, (last - first) / 5);
   const middle = (first + last) * Math.PI;
   const hasRoom = leader !== null && width >= 10 && (last - first) * 2 * Math.PI * radius >= labelledMin;

@@ -1,7 +1,9 @@
 // The URL's fragment holds the page and what is open on it, so that a link can be shared and Back works:
 // #PAGE/NAME?PARAMETERS, for example #tables/Orders.
 
-const pageNames = /** @type {const} */ (["overview", "requests", "partitions", "tables", "drills", "access"]);
+const pageNames = /** @type {const} */ ([
+  "overview", "requests", "partitions", "locate", "tables", "drills", "access",
+]);
 
 /**
  * `name` is what is open on the page, or empty.

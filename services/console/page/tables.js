@@ -4,6 +4,7 @@ import { backupsParts, readBackups } from "./backups.js";
 import { changesParts, readChanges } from "./changes.js";
 import { byId, element, patch } from "./dom.js";
 import { openEditor } from "./item-editor.js";
+import { newTableParts } from "./new-table.js";
 import { cellText } from "./plain-items.js";
 import { enableRecovery, readRecovery, recoveryPart, restoreRequest } from "./recovery.js";
 import { post, showMessage } from "./server.js";
@@ -60,6 +61,7 @@ export function showTables(names) {
 
 /** @param {string} name */
 export async function openTable(name) {
+  if (name === "") state.table = null;
   if (name === "" || state.table?.TableName === name) return draw();
   await attempt(`Open ${name}`, async () => {
     const { Table } = await call("DescribeTable", { TableName: name });
@@ -120,7 +122,7 @@ function draw() {
         "aria-current": name === table?.TableName ? "true" : null,
       }, name)))));
   byId("table").setAttribute("aria-busy", String(isBusy));
-  patch(byId("table"), ...(table === null ? [element("p", { class: "quiet" }, "Choose a table.")] : tableParts(table)));
+  patch(byId("table"), ...(table === null ? newTableParts(names.length > 0) : tableParts(table)));
 }
 
 /** @param {Table} table */

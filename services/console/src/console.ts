@@ -9,6 +9,7 @@
 //   GET  /api/status   a ClusterStatus;  GET /api/service  only its `service`
 //   GET  /api/capacity  a CapacityReport: what tables have used; with `sentences` on exceeded limits
 //   POST /api/heat { table?, minutes? } → a HeatMap: what partitions served over time, and their splits
+//   POST /api/locate   { table, key?, join? } → a KeyLocation: the key's hash, partition and replicas, and the ring
 //   POST /api/split    { partition, at? };  POST /api/scrub  a ScrubRequest → { results }
 //   GET  /api/nodes    the replicas of each node;  POST /api/nodes { name, action: "drain", "use" or "remove" }
 //   GET  /api/drills   the built-in drills and the built-in loads;  GET /api/drills/report  the last verdict as a page
@@ -32,6 +33,7 @@ import { collectRequests, keepRequests, type RecordSources } from "@azimuth/oper
 import { failure, type FetchJson, type HttpHandler, type HttpReply } from "@azimuth/operator/http.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { heatMap, heatMinutes } from "@azimuth/operator/heat/heat-map.ts";
+import { locateKey } from "@azimuth/operator/locate/locate-key.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { listFaults, type FaultSources } from "@azimuth/operator/send-fault.ts";
 import {
@@ -132,6 +134,7 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     "/api/scrub": (body) => requestScrub(deps.fetchJson, config, body),
     "/api/requests": (body) => sendRequest(access, body),
     "/api/heat": (body) => serveHeat(deps, config, body),
+    "/api/locate": (body) => locateKey({ ...deps, status }, config, body),
     "/api/record": (body) => serveRecords(deps.fetchJson, { routers, timeoutMs: actionTimeoutMs }, body),
     "/api/service": (body) => {
       watch.service.take(body);

@@ -113,7 +113,7 @@ const operations = [
   "ListStreams", "DescribeStream", "GetShardIterator", "GetRecords",
   "DescribeKinesisStreamingDestination", "ListEventSourceMappings",
   "ListTables", "DescribeTable", "Scan", "Query", "GetItem", "PutItem", "DeleteItem", "ExecuteStatement",
-  "ExplainAccess", "DescribeAccess",
+  "CreateTable", "ExplainAccess", "DescribeAccess",
 ];
 
 export async function sendRequest(access: ServiceAccess, body: unknown): Promise<HttpReply> {

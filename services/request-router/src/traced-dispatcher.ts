@@ -10,12 +10,13 @@ export function withSpans(dispatcher: Dispatcher): Dispatcher {
   return {
     write(command, context, done) {
       const event = command.operation === "Ledger" ? String(command["event"]) : undefined;
-      const span = context.span?.child("write", { operation: command.operation, event });
+      const span = context.span?.child("write", { operation: command.operation, event, hash: command.position.token });
       if (span === undefined) dispatcher.write(command, context, done);
       else dispatcher.write(command, within(span, context), endingSpan(span, done));
     },
     read(command, token, context, done) {
-      const span = context.span?.child("read", { operation: command.operation, consistent: command.consistent });
+      const hash = command.kind === "point-read" ? token : undefined;
+      const span = context.span?.child("read", { operation: command.operation, consistent: command.consistent, hash });
       if (span === undefined) dispatcher.read(command, token, context, done);
       else dispatcher.read(command, token, within(span, context), endingSpan(span, done));
     },

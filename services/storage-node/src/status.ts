@@ -1,9 +1,12 @@
 // The status that a node shows to people: its replicas, its log and its disk, as GET /status returns it. The console
 // and `azimuth status` read it there; the node's metrics are computed from it.
 import type { Metered } from "@azimuth/capacity/partition-meter.ts";
+import { controlGroup, type PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import { generationOf } from "@azimuth/cluster/map/replica-fate.ts";
+import type { MapPartition, TableMap } from "@azimuth/operator/locate/key-location.ts";
 import type { Placement, ScrubStatus } from "@azimuth/operator/scrub/scrub-report.ts";
-import type { GroupStatus, ReplicationHost } from "@azimuth/replication/host-api.ts";
+import { nodeOfReplica, type GroupStatus, type ReplicationHost } from "@azimuth/replication/host-api.ts";
 import type { HostStats } from "@azimuth/replication/replication-host.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
 import type { DiskStatus } from "./disk-guard.ts";
@@ -69,6 +72,27 @@ export function placementOf(follower: MapFollower): Placement {
     groups: [...follower.groups()].map(({ partition: group, voters }) =>
       ({ group, table: tableOfGroup(follower, group), voters })),
   };
+}
+
+/** Returns the part of the cluster map with which a key of one table is located. */
+export function tableMapOf(follower: MapFollower, name: string): TableMap {
+  const table = follower.tableByName(name);
+  return {
+    table: table === undefined ? null : { tableId: table.tableId, keyAttribute: table.key.partition },
+    nodes: [...follower.nodes()].filter(({ retired }) => retired !== true)
+      .map(({ number, name, zone, state }) => ({ number, name, zone, isDraining: state === "draining" })),
+    partitions: [...follower.groups()].filter(({ partition }) => partition !== controlGroup).map((record) => {
+      const { partition, tableId, firstToken, lastToken, splitting, voters, learners } = record;
+      const replicas = [...voters, ...learners].map((replica) =>
+        ({ node: follower.node(nodeOfReplica(replica))?.name ?? "", origin: originOf(record, replica) }));
+      return { partition, tableId, firstToken, lastToken, splitting, replicas };
+    }),
+  };
+}
+
+function originOf({ bootstrap }: PartitionRecord, replica: number): MapPartition["replicas"][number]["origin"] {
+  if (bootstrap.includes(replica)) return "placed";
+  return generationOf(replica) > 0 ? "moved" : "split";
 }
 
 export function nodeStatus(parts: {

@@ -44,6 +44,7 @@ import { nodeReportTopic, type NodeReport } from "@azimuth/cluster/control/node-
 import { ReportDeltaDecoder, reportAllTopic } from "@azimuth/cluster/control/report-changes.ts";
 import { mapTopic } from "@azimuth/cluster/map/watch.ts";
 import type { Throughput } from "@azimuth/model/table.ts";
+import type { TableMap } from "@azimuth/operator/locate/key-location.ts";
 import type { Placement, ScrubRequest, ScrubResult } from "@azimuth/operator/scrub/scrub-report.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
 import { PastStates } from "@azimuth/partition/past-states.ts";
@@ -85,7 +86,7 @@ import { createRequestHandler } from "./requests.ts";
 import { createTableArchives, type TableArchives } from "./table-archives.ts";
 import { scrubMessageIn, scrubTopic } from "./scrub/scrub-messages.ts";
 import { Scrubber, type ScrubConfig } from "./scrub/scrubber.ts";
-import { nodeStatus, placementOf, type NodeStatus } from "./status.ts";
+import { nodeStatus, placementOf, tableMapOf, type NodeStatus } from "./status.ts";
 import { loadMap, saveMap } from "./stored-map.ts";
 import { createVectorDeps } from "./vector-deps.ts";
 
@@ -164,6 +165,7 @@ export interface StorageNode {
   scrub(request: ScrubRequest): readonly ScrubResult[];
   /** Returns where this node's map has the replicas. */
   placement(): Placement;
+  tableMap(table: string): TableMap;
   /** Changes one stored value on this node only, as an injected fault. */
   corrupt(fault: CorruptFault, done: (result: CorruptResult) => void): void;
   /** Transfers leaderships to other nodes where possible, and ignores instructions meanwhile. */
@@ -597,6 +599,10 @@ class NodeProcess implements StorageNode {
 
   scrub(request: ScrubRequest): readonly ScrubResult[] {
     return this.#opened?.scrubber.request(request) ?? [];
+  }
+
+  tableMap(table: string): TableMap {
+    return tableMapOf(this.#follower, table);
   }
 
   placement(): Placement {

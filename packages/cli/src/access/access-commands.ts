@@ -83,7 +83,7 @@ async function query(client: TableClient, request: AccessRequest): Promise<{ fou
   }
   const found = (await client.call<{ Denials: Denial[] }>("DescribeAccess", {})).Denials.toReversed();
   const text = found.map((denial) => `${denial.time} ${explanationText(denial)}`).join("\n\n");
-  return { found, text: text || "The router has denied nothing since it started." };
+  return { found, text: text || "No policy has denied a request since the router started." };
 }
 
 /** Returns the last `count` matching records, the oldest first. */

@@ -14,6 +14,7 @@ import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
 import { heatMap, type HeatMap } from "@azimuth/operator/heat/heat-map.ts";
 import { loginHeaders, type FetchJson, type FetchResult } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
+import type { LocateRequest } from "@azimuth/operator/locate/locate-key.ts";
 import { listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
 import { requestScrub } from "@azimuth/operator/scrub/request-scrub.ts";
 import type { ScrubRequest } from "@azimuth/operator/scrub/scrub-report.ts";
@@ -62,6 +63,7 @@ export interface ClusterClient {
   capacity(): Promise<CapacityReport>;
   /** Returns the traffic of each partition of a table over time. */
   heat(table: string, minutes: number | undefined): Promise<HeatMap>;
+  locate(request: LocateRequest): Promise<Response>;
   act(command: ProcessCommand, target: string): Promise<Response>;
   split(partition: number, at: string | undefined): Promise<Response>;
   /** Starts or continues scrubs, and returns their results so far. */
@@ -140,6 +142,9 @@ function localClient(
     act: (command, target) => whenRunning(async () => (await concernsService({ kind: command.action, target })
       ? throughConsole.act(command, target)
       : actOnProcesses(fetchJson, { ...actionSources, action: command.action, target, from: command.from }))),
+    // The code that encodes keys is large, and no other command needs it.
+    locate: async (request) =>
+      (await import("@azimuth/operator/locate/locate-key.ts")).locateKey({ fetchJson, status }, sources, request),
     split: (partition, at) => whenRunning(() => splitPartition(fetchJson, { ...nodeSources, partition, at })),
     scrub: (request) => whenRunning(() => requestScrub(fetchJson, sources, request)),
     injectFault: (spec) => whenRunning(async () => (await concernsService(spec) ? throughConsole.injectFault(spec)
@@ -182,6 +187,7 @@ function remoteClient(fetchJson: FetchJson, console: string): ClusterClient {
     capacity: async () => bodyWithList<CapacityReport>(await get("capacity"), "tables"),
     heat: async (table, minutes) => bodyWithList<HeatMap>(await post("heat", { table, minutes }), "blocks"),
     act: ({ action, from }, target) => post(action, { target, from }),
+    locate: (request) => post("locate", request),
     split: (partition, at) => post("split", { partition, at }),
     scrub: (request) => post("scrub", request),
     injectFault: (spec) => post("faults", spec),

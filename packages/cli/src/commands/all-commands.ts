@@ -15,6 +15,7 @@ import { fault, faultCommands, faults, faultShortcuts, heal, resume } from "./fa
 import { init } from "./init.ts";
 import { capacity, cost, logs, status } from "./inspect.ts";
 import { run, serve } from "./launch.ts";
+import { locate } from "./locate.ts";
 import { addNode, drain, encrypt, recover, removeNode, scrub, split } from "./operate.ts";
 import { exportTable, importTable, replicate } from "./transfer.ts";
 
@@ -23,7 +24,7 @@ import { exportTable, importTable, replicate } from "./transfer.ts";
 const commands = [
   withSettings(start), stop, reset, env, status, logs, explain, capacity, cost, resume, heal, faults,
   ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,
-  split, addNode, drain, removeNode, encrypt, scrub, recover, exportTable, importTable, replicate,
+  locate, split, addNode, drain, removeNode, encrypt, scrub, recover, exportTable, importTable, replicate,
   explainAccess, trail, certificate, replaceRootKey, drillList, withSettings(drillRun), withSettings(drillLimit),
   withSettings(drillAll), drillJudge, drillCompare, drillObserve, drillNew, init, compose, withSettings(serve),
   withSettings(run),
@@ -44,7 +45,7 @@ export const commandSet: CommandSet = {
   parents: [fault, drill, exercise],
   groups: {
     "Run a cluster": ["start", "stop", "reset", "env", "completion"],
-    "Inspect": ["status", "logs", "explain", "capacity", "cost"],
+    "Inspect": ["status", "logs", "explain", "locate", "capacity", "cost"],
     "Inject faults": ["kill", "restart", "pause", "resume", "cut", "fault", "faults", "heal"],
     "Test an application": ["init", "explore", "drill", "compose", "run", "serve", "exercise"],
     "Manage data and nodes": [

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import type { ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { imbalanceMin } from "@azimuth/placement/rebalance.ts";
 import { lockDirectory } from "@azimuth/local-cluster/directory-lock.ts";
 import { readLocalCluster, writeLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
@@ -25,8 +26,6 @@ export interface LocalDeps extends ProgressDeps {
 }
 
 const reloadMs = 60_000;
-/** The difference in replicas between two nodes of a zone at which the control plane rebalances. */
-const imbalanceMin = 2;
 
 export async function addNode(deps: LocalDeps, manager: NodeManager, zone: string): Promise<void> {
   const { print } = deps;

@@ -61,7 +61,7 @@ function phrasesOf(span: RecordedSpan): readonly unknown[] {
     case "read":
       return [
         operation === "Ledger" ? `ledger: ${event}` : stepByOperation[String(operation)], inPartition,
-        result !== "ok" && result,
+        "hash" in attributes && `key hash ${attributes["hash"]}`, result !== "ok" && result,
       ];
     case "attempt":
       return [result === "ok" ? `to ${attributes["node"]}` : describeAttempt(span)];

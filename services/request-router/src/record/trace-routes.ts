@@ -15,6 +15,11 @@ import type { RequestTraces } from "./request-traces.ts";
 /** Matches the user agents of the console's own requests, of the control API and of a drill's checker. */
 const ownClients = /^azimuth-(console|control|drill judge)$/;
 
+const authenticationErrors: ReadonlySet<string> = new Set([
+  "InvalidSignatureException", "IncompleteSignatureException", "MissingAuthenticationTokenException",
+  "UnrecognizedClientException", "ExpiredTokenException",
+]);
+
 export function traceRoutes(recorder: Recorder, traces: RequestTraces): AdminRoutes {
   return {
     "POST /request-log": async ({ readJson }) => {
@@ -47,7 +52,7 @@ function search(recorder: Recorder, traces: RequestTraces, query: RequestLogQuer
     seen.clients.add(sender);
     return (table === undefined || tables.includes(table)) && (client === undefined || sender.includes(client))
       && (operation === undefined || operation === recorded.operation)
-      && (outcome === undefined || (outcome === "retried" ? wasRetried(recorded) : outcome === outcomeOf(recorded)));
+      && (outcome === undefined || hasOutcome(recorded, outcome));
   });
   const firstSorted = (values: ReadonlySet<string>): string[] => [...values].sort().slice(0, filterValuesMax);
   const { process: router } = traces.spans.deps;
@@ -58,6 +63,11 @@ function search(recorder: Recorder, traces: RequestTraces, query: RequestLogQuer
     completeSince: recorder.hasDiscarded ? origin + loggedSince : null,
     problems: recorder.detail === "off" ? [`${router} does not record requests: it runs with --no-record.`] : [],
   };
+}
+
+function hasOutcome(recorded: RecordedRequest, outcome: RequestLogQuery["outcome"]): boolean {
+  if (outcome === "unauthenticated") return authenticationErrors.has(recorded.error ?? "");
+  return outcome === "retried" ? wasRetried(recorded) : outcome === outcomeOf(recorded);
 }
 
 function findTrace(

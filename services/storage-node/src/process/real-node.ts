@@ -167,6 +167,7 @@ function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: Pro
       return { status: 200, json: { results: node.scrub(request) } };
     },
     "GET /placement": () => ({ status: 200, json: node.placement() }),
+    "GET /map": ({ query }: AdminRequest) => ({ status: 200, json: node.tableMap(query.get("table") ?? "") }),
     "GET /nodes": () => ({ status: 200, json: { nodes: node.copies() } }),
     "POST /nodes": ({ query }: AdminRequest) =>
       new Promise<NodeResponse>((resolve) => {

@@ -1,0 +1,49 @@
+// Runs `azimuth locate`: prints a key's hash, its partition, and the nodes that follow the partition on the ring.
+import type { Join, KeyLocation } from "@azimuth/operator/locate/key-location.ts";
+import type { LocateRequest } from "@azimuth/operator/locate/locate-key.ts";
+import { CommandError } from "../command-error.ts";
+import { jsonText, type CommandContext } from "../context.ts";
+import { printable } from "../terminal/style.ts";
+import { textTable } from "../text-table.ts";
+import type { Where } from "../where.ts";
+import { connect, errorOf } from "./cluster-client.ts";
+
+export interface LocateCommand extends LocateRequest {
+  readonly json: boolean;
+  readonly where: Where;
+}
+
+const movesListedMax = 10;
+
+export async function runLocate(context: CommandContext, command: LocateCommand): Promise<void> {
+  const { table, key, join, json, where } = command;
+  const response = await connect(context, where).locate({ table, key, join });
+  if (response.status !== 200) throw new CommandError(errorOf(response));
+  // The ring's hundreds of points serve only the console's picture.
+  const { ring: _ring, ...location } = response.body as KeyLocation;
+  context.print(json ? jsonText(location) : locationText(location));
+}
+
+function locationText(location: Omit<KeyLocation, "ring">): string {
+  const { table, keyAttribute, key, hash, partitions, walk, join } = location;
+  const { partition, firstToken, lastToken, leader, term } = location.partition;
+  const among = partitions.length === 1 ? "the only one" : `one of ${partitions.length}`;
+  return [
+    printable(`key        ${keyAttribute.name} = ${key}`),
+    `hash       ${hash}`,
+    `partition  ${partition}, ${among} in ${table}, with the hashes ${firstToken} to ${lastToken}`,
+    `leader     ${leader === null ? "none" : `${leader}, in term ${term}`}`,
+    "",
+    `These nodes follow partition ${partition} on the ring. The lag is in log entries.`,
+    textTable(["NODE", "ZONE", "REPLICA", "LAG", "WHY"], walk.map(({ node, zone, role, lag, reason }) =>
+      [node, zone, role ?? "none", String(lag ?? "-"), reason])),
+    ...(join === null ? [] : joinLines(join)),
+    "",
+  ].join("\n");
+}
+
+function joinLines({ sentence, moves, node }: Join): readonly string[] {
+  const listed = moves.slice(0, movesListedMax).map((move) => `  partition ${move.partition}: ${move.from} to ${node}`);
+  const rest = moves.length - listed.length;
+  return ["", sentence, ...listed, ...(rest > 0 ? [`  and ${rest} more, which --json lists`] : [])];
+}

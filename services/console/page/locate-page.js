@@ -1,0 +1,61 @@
+// The Ring page: follows a key of a table to its nodes, and previews what a new node would take over. The fragment
+// holds the choices, as in #locate/Music?key=Odetta&join=az-1.
+import { byId, element, patch } from "./dom.js";
+import { keyPicture } from "./key-picture.js";
+import { currentRoute, linkTo } from "./route.js";
+import { post } from "./server.js";
+
+/** @typedef {import("./picture.js").Picture} Picture */
+
+const movesListedMax = 12;
+
+let isLoading = false;
+
+/** @param {import("./route.js").Route} route */
+export function openLocate({ parameters }) {
+  byId("locate-key").value = parameters["key"] ?? "";
+}
+
+/** @param {Picture} picture */
+export async function drawLocate(picture) {
+  const fragment = location.hash;
+  const { name, parameters: { key, join } } = currentRoute();
+  const table = name || picture.tableNames[0];
+  drawForm(picture, { table, join });
+  if (table === undefined) {
+    return patch(byId("location"), element("p", {}, "There is no table yet. ",
+      element("a", { href: "#tables" }, "Create one"), ", or ", element("a", { href: "#tour" }, "take the tour"), "."));
+  }
+  if (isLoading) return;
+  isLoading = true;
+  const parts = await post("locate", { table, key, join }).then(
+    (found) => [...keyPicture(found, picture), found.join && joinPart(found.join)],
+    (error) => [element("p", { class: "bad" }, error.message)],
+  ).finally(() => (isLoading = false));
+  if (location.hash === fragment) patch(byId("location"), ...parts);
+}
+
+/** @param {Picture} picture @param {{ table: string | undefined, join: string | undefined }} chosen */
+function drawForm({ tableNames, zones }, { table, join = "" }) {
+  const [form, tables, joins] = ["locate-form", "locate-table", "locate-join"].map(byId);
+  const option = (/** @type {string} */ value) => element("option", { key: value, value }, value || "none");
+  form.hidden = table === undefined;
+  patch(tables, ...tableNames.map(option));
+  patch(joins, ...["", ...zones.map(({ name }) => name)].map(option));
+  // Setting a value resets a list that is open.
+  if (tables.value !== table) tables.value = table;
+  if (joins.value !== join) joins.value = join;
+  form.onsubmit = tables.onchange = joins.onchange = (/** @type {Event} */ event) => {
+    event.preventDefault();
+    location.hash = linkTo("locate", tables.value, { key: byId("locate-key").value, join: joins.value });
+  };
+}
+
+/** @param {import("@azimuth/operator/locate/key-location.ts").Join} join */
+function joinPart({ sentence, moves, zone }) {
+  const listed = moves.slice(0, movesListedMax).map(({ partition }) => partition).join(", ");
+  const more = moves.length > movesListedMax ? ` and ${moves.length - movesListedMax} more` : "";
+  return element("p", { id: "join", class: "join" }, sentence,
+    ` Amber marks its points${moves.length === 0 ? "" : ` and the partitions that would move: ${listed}${more}`}. `,
+    element("code", {}, `npx azimuth add-node --zone ${zone}`), " adds it to a local cluster.");
+}

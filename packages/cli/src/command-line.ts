@@ -6,6 +6,7 @@ import { CommandError, UsageError } from "./command-error.ts";
 import { commandSet, type CommandInput } from "./commands/all-commands.ts";
 import type { CommandContext } from "./context.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
+import type { CommandDefinition, ParsedWords } from "./parser/definition.ts";
 import { helpText } from "./parser/help.ts";
 import { parseInput, parseWords, type ParsedLine } from "./parser/parse-words.ts";
 import { findSettingsFile, readsSettings } from "./settings/settings-flags.ts";
@@ -53,12 +54,19 @@ async function parseWithSettings(folder: string, typed: readonly string[]) {
   const line = parseWords(commandSet, typed);
   if (line.kind !== "command") return line;
   const { command } = line;
-  const file = readsSettings(command) ? findSettingsFile(folder, line.words.flags) : undefined;
-  if (file === undefined) return { ...line, input: parseInput(command, line.words) };
-  const { applySettings } = await import("./settings/apply-settings.ts");
-  const { words, names } = applySettings(commandSet, { command, words: line.words, folder, file });
-  const notices = names.length === 0 ? [] : [`${file} sets ${names.join(", ")}.`];
+  const own = await withSettings(folder, command, line.words);
+  const recalled = await command.recall?.(folder, own.words);
+  const { words, notices } = recalled === undefined ? own
+    : await withSettings(folder, command, { ...line.words, flags: { ...recalled, ...line.words.flags } });
   return { ...line, input: parseInput(command, words), warnings: [...line.warnings, ...notices] };
+}
+
+async function withSettings(folder: string, command: CommandDefinition, typed: ParsedWords) {
+  const file = readsSettings(command) ? findSettingsFile(folder, typed.flags) : undefined;
+  if (file === undefined) return { words: typed, notices: [] };
+  const { applySettings } = await import("./settings/apply-settings.ts");
+  const { words, names } = applySettings(commandSet, { command, words: typed, folder, file });
+  return { words, notices: names.length === 0 ? [] : [`${file} sets ${names.join(", ")}.`] };
 }
 
 function invalidLine(error: unknown): InvalidLine {

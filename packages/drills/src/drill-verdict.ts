@@ -5,6 +5,7 @@ import type { ApplicationResult } from "./application.ts";
 import type { Drill } from "./drill.ts";
 import type { TimedEvent } from "./drill-events.ts";
 import type { Finding } from "./findings/finding.ts";
+import type { DrillProblem } from "./problems/drill-problem.ts";
 import type { Resilience } from "./resilience/resilience.ts";
 import type { AssertionResult } from "./verdict/assertion-result.ts";
 import type { Guarantee } from "./guarantees/guarantee.ts";
@@ -66,12 +67,16 @@ export interface DrillVerdict {
   readonly why: string | null;
   /** Present if there is no verdict because the application fails without a fault, or the machine is overloaded. */
   readonly limitedBy?: NoVerdict["limitedBy"];
+  /** Present in a failed drill that would have no verdict without its failures. */
+  readonly gap?: NoVerdict;
   readonly times: DrillTimes;
   readonly faults: readonly InjectedFault[];
   /** What was measured. It is absent in the verdict of a test, and in the reports of earlier versions. */
   readonly scope?: "calls" | "users" | undefined;
   /** Present if the drill has a service. */
   readonly users?: UsersSummary;
+  /** The causes for which a service has failed, the gravest first. */
+  readonly problems?: readonly DrillProblem[];
   readonly stats: CallStats;
   /** The application's retries, timeouts and backlog. */
   readonly resilience: Resilience;

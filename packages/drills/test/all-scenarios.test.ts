@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allHtml } from "../src/all/all-html.ts";
 import { allJunit } from "../src/all/all-reports.ts";
-import { cellsOf, detailsOf, limitsOf, tallyOf, warningsOfAll } from "../src/all/all-wording.ts";
-import { outcomeOfAll, type ScenarioResult } from "../src/all/run-scenarios.ts";
+import { cellsOf, limitsOf, tallyOf, warningsOfAll } from "../src/all/all-wording.ts";
+import { outcomeOfAll } from "../src/all/scenario-result.ts";
 import { summaryLines } from "../src/users/report/users-wording.ts";
+import { allOf } from "./all-result.ts";
 import { runVirtual, runVirtualScenarios, type Handler, type Model, type Process } from "./virtual-service.ts";
 
 const drill = (service = "", more = "") =>
@@ -15,8 +16,6 @@ const serving = (make: (process: Process) => Handler): Model => (process) => {
   return async (message) => (message.path === "/health" ? 200 : handle(message));
 };
 const correct = serving(({ call }) => async () => (await call() ? 200 : 503));
-const allOf = (scenarios: readonly ScenarioResult[]) =>
-  ({ version: 1, outcome: outcomeOfAll(scenarios, true), seed: 1, began: 0, ended: 1, command: "azimuth drill all", scenarios }) as const;
 
 test("the service starts once, what its setup has started keeps running, and a pass says what it assumed", async () => {
   let starts = 0;
@@ -38,11 +37,13 @@ test("a service that stays broken fails its scenario, is restarted, and passes t
     };
   }), ["errors", "instances-restart"]);
   const all = allOf(results);
-  assert.deepEqual(results.map((each) => cellsOf(each).at(-1)), ["FAILED: no recovery, errors without failed calls", "passed"]);
+  assert.deepEqual(results.map((each) => cellsOf(each).at(-1)), ["FAILED: Errors continue after the fault has ended", "passed"]);
   assert.deepEqual([all.outcome, messages], ["failed", ["The service has not recovered, so it is restarted."]]);
-  assert.deepEqual(detailsOf(all, results[0]!).at(-1), ["Repeat", "azimuth drill all --seed 1 --only errors"]);
+  assert.match(all.problems[0]!.summary, /GET \/products got HTTP 500: <b>open<\/b>, without its usual DynamoDB calls/);
+  assert.doesNotMatch(all.problems[0]!.fix, /breaker/);
   assert.doesNotMatch(allHtml(all), /<b>open/);
-  assert.equal(allJunit(all).match(/<failure/g)?.length, 1);
+  assert.deepEqual(allJunit(all).match(/(?<=<testcase [^>]* name=")[^"(]*(?=[^>]*><failure)/g),
+    ["Errors continue after the fault has ended ", "DynamoDB fails"]);
 });
 
 test("requests may fail while DynamoDB does, but must not hang", async () => {
@@ -50,7 +51,8 @@ test("requests may fail while DynamoDB does, but must not hang", async () => {
     while (!await call()) await sleep(500);
     return 200;
   }), ["errors"]);
-  assert.match(cellsOf(results[0]!).at(-1) ?? "", /^FAILED: requests hung/);
+  assert.match(cellsOf(results[0]!).at(-1) ?? "", /^FAILED: Requests wait too long for DynamoDB$/);
+  assert.match(allOf(results).problems[0]!.fix, /^The service repeats failed calls itself: stop after 1.5 s/);
 });
 
 test("the queue behind a call that is retried is no lack of capacity", async () => {
@@ -63,7 +65,7 @@ test("the queue behind a call that is retried is no lack of capacity", async () 
     }));
   }), ["errors"]);
   assert.ok(results[0]!.verdict!.users!.causes.some(({ cause }) => cause === "queue"));
-  assert.match(detailsOf(allOf(results), results[0]!).find(([label]) => label === "Fix")?.[1] ?? "", /^Give each DynamoDB call/);
+  assert.deepEqual(allOf(results).problems.map(({ kind }) => kind), ["hang"]);
 });
 
 test("the zone whose loss hurt most is also paused", async () => {
@@ -101,13 +103,14 @@ test("standbys that refuse their health checks can be drilled, and one that neve
   assert.deepEqual([(await killing("az-2")).failures, (await killing("az-1")).outcome], [[], "failed"]);
 });
 
-test("an instance that crashes when DynamoDB fails fails the scenario, and the command repeats that scenario's seed", async () => {
+test("an instance that crashes when DynamoDB fails fails the scenario, and its problem has its output and that scenario's seed", async () => {
   const { results } = await runVirtualScenarios(drill(), serving(({ call, exit }) => async () => {
     if (!await call()) exit(1);
     return 200;
   }), ["instances-restart", "errors"]);
-  assert.equal(cellsOf(results[1]!).at(-1), "FAILED: instance-1, instance-2 and instance-3 exited with code 1");
-  assert.deepEqual(detailsOf(allOf(results), results[1]!).at(-1), ["Repeat", "azimuth drill all --seed 16 --only errors"]);
+  assert.deepEqual(allOf(results).problems.map(({ kind, summary, scenarios }) => [kind, summary, scenarios]),
+    [["crash", "instance-1, instance-2 and instance-3 exited with code 1.", [{ only: "errors", title: "DynamoDB fails", seed: 16 }]]]);
+  assert.match(allOf(results).problems[0]!.output ?? "", /output of instance-1/);
 });
 
 test("lost responses outlast the usual retries, and a write that still never failed is listed as not repeated", async () => {
@@ -132,9 +135,9 @@ test("instances that stay unhealthy for one reason are named together", async ()
       return isBroken ? 500 : 200;
     };
   }, ["errors"]);
-  assert.equal(cellsOf(results[0]!).at(-1), "FAILED: 3 instances did not return");
-  assert.match(detailsOf(allOf(results), results[0]!).join(),
-    /instance-1, instance-2 and instance-3 did not return: GET \/health got HTTP 500,/);
+  assert.equal(cellsOf(results[0]!).at(-1), "FAILED: An instance does not return after the fault");
+  assert.match(allOf(results).problems[0]!.summary,
+    /instance-1, instance-2 and instance-3 did not return: GET \/health got HTTP 500\./);
 });
 
 test("a 200 without the value to save is wrong, unless `contains` says what a success has", async () => {

@@ -1,4 +1,4 @@
-// Declares `azimuth drill` and its subcommands, except `drill limit`.
+// Declares `azimuth drill` and its subcommands, except `drill all` and `drill limit`.
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { parametersIn } from "@azimuth/operator/options/template-parameters.ts";
 import { UsageError } from "../command-error.ts";
@@ -33,7 +33,7 @@ const startFlags = Object.fromEntries(startNames.map((name) =>
   [name, { ...optionFlags[name] as Flag, section: "Temporary cluster" }]));
 
 /** The flags that `drill run` and `drill all` have besides `drillFlags`. */
-const hostFlags = {
+export const hostFlags = {
   port: { value: "PORT", description: "Also serve the endpoint on this port of localhost during the drill" },
   env: programFlags.env,
   redirect: programFlags.redirect,
@@ -84,31 +84,6 @@ export const drillRun = defineCommand({
     ...(flags.parameter && { parameters: Object.fromEntries(parametersIn(flags.parameter)) }),
   }),
   run: async (context, input) => (await import("../drills/run-comparison.ts")).runDrillFile(context, input),
-});
-
-export const drillAll = defineCommand({
-  name: "drill all",
-  summary: "Try every kind of failure on your HTTP service",
-  details: "It starts the service in three zones, and runs the scenarios in turn, in about five minutes: each zone " +
-    "is lost, the instances restart, and DynamoDB fails in seven ways. It uses the running cluster, or else starts a " +
-    "temporary one. Ctrl-C ends it and reports the finished scenarios. See docs/guides/services.md.\n\n" +
-    "Exit codes: 0 passed, 1 failed, 2 no verdict.",
-  flags: {
-    only: { value: "SCENARIO", repeatable: true, description: "Run only this scenario, such as lost-responses" },
-    setup: drillFlags.setup, seed: drillFlags.seed, reports: drillFlags.reports, ...serviceFlags, ...hostFlags,
-  },
-  examples: [
-    ["azimuth drill all --service 'npm start' --request 'GET /products'", "Run every scenario"],
-    ["azimuth drill all --service-from shop.yaml --only silence", "Run one, with the service and traffic of a file"],
-  ],
-  errorExitCode: 2,
-  parse: ({ flags, typedFlags = flags }) => ({
-    kind: "run-all", file: "all", run: undefined, only: flags.only?.flatMap((names) => names.split(",")) ?? [],
-    ...parseDrillFlags(flags), ...parseHostFlags(flags, typedFlags),
-    words: Object.entries(typedFlags).filter(([name]) => name !== "only" && name !== "seed").flatMap(([name, value]) =>
-      [value].flat().flatMap((each) => (typeof each === "string" ? [`--${name}`, each] : `--${name}`))),
-  }),
-  run: async (context, input) => (await import("../drills/run-all.ts")).runAll(context, input),
 });
 
 export const drillJudge = defineCommand({
@@ -201,7 +176,7 @@ export function parseDrillFlags(flags: FlagValues<typeof drillFlags>) {
   };
 }
 
-function parseHostFlags(flags: FlagValues<typeof hostFlags>, typedFlags: object = flags) {
+export function parseHostFlags(flags: FlagValues<typeof hostFlags>, typedFlags: object = flags) {
   const given = Object.entries(flags).filter(([name]) => startNames.includes(name));
   const isTyped = startNames.some((name) => name in typedFlags);
   return {

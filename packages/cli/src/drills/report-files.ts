@@ -11,6 +11,7 @@ import { reportJunit } from "@azimuth/drills/report/report-junit.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 
+export const reportsDefault = "drill-reports";
 export const historyExtension = "history.gz";
 /** A history is compressed in parts of about this many characters. */
 const historyPartLength = 4 << 20;
@@ -19,7 +20,7 @@ export const exitCodes: Readonly<Record<DrillVerdict["outcome"], number>> = { pa
 
 /** Returns the absolute path of the folder that --reports names, or of the default one. */
 export function reportsFolder({ invocation }: CommandContext, reports: string | undefined): string {
-  return resolve(invocation.folder, reports ?? "drill-reports");
+  return resolve(invocation.folder, reports ?? reportsDefault);
 }
 
 export function fileNameOf(name: string): string {

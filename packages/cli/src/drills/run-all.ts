@@ -1,26 +1,30 @@
-// Runs `azimuth drill all`: prints a row of the table as each scenario ends, then what failed and what was not tested,
+// Runs `azimuth drill all`: prints a row of the table as each scenario ends, then what was not tested and the problems,
 // and writes one report for all scenarios beside those of each. Ctrl-C ends the run with a report.
 import { rmSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { allHtml } from "@azimuth/drills/all/all-html.ts";
-import { allJson, allJunit } from "@azimuth/drills/all/all-reports.ts";
-import {
-  cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, warningsOfAll, type AllResult,
-} from "@azimuth/drills/all/all-wording.ts";
-import { outcomeOfAll, runScenarios, type ScenarioResult } from "@azimuth/drills/all/run-scenarios.ts";
+import { allJson, allJunit, allSarif } from "@azimuth/drills/all/all-reports.ts";
+import { headingText, recheckText, rowText, summaryText } from "@azimuth/drills/all/all-text.ts";
+import type { AllResult } from "@azimuth/drills/all/all-wording.ts";
+import { listProblems } from "@azimuth/drills/all/list-problems.ts";
+import { hasRecurred, judgeRecheck, scenariosToRecheck, type Recheck } from "@azimuth/drills/all/recheck.ts";
+import { runScenarios } from "@azimuth/drills/all/run-scenarios.ts";
+import { outcomeOfAll, type ScenarioResult } from "@azimuth/drills/all/scenario-result.ts";
 import { findScenario, scenariosOf, type Scenario } from "@azimuth/drills/all/scenarios.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { startDrill, type RunningDrill } from "@azimuth/drills/run-drill.ts";
 import { randomSeeds } from "@azimuth/drills/run-steps.ts";
-import { durationText } from "@azimuth/harness/duration.ts";
-import { painter } from "@azimuth/harness/report/terminal-colours.ts";
+import { commandText } from "@azimuth/harness/programs/program.ts";
+import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
+import { pathInRepository } from "../real-repository.ts";
 import { quoteWord } from "../shell.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { onSomeCluster } from "./choose-cluster.ts";
 import { findServiceDrill, readScenario } from "./drill-files.ts";
+import { accept, findEarlier, readAccepted } from "./earlier-problems.ts";
 import { ScenarioPublisher } from "./publish-scenarios.ts";
 import { exitCodes, reportsFolder, writeFiles, writeHistory, writeReports } from "./report-files.ts";
 import { inComposeProject, runOnce, withCommandLine, type OpenedCluster, type RunDrill } from "./run-drill.ts";
@@ -28,64 +32,83 @@ import { inComposeProject, runOnce, withCommandLine, type OpenedCluster, type Ru
 export interface RunAll extends RunDrill {
   /** The names of the scenarios to run; all if there is none. */
   readonly only: readonly string[];
-  /** The options of the command line, except --only and --seed. */
-  readonly words: readonly string[];
+  /** The problem of the last run to check again. */
+  readonly recheck: string | undefined;
+  /** The problems of the last run to accept. An empty list accepts all that this run finds. */
+  readonly accept: readonly string[] | undefined;
+  readonly acceptedFile: string | undefined;
+  /** The typed options that a later command repeats. */
+  readonly options: NonNullable<AllResult["options"]>;
 }
 
-const widths = [43, 12, 10, 16] as const;
-const tones = { passed: "green", failed: "red", none: "yellow", untested: "yellow" } as const;
-
-/** Returns the drill with the service, and the scenarios. Throws a CommandError. */
-function planAll({ invocation }: CommandContext, command: RunAll): readonly [Drill, readonly Scenario[]] {
-  const drill = withCommandLine(findServiceDrill(invocation.folder, command), command);
-  if (drill.service === undefined) {
-    throw new CommandError("`drill all` needs a service: give --service and --request, or --service-from FILE.");
-  }
-  const all = scenariosOf(drill.service);
-  const chosen = command.only.map((name) => findScenario(name, drill.service) ?? unknownScenario(name, all));
-  return [drill, chosen.length === 0 ? all : chosen];
+interface Plan {
+  readonly command: RunAll;
+  readonly drill: Drill;
+  readonly chosen: readonly Scenario[];
+  readonly recheck: Recheck | undefined;
+  /** The path of the combined reports without an extension, and of the folder with those of the scenarios. */
+  readonly path: string;
+  isAccepted(key: string): boolean;
 }
 
 /** Returns the exit code. */
 export async function runAll(context: CommandContext, given: RunAll): Promise<number> {
-  const command = await inComposeProject(context, given);
-  const [drill, chosen] = planAll(context, command);
-  const replacement = (cluster: OpenedCluster) => runAndReport(context, cluster, { command, drill, chosen });
-  return onSomeCluster(context, drill, command, (own) => runOnce(context, drill, own, { replacement }));
+  if (given.accept?.length) {
+    accept(context, given.accept.map((name) => findEarlier(context, name, given.reports).problem), given.acceptedFile);
+    return 0;
+  }
+  const plan = planAll(context, await inComposeProject(context, given));
+  const replacement = (cluster: OpenedCluster) => runAndReport(context, cluster, plan);
+  return onSomeCluster(context, plan.drill, plan.command, (own) => runOnce(context, plan.drill, own, { replacement }));
 }
 
-async function runAndReport(
-  context: CommandContext, { deps, console }: OpenedCluster,
-  { command, drill, chosen }: { command: RunAll; drill: Drill; chosen: readonly Scenario[] },
-): Promise<number> {
-  const { print, invocation } = context;
-  const path = join(reportsFolder(context, command.reports), "all");
+/** Throws a CommandError. */
+function planAll(context: CommandContext, command: RunAll): Plan {
+  const recheck = command.recheck === undefined ? undefined : findEarlier(context, command.recheck, command.reports);
+  const drill = withCommandLine(findServiceDrill(context.invocation.folder, command), command);
+  if (drill.service === undefined) {
+    throw new CommandError("`drill all` needs a service: give --service and --request, or --service-from FILE.");
+  }
+  const all = scenariosOf(drill.service);
+  const names = recheck === undefined ? command.only : scenariosToRecheck(recheck.problem).map(({ only }) => only);
+  const chosen = names.map((name) => findScenario(name, drill.service) ?? unknownScenario(name, all));
+  const accepted = readAccepted(context, command.acceptedFile);
+  return {
+    command, drill, recheck, chosen: chosen.length === 0 ? all : chosen,
+    // A recheck keeps the report to which the numbers of the other problems refer.
+    path: join(reportsFolder(context, command.reports), recheck === undefined ? "all" : "recheck"),
+    isAccepted: (key) => command.accept !== undefined || accepted.some((entry) => entry.key === key),
+  };
+}
+
+async function runAndReport(context: CommandContext, { deps, console }: OpenedCluster, plan: Plan): Promise<number> {
+  const { command, drill, chosen, recheck, path, isAccepted } = plan;
+  const { print } = context;
   // The reports of an earlier run would be taken for this one's.
   if (command.only.length === 0) rmSync(path, { recursive: true, force: true });
   writeFiles(join(path, "all"), {});
   const [seed, began] = [command.seed ?? deps.random.integer(randomSeeds), deps.clock.wallNow()];
-  const words = command.words.map((word) => quoteWord(invocation.shell, word));
-  let line = invocation.line(["drill all", ...words].join(" "), invocation.defaultData);
-  const resultOf = (own: readonly ScenarioResult[], isComplete: boolean): AllResult => ({
-    version: 1, outcome: outcomeOfAll(own, isComplete), seed, began, ended: deps.clock.wallNow(), command: line,
-    scenarios: own,
+  const done: ScenarioResult[] = [];
+  let [current, secrets, isInterrupted] = [undefined as RunningDrill | undefined, new Secrets(), false];
+  const resultOf = (isComplete: boolean): AllResult => ({
+    version: 1, outcome: outcomeOfAll(done, isComplete), seed, began, ended: deps.clock.wallNow(),
+    ...describeRun(context, plan, { done, secrets }), scenarios: [...done],
   });
   const publisher = new ScenarioPublisher(deps, console, chosen, drill);
   const erase = context.columns === undefined ? "" : "\r\u001b[K";
-  let [current, isInterrupted] = [undefined as RunningDrill | undefined, false];
   const removeHandlers = onInterrupt(() => {
     print("\nEnding the scenario and healing its faults.\n");
     isInterrupted = true;
     void current?.stop();
   });
-  const done: ScenarioResult[] = [];
   const noun = chosen.length === 1 ? "scenario" : "scenarios";
+  if (recheck !== undefined) print(`Checking problem ${recheck.problem.number}: ${visibleLines(recheck.problem.title)}.\n`);
   print(`Running ${chosen.length} ${noun} of about 20 s each, or longer if a route gets few requests.\n\n`);
-  print(`${rowText(columns)}\n`);
+  print(`${headingText}\n`);
   try {
     await runScenarios({
-      drillDeps: deps, readFile: readScenario, isInterrupted: () => isInterrupted,
-      report: (message) => print(`${erase}  ${message}\n`),
+      drillDeps: deps, readFile: readScenario, isAccepted, report: (message) => print(`${erase}  ${message}\n`),
+      isInterrupted: () => isInterrupted || done.some((result) => recheck && hasRecurred(recheck.problem, result)),
       start(own, each, position) {
         current = startDrill(own, each, {
           watch({ event }) {
@@ -97,24 +120,18 @@ async function runAndReport(
         publisher.begin(position, each, current);
         return current;
       },
-      onResult(result, running, { secrets }) {
-        line = secrets.removeFrom(line);
+      onResult(result, running, kept) {
+        ({ secrets } = kept);
         done.push(result);
-        const cells = cellsOf(result).map(visibleLines);
-        const last = painter(context.colour)(cells.at(-1) ?? "", tones[stateOf(result)]);
-        print(`${erase}${rowText(cells.with(-1, last))}\n`);
-        publisher.update(resultOf([...done], false));
+        print(`${erase}${rowText(result, context)}\n`);
+        publisher.update(resultOf(false));
         if (result.verdict === undefined) return;
         writeReports(join(path, result.verdict.drill.name), result.verdict);
         // A large history takes long to write, and no signal is handled meanwhile.
         if (!isInterrupted) writeHistory(join(path, result.verdict.drill.name), running?.historyLines?.() ?? []);
       },
     }, { ...drill, seed }, chosen);
-    const all = resultOf(done, !isInterrupted);
-    const html = allHtml(all);
-    print(summaryText(context, all));
-    writeFiles(path, { html, xml: allJunit(all), json: `${JSON.stringify(allJson(all), undefined, 2)}\n` });
-    print(`Report: ${invocation.shown(`${path}.html`)}\n`);
+    const [all, html] = report(context, plan, resultOf(!isInterrupted));
     await publisher.finish(all, html);
     return exitCodes[all.outcome];
   } finally {
@@ -123,23 +140,53 @@ async function runAndReport(
   }
 }
 
-function rowText(cells: readonly string[]): string {
-  return cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  ").trimEnd();
+/** Returns the parts of the result that come from the command line, without credentials, and the problems. */
+function describeRun(
+  context: CommandContext, { command: { options }, drill }: Plan,
+  { done, secrets }: { done: readonly ScenarioResult[]; secrets: Secrets },
+): Pick<AllResult, "command" | "options" | "service" | "problems"> {
+  const { name, compose, url, run = "" } = drill.service ?? {};
+  const command = secrets.removeFrom(lineOf(context, options));
+  const isStored = command === lineOf(context, options);
+  const start = isStored ? shortLineOf(context, options) : command;
+  return {
+    command, options: isStored ? options : undefined,
+    service: secrets.removeFrom(name ?? compose ?? url ?? commandText(run)),
+    problems: listProblems(done, (number) => `${start} --recheck ${number}`),
+  };
 }
 
-function summaryText({ colour }: CommandContext, all: AllResult): string {
-  const paint = painter(colour);
-  const open = all.scenarios.filter((result) => stateOf(result) === "failed" || stateOf(result) === "none");
-  const section = (title: string, texts: readonly string[]): readonly string[] =>
-    (texts.length === 0 ? [] : ["", paint(title, "bold"), ...texts.map((text) => `  ${visibleLines(text)}`)]);
-  const ends = { passed: "passed", failed: "FAILED", none: "no verdict" } as const;
-  return `${[
-    ...open.flatMap((result) => ["", paint(result.title, "bold"),
-      ...detailsOf(all, result).map(([label, text]) => `  ${label.padEnd(12)}${visibleLines(text)}`)]),
-    ...section("Which routes need which service", needsOf(all).map(needText)),
-    ...section("Warnings", warningsOfAll(all)), ...section("Not tested, and assumed", limitsOf(all)), "",
-    `all: ${paint(ends[all.outcome], tones[all.outcome])}. ${tallyOf(all)}, in ${durationText(all.ended - all.began)}.`,
-  ].join("\n")}\n`;
+/** Returns the final result with its HTML report. */
+function report(context: CommandContext, plan: Plan, result: AllResult): readonly [AllResult, string] {
+  const { print, invocation: { folder, shown } } = context;
+  const { command, recheck, path } = plan;
+  const rechecked = recheck && judgeRecheck(recheck, result);
+  const all = rechecked ?? result;
+  const html = allHtml(all);
+  const file = command.serviceFrom && relative(folder, resolve(folder, command.serviceFrom)).replaceAll("\\", "/");
+  print(rechecked === undefined ? summaryText(all, context) : recheckText(rechecked, context));
+  writeFiles(path, {
+    html, xml: allJunit(all), json: `${JSON.stringify(allJson(all, basename(path)), undefined, 2)}\n`,
+    sarif: allSarif(all, { folder: pathInRepository(folder), file }),
+  });
+  if (command.accept !== undefined) accept(context, all.problems, command.acceptedFile);
+  if (recheck === undefined && all.problems.some(({ isAccepted }) => !isAccepted)) {
+    print(`To accept a problem: ${shortLineOf(context, command.options)} --accept NUMBER\n`);
+  }
+  print(`Report: ${shown(`${path}.html`)}\n`);
+  return [all, html];
+}
+
+function lineOf({ invocation }: CommandContext, options: RunAll["options"]): string {
+  const words = Object.entries(options).flatMap(([name, value]) =>
+    [value].flat().flatMap((each) => (each === true ? `--${name}` : [`--${name}`, each])));
+  return invocation.line(["drill all", ...words.map((word) => quoteWord(invocation.shell, word))].join(" "),
+    invocation.defaultData);
+}
+
+/** Returns the command with only the options that lead to its report, which has the others. */
+function shortLineOf(context: CommandContext, options: RunAll["options"]): string {
+  return lineOf(context, Object.fromEntries(Object.entries(options).filter(([name]) => /^(reports|(no-)?config)$/.test(name))));
 }
 
 function unknownScenario(name: string, scenarios: readonly Scenario[]): never {

@@ -67,6 +67,8 @@ export interface CommandDefinition<Input = unknown, Declared extends Flags = Fla
   readonly aliases?: readonly string[];
   /** The exit code when `run` throws, if not 1. */
   readonly errorExitCode?: number;
+  /** Returns the flags of an earlier run that this one repeats. They count as typed. */
+  recall?(folder: string, words: ParsedWords<Declared>): Promise<FlagValues | undefined>;
   /** Throws a UsageError for invalid input. */
   parse(words: ParsedWords<Declared>): Input;
   /** Resolves to the exit code; no value means 0. */

@@ -18,7 +18,7 @@ export interface SettingsLayout {
 /** The flags that select a cluster or concern one invocation, and would mislead as a default. */
 export const commandLineOnly: readonly string[] = [
   "config", "no-config", "data", "console", "drill", "replay", "debug", "accept", "json", "guard", "ignore-stdin",
-  "only",
+  "only", "recheck",
 ];
 
 const commandKey: SettingKey = {

@@ -8,9 +8,10 @@ import { usersStyle } from "../users/report/users-html.ts";
 import {
   cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, warningsOfAll, type AllResult,
 } from "./all-wording.ts";
-import type { ScenarioResult } from "./run-scenarios.ts";
+import type { ScenarioResult } from "./scenario-result.ts";
 
-const tones = { passed: "good", failed: "bad", none: "open", untested: "quiet" } as const;
+const tones =
+  { passed: "good", accepted: "good", known: "open", failed: "bad", none: "open", untested: "quiet" } as const;
 
 const style = `${timelineStyle}${usersStyle}
   .scenarios td, .scenarios th { text-align: left; }

@@ -1,26 +1,54 @@
-// Writes the result of `azimuth drill all` as JUnit XML with a test for each scenario, and as JSON.
-import { junitXml } from "@azimuth/problems/junit-xml.ts";
-import { cellsOf, detailsOf, limitsOf, needsOf, stateOf, warningsOfAll, type AllResult } from "./all-wording.ts";
+// Writes the result of `azimuth drill all` for programs: as JUnit XML with a test for each problem and each scenario, as
+// SARIF, and as JSON.
+import { junitXml, type JunitCase } from "@azimuth/problems/junit-xml.ts";
+import { problemsSarif } from "@azimuth/problems/sarif.ts";
+import type { ListedProblem } from "../problems/drill-problem.ts";
+import { problemLines } from "../problems/problem-text.ts";
+import {
+  cellsOf, detailsOf, limitsOf, needsOf, stateOf, tallyOf, warningsOfAll, type AllResult,
+} from "./all-wording.ts";
+import type { ScenarioResult } from "./scenario-result.ts";
+
+const outcomeByState =
+  { passed: "passed", accepted: "passed", failed: "failed", known: "failed", none: "none", untested: "untested" };
 
 export function allJunit(all: AllResult): string {
   return junitXml({
     title: "azimuth drills", name: "all", began: all.began, durationMs: all.ended - all.began,
     properties: { seed: all.seed }, output: [...warningsOfAll(all), ...limitsOf(all)].join("\n"),
-    cases: all.scenarios.map((result) => ({
-      name: result.title, skipped: result.untested,
-      failure: stateOf(result) === "failed" || stateOf(result) === "none"
-        ? detailsOf(all, result).map((line) => line.join(": ")).join("\n") : undefined,
-    })),
+    cases: [...all.problems.map(problemCase), ...all.scenarios.map((result) => scenarioCase(all, result))],
   });
 }
 
-export function allJson(all: AllResult): object {
+function problemCase(problem: ListedProblem): JunitCase {
+  const { title, key, summary, isAccepted } = problem;
+  const name = `${title} (${key})`;
+  return isAccepted ? { name, skipped: `accepted: ${summary}` }
+    : { name, failure: summary, details: problemLines(problem, { colour: false }).join("\n") };
+}
+
+function scenarioCase(all: AllResult, result: ScenarioResult): JunitCase {
+  const { began = 0, ended = 0 } = result.verdict?.times ?? {};
+  const failure = outcomeByState[stateOf(result)] === "failed" ? cellsOf(result).at(-1)
+    : detailsOf(all, result).map((line) => line.join(": ")).join("\n") || undefined;
+  return { name: result.title, skipped: failure ? undefined : result.untested, failure, durationMs: ended - began };
+}
+
+/** `folder` is the working directory in its repository. A problem without a line is shown at `file`. */
+export function allSarif(all: AllResult, { folder, file }: { folder: string; file: string | undefined }): string {
+  const error = all.outcome === "none" ? `The drill has no verdict: ${tallyOf(all)}.` : null;
+  return problemsSarif({ problems: all.problems.map((problem) => ({ ...problem, file })), error }, { folder });
+}
+
+/** `reports` is the name of the folder with the scenarios' own reports. */
+export function allJson(all: AllResult, reports = "all"): object {
   return {
     ...all, limits: limitsOf(all), warnings: warningsOfAll(all), dependencies: needsOf(all),
     scenarios: all.scenarios.map((result) => {
       const [title, usersFailed, outage, data, text] = cellsOf(result);
-      const report = result.verdict && `all/${result.verdict.drill.name}.json`;
-      return { only: result.only, title, outcome: stateOf(result), usersFailed, outage, data, result: text, report };
+      const report = result.verdict && `${reports}/${result.verdict.drill.name}.json`;
+      const outcome = outcomeByState[stateOf(result)];
+      return { only: result.only, title, outcome, usersFailed, outage, data, result: text, report };
     }),
   };
 }

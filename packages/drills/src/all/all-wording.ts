@@ -4,10 +4,11 @@ import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { listText } from "../compare/comparison.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { groupFindings } from "../findings/group-findings.ts";
-import type { RouteFinding } from "../users/checks/route-finding.ts";
+import type { ListedProblem } from "../problems/drill-problem.ts";
 import { assumptionText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
-import { fixByCause, summaryLines, warningTexts } from "../users/report/users-wording.ts";
-import { overloadAdvice, type ScenarioResult } from "./run-scenarios.ts";
+import { warningTexts } from "../users/report/users-wording.ts";
+import { overloadAdvice } from "./run-scenarios.ts";
+import { gapOf, hasFailed, openProblemsOf, type ScenarioResult } from "./scenario-result.ts";
 
 /** The result of all scenarios. It is also the JSON report, without the verdicts. */
 export interface AllResult {
@@ -19,6 +20,11 @@ export interface AllResult {
   readonly ended: number;
   /** The command line without --only. */
   readonly command: string;
+  /** Its options, for --recheck. They are absent if they contain a credential. */
+  readonly options?: Readonly<Record<string, string | true | readonly string[]>> | undefined;
+  /** The name of the service, or else its command or its address. */
+  readonly service: string;
+  readonly problems: readonly ListedProblem[];
   readonly scenarios: readonly ScenarioResult[];
 }
 
@@ -28,14 +34,20 @@ export interface Need {
   readonly notNeededBy: readonly string[];
 }
 
-const [fixesShown, warningsShown] = [2, 20];
+const warningsShown = 20;
 /** A route needs a service if this share of its requests failed in the scenario that silenced the service. */
 const neededShareMin = 0.05;
 
 export const columns = ["scenario", "users failed", "outage", "data", "result"] as const;
 
-export function stateOf({ verdict, untested }: ScenarioResult): DrillVerdict["outcome"] | "untested" {
-  return verdict === undefined || untested !== undefined ? "untested" : verdict.outcome;
+/** "accepted" has only accepted problems, and "known" only such as occur without a fault. */
+export function stateOf(result: ScenarioResult): DrillVerdict["outcome"] | "untested" | "accepted" | "known" {
+  const { verdict, untested, faultless = [] } = result;
+  if (gapOf(result) !== undefined) return "none";
+  if (verdict === undefined || untested !== undefined) return "untested";
+  if (!hasFailed(result)) return verdict.outcome === "failed" ? "accepted" : "passed";
+  const open = openProblemsOf(result);
+  return open.length > 0 && open.every(({ key }) => faultless.includes(key)) ? "known" : "failed";
 }
 
 export function cellsOf(result: ScenarioResult): readonly string[] {
@@ -49,16 +61,15 @@ export function cellsOf(result: ScenarioResult): readonly string[] {
   return [
     title, `${percent > 0 && percent < 1 ? "<1" : Math.round(percent)}%`,
     outage === null ? "-" : `${outage.isOngoing ? "over " : ""}${durationText(outage.ms)}`, dataText(verdict),
-    verdict.outcome === "failed" ? `FAILED: ${reasonText(verdict)}` : verdict.outcome === "none" ? "no verdict"
-      : "passed",
+    resultText(result),
   ];
 }
 
-function dataText({ users, findings, warnings }: DrillVerdict): string {
+function dataText({ users, findings, warnings, problems = [] }: DrillVerdict): string {
   const errors = users?.findings.filter(({ level }) => level === "error") ?? [];
   const lost = users?.verification?.lost ?? 0;
   const counts = [
-    ...(lost > 0 ? [`${lost} lost`] : []),
+    ...(lost > 0 ? [`${lost} ${problems.some(({ effect }) => effect === "Lost") ? "lost" : "missing"}`] : []),
     ...[...Map.groupBy(errors.filter(({ type }) => type !== "lost" || lost === 0), ({ type }) => type)]
       .map(([type, own]) => `${own.reduce((sum, { count }) => sum + count, 0)} ${type}`),
     ...(errors.length > 0 ? []
@@ -72,99 +83,27 @@ function dataText({ users, findings, warnings }: DrillVerdict): string {
   return !isChecked ? "not checked" : isPartial ? "partly checked" : "correct";
 }
 
-/** Returns a few words on why a drill has failed. Damaged data comes before failed requests. */
-function reasonText(verdict: DrillVerdict): string {
-  const { users, findings, assertions, guarantees } = verdict;
-  const [finding] = errorsOf(verdict);
-  const ofData = users?.verification?.lost ? "acknowledged requests were lost"
-    : finding !== undefined ? `${finding.route}, ${finding.type}${finding.table ? ` in ${finding.table}` : ""}`
-    : groupFindings(findings)[0]?.title;
-  const crashes = assertions.find(({ kind, result }) => kind === "crashes" && result === "failed");
-  if (ofData !== undefined) {
-    return [ofData, ...(crashes ? ["instances crashed"] : []), ...(haveHung(verdict) ? ["requests hung"] : [])]
-      .join("; ");
-  }
-  const group = mainCauseOf(verdict);
-  if (users?.absent?.[0] !== undefined) {
-    const absent = users.absent.length > 2 ? `${users.absent.length} instances` : listText(users.absent);
-    const isDeeper = group?.source !== undefined && group.cause !== "dead instance";
-    return `${absent} did not return${isDeeper ? `, ${group.cause} (${group.source})` : ""}`;
-  }
-  const failed = assertions.find(({ result }) => result === "failed");
-  if (failed === undefined) return guarantees.find(({ result }) => result === "violated")?.name ?? "";
-  if (crashes !== undefined) return crashes.actual;
-  const symptom = users?.recoveryMs === null ? "no recovery" : haveHung(verdict) ? "requests hung" : "";
-  const cause = group?.cause === "failover" ? `the other instances needed ${group.message.split(" ")[0]}`
-    : group?.source === undefined ? group?.cause : `${group.cause} (${group.source})`;
-  return [symptom, cause].filter(Boolean).join(", ") || failed.actual;
-}
-
-/**
- * Returns the findings that fail the drill, the largest first. A service that has not recovered leaves its work undone
- * too, which is then only a consequence.
- */
-function errorsOf({ users }: DrillVerdict): readonly RouteFinding[] {
-  return users?.findings.filter(({ level, type }) =>
-    level === "error" && (type !== "never completed" || users.recoveryMs !== null))
-    .sort((one, other) => other.count - one.count) ?? [];
-}
-
-function haveHung({ assertions }: DrillVerdict): boolean {
-  return assertions.some(({ kind, result }) => result === "failed" && kind === "userTimeouts");
+function resultText(result: ScenarioResult): string {
+  const [first, ...others] = openProblemsOf(result).filter(({ key }) => !result.faultless?.includes(key));
+  const reason = first?.title ?? result.verdict?.assertions.find((each) => each.result === "failed")?.actual;
+  return {
+    passed: "passed", accepted: "passed, with accepted problems", known: "only problems that need no fault",
+    none: "no verdict", untested: "not tested",
+    failed: `FAILED: ${reason}${others.length === 0 ? "" : `, and ${others.length} more`}`,
+  }[stateOf(result)];
 }
 
 function affectsOnlyCalls({ steps }: DrillVerdict["drill"]): boolean {
   return steps.every(({ fault }) => fault.kind === "answers" || fault.kind === "endpoint");
 }
 
-/** A dead instance fails some users of any service, so another cause comes first. So does one that has lasted. */
-function mainCauseOf({ users, times, drill }: DrillVerdict) {
-  const { causes: all = [], recoveryMs } = users ?? {};
-  // A fault on DynamoDB calls takes no capacity away, so its queue consists of requests that wait behind those calls.
-  const isOnCalls = affectsOnlyCalls(drill) && all.some(({ cause }) => /^(failed|slow) calls$/.test(cause));
-  const causes = all.filter(({ cause }) => !isOnCalls || cause !== "queue");
-  const lasting = causes.filter(({ ended }) => recoveryMs === null && ended > (times.faultsEnded + times.ended) / 2);
-  const [largest] = causes.filter(({ cause }) => cause !== "dead instance")
-    .toSorted((one, other) => other.failed + other.slow - one.failed - one.slow);
-  // A retry storm is what fills a queue.
-  return lasting.find(({ cause }) => cause === "retry storm") ?? lasting[0] ??
-    causes.find(({ cause }) => cause === "no healthy instance") ?? largest ?? causes[0];
-}
-
-/** Returns what a reader needs to know about a scenario that did not pass, each line with its label. */
-export function detailsOf(
-  { command }: AllResult, { only, verdict }: ScenarioResult,
-): readonly (readonly [string, string])[] {
-  if (verdict === undefined) return [];
-  const { assertions, findings, why, outcome, seed } = verdict;
-  return [
-    ...(why === null ? [] : [["Reason", why] as const]),
-    ...assertions.filter(({ result }) => result === "failed")
-      .map(({ name, actual }) => ["Expected", `${name}; actual: ${actual}`] as const),
-    ...summaryLines(verdict).filter(({ label, tone }) => tone === "bad" || label === "Cause")
-      .map(({ label, text }) => [label, text] as const),
-    ...groupFindings(findings).slice(0, 2)
-      .map(({ title, members }) => ["Finding", `${title}: ${members[0].message}`] as const),
-    ...(outcome === "failed" ? fixesOf(verdict).map((fix) => ["Fix", fix] as const) : []),
-    ...(verdict.limitedBy === "machine" ? [["Fix", overloadAdvice] as const] : []),
-    ["Repeat", `${command} --seed ${seed} --only ${only}`],
+/** Returns what a reader needs to know about a scenario without a verdict, each line with its label. */
+export function detailsOf({ command }: AllResult, result: ScenarioResult): readonly (readonly [string, string])[] {
+  const gap = gapOf(result);
+  return gap === undefined ? [] : [
+    ["Reason", gap.message], ...(gap.limitedBy === "machine" ? [["Fix", overloadAdvice] as const] : []),
+    ["Repeat", `${command} --seed ${result.verdict?.seed} --only ${result.only}`],
   ];
-}
-
-/** Returns advice for each kind of failure, in the order of `reasonText`. */
-function fixesOf(verdict: DrillVerdict): readonly string[] {
-  const { users, findings } = verdict;
-  const fixes = [...new Set(errorsOf(verdict).map(({ fix }) => fix))].slice(0, fixesShown);
-  if (fixes.length === 0 && findings[0] !== undefined) fixes.push(findings[0].fix);
-  if (fixes.length === 0 && users?.verification?.lost) {
-    fixes.push("Respond only after DynamoDB has acknowledged the write.");
-  }
-  const main = mainCauseOf(verdict)?.cause;
-  const hasCrashed = users?.zones.some(({ crashes }) => crashes > 0) === true;
-  // Requests that hang while calls fail are waiting for the retries.
-  const cause = hasCrashed ? "crash" : main === "failed calls" && haveHung(verdict) ? "slow calls" : main;
-  const isRelevant = fixes.length === 0 || hasCrashed || haveHung(verdict);
-  return [...fixes, ...(cause !== undefined && isRelevant ? [fixByCause[cause] ?? []].flat() : [])];
 }
 
 /** Returns a sentence for each thing that the run has not tested, and for what it has assumed. */
@@ -206,7 +145,7 @@ function describeUnrepeated({ only, title, verdict }: ScenarioResult): readonly 
 export function needsOf({ scenarios }: AllResult): readonly Need[] {
   return scenarios.flatMap((result) => {
     const { silenced, verdict } = result;
-    if (silenced === undefined || !/^(passed|failed)$/.test(stateOf(result))) return [];
+    if (silenced === undefined || /^(none|untested)$/.test(stateOf(result))) return [];
     const { failing = [], other = [] } = Object.groupBy(verdict?.users?.byRequest ?? [], ({ requests, failed }) =>
       (failed >= Math.max(2, neededShareMin * requests) ? "failing" : "other"));
     const namesOf = (routes: typeof other): readonly string[] => routes.map(({ name }) => name).sort();
@@ -221,9 +160,9 @@ export function needText({ service, neededBy, notNeededBy }: Need): string {
 }
 
 /** Returns a sentence for each suspicion that fails no scenario. One that recurs is shown for its first scenario. */
-export function warningsOfAll({ scenarios }: AllResult): readonly string[] {
+export function warningsOfAll({ scenarios, problems }: AllResult): readonly string[] {
   const all = scenarios.flatMap(({ title, verdict }) =>
-    (verdict === undefined ? [] : warningsOf(verdict).map(([kind, text]) => ({ kind, title, text }))));
+    (verdict === undefined ? [] : warningsOf(verdict, problems).map(([kind, text]) => ({ kind, title, text }))));
   const texts = [...Map.groupBy(all, ({ kind }) => kind).values()].map(([first, ...others]) => {
     const { size } = new Set(others.map(({ title }) => title).filter((title) => title !== first?.title));
     const recurrence = size === 0 ? "" : `, and ${size} more ${size === 1 ? "scenario" : "scenarios"}`;
@@ -233,13 +172,20 @@ export function warningsOfAll({ scenarios }: AllResult): readonly string[] {
     : [...texts.slice(0, warningsShown), `The scenarios' own reports have ${texts.length - warningsShown} more.`];
 }
 
-function warningsOf(verdict: DrillVerdict): readonly (readonly [kind: string, text: string])[] {
-  const { users, warnings } = verdict;
+/** Leaves out the warnings that are only weaker evidence of a listed problem. */
+function warningsOf(
+  verdict: DrillVerdict, problems: readonly ListedProblem[],
+): readonly (readonly [kind: string, text: string])[] {
+  const { users } = verdict;
+  const warnings = verdict.warnings.filter(({ type, table, fix }) => !problems.some((problem) =>
+    (problem.fix === fix || problem.kind === type.replaceAll(" ", "-")) &&
+    problem.places.some((place) => place.table === table)));
+  const ofRoutes = users?.findings.filter(({ level, route, fix }) => level === "warning" &&
+    !problems.some((problem) => problem.fix === fix && problem.routes.includes(route)));
   const stale = users?.causes.filter(({ cause }) => cause === "stale reads")
     .map(({ failed, example }) => `${failed} requests failed on stale reads; for example, ${example}.`);
   return [
-    ...users?.findings.filter(({ level }) => level === "warning").map(({ route, type, table, fix, message }) =>
-      [[route, type, table, fix].join(), message] as const) ?? [],
+    ...ofRoutes?.map(({ route, type, table, fix, message }) => [[route, type, table, fix].join(), message] as const) ?? [],
     ...[...stale ?? [], ...describeHealthCheck(verdict), ...warningTexts(users)]
       .map((text) => [text.replaceAll(/\d+/g, ""), text] as const),
     ...groupFindings(warnings).map(({ title, members }) => [title, `${title}: ${members[0].message}`] as const),
@@ -259,7 +205,10 @@ function describeHealthCheck({ users, drill, times }: DrillVerdict): readonly st
 
 /** For example "11 passed, 2 failed, 1 not tested". */
 export function tallyOf({ scenarios }: AllResult): string {
-  const names = { passed: "passed", failed: "failed", none: "without a verdict", untested: "not tested" } as const;
+  const names = {
+    passed: "passed", accepted: "with accepted problems", failed: "failed", known: "with problems that need no fault",
+    none: "without a verdict", untested: "not tested",
+  } as const;
   return Object.entries(names)
     .map(([state, name]) => [scenarios.filter((each) => stateOf(each) === state).length, name])
     .filter(([count]) => count !== 0).map((pair) => pair.join(" ")).join(", ");

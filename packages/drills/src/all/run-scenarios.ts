@@ -8,21 +8,10 @@ import type { DrillVerdict } from "../drill-verdict.ts";
 import type { RunningDrill } from "../run-drill.ts";
 import { KeptService } from "../service/kept-service.ts";
 import type { History } from "../verdict/history.ts";
+import { gapOf, resultOf, type ResultContext, type ScenarioResult } from "./scenario-result.ts";
 import { chooseZone, drillOf, scenarios, type Scenario } from "./scenarios.ts";
 
-export interface ScenarioResult {
-  /** The name for --only that repeats it. */
-  readonly only: string;
-  readonly title: string;
-  /** The service that it has silenced, if it shows which routes need that. */
-  readonly silenced?: string | undefined;
-  /** Absent if it did not run. */
-  readonly verdict?: DrillVerdict | undefined;
-  /** A clause if it did not run, or if its fault reached nothing. */
-  readonly untested?: string | undefined;
-}
-
-export interface ScenarioDeps {
+export interface ScenarioDeps extends Pick<ResultContext, "isAccepted"> {
   readonly drillDeps: DrillDeps;
   /** Returns the drill in a scenario's file. */
   readFile(name: string): Drill;
@@ -71,18 +60,21 @@ export async function runScenarios(
         : stopReason ?? findNoTarget(scenario, base, results);
       const hasWorked = results.some(({ verdict }) => verdict?.faults.length);
       let [running, verdict] = skipped === undefined ? await run(drill, position) : [];
-      for (let attempt = 1; verdict?.outcome === "none" && attempt < attemptsMax && !deps.isInterrupted(); attempt++) {
+      const judge = (own: DrillVerdict) => resultOf(named, own, { earlier: results, isAccepted: deps.isAccepted });
+      for (let attempt = 1; verdict !== undefined && attempt < attemptsMax && !deps.isInterrupted(); attempt++) {
+        const gap = gapOf(judge(verdict));
+        if (gap === undefined) break;
         const reason = hasNotBegun(verdict) && hasWorked ? "The service fails without a fault"
-          : verdict.limitedBy === "machine" ? (repeats++ < repeatsMax ? "The machine was overloaded" : undefined)
+          : gap.limitedBy === "machine" ? (repeats++ < repeatsMax ? "The machine was overloaded" : undefined)
           : attempt === 1 && hasRelapsed(verdict) ? "Users were slow or failed again just as the scenario ended"
           : undefined;
         if (reason === undefined) break;
-        const advice = verdict.limitedBy === "machine" ? ` ${overloadAdvice}` : "";
+        const advice = gap.limitedBy === "machine" ? ` ${overloadAdvice}` : "";
         deps.report(`${reason}, so the service is restarted and the scenario runs again.${advice}`);
         await kept.stop();
         [running, verdict] = await run(drill, position);
       }
-      const result = { ...named, verdict, untested: skipped ?? (verdict && describeUntouched(verdict)) };
+      const result = verdict === undefined ? { ...named, untested: skipped } : judge(verdict);
       results.push(result);
       deps.onResult(result, running, kept);
       if (verdict === undefined) continue;
@@ -127,16 +119,4 @@ function describeDamage({ users, faults }: DrillVerdict): string | undefined {
   if (users?.awaited !== undefined) return "has not replaced a broken connection";
   return users?.findings.some(({ type, level }) => level === "error" && /^(never completed|wrong|stale)$/.test(type))
     ? "may have kept a wrong state" : undefined;
-}
-
-function describeUntouched({ outcome, faults }: DrillVerdict): string | undefined {
-  return outcome === "passed" && faults.every(({ touched }) => touched === 0) ? "the fault affected no request"
-    : undefined;
-}
-
-/** A scenario whose fault concerns nothing that the service does leaves the others' verdict standing. */
-export function outcomeOfAll(results: readonly ScenarioResult[], isComplete: boolean): DrillVerdict["outcome"] {
-  const outcomes = results.flatMap(({ verdict }) => verdict?.outcome ?? []);
-  if (outcomes.includes("failed")) return "failed";
-  return !isComplete || outcomes.includes("none") || results.every(({ untested }) => untested) ? "none" : "passed";
 }

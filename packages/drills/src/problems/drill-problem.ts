@@ -2,11 +2,8 @@
 import type { Problem } from "@azimuth/problems/problem.ts";
 import type { ShownOperation } from "../users/checks/route-finding.ts";
 
-/** The gravest comes first. */
-export const severities = ["wrong data", "lasting failure", "outage", "waiting"] as const;
-
 export interface DrillProblem extends Omit<Problem, "check" | "isAccepted"> {
-  readonly severity: (typeof severities)[number];
+  readonly severity: "wrong data" | "lasting failure" | "outage" | "waiting";
   /** One word that labels the summary, such as "Lost". */
   readonly effect: string;
   /** Whether it also occurred where no fault had a part in it. */
@@ -24,6 +21,8 @@ export interface DrillProblem extends Omit<Problem, "check" | "isAccepted"> {
 export interface ListedProblem extends DrillProblem, Problem {
   /** Its position in the list, from 1. */
   readonly number: number;
+  /** `key`, and those of the same problem on other routes. */
+  readonly keys: readonly string[];
   /** The scenarios that showed it. The summary and the requests are those of the first. */
   readonly scenarios: readonly { readonly only: string; readonly title: string; readonly seed: number }[];
 }

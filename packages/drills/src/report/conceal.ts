@@ -4,7 +4,8 @@ import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 
 /** The members whose values are Azimuth's own terms, which programs compare. */
-const terms = /^(outcome|result|kind|type|level|cause|state|phase|scope|subject|limitedBy|instances?|zone|method)$/;
+const terms =
+  /^(outcome|result|kind|type|level|severity|cause|state|phase|scope|subject|limitedBy|instances?|zone|method)$/;
 
 export function withoutSecrets(verdict: DrillVerdict, secrets: Secrets | undefined): DrillVerdict {
   if (secrets === undefined) return verdict;

@@ -1,6 +1,7 @@
 // Writes the verdict of a drill in JUnit's XML, which continuous integration shows as tests: one for each assertion of
 // the drill and each guarantee of the database. An untested assertion or fault is a skipped test.
 import type { DrillVerdict } from "../drill-verdict.ts";
+import { problemLines } from "../problems/problem-text.ts";
 import { resilienceText } from "../resilience/resilience.ts";
 import { regionsSections } from "../regions/report/regions-text.ts";
 import { usersSections } from "../users/report/users-text.ts";
@@ -23,8 +24,11 @@ export function reportJunit(verdict: DrillVerdict): string {
   ];
   const resilience = resilienceText(verdict.resilience).join(" ");
   const summary = summaryLines(verdict).map(({ label, text }) => `${label}: ${text}`);
-  const sections = [["Summary", summary] as const, ...usersSections(verdict), ...regionsSections(regions)]
-    .filter(([, lines]) => lines.length > 0)
+  const problems = verdict.problems?.flatMap((problem) => problemLines(problem, { colour: false })) ?? [];
+  const sections = [
+    ["Problems", problems] as const, ["Summary", summary] as const, ...usersSections(verdict),
+    ...regionsSections(regions),
+  ].filter(([, lines]) => lines.length > 0)
     .map(([title, lines]) => [title, ...lines].join("\n  "));
   const figures = Object.entries({
     discardedWrites: regions?.discardedWrites.length,

@@ -5,6 +5,7 @@ import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { groupFindings } from "../findings/group-findings.ts";
 import type { Finding } from "../findings/finding.ts";
+import { problemLines, problemsHeadline } from "../problems/problem-text.ts";
 import { resilienceText, resilienceTitle } from "../resilience/resilience.ts";
 import { regionsSections } from "../regions/report/regions-text.ts";
 import { usersSections, usersSummaryText } from "../users/report/users-text.ts";
@@ -27,7 +28,7 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
     passed: paint("passed  ", "green"), failed: paint("FAILED  ", "red"), untested: paint("untested", "yellow"),
   };
   const { stats, faults, findings, warnings, guarantees, assertions, notes, application } = verdict;
-  const { outcome, why, drill, seed } = verdict;
+  const { outcome, why, drill, seed, problems = [] } = verdict;
   const section = (title: string, lines: readonly string[]): readonly string[] =>
     (lines.length === 0 ? [] : [`\n${paint(title, "bold")}`, ...lines.map((line) => `  ${line}`)]);
   const findingLines = (all: readonly Finding[], tone: "red" | "yellow"): readonly string[] => {
@@ -46,6 +47,8 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
   const output = typeof application?.exitedAt === "number" ? lastLines(application.output, outputLines) : "";
   const summary = verdict.scope === "calls" ? [callsOnlyText] : usersSummaryText(verdict, paint);
   const lines = [
+    ...section(problemsHeadline(problems),
+      problems.flatMap((problem, position) => problemLines({ ...problem, number: position + 1 }, { colour }))),
     ...(summary.length === 0 ? [] : ["", ...summary]),
     ...usersSections(verdict).flatMap(([title, own]) => section(title, own)),
     ...section(trafficTitle(verdict), stats.calls === 0 ? [] : trafficLines(verdict)),

@@ -87,7 +87,7 @@ const describers: Readonly<Record<OwnCause, (subject: Subject) => string>> = {
   "broken connection": ({ names }) => `${names} refused or closed connections, and no exit of a process was seen.`,
   "errors without failed calls"(subject) {
     const { length } = callsOf(subject);
-    const calls = length === 0 ? "without calling DynamoDB at all, as an open circuit breaker does"
+    const calls = length === 0 ? "without calling DynamoDB at all"
       : "although no DynamoDB call failed during those requests";
     const load = length === 0 ? "" : loadText(subject);
     return `${load}${subject.names} responded with errors ${calls}.${rotationText(subject)}`;

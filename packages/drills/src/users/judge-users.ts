@@ -8,6 +8,7 @@ import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
 import type { Drill, UserAssertion } from "../drill.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import { beforeFaultMs } from "../thresholds.ts";
+import type { ProblemEvidence } from "../problems/problem-evidence.ts";
 import { resultOf, untested, type AssertionResult } from "../verdict/assertion-result.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { noVerdict, untestedChecks, type Check } from "../verdict/outcome.ts";
@@ -46,6 +47,7 @@ export interface UsersJudgment {
   readonly notes: readonly string[];
   /** Whether the programs of `services` called each other, so that faults could act without a DynamoDB call. */
   readonly hasCallsBetweenPrograms: boolean;
+  readonly evidence: ProblemEvidence;
 }
 
 export function judgeUsers(given: UsersInput): UsersJudgment {
@@ -54,7 +56,8 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   const hasFaults = faults.length > 0;
   const routes = checkRoutes(isComplete ? input : { ...input, faults: [] }, record.stored);
   const workers = backendNamesOf(drill.service, "none");
-  const { users, causeByRequest } = measureUsers(record, times, { faults, routes, records, tolerate, workers });
+  const { users, causeByRequest, groups, describe } =
+    measureUsers(record, times, { faults, routes, records, tolerate, workers });
   const requests = countedRequests(record, times);
   const absent = findAbsentInstances(record.periods, times.faultsBegan);
   // What an outside fault has taken, only its author can bring back.
@@ -78,15 +81,18 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   const concernsAll = ({ spec, instances = [] }: LoggedFault): boolean => spec.kind === "command" ||
     spec.kind === "shift" || instances.some((name) => reach?.used.includes(serviceNameOf(name) ?? ""));
   const hasCallsBetweenPrograms = reach?.hasCalls === true;
+  const summary = {
+    ...users, deploymentNotes: record.deploymentNotes, ...(reach && { spared: reach.spared, unused: reach.unused }),
+    absent: isExpected ? absent.map(({ instance }) => instance) : [],
+  };
+  const { context, symptoms } = routes;
   return {
-    hasCallsBetweenPrograms,
-    summary: {
-      ...users, deploymentNotes: record.deploymentNotes, ...(reach && { spared: reach.spared, unused: reach.unused }),
-      absent: isExpected ? absent.map(({ instance }) => instance) : [],
-    },
+    hasCallsBetweenPrograms, summary,
+    evidence: { drill, record, faults, users: summary, context, symptoms, groups, describe },
     assertions: [
       ...judged.map(({ result }) => result), ...checkRouteFindings(users, drill.assertions),
-      ...(absence === undefined || assertsRecovery ? [] : [resultOf("every instance returns", false, absence)]),
+      ...(absence === undefined || assertsRecovery ? []
+        : [{ ...resultOf("every instance returns", false, absence), kind: "userRecovery" as const }]),
     ],
     touched: faults.map((fault) => requests.filter(({ instance, began, ended }) => began <= fault.until &&
       ((ended >= fault.began && concernsAll(fault)) ||

@@ -21,8 +21,8 @@ import type { ItemsRecord, RoutesResult } from "./checks/check-routes.ts";
 import { staleSpansOf } from "./checks/impairments.ts";
 import type { Verification } from "./checks/route-finding.ts";
 import { summarizeVerification } from "./checks/verification.ts";
-import { describeCauses } from "./describe-causes.ts";
-import { findCauses, type Causes } from "./find-causes.ts";
+import { describeCauses, describeGroup } from "./describe-causes.ts";
+import { findCauses, type CauseGroup, type Causes } from "./find-causes.ts";
 import { isFailedCall, Spans } from "./instance-activity.ts";
 import { Sources } from "./sources.ts";
 import { measureRecovery } from "./user-recovery.ts";
@@ -45,6 +45,12 @@ export interface ServiceRecord extends Pick<UsersSummary, "machine" | "trafficOu
   readonly overloads: readonly Overload[];
   /** A clause for each reason why the traffic does not cover the whole drill. */
   readonly gaps: readonly string[];
+}
+
+export interface MeasuredUsers extends Pick<Causes, "causeByRequest" | "groups"> {
+  readonly users: UsersSummary;
+  /** Returns the sentences on the cause of a group. */
+  describe(group: CauseGroup): string;
 }
 
 const namesMax = 20;
@@ -70,7 +76,7 @@ export function measureUsers(
     faults: readonly LoggedFault[]; routes: RoutesResult; records: readonly RequestRecord[]; tolerate?: Tolerate;
     workers: readonly string[];
   },
-): Pick<Causes, "causeByRequest"> & { readonly users: UsersSummary } {
+): MeasuredUsers {
   const { instances, machine, trafficOutput, skipped } = record;
   const requests = countedRequests(record, times);
   const calls = record.calls.filter(({ began, ended }) => ended >= times.began && began <= times.ended);
@@ -113,7 +119,7 @@ export function measureUsers(
     },
     machine, trafficOutput, skipped, ...(awaited.length > 0 && { awaited }), ...(dropped > 0 && { dropped }),
   };
-  return { users, causeByRequest: causes.causeByRequest };
+  return { ...causes, users, describe: (group) => describeGroup(evidence, causes, group) };
 }
 
 function countDropped(requests: readonly UserRequest[], periods: readonly InstancePeriod[]): number {

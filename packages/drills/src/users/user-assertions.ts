@@ -28,7 +28,7 @@ export interface UserEvidence extends Pick<UsersSummary, "findings" | "checks" |
 
 const userKinds: readonly string[] =
   ["userErrors", "userTimeouts", "userLatency", "userOutage", "userRecovery", "lost", "noHealthyInstance", "crashes"];
-const timeoutFailures: readonly UserRequest["failure"][] = ["timeout", "unfinished", "gateway timeout"];
+export const timeoutFailures: readonly UserRequest["failure"][] = ["timeout", "unfinished", "gateway timeout"];
 
 export function isUserAssertion(assertion: Assertion): assertion is UserAssertion {
   return userKinds.includes(assertion.kind);

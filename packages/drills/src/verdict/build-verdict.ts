@@ -9,6 +9,7 @@ import type { Finding } from "../findings/finding.ts";
 import { isIgnored } from "../findings/group-findings.ts";
 import { checkGuarantees } from "../guarantees/check-guarantees.ts";
 import { injectedEffect } from "../legacy-names.ts";
+import { findProblems } from "../problems/find-problems.ts";
 import { measureResilience } from "../resilience/resilience.ts";
 import { RegionsExamination } from "../regions/examine-regions.ts";
 import { findRegionOutages, type RegionOutage } from "../regions/region-outages.ts";
@@ -100,7 +101,10 @@ export function buildVerdict(history: History): DrillVerdict {
   const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
   return {
     version: 1, drill, seed, ...decision, ...(run.scope && { scope: run.scope }),
-    ...(users && { users: users.summary }),
+    ...(users && {
+      users: users.summary,
+      problems: decision.outcome === "failed" ? findProblems(users.evidence, { assertions, findings, guarantees }) : [],
+    }),
     times, faults, stats, resilience, findings, warnings, guarantees, assertions, application, events,
     // A router that restarts counts from zero again.
     ...(run.capacity && traffic.gaps.length === 0 && { capacity: run.capacity }),
@@ -218,7 +222,7 @@ function examine(
   const withExamples = (some: readonly Finding[]) =>
     regions?.addExamples(some, segments) ?? addExamples(some, segments);
   const isGlobal = (region: string | undefined, table: string): boolean => regional?.find(region, table) !== undefined;
-  const effects = { requests: records.filter(isOfApplication), tables, isGlobal };
+  const effects = { requests: records.filter(isOfApplication), tables, isGlobal, isScenario: drill.isScenario };
   return {
     findings: withExamples(evidence.findings), warnings: withExamples(evidence.warnings), assertions,
     guarantees: [...checkGuarantees(segments, traffic.clockErrorMs), ...regions?.guarantees ?? []],

@@ -18,6 +18,8 @@ export interface EffectEvidence {
   readonly tables: ReadonlyMap<string, TableDefinition>;
   /** Whether a region's table of this name is a replica of a global table. */
   readonly isGlobal?: (region: string | undefined, table: string) => boolean;
+  /** In a scenario of `drill all`, a strongly consistent read has withstood stale reads, and so has tested them. */
+  readonly isScenario?: boolean | undefined;
 }
 
 const reading = /^(GetItem|BatchGetItem|Query|Scan|ExecuteStatement|BatchExecuteStatement)$/;
@@ -46,7 +48,7 @@ function reaches(fault: Fault, { region, tables }: RequestRecord, { isGlobal }: 
     (!isOfReplication && !isNetworkFault(fault.kind) && region === fault.target);
 }
 
-function touches(fault: Fault, request: RequestRecord, { tables }: EffectEvidence): boolean {
+function touches(fault: Fault, request: RequestRecord, { tables, isScenario }: EffectEvidence): boolean {
   const { operation, input = "" } = request;
   switch (fault.kind) {
     case "answers": case "endpoint":
@@ -55,7 +57,7 @@ function touches(fault: Fault, request: RequestRecord, { tables }: EffectEvidenc
         (fault.table === undefined || request.tables.includes(fault.table)) &&
         (!namesKeys(fault) || hasKey(fault, request, tables));
     case "stale-reads":
-      return reading.test(operation) && !/"ConsistentRead":\s*true/.test(input);
+      return reading.test(operation) && (isScenario === true || !/"ConsistentRead":\s*true/.test(input));
     case "index-lag":
       return writing.test(operation) &&
         request.tables.some((name) =>

@@ -9,13 +9,20 @@ export type Check =
   | { readonly result: "untested"; readonly clause?: string; readonly reason?: NoVerdict };
 
 /** `hint` is a sentence that follows the clauses. */
-export function outcomeOf(checks: readonly Check[], hint = ""): Pick<DrillVerdict, "outcome" | "why" | "limitedBy"> {
-  if (checks.some(({ result }) => result === "failed")) return { outcome: "failed", why: null };
+export function outcomeOf(
+  checks: readonly Check[], hint = "",
+): Pick<DrillVerdict, "outcome" | "why" | "limitedBy" | "gap"> {
+  const gap = findGap(checks, hint);
+  if (checks.some(({ result }) => result === "failed")) return { outcome: "failed", why: null, ...(gap && { gap }) };
+  if (gap === undefined) return { outcome: "passed", why: null };
+  return { outcome: "none", why: gap.message, ...(gap.limitedBy && { limitedBy: gap.limitedBy }) };
+}
+
+function findGap(checks: readonly Check[], hint: string): NoVerdict | undefined {
   const open = checks.filter((check) => check.result === "untested");
-  if (open.length === 0) return { outcome: "passed", why: null };
+  if (open.length === 0) return undefined;
   const clauses = open.flatMap(({ clause }) => clause ?? []).join("; ");
-  const { message = `Untested: ${clauses}.${hint}`, limitedBy } = open.find(({ reason }) => reason)?.reason ?? {};
-  return { outcome: "none", why: message, ...(limitedBy && { limitedBy }) };
+  return open.find(({ reason }) => reason)?.reason ?? { message: `Untested: ${clauses}.${hint}` };
 }
 
 export function checkOf({ name, result, actual }: AssertionResult): Check {

@@ -1,15 +1,39 @@
 // What the checks of a service's responses and items share. Each check is a pure function of a drill's history.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
-import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import type { UserRequest, VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
 import type { IgnoreRule } from "../../findings/finding.ts";
 import type { DrillTimes } from "../../verdict/drill-times.ts";
 import type { Tolerate } from "../../verdict/tolerances.ts";
+import type { ProgramCall } from "../program-calls.ts";
+import type { RequestCalls } from "../request-calls.ts";
 import type { Impairments } from "./impairments.ts";
+import type { StoredItem } from "./item-states.ts";
+import type { ItemWrite } from "./item-writes.ts";
 import type { RouteCheck, RouteFinding } from "./route-finding.ts";
 
 export interface CheckResult {
   readonly checks: readonly RouteCheck[];
-  readonly findings: readonly RouteFinding[];
+  readonly findings: readonly Symptom[];
+}
+
+/** A finding before problems/diagnose-data.ts has looked for its cause. */
+export interface Symptom extends Omit<RouteFinding, "fix" | "normal" | "faulty"> {
+  readonly normal: OperationParts | undefined;
+  /** The requests that differ, the most typical first. */
+  readonly examples: readonly OperationParts[];
+}
+
+/** What a check knows about one user's request. */
+export interface OperationParts {
+  readonly attempts: readonly UserRequest[];
+  /** What to show of the last response. */
+  readonly content?: string;
+  readonly reads?: readonly VerifyingRead[];
+  readonly values?: readonly string[];
+  readonly writes?: readonly ItemWrite[];
+  readonly items?: readonly StoredItem[];
+  /** The calls to show besides its own. */
+  readonly calls?: readonly ProgramCall[];
 }
 
 /** What all checks use. */
@@ -20,6 +44,7 @@ export interface CheckContext {
   readonly records: readonly RequestRecord[];
   readonly times: DrillTimes;
   readonly impairments: Impairments;
+  readonly calls: RequestCalls;
   readonly ignore: readonly IgnoreRule[];
   readonly tolerate: Tolerate;
 }

@@ -1,9 +1,8 @@
 // Looks at what failed requests have left in DynamoDB. A request that was refused although all of it is stored has
 // misled its user. One that has left only some of its items is a warning, because another attempt may complete it.
-import { commonest, isAccepted, type CheckContext } from "./check-context.ts";
+import { commonest, isAccepted, type CheckContext, type Symptom } from "./check-context.ts";
 import type { ItemState, Route } from "./item-states.ts";
-import type { RouteFinding } from "./route-finding.ts";
-import { showItemState } from "./show-operation.ts";
+import { partsOfState } from "./show-operation.ts";
 
 /** These statuses leave open whether the request has had an effect. */
 const undecidedStatuses: readonly number[] = [408, 429, 499];
@@ -11,12 +10,12 @@ const undecidedStatuses: readonly number[] = [408, 429, 499];
 /** `states` are those of the route's failed requests, and `of` is the number of all its requests. */
 export function checkFailedItems(
   context: CheckContext, { name, norm, normal }: Route, states: readonly ItemState[], of: number,
-): readonly RouteFinding[] {
-  const finding = (members: readonly ItemState[], rest: Pick<RouteFinding, "type" | "level" | "message" | "fix">) => {
+): readonly Symptom[] {
+  const finding = (members: readonly ItemState[], rest: Pick<Symptom, "type" | "level" | "message">) => {
     const [first] = members;
     return first === undefined || isAccepted(context, { type: rest.type, route: name, table: null }) ? [] : [{
       ...rest, route: name, table: null, attributes: [], count: members.length, of,
-      normal: showItemState(context, normal), faulty: showItemState(context, first),
+      normal: partsOfState(normal), examples: members.map(partsOfState),
       message: `${members.length} of ${of} ${name} ${rest.message}`,
     }];
   };
@@ -28,20 +27,19 @@ export function checkFailedItems(
   // Without a bad call, the service may store what it refuses by design.
   const explained = single.filter((state) => problemOf(state) !== undefined);
   const statusOf = (members: readonly ItemState[]) => commonest(members.map(({ trace }) => trace.last.status));
-  const fix = "Store an id of the request in the item. If the item exists and has that id, respond with success.";
   return [
     ...finding(explained, {
-      type: "wrong", level: "error", fix,
+      type: "wrong", level: "error",
       message: `were refused with ${statusOf(explained)}, but are stored. They followed ` +
         `${commonest(explained.map(problemOf))}.`,
     }),
     ...finding(repeated, {
-      type: "wrong", level: "warning", fix,
+      type: "wrong", level: "warning",
       message: `were refused with ${statusOf(repeated)} when their users repeated them, because an earlier attempt ` +
         "had been stored. Those users were never told of a success.",
     }),
     ...finding(partial, {
-      type: "never completed", level: "warning", fix: "Write the items of a request in one transaction.",
+      type: "never completed", level: "warning",
       message: `failed after some of their writes, and left ${commonest(partial.map(lackOf))}, but their other items.`,
     }),
   ];

@@ -11,8 +11,7 @@ import { describeDeviation, explainDeviation, type Deviating } from "./describe-
 import { overlaps } from "./impairments.ts";
 import { RouteNorm, stateOf, storedByAddressOf, type ItemState, type Route, type StoredItems } from "./item-states.ts";
 import { listItemWrites, type ItemWrite } from "./item-writes.ts";
-import { isAccepted, type CheckContext, type CheckResult } from "./check-context.ts";
-import type { RouteFinding } from "./route-finding.ts";
+import { isAccepted, type CheckContext, type CheckResult, type Symptom } from "./check-context.ts";
 import { placed, runsOf, runsUnderFaults } from "./runs.ts";
 import { firstOf, traceRequests, type Trace, type Traces } from "./traces.ts";
 
@@ -148,7 +147,7 @@ function usableStates(
 /** `open` is the number of requests that lack an item or a write. */
 function judgeRoute(
   input: Input, route: Route, states: readonly ItemState[],
-): { readonly findings: readonly RouteFinding[]; readonly open: number } {
+): { readonly findings: readonly Symptom[]; readonly open: number } {
   const { context, stored } = input;
   const isOpen = ({ deviation: { type } }: Deviating): boolean => type === "lost" || type === "never completed";
   const members = placed(states, ({ trace }) => trace.last.instance).flatMap((state) => {
@@ -173,7 +172,7 @@ function judgeRoute(
 
 function judgeDeviation(
   { context }: Input, route: Route, all: readonly Deviating[],
-): readonly { readonly level: RouteFinding["level"]; readonly member: Deviating }[] {
+): readonly { readonly level: Symptom["level"]; readonly member: Deviating }[] {
   const { impairments, times, tolerate } = context;
   const { type, table, path } = (all[0] as Deviating).deviation;
   // Later requests may do the work, so the last ones before the end of the traffic prove nothing.

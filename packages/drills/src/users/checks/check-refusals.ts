@@ -3,20 +3,13 @@
 // route never gave it without a fault, and nearly each one followed a bad call or a read that could be stale.
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { explainedCountMin, explainedShareMin, steadyCountMin } from "../../thresholds.ts";
-import { commonest, isAccepted, type CheckContext } from "./check-context.ts";
-import type { RouteFinding } from "./route-finding.ts";
+import { commonest, isAccepted, type CheckContext, type Symptom } from "./check-context.ts";
 import { placed, runsOf, runsUnderFaults } from "./runs.ts";
-import { showOperation } from "./show-operation.ts";
 
 /** These statuses tell a client that another attempt may succeed. */
 const temporaryStatuses: readonly number[] = [408, 409, 412, 423, 424, 425, 429, 499];
-const fixes = {
-  refusal: "Respond with 503 if DynamoDB fails, and read consistently before you deny that an item exists.",
-  success: "Respond with an error if the data cannot be read or written. If the body reports the error, let " +
-    "`contains` say what a success has.",
-};
 
-export function checkRefusals(context: CheckContext): readonly RouteFinding[] {
+export function checkRefusals(context: CheckContext): readonly Symptom[] {
   const { began, faultsBegan } = context.times;
   // A repeated write may rightly be told that it has been seen before.
   const requests = context.requests.filter((each) => each.began >= began && (each.attempt === 1 || each.isRead));
@@ -43,7 +36,7 @@ function isMisleading({ failure, status }: UserRequest): boolean {
 
 function judge(
   context: CheckContext, members: readonly UserRequest[], { normal, of }: { normal: UserRequest; of: number },
-): RouteFinding | undefined {
+): Symptom | undefined {
   const { impairments } = context;
   const causes = members.map((request) =>
     impairments.badCallIn(request.instance, request, request.isRead) ?? impairments.badSourceIn(request));
@@ -57,7 +50,7 @@ function judge(
     type: "wrong", level: explained.length < explainedCountMin ? "warning" : "error", route: normal.name, table: null,
     attributes: ["(status)"], count: members.length, of,
     message: `${members.length} of ${of} ${normal.name} got ${got} after ${cause}; in the steady state none did.`,
-    fix: fixes[isRefusal ? "refusal" : "success"], normal: showOperation(context, { attempts: [normal] }),
-    faulty: showOperation(context, { attempts: [example], content: isRefusal ? example.body ?? "" : "" }),
+    normal: { attempts: [normal] },
+    examples: members.filter((_, position) => causes[position] === cause).map((request) => ({ attempts: [request] })),
   };
 }

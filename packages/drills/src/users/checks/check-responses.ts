@@ -9,10 +9,8 @@ import { listText } from "../../compare/comparison.ts";
 import { aftermathMs, explainedCountMin, explainedShareMin, pageSizeFactor, steadyCountMin } from "../../thresholds.ts";
 import { percentileOf } from "../../verdict/percentile.ts";
 import { Norm, type Difference } from "./differences.ts";
-import { commonest, isAccepted, type CheckContext, type CheckResult } from "./check-context.ts";
-import type { RouteFinding } from "./route-finding.ts";
+import { commonest, isAccepted, type CheckContext, type CheckResult, type Symptom } from "./check-context.ts";
 import { placed, runsOf, runsUnderFaults, type Placed } from "./runs.ts";
-import { showOperation } from "./show-operation.ts";
 
 type Answered = UserRequest & { readonly response: ResponseSummary };
 interface Member extends Placed {
@@ -23,8 +21,6 @@ interface Member extends Placed {
 const statusPath = "(status)";
 const bodyPath = "(body)";
 const differencesShown = 2;
-const fix = "Respond with an error if the data cannot be read or written. If the response is a deliberate fallback, " +
-  "accept it with `ignore`. If it reports the error in its body, let `contains` say what a success has.";
 
 export function checkResponses(context: CheckContext): CheckResult {
   const results = [...Map.groupBy(context.requests, ({ name }) => name)]
@@ -56,7 +52,7 @@ function checkRoute(context: CheckContext, route: string, all: readonly Answered
     .filter(({ difference: { path } }) => !isAccepted(context, { type: "wrong", route, table: null, path }));
   const judged = [...Map.groupBy(members, ({ difference }) => `${difference.kind} ${difference.path}`).values()]
     .flatMap((own) => judgeDifference(context, route, own));
-  const having = (level: RouteFinding["level"]) => judged.flatMap((each) => (each.level === level ? each.members : []));
+  const having = (level: Symptom["level"]) => judged.flatMap((each) => (each.level === level ? each.members : []));
   const wrong = new Set(having("error").map(({ request }) => request));
   // A repeated write may rightly be told that it has been seen before, but its user may not expect another result.
   const told = placed(repeated.map((request) => ({ request })), ({ request }) => request.instance).flatMap((sample) =>
@@ -97,7 +93,7 @@ function comparerOf(steady: readonly Answered[]): (request: Answered) => readonl
 
 function judgeDifference(
   context: CheckContext, route: string, all: readonly Member[],
-): readonly { readonly level: RouteFinding["level"]; readonly members: readonly Member[] }[] {
+): readonly { readonly level: Symptom["level"]; readonly members: readonly Member[] }[] {
   const { kind, path, isUncertain } = (all[0] as Member).difference;
   const runs = runsUnderFaults(runsOf(all), ({ request }) => context.impairments.isCalm(request));
   const members = runs.flatMap((run) => run.members);
@@ -125,26 +121,28 @@ function explain({ impairments }: CheckContext, request: UserRequest, earlierMs:
 }
 
 function describe(context: CheckContext, { level, members, normal, of }: {
-  level: RouteFinding["level"]; members: readonly Member[]; normal: Answered; of: number;
-}): RouteFinding {
+  level: Symptom["level"]; members: readonly Member[]; normal: Answered; of: number;
+}): Symptom {
   const byRequest = Map.groupBy(members, ({ request }) => request);
   const requests = [...byRequest.keys()].sort((one, other) => one.began - other.began);
   const causes = requests.map((request) => explain(context, request, aftermathMs));
   const cause = commonest(causes.filter(Boolean));
   const example = requests[causes.indexOf(cause)] ?? requests[0] as Answered;
-  const differences = (byRequest.get(example) ?? []).map(({ difference }) => difference)
-    .sort((one, other) => Number(other.kind === "loss") - Number(one.kind === "loss"));
-  const [shown, route] = [differences.slice(0, differencesShown), normal.name];
+  const shownOf = (request: Answered) => (byRequest.get(request) ?? []).map(({ difference }) => difference)
+    .sort((one, other) => Number(other.kind === "loss") - Number(one.kind === "loss")).slice(0, differencesShown);
+  const [shown, route] = [shownOf(example), normal.name];
   const found = listText(shown.map((each) => each.found).filter(Boolean));
   const usual = listText(shown.map((each) => each.usual));
   const when = example.attempt > 1 && !example.isRead ? "when their users repeated them"
     : cause === undefined ? "during the faults" : `after ${cause}`;
   return {
-    type: "wrong", level, route, table: null, count: requests.length, of, fix,
+    type: "wrong", level, route, table: null, count: requests.length, of,
     attributes: [...new Set(members.map(({ difference }) => difference.path))],
     message: `${requests.length} of ${of} ${route} got ${example.status}${found && ` with ${found}`}, ${when}; ` +
       `in the steady state each had ${usual}.`,
-    normal: showOperation(context, { attempts: [normal], content: usual }),
-    faulty: showOperation(context, { attempts: [example], content: found }),
+    normal: { attempts: [normal], content: usual },
+    examples: [...new Set([example, ...requests])].map((request) => ({
+      attempts: [request], content: listText(shownOf(request).map((each) => each.found).filter(Boolean)),
+    })),
   };
 }

@@ -3,15 +3,20 @@ import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import type { Drill } from "../../drill.ts";
 import type { LoggedFault } from "../../fault-log.ts";
+import { diagnoseSymptom, type DiagnosedSymptom } from "../../problems/diagnose-data.ts";
 import type { DrillTimes } from "../../verdict/drill-times.ts";
 import type { Tolerate } from "../../verdict/tolerances.ts";
+import { programCallsOf } from "../program-calls.ts";
+import { RequestCalls } from "../request-calls.ts";
 import { checkItems, traceItems, type ItemEvidence } from "./check-items.ts";
 import { checkRefusals } from "./check-refusals.ts";
 import { checkResponses } from "./check-responses.ts";
 import { Impairments, type ImpairmentInput } from "./impairments.ts";
 import type { StoredItems } from "./item-states.ts";
 import type { CheckContext, CheckResult } from "./check-context.ts";
-import { findVerificationFindings, verifyRequests, type Verified } from "./verification.ts";
+import type { RouteFinding } from "./route-finding.ts";
+import { showOperation } from "./show-operation.ts";
+import { findLostRequests, findVerificationFindings, verifyRequests, type Verified } from "./verification.ts";
 
 export interface RoutesInput {
   readonly drill: Pick<Drill, "ignore">;
@@ -27,14 +32,25 @@ export interface RoutesInput {
 /** What was read from DynamoDB for the check of items. */
 export interface ItemsRecord extends StoredItems, Pick<ItemEvidence, "descriptions" | "blindSpans"> {}
 
-export interface RoutesResult extends CheckResult {
+export interface RoutesResult extends Pick<CheckResult, "checks"> {
+  readonly findings: readonly RouteFinding[];
   readonly verified: readonly Verified[];
+  /** The findings and the lost requests, with their causes. */
+  readonly symptoms: readonly DiagnosedSymptom[];
+  readonly context: CheckContext;
 }
 
 export function contextOf({ drill, record, records, faults, times, tolerate }: RoutesInput): CheckContext {
+  const requests = record.requests.toSorted((one, other) => one.began - other.began);
+  let calls: RequestCalls | undefined;
   return {
-    requests: record.requests.toSorted((one, other) => one.began - other.began), records, times, tolerate,
-    ignore: drill.ignore ?? [], impairments: new Impairments({ ...record, faults, records }),
+    requests, records, times, tolerate, ignore: drill.ignore ?? [],
+    impairments: new Impairments({ ...record, faults, records }),
+    // Only a drill with a finding or a failure needs them.
+    get calls() {
+      calls ??= new RequestCalls(programCallsOf(records, record.calls), { ...record, requests }, times.faultsBegan);
+      return calls;
+    },
   };
 }
 
@@ -51,8 +67,21 @@ export function checkRoutes(input: RoutesInput, stored: ItemsRecord | null): Rou
   const ofReads = findVerificationFindings(context, verified, items?.immediateRoutes ?? []).filter((finding) =>
     finding.type !== "changed" || !ofItems.some(({ route, level, count }) =>
       route === finding.route && level === finding.level && count >= finding.count));
+  const found = [...ofItems, ...ofReads, ...(responses ? [...responses.findings, ...checkRefusals(context)] : [])]
+    .map((symptom) => diagnoseSymptom(context, symptom));
+  const lost = findLostRequests(verified).filter(({ route, count }) => !ofItems.some((each) =>
+    each.route === route && each.level === "error" && /^(lost|never completed)$/.test(each.type) && each.count >= count));
   return {
-    verified, checks: [...responses?.checks ?? [], ...items?.checks ?? []],
-    findings: [...ofItems, ...ofReads, ...(responses ? [...responses.findings, ...checkRefusals(context)] : [])],
+    verified, context, checks: [...responses?.checks ?? [], ...items?.checks ?? []],
+    findings: found.map((each) => findingOf(context, each)),
+    symptoms: [...found, ...lost.map((symptom) => diagnoseSymptom(context, symptom))],
+  };
+}
+
+function findingOf(context: CheckContext, { symptom, diagnosis: { fix }, example }: DiagnosedSymptom): RouteFinding {
+  const { normal, examples: _, ...finding } = symptom;
+  return {
+    ...finding, fix, normal: normal === undefined ? null : showOperation(context, normal),
+    faulty: showOperation(context, example),
   };
 }

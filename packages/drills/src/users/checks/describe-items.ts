@@ -1,91 +1,67 @@
 // Explains why the items of a request deviate from the steady state, and writes the finding for such requests.
 import { durationText } from "@azimuth/harness/duration.ts";
-import type { RouteFindingType } from "../../findings/finding.ts";
 import { aftermathMs } from "../../thresholds.ts";
 import type { Deviation, ItemState, Route } from "./item-states.ts";
 import type { ItemWrite } from "./item-writes.ts";
-import { commonest, type CheckContext } from "./check-context.ts";
-import type { RouteFinding } from "./route-finding.ts";
+import { commonest, type CheckContext, type Symptom } from "./check-context.ts";
 import type { Placed } from "./runs.ts";
-import { showItemState } from "./show-operation.ts";
+import { partsOfState } from "./show-operation.ts";
 import { firstOf } from "./traces.ts";
 
 export interface Deviating extends ItemState, Placed {
   readonly deviation: Deviation;
 }
 
-interface Explanation {
-  readonly sentence: string;
-  readonly fix: string;
-}
-
 /** An instance may hold a write for this long after its response, beyond the usual time. */
 const heldMs = 2_000;
-const respondLate = "Respond only after DynamoDB has acknowledged every write, and retry unprocessed items.";
-const makeIdempotent = "Derive the item's key from the request, or make the write conditional, so that a repetition " +
-  "changes nothing.";
-const fixByType: Partial<Readonly<Record<RouteFindingType, string>>> = {
-  "lost": respondLate, "duplicated": makeIdempotent, "changed": makeIdempotent,
-  "never completed": "Let the worker continue after an error, and let another one take over the work that it had " +
-    "begun. If it only needs longer, raise `traffic.settle`.",
-};
 
-/** Returns undefined if nothing in the request's own history explains the deviation. */
+/** Returns a sentence, or undefined if nothing in the request's own history explains the deviation. */
 export function explainDeviation(
   { impairments }: CheckContext, { lagMs }: Route, { trace, deviation: { type, table, workers = [] } }: Deviating,
-): Explanation | undefined {
+): string | undefined {
   const { last, writes } = trace;
-  const fix = fixByType[type] as string;
   const own = writes.filter((write) => write.table === table);
   const isExtra = type === "duplicated" || type === "changed";
   const { began } = firstOf(trace);
   const late = own.filter(({ isApplied }) => isApplied).slice(1).flatMap(({ instance, began: at }) =>
     impairments.periodIn(instance, ["paused", "cut off"], { began, ended: at }) ?? [])[0];
   if (isExtra && late !== undefined) {
-    return {
-      sentence: `${late.instance} wrote the later ones after ` +
-        `${late.state === "paused" ? "its pause" : "it was cut off"}.`,
-      fix: "A process may lose its lease at any moment. Make each write conditional on the lease's number, or derive " +
-        "the item's key from the request.",
-    };
+    return `${late.instance} wrote the later ones after ${late.state === "paused" ? "its pause" : "it was cut off"}.`;
   }
-  if (isExtra && last.attempt > 1) return { sentence: "The user repeated the request after a failed attempt.", fix };
+  if (isExtra && last.attempt > 1) return "The user repeated the request after a failed attempt.";
   const end = impairments.periodIn(last.instance, ["losing power", "killed", "stopped", "crashed"],
     { began: last.ended, ended: last.ended + lagMs + heldMs });
   if (!isExtra && end !== undefined && own.every(({ isApplied }) => !isApplied)) {
     const event = end.state === "crashed" ? "crashed" : end.state === "stopped" ? "was stopped" : "was killed";
-    return { sentence: `${last.instance} acknowledged them, and ${event} before that write.`, fix };
+    return `${last.instance} acknowledged them, and ${event} before that write.`;
   }
   const isUnwritten = own.some((write) =>
     !write.isApplied && !own.some(({ isApplied, key }) => isApplied && key === write.key));
   if (type === "lost" && !isUnwritten && own.some(({ isApplied }) => isApplied)) {
-    return {
-      sentence: "They were stored, and a later write removed them.",
-      fix: "Make a write conditional on the version that it has read, and undo only what was not acknowledged.",
-    };
+    return "They were stored, and a later write removed them.";
   }
   const span = { began, ended: Math.max(last.ended + lagMs, writes.at(-1)?.ended ?? 0) };
   const [worker] = workers.flatMap((name) =>
     impairments.periodIn(name, ["losing power", "killed", "stopped", "crashed", "paused", "cut off"], span) ?? []);
-  if (worker !== undefined) return { sentence: `${worker.instance} does this work, and was down at that time.`, fix };
+  if (worker !== undefined) return `${worker.instance} does this work, and was down at that time.`;
   const problem = [...own, ...writes].find((write) => write.problem !== undefined)?.problem ??
     [last, ...writes].map(({ instance }) => impairments.badCallIn(instance, span)).find(Boolean) ??
     impairments.badSourceIn(span);
-  if (problem !== undefined) return { sentence: `They followed ${problem}.`, fix };
+  if (problem !== undefined) return `They followed ${problem}.`;
   const lost =
     own.flatMap(({ instance }) => impairments.periodIn(instance, ["killed", "stopped", "crashed"], span) ?? []);
-  return lost[0] && { sentence: `${lost[0].instance} ended while it worked on them.`, fix };
+  return lost[0] && `${lost[0].instance} ended while it worked on them.`;
 }
 
 export function describeDeviation(context: CheckContext, route: Route, { level, members, writes }: {
-  level: RouteFinding["level"]; members: readonly Deviating[]; writes: readonly ItemWrite[];
-}): RouteFinding {
+  level: Symptom["level"]; members: readonly Deviating[]; writes: readonly ItemWrite[];
+}): Symptom {
   const distinct = [...Map.groupBy(members, ({ trace }) => trace).values()].map((own) => own[0] as Deviating)
     .sort((one, other) => one.trace.last.began - other.trace.last.began);
   const explanations = distinct.map((member) => explainDeviation(context, route, member));
-  const sentence = commonest(explanations.flatMap((each) => each?.sentence ?? []));
-  const position = explanations.findIndex((each) => each?.sentence === sentence);
-  const example = distinct[position] as Deviating;
+  const sentence = commonest(explanations.filter(Boolean));
+  const typical = distinct.filter((_, position) => explanations[position] === sentence);
+  const example = typical[0] as Deviating;
   const { type, table, found, usual } = example.deviation;
   const stop = type === "never completed" ? describeStop(context, table, writes) : undefined;
   const isRepeated = level === "warning" && example.trace.last.attempt > 1;
@@ -100,9 +76,7 @@ export function describeDeviation(context: CheckContext, route: Route, { level, 
     type, level, route: route.name, table, count: distinct.length, of: route.checked,
     message: sentences.flat().join(" "),
     attributes: [...new Set(members.flatMap(({ deviation }) => deviation.path ?? []))],
-    fix: isRepeated ? "Accept an idempotency key, and store it with the write."
-      : explanations[position]?.fix ?? fixByType[type] as string,
-    normal: showItemState(context, route.normal), faulty: showItemState(context, example),
+    normal: partsOfState(route.normal), examples: typical.map(partsOfState),
   };
 }
 

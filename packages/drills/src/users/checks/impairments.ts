@@ -34,6 +34,7 @@ const harmlessStates: readonly InstanceState[] = ["connected", "dead connection"
 export class Impairments {
   readonly #faults: readonly LoggedFault[];
   readonly #periods: readonly InstancePeriod[];
+  readonly #serviceCalls: readonly ServiceCall[];
   readonly #impaired: Spans;
   /** The periods in which a dependency was down, or an instance that uses it could not reach it. */
   readonly #outages: readonly InstancePeriod[];
@@ -44,6 +45,7 @@ export class Impairments {
   constructor({ faults, periods, calls, serviceCalls = [], records }: ImpairmentInput) {
     this.#faults = faults;
     this.#periods = periods;
+    this.#serviceCalls = serviceCalls;
     const used = new Set(periods.filter(({ state }) => state === "connected").map(({ peer }) => peer));
     this.#outages = periods.filter(({ instance, state }) => state === "unacknowledged data" ||
       (used.has(instance) && unavailableStates.includes(state)));
@@ -93,10 +95,25 @@ export class Impairments {
 
   /** Returns a noun phrase if reads were stale, or a dependency was down, in this time. */
   badSourceIn(span: Timed): string | undefined {
-    const isStale = staleSpansOf(this.#faults).some((stale) => overlaps(stale, span));
+    const name = this.lostDependencyIn(span);
+    return this.mayBeStale(span) ? "a read that could be stale" : name && `the loss of ${name}`;
+  }
+
+  mayBeStale(span: Timed): boolean {
+    return staleSpansOf(this.#faults).some((stale) => overlaps(stale, span));
+  }
+
+  /** Returns the name of a TCP dependency that was down in this time. */
+  lostDependencyIn(span: Timed): string | undefined {
     const down = this.#outages.find((period) => overlaps(period, span));
     const name = down?.peer ?? down?.instance;
-    return isStale ? "a read that could be stale" : name && `the loss of ${serviceNameOf(name) ?? name}`;
+    return name && (serviceNameOf(name) ?? name);
+  }
+
+  /** Like `lostDependencyIn`, but also finds an HTTP service that failed a call. */
+  failedDependencyIn(span: Timed): string | undefined {
+    return this.lostDependencyIn(span) ??
+      this.#serviceCalls.find((call) => call.failure !== null && overlaps(call, span))?.name;
   }
 
   periodIn(instance: string | null, states: readonly InstanceState[], span: Timed): InstancePeriod | undefined {

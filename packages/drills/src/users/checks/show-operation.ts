@@ -1,69 +1,69 @@
 // Writes one user's request for a report: its attempts, its DynamoDB calls, and the items that it has left.
 import { itemText } from "@azimuth/harness/data/item.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
-import type { UserRequest, VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
+import { lineText } from "@azimuth/problems/problem.ts";
+import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { showRequest } from "../../findings/show-request.ts";
-import type { Timed } from "../../verdict/raised-latency.ts";
-import { instanceOf, overlaps } from "./impairments.ts";
-import type { ItemState, StoredItem } from "./item-states.ts";
-import type { ItemWrite } from "./item-writes.ts";
-import type { CheckContext } from "./check-context.ts";
+import { durationOf } from "../../verdict/raised-latency.ts";
+import type { ProgramCall } from "../program-calls.ts";
+import type { CheckContext, OperationParts } from "./check-context.ts";
+import type { ItemState } from "./item-states.ts";
 import type { ShownOperation } from "./route-finding.ts";
-
-export interface OperationParts {
-  readonly attempts: readonly UserRequest[];
-  /** What to show of the last response. */
-  readonly content?: string;
-  readonly reads?: readonly VerifyingRead[];
-  readonly values?: readonly string[];
-  readonly writes?: readonly ItemWrite[];
-  readonly items?: readonly StoredItem[];
-}
 
 const linesMax = 12;
 
-export function showOperation({ records, impairments }: CheckContext, parts: OperationParts): ShownOperation {
-  const { attempts, content, reads = [], writes = [], items = [] } = parts;
-  const [{ began }, last] = [attempts[0] as UserRequest, attempts.at(-1) as UserRequest];
-  const { values = last.sent ?? [] } = parts;
-  const at = (time: number): string => `+${durationText(Math.max(0, time - began))}`;
+export function showOperation(context: CheckContext, parts: OperationParts): ShownOperation {
+  const { calls, impairments } = context;
+  const { content, writes = [], items = [] } = parts;
+  // A verification is repeated for seconds, and only a change of its result is of interest.
+  const reads = parts.reads?.filter(({ answer }, position, all) => answer !== all[position - 1]?.answer) ?? [];
+  const shown = parts.attempts.at(-1);
+  const attempts = shown === undefined ? [] : calls.attemptsOf(shown);
   const starts = new Set(writes.map((write) => write.began));
-  const later = records.filter((record) => record.began >= began - 1);
-  // Other requests may send the same values, such as a user's id, unless the trace has chosen them.
-  const isInTime = (record: Timed): boolean =>
-    parts.values !== undefined || [...attempts, ...reads].some((each) => overlaps(record, each));
-  const own = later.filter((record) =>
-    starts.has(record.began) || (isInTime(record) && values.some((value) => record.input?.includes(value))));
-  // A call without the request's values is attributed by its instance and its time.
-  const calls = own.length > 0 ? own : later.filter((record) =>
-    attempts.some((attempt) =>
-      (instanceOf(record) ?? attempt.instance) === attempt.instance && overlaps(record, attempt)));
-  const ended = Math.max(last.ended, reads.at(-1)?.ended ?? 0, writes.at(-1)?.ended ?? 0);
+  const own = [...new Set([
+    ...[...attempts, ...reads].flatMap((each) => calls.callsOf(each)), ...parts.calls ?? [],
+    ...calls.all.filter((call) => call.attempts.some((attempt) => starts.has(attempt.began))),
+    ...(shown === undefined || shown.isRead === true ? [] : calls.laterWritesOf(shown)),
+  ])].sort((one, other) => one.began - other.began);
+  const began = (attempts[0] ?? own[0])?.began ?? 0;
+  const ended = Math.max(began, ...[attempts, reads, own].map((list) => list.at(-1)?.ended ?? 0));
+  const lineOf = (event: Pick<UserRequest, "began" | "instance">, text: string): string =>
+    `+${durationText(Math.max(0, event.began - began))} ${event.instance ?? "no instance"}: ${text}`;
   return {
-    began, values,
+    began, values: parts.values ?? shown?.sent ?? [],
     attempts: limited([
-      ...attempts.map((attempt) =>
-        `${at(attempt.began)} ${attempt.instance ?? "no instance"}: ${outcomeText(attempt)}` +
-        `${attempt === last && content ? ` with ${content}` : ""}`),
-      ...reads.map((read) =>
-        `${at(read.began)} ${read.instance ?? "no instance"}: ${read.text ?? "the verification passed"}`),
+      ...attempts.map((attempt) => lineOf(attempt, attemptText(attempt, attempt === shown ? content : undefined))),
+      ...reads.map((read) => lineOf(read, read.text ?? "the verification passed")),
     ]),
-    calls: limited(calls.toSorted((one, other) => one.began - other.began).map((record) => {
-      const { what, end } = showRequest(record);
-      return `${at(record.began)} ${instanceOf(record) ?? "the service"}: ${what} on ${record.tables.join(", ")}: ` +
-        `${end}`;
-    })),
+    calls: limited(own.map((call) =>
+      lineOf({ ...call, instance: call.instance ?? "the service" }, callText(context, call)))),
     items: limited(items.map(({ table, item }) => `${table} ${itemText(item ?? {})}`)),
     faults: impairments.faultsIn({ began, ended }).map(({ fault }) => fault),
   };
 }
 
-/** Shows a traced request with what it has left. */
-export function showItemState(context: CheckContext, { trace, stateByTable }: ItemState): ShownOperation {
-  const { attempts, values, writes } = trace;
-  const items = [...stateByTable.values()].flatMap((state) => state.items);
-  return showOperation(context, { attempts, values, writes, items });
+/** Returns a traced request with what it has left. */
+export function partsOfState({ trace: { attempts, values, writes }, stateByTable }: ItemState): OperationParts {
+  return { attempts, values, writes, items: [...stateByTable.values()].flatMap((state) => state.items) };
+}
+
+function attemptText(attempt: UserRequest, content = attempt.body): string {
+  return `${attempt.name} got ${outcomeText(attempt)}${content ? ` with ${content}` : ""}`;
+}
+
+/** Equal results of consecutive attempts are counted. */
+function callText({ calls }: CheckContext, call: ProgramCall): string {
+  const runs: { readonly end: string; count: number }[] = [];
+  for (const { end } of call.attempts.map((attempt) => showRequest(attempt))) {
+    const last = runs.at(-1);
+    if (last?.end === end) last.count++;
+    else runs.push({ end, count: 1 });
+  }
+  const results = runs.map(({ end, count }) => (count === 1 ? end : `${end} (${count} attempts)`)).join(", then ");
+  const { site, table } = calls.placeOf(call);
+  return `${call.operation}${table ? ` on ${table}` : ""}${site ? ` at ${lineText(site)}` : ""}: ${results}, ` +
+    `in ${durationText(durationOf(call))}`;
 }
 
 function limited(lines: readonly string[]): readonly string[] {

@@ -4,9 +4,8 @@
 import { isDenial, type UserRequest, type VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
 import { listText } from "../../compare/comparison.ts";
 import { aftermathMs } from "../../thresholds.ts";
-import { commonest, isAccepted, type CheckContext } from "./check-context.ts";
-import type { RouteFinding, Verification } from "./route-finding.ts";
-import { showOperation } from "./show-operation.ts";
+import { commonest, isAccepted, type CheckContext, type Symptom } from "./check-context.ts";
+import type { Verification } from "./route-finding.ts";
 
 export interface Verified {
   readonly request: UserRequest;
@@ -60,17 +59,15 @@ export function summarizeVerification(verified: readonly Verified[]): Verificati
 /** `immediateRoutes` are known to store their items before they respond. */
 export function findVerificationFindings(
   context: CheckContext, verified: readonly Verified[], immediateRoutes: readonly string[],
-): readonly RouteFinding[] {
+): readonly Symptom[] {
   return [...Map.groupBy(verified, ({ request }) => request.name)].flatMap(([route, own]) => {
     const finding =
-      (members: readonly Verified[], rest: Pick<RouteFinding, "type" | "level" | "of" | "message" | "fix">) => {
+      (members: readonly Verified[], rest: Pick<Symptom, "type" | "level" | "of" | "message">) => {
       const [first] = members;
       if (first === undefined || isAccepted(context, { type: rest.type, route, table: null })) return [];
-      const normal = own.find(({ fate, reads }) => fate === "kept" && reads.length > 0 && reads.every(isKept));
-      const show = ({ request, reads }: Verified) => showOperation(context, { attempts: [request], reads });
       return [{
-        ...rest, route, table: null, attributes: [], count: members.length, faulty: show(first),
-        normal: normal === undefined ? null : show(normal), message: `${members.length} of ${rest.of} ${rest.message}`,
+        ...rest, ...examplesOf(members, own), route, table: null, attributes: [], count: members.length,
+        message: `${members.length} of ${rest.of} ${rest.message}`,
       }];
     };
     const having = (fate: Verified["fate"]): readonly Verified[] => own.filter((each) => each.fate === fate);
@@ -80,8 +77,8 @@ export function findVerificationFindings(
     ];
     const { repeated = [], single = [] } = Object.groupBy(having("different"), ({ request }) =>
       (request.attempt > 1 && request.isIdempotent !== true ? "repeated" : "single"));
-    const changed = (members: readonly Verified[], level: RouteFinding["level"], subject: string) => finding(members, {
-      type: "changed", level, of: own.length, fix: "Make the write idempotent, so that a retry changes nothing.",
+    const changed = (members: readonly Verified[], level: Symptom["level"], subject: string) => finding(members, {
+      type: "changed", level, of: own.length,
       message: `${route}${subject} are stored, but not as they were acknowledged. ${example(members)}`,
     });
     const stale = findStaleReads(context, own, immediateRoutes.includes(route));
@@ -91,20 +88,36 @@ export function findVerificationFindings(
         type: "stale", level: "error", of: own.length,
         message: `${route} were known to some instances, but ${listText(denying.sort())} still denied them after the ` +
           `recovery. ${example(having("partial"))}`,
-        fix: "Keep no data in the memory of one instance only, and let cached entries expire.",
       }),
       ...finding(stale.members, {
         type: "stale", level: stale.level, of: stale.of,
         message: `reads right after ${route} did not see that write${stale.cause}. ${example(stale.members)}`,
-        fix: "Read with ConsistentRead and not from an index or a cache, or return the written data in the response.",
       }),
       ...finding(stale.failed, {
         type: "wrong", level: "error", of: stale.of,
         message: `reads right after ${route} denied that write, after ${stale.failure}. ${example(stale.failed)}`,
-        fix: "Respond with an error if the data cannot be read.",
       }),
     ];
   });
+}
+
+/** Returns the requests of each route that their verification has found lost. A verdict counts them by themselves. */
+export function findLostRequests(verified: readonly Verified[]): readonly Symptom[] {
+  return [...Map.groupBy(verified, ({ request }) => request.name)].flatMap(([route, own]) => {
+    const lost = own.filter(({ fate }) => fate === "lost");
+    return lost.length === 0 ? [] : {
+      type: "lost", level: "error", route, table: null, attributes: [], count: lost.length, of: own.length,
+      message: `${lost.length} of ${own.length} acknowledged ${route} could not be read after the recovery: ` +
+        `${lost[0]?.evidence[0]?.text}.`,
+      ...examplesOf(lost, own),
+    };
+  });
+}
+
+function examplesOf(members: readonly Verified[], all: readonly Verified[]): Pick<Symptom, "normal" | "examples"> {
+  const partsOf = ({ request, reads }: Verified) => ({ attempts: [request], reads });
+  const normal = all.find(({ fate, reads }) => fate === "kept" && reads.length > 0 && reads.every(isKept));
+  return { normal: normal && partsOf(normal), examples: members.map(partsOf) };
 }
 
 /** A route that stores after its response, and is stale most of the time, is so by design. */

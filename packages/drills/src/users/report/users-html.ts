@@ -8,7 +8,7 @@ import type { RouteFinding, ShownOperation } from "../checks/route-finding.ts";
 import { totalOf } from "../user-assertions.ts";
 import type { FailureGroup, UsersSummary } from "../users-summary.ts";
 import {
-  countCells, countColumns, findingTitle, fixByCause, operationParts, periodText, phaseRows, sizeText, statusesText,
+  countCells, countColumns, findingTitle, operationParts, periodText, phaseRows, sizeText, statusesText,
   summaryLines, zoneColumns, zoneRecoveryNotes, zoneRow,
 } from "./users-wording.ts";
 
@@ -82,12 +82,10 @@ function findingHtml(finding: RouteFinding): string {
 
 function causeHtml(group: FailureGroup, verdict: DrillVerdict): string {
   const { cause, message, example } = group;
-  const fix = fixByCause[cause];
   return `<section class="card"><h3>${cause.charAt(0).toUpperCase()}${cause.slice(1)}
 <span class="quiet small">${sizeText(group)}, ${periodText(group, verdict)}</span></h3>
 <p>${escaped(message)}</p>
-<p><code>${escaped(example)}</code></p>
-${fix === undefined ? "" : `<p class="fix">${escaped(fix)}</p>`}</section>`;
+<p><code>${escaped(example)}</code></p></section>`;
 }
 
 function lostHtml({ times }: DrillVerdict, { verification }: UsersSummary): string {
@@ -98,7 +96,6 @@ function lostHtml({ times }: DrillVerdict, { verification }: UsersSummary): stri
   return `<h2>Lost requests</h2>
 <section class="card"><p>${lost} of ${acknowledged} acknowledged requests failed their verification.
 ${escaped(message ?? "")}</p>
-<p class="fix">Respond only after DynamoDB has acknowledged the write.</p>
 <details><summary>The first ${lines.length}</summary>${listHtml(lines)}</details></section>`;
 }
 

@@ -5,7 +5,7 @@ import type { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import type { DrillVerdict } from "../../drill-verdict.ts";
 import type { RouteFinding, ShownOperation } from "../checks/route-finding.ts";
 import {
-  countColumns, findingTitle, fixByCause, operationParts, periodText, phaseRows, sizeText, statusesText, summaryLines,
+  countColumns, findingTitle, operationParts, periodText, phaseRows, sizeText, statusesText, summaryLines,
   zoneColumns, zoneRecoveryNotes, zoneRow,
 } from "./users-wording.ts";
 
@@ -29,7 +29,6 @@ export function usersSections(verdict: DrillVerdict): readonly Section[] {
   const zones = users.zones.map(zoneRow);
   const causes = outcome === "passed" ? [] : users.causes.flatMap((group) => [
     `${group.cause}: ${sizeText(group)}, ${periodText(group, verdict)}`, `  ${visible(group.example)}`,
-    ...(fixByCause[group.cause] === undefined ? [] : [`  Fix: ${fixByCause[group.cause]}`]),
   ]);
   const crashed = users.zones.find(({ crashes }) => crashes > 0);
   const output = lastLines(crashed?.output ?? "", outputLines);
@@ -55,7 +54,7 @@ function findingLines(finding: RouteFinding): readonly string[] {
   ]);
   return [
     findingTitle(finding), `  ${finding.message}`, ...linesOf("A normal request", finding.normal),
-    ...linesOf("One that differs", finding.faulty), `  Fix: ${finding.fix}`,
+    ...linesOf("One that differs", finding.faulty), ...(finding.level === "error" ? [] : [`  Fix: ${finding.fix}`]),
   ].map(visible);
 }
 

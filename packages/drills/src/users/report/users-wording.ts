@@ -7,7 +7,7 @@ import type { DrillVerdict } from "../../drill-verdict.ts";
 import { assumptionText, sparedText } from "./assumptions.ts";
 import { hasVerification } from "../../service/service-drill.ts";
 import type { RouteFinding, ShownOperation } from "../checks/route-finding.ts";
-import type { Cause, FailureGroup, RouteUsers, UserCounts, UsersSummary, ZoneUsers } from "../users-summary.ts";
+import type { FailureGroup, RouteUsers, UserCounts, UsersSummary, ZoneUsers } from "../users-summary.ts";
 
 /** One line of the summary, such as ["Users", "912 requests, none failed"]. */
 export interface SummaryLine {
@@ -18,31 +18,6 @@ export interface SummaryLine {
 
 export const callsOnlyText = "Only DynamoDB calls were measured. The drill has no service, so its faults spare the " +
   "application's own processes, and nothing is known about its users.";
-
-/** What to change for each cause. docs/guides/services.md has an example of most. */
-export const fixByCause: Readonly<Record<Cause, string | undefined>> = {
-  "dead instance": "Some of these failures are unavoidable. Quicker health checks, or retries in clients, reduce them.",
-  "dead dependency": "Give its calls a short timeout, and serve without it if you can. " +
-    "If it has only one zone, run it in more.",
-  "dead connection": "Give the client a socket timeout, or TCP keepalive with a user timeout, so that it reconnects.",
-  "no reconnection": "Reconnect after a connection error, or use a pool that replaces broken connections.",
-  "failover": "Let every instance serve by itself, or shorten the time until another one takes over.",
-  "large headers": "Send fewer or smaller cookies and headers.",
-  "crash": "Handle the error that the instance's output shows, in the HTML report or in its container's log.",
-  "no healthy instance": "Let the health check test only the instance itself, or let the load balancer fail open.",
-  "slow network": "Shift traffic away from an impaired zone, or raise the timeouts.",
-  "failed calls": "Retry with backoff, serve from a cache, or move traffic away from where the calls fail.",
-  "rejected calls": "Handle that error. If the retry of an applied write causes it, make the write idempotent.",
-  "slow calls": "Give each DynamoDB call, with its retries, a timeout that is shorter than your users'.",
-  "retry storm": "Retry in one layer only, with a budget, and cancel the work that nobody waits for.",
-  "queue": "Give each instance half as much capacity again, and reject requests when its queue is long.",
-  "no response": "Look for a lock, a pool or a dependency that the instance waits for without a timeout.",
-  "broken connection": "Look for a worker that dies, or a limit on connections.",
-  "errors without failed calls": "Look for state that outlasts a fault, such as a circuit breaker that never closes.",
-  "stale reads": "Use ConsistentRead for what was just written, or use the result of the write itself.",
-  "machine": "Lower the rate.",
-  "unknown": undefined,
-};
 
 const labelByType: Readonly<Record<RouteFinding["type"], string>> = {
   "wrong": "Wrong", "lost": "Lost", "duplicated": "Duplicated", "changed": "Changed", "never completed": "Incomplete",

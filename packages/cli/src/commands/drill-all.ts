@@ -1,0 +1,55 @@
+// Declares `azimuth drill all`.
+import { UsageError } from "../command-error.ts";
+import { defineCommand } from "../parser/definition.ts";
+import { drillFlags, hostFlags, parseDrillFlags, parseHostFlags } from "./drill.ts";
+import { serviceFlags } from "./service-flags.ts";
+
+/** These flags concern one run, so no later command repeats them. */
+const unrepeatedFlags: readonly string[] = ["only", "seed", "recheck", "accept"];
+
+export const drillAll = defineCommand({
+  name: "drill all",
+  summary: "Try every kind of failure on your HTTP service",
+  details: "It starts the service in three zones, and runs the scenarios in turn: each zone is lost, the instances " +
+    "restart, and DynamoDB fails in seven ways. It then lists each problem once, with its place and its fix. It uses " +
+    "the running cluster, or else starts a temporary one. Ctrl-C ends it and reports the finished scenarios. See " +
+    "docs/guides/services.md.\n\nExit codes: 0 passed or fixed, 1 failed, 2 no verdict.",
+  arguments: [{
+    name: "PROBLEM", optional: true, repeatable: true,
+    description: "With --accept: the number of a problem of the last run, which is accepted without a new run",
+  }],
+  flags: {
+    only: { value: "SCENARIO", repeatable: true, description: "Run only this scenario, such as lost-responses" },
+    recheck: { value: "PROBLEM", description: "Check whether this problem of the last run is fixed, with its options" },
+    accept: { description: "Record the problems, so that later runs fail only for new ones" },
+    accepted: { value: "FILE", description: "The file for --accept (default: azimuth-accepted.json)" },
+    setup: drillFlags.setup, seed: drillFlags.seed, reports: drillFlags.reports, ...serviceFlags, ...hostFlags,
+  },
+  examples: [
+    ["azimuth drill all --service 'npm start' --request 'GET /products'", "Run every scenario"],
+    ["azimuth drill all --service-from shop.yaml --only silence", "Run one, with the service and traffic of a file"],
+    ["azimuth drill all --recheck 1", "Check whether the first problem is fixed"],
+    ["azimuth drill all --accept 2 3", "Accept the second and the third problem"],
+  ],
+  errorExitCode: 2,
+  async recall(folder, { flags: { recheck, reports }, args }) {
+    if (recheck === undefined && args.length === 0) return undefined;
+    return (await import("../drills/earlier-problems.ts")).readEarlierRun(folder, reports)?.options;
+  },
+  parse({ flags, typedFlags = flags, args }) {
+    const { recheck, accept, accepted, only = [] } = flags;
+    if (args.length > 0 && !accept) {
+      throw new UsageError(`${args[0]} needs an option before it, such as --accept, --only or --service-from`);
+    }
+    if (recheck !== undefined && (accept || only.length > 0)) {
+      throw new UsageError(`--recheck cannot be combined with ${accept ? "--accept" : "--only"}`);
+    }
+    return {
+      kind: "run-all", file: "all", run: undefined, only: only.flatMap((names) => names.split(",")), recheck,
+      accept: accept && args.flatMap((names) => names.split(",")), acceptedFile: accepted,
+      ...parseDrillFlags(flags), ...parseHostFlags(flags, typedFlags),
+      options: Object.fromEntries(Object.entries(typedFlags).filter(([name]) => !unrepeatedFlags.includes(name))),
+    };
+  },
+  run: async (context, input) => (await import("../drills/run-all.ts")).runAll(context, input),
+});

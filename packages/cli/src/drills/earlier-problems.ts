@@ -1,0 +1,67 @@
+// Reads the problems of the last `azimuth drill all` from its report, so that --recheck and --accept can name one by its
+// number, and keeps the file of accepted problems.
+import { writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import type { AllResult } from "@azimuth/drills/all/all-wording.ts";
+import type { Recheck } from "@azimuth/drills/all/recheck.ts";
+import type { ListedProblem } from "@azimuth/drills/problems/drill-problem.ts";
+import { isJson, visible } from "@azimuth/harness/data/item.ts";
+import { readOptionalText } from "@azimuth/harness/programs/real-text-file.ts";
+import { acceptedFileDefault, acceptedText, parseAccepted, type AcceptedEntry } from "@azimuth/problems/accepted-file.ts";
+import { placeText } from "@azimuth/problems/problem.ts";
+import { CommandError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+import { reportsDefault } from "./report-files.ts";
+
+type EarlierRun = Pick<AllResult, "problems" | "options">;
+
+/** Returns undefined if the folder has no such report. */
+export function readEarlierRun(folder: string, reports = reportsDefault): EarlierRun | undefined {
+  const isProblem = (each: unknown): boolean =>
+    isJson(each) && ["keys", "scenarios", "routes", "places"].every((name) => Array.isArray(each[name]));
+  try {
+    const report = JSON.parse(readOptionalText(resolve(folder, reports, "all.json"))?.trim() ?? "") as EarlierRun;
+    return report.problems.every(isProblem) ? report : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** `name` is a problem's number or its key. Throws a CommandError. */
+export function findEarlier({ invocation }: CommandContext, name: string, reports = reportsDefault): Recheck {
+  const { problems: earlier } = readEarlierRun(invocation.folder, reports) ?? {};
+  if (earlier === undefined) {
+    throw new CommandError(`There is no list of problems in ${join(reports, "all.json")}: run \`drill all\` first.`);
+  }
+  const problem = earlier.find(({ number, keys }) => String(number) === name || keys.includes(name));
+  if (problem !== undefined) return { problem, earlier };
+  throw new CommandError(`The last run has no problem ${visible(name)}; it found ${earlier.length || "none"}.`);
+}
+
+/** Throws a CommandError. */
+export function readAccepted({ invocation }: CommandContext, file = acceptedFileDefault): readonly AcceptedEntry[] {
+  const entries = parseAccepted(read(resolve(invocation.folder, file)), file);
+  if (typeof entries === "string") throw new CommandError(entries);
+  return entries;
+}
+
+/** No entry is dropped, because a timed fault does not show every problem in every run. Throws a CommandError. */
+export function accept(context: CommandContext, problems: readonly ListedProblem[], file = acceptedFileDefault): void {
+  const entries = problems.flatMap(({ keys, title, routes, places: [place = {}] }) =>
+    keys.map((key) => ({ key, call: placeText(place) || routes.join(", "), summary: title })));
+  const text = acceptedText(readAccepted(context, file), "drill all", entries, false);
+  try {
+    writeFileSync(resolve(context.invocation.folder, file), text);
+  } catch (error) {
+    throw new CommandError(`${file} cannot be written: ${(error as Error).message}.`);
+  }
+  for (const { number, title } of problems) context.print(`${file} now accepts problem ${number}: ${visible(title)}.\n`);
+}
+
+function read(path: string): string | undefined {
+  try {
+    return readOptionalText(path);
+  } catch (error) {
+    throw new CommandError(`${path} cannot be read: ${(error as Error).message}.`);
+  }
+}

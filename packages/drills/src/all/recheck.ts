@@ -1,0 +1,66 @@
+// Decides whether a problem of an earlier run is fixed, from a repetition of the scenarios that showed it. Its absence
+// counts only if those scenarios could have shown it again.
+import type { DrillVerdict } from "../drill-verdict.ts";
+import type { ListedProblem } from "../problems/drill-problem.ts";
+import type { AllResult } from "./all-wording.ts";
+import type { ScenarioResult } from "./scenario-result.ts";
+
+export interface Recheck {
+  readonly problem: ListedProblem;
+  /** All problems of the earlier run. */
+  readonly earlier: readonly ListedProblem[];
+}
+
+export interface RecheckResult extends AllResult {
+  /** A sentence such as "Problem 1 is fixed." */
+  readonly conclusion: string;
+}
+
+const scenariosMax = 2;
+/** These kinds show only when a request has failed and is repeated. */
+const repetitionKinds: readonly string[] = ["duplicate", "skipped-repetition"];
+
+/** Returns the scenarios that showed the problem most often. */
+export function scenariosToRecheck({ scenarios }: ListedProblem): ListedProblem["scenarios"] {
+  return scenarios.slice(0, scenariosMax);
+}
+
+export function hasRecurred({ keys }: ListedProblem, { verdict }: ScenarioResult): boolean {
+  return verdict?.problems?.some(({ key }) => keys.includes(key)) === true;
+}
+
+/** The result lists the problem if it has recurred, and any new one. The other known problems do not count. */
+export function judgeRecheck({ problem, earlier }: Recheck, all: AllResult): RecheckResult {
+  const isSame = (one: ListedProblem, other: ListedProblem): boolean => one.keys.some((key) => other.keys.includes(key));
+  const { number, check } = problem;
+  const again = all.problems.filter((each) => isSame(each, problem))
+    .map((each) => ({ ...each, number, check, isAccepted: false }));
+  const added = all.problems.filter((each) => !each.isAccepted && !earlier.some((known) => isSame(each, known)))
+    .map((each, position) =>
+      ({ ...each, number: earlier.length + position + 1, check: `${all.command} --only ${each.scenarios[0]?.only}` }));
+  const conclude = (outcome: AllResult["outcome"], clause: string): RecheckResult =>
+    ({ ...all, outcome, problems: [...again, ...added], conclusion: `Problem ${number} ${clause}.` });
+  if (again.length > 0) return conclude("failed", "is still there");
+  if (added.length > 0) return conclude("failed", "did not recur, but another one has appeared");
+  const lack = findLackOfEvidence(problem, all.scenarios);
+  return lack === undefined ? conclude("passed", "is fixed") : conclude("none", `could not be checked: ${lack}`);
+}
+
+function findLackOfEvidence(problem: ListedProblem, results: readonly ScenarioResult[]): string | undefined {
+  const { kind, severity, routes, normal } = problem;
+  const isOfData = severity === "wrong data";
+  // A slow machine leaves the checks of data valid.
+  const isSound = ({ why, gap }: DrillVerdict): boolean =>
+    why === null && (gap === undefined || (isOfData && gap.limitedBy === "machine"));
+  const open = results.find(({ verdict }) => verdict === undefined || !isSound(verdict));
+  if (open !== undefined) return `"${open.title}" has no verdict on it`;
+  const users = results.flatMap(({ verdict }) => verdict?.users ?? []);
+  const checks = users.flatMap((each) => each.checks);
+  const subject = normal?.items.length ? "items" : "responses";
+  const unchecked = routes.find((route) =>
+    !checks.some((each) => each.route === route && each.subject === subject && (each.checked > 0 || !isOfData)));
+  if (unchecked !== undefined) return `the ${subject} of ${unchecked} were not compared`;
+  const hasRepetition = users.flatMap(({ byRequest }) => byRequest)
+    .some(({ name, failed }) => routes.includes(name) && failed > 0);
+  return repetitionKinds.includes(kind) && !hasRepetition ? "no user had to repeat the request" : undefined;
+}

@@ -1,0 +1,65 @@
+// The result of one scenario of `azimuth drill all`, and what it means once the accepted problems are set aside.
+import type { DrillVerdict, NoVerdict } from "../drill-verdict.ts";
+import type { DrillProblem } from "../problems/drill-problem.ts";
+
+export interface ScenarioResult {
+  /** The name for --only that repeats it. */
+  readonly only: string;
+  readonly title: string;
+  /** The service that it has silenced, if it shows which routes need that. */
+  readonly silenced?: string | undefined;
+  /** Absent if it did not run. */
+  readonly verdict?: DrillVerdict | undefined;
+  /** A clause if it did not run, or if its fault reached nothing. */
+  readonly untested?: string | undefined;
+  /** The keys of its problems that are accepted, and of those that occur without a fault. */
+  readonly accepted?: readonly string[];
+  readonly faultless?: readonly string[];
+}
+
+export interface ResultContext {
+  readonly earlier: readonly ScenarioResult[];
+  readonly isAccepted?: ((key: string) => boolean) | undefined;
+}
+
+export function resultOf(
+  named: Pick<ScenarioResult, "only" | "title" | "silenced">, verdict: DrillVerdict,
+  { earlier, isAccepted }: ResultContext,
+): ScenarioResult {
+  const { outcome, faults, problems = [] } = verdict;
+  const isUntouched = outcome !== "none" && faults.every(({ touched }) => touched === 0);
+  const keysOf = (select: (problem: DrillProblem) => boolean) => problems.filter(select).map(({ key }) => key);
+  return {
+    ...named, verdict, untested: isUntouched ? "the fault affected no request" : undefined,
+    accepted: keysOf((problem) => isAccepted?.(problem.key) === true || isIgnored(problem, verdict)),
+    faultless: keysOf(({ key, needsNoFault }) => needsNoFault || earlier.some((each) => each.faultless?.includes(key))),
+  };
+}
+
+/** A rule of `ignore` that has only a route also accepts that this route waits. */
+function isIgnored({ severity, routes }: DrillProblem, { drill: { ignore = [] } }: DrillVerdict): boolean {
+  return severity === "waiting" && routes.length > 0 && routes.every((route) =>
+    ignore.some((rule) => rule.route === route && (rule.type ?? rule.table ?? rule.attribute) === undefined));
+}
+
+export function openProblemsOf({ verdict, accepted = [] }: ScenarioResult): readonly DrillProblem[] {
+  return verdict?.problems?.filter(({ key }) => !accepted.includes(key)) ?? [];
+}
+
+/** Whether it has failed for anything that is not accepted. */
+export function hasFailed(result: ScenarioResult): boolean {
+  return result.verdict?.outcome === "failed" && (!result.accepted?.length || openProblemsOf(result).length > 0);
+}
+
+/** Returns the reason if it ran, and has neither failed nor passed. */
+export function gapOf(result: ScenarioResult): NoVerdict | undefined {
+  const { why, limitedBy, gap } = result.verdict ?? {};
+  if (typeof why === "string") return { message: why, ...(limitedBy && { limitedBy }) };
+  return hasFailed(result) ? undefined : gap;
+}
+
+/** A scenario whose fault concerns nothing that the service does leaves the others' verdict standing. */
+export function outcomeOfAll(results: readonly ScenarioResult[], isComplete: boolean): DrillVerdict["outcome"] {
+  if (results.some(hasFailed)) return "failed";
+  return !isComplete || results.some(gapOf) || results.every(({ untested }) => untested) ? "none" : "passed";
+}

@@ -1,0 +1,118 @@
+// Reduces everything for which a service has failed a drill to one list of problems: wrong responses and items, the
+// findings in its DynamoDB calls, and the assertions about its users.
+//
+// Each of those leads to some problem, so that accepting all problems never hides a failure that was not listed.
+import { digest } from "@azimuth/harness/data/item.ts";
+import { retriedUpdateFix } from "@azimuth/problems/advice/fixes.ts";
+import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import type { DrillVerdict } from "../drill-verdict.ts";
+import type { Finding, FindingType } from "../findings/finding.ts";
+import { groupFindings } from "../findings/group-findings.ts";
+import type { OperationParts } from "../users/checks/check-context.ts";
+import { overlaps } from "../users/checks/impairments.ts";
+import { showOperation } from "../users/checks/show-operation.ts";
+import type { ProgramCall } from "../users/program-calls.ts";
+import type { AssertionResult } from "../verdict/assertion-result.ts";
+import { diagnoseUnprocessed, requestIdText, type DiagnosedSymptom } from "./diagnose-data.ts";
+import { diagnoseFailure } from "./diagnose-failure.ts";
+import type { DrillProblem } from "./drill-problem.ts";
+import { mergeByKey } from "./merge-problems.ts";
+import { outputExcerpt } from "./output-excerpt.ts";
+import type { ProblemEvidence } from "./problem-evidence.ts";
+import { problemKinds, type Diagnosis } from "./problem-kinds.ts";
+
+interface Occurrence extends Partial<Pick<DrillProblem, "count" | "routes" | "needsNoFault">> {
+  readonly diagnosis: Diagnosis;
+  readonly message: string;
+  readonly faulty?: OperationParts | undefined;
+  readonly normal?: OperationParts | undefined;
+}
+
+const keyLength = 10;
+const findingsMax = 20;
+const kindByType: Readonly<Record<FindingType, Diagnosis["kind"]>> = {
+  "applied twice": "applied-twice", "retry failed its own condition": "own-condition", "stale read": "stale-check",
+  "lost update": "lost-update", "left unprocessed": "unprocessed-items", "no back-off": "no-back-off",
+  "ignored page": "ignored-page", "succeeded in two regions": "regional-conflict", "lost increment": "regional-conflict",
+  "early failover": "regional-conflict", "partial transaction": "regional-conflict",
+};
+
+/** Returns the problems of a drill that has failed, the gravest first. */
+export function findProblems(
+  evidence: ProblemEvidence, verdict: Pick<DrillVerdict, "assertions" | "findings" | "guarantees">,
+): readonly DrillProblem[] {
+  const failed = verdict.assertions.filter(({ kind, result }) => result === "failed" && kind && kind !== "lost");
+  // A service that has not recovered leaves its work undone too, which is then only a consequence.
+  const isDown = failed.some(({ kind }) => kind === "userRecovery");
+  return mergeByKey([
+    ...evidence.symptoms.filter(({ symptom: { level, type } }) => level === "error" &&
+      !(isDown && type === "never completed")).map((each) => ofSymptom(evidence, each)),
+    ...groupFindings(verdict.findings).map(({ members }) => ofFindings(evidence, members)),
+    ...failed.map((assertion) => ofAssertion(evidence, assertion)),
+    ...verdict.guarantees.filter(({ result }) => result === "violated").map(({ name, message }): Occurrence => ({
+      message, diagnosis: {
+        kind: "database", subject: [name], places: [],
+        fix: "The service cannot cause this. Report it to Azimuth's developers with the scenario's history.",
+      },
+    })),
+  ].map((occurrence) => problemOf(evidence, occurrence)));
+}
+
+function ofSymptom({ context }: ProblemEvidence, { symptom, diagnosis, example }: DiagnosedSymptom): Occurrence {
+  const { message, count, route, normal, type, examples } = symptom;
+  // A later fault can take a request's items, but cannot change what a read has already returned.
+  const needsNoFault = type === "stale" && examples.some(({ reads = [] }) => reads.some((read) =>
+    read.purpose === "immediate" && read.answer !== "kept" && read.ended < context.times.faultsBegan));
+  return { diagnosis, message, count, routes: [route], faulty: example, normal, needsNoFault };
+}
+
+function ofFindings({ context }: ProblemEvidence, members: readonly [Finding, ...Finding[]]): Occurrence {
+  const { calls, requests, impairments } = context;
+  const callById = new Map(calls.all.flatMap((call) => call.attempts.map(({ requestId }) => [requestId, call])));
+  const callsOf = (some: Finding["requests"]): readonly ProgramCall[] =>
+    [...new Set(some.flatMap(({ requestId }) => callById.get(requestId) ?? []))];
+  const culpritOf = (finding: Finding) => callsOf(finding.requests.filter(({ isOtherCall }) => !isOtherCall)).at(-1);
+  const requestOf = (call: ProgramCall): UserRequest | undefined =>
+    requests.find((each) => overlaps(each, call) && calls.callsOf(each).includes(call));
+  const calm = members.find((finding) => finding.requests.every((each) => impairments.isCalm(each)));
+  const example = calm ?? members[0];
+  const { type, table, fix, message } = example;
+  const culprit = culpritOf(example);
+  const culprits = members.slice(0, findingsMax).flatMap((finding) => culpritOf(finding) ?? []);
+  const request = culprit && requestOf(culprit);
+  return {
+    message, count: members.length, needsNoFault: calm !== undefined,
+    routes: culprits.flatMap((call) => requestOf(call)?.name ?? []),
+    faulty: { attempts: request === undefined ? [] : [request], calls: callsOf(example.requests) },
+    diagnosis: type === "left unprocessed" && culprit !== undefined ? diagnoseUnprocessed(context, culprit) : {
+      kind: kindByType[type], subject: culprit?.tables.toSorted() ?? [table],
+      fix: fix === retriedUpdateFix ? `${fix} ${requestIdText}` : fix,
+      places: culprits.map((call) => calls.placeOf(call)),
+    },
+  };
+}
+
+function ofAssertion(evidence: ProblemEvidence, assertion: AssertionResult): Occurrence {
+  const { diagnosis, message, requests } = diagnoseFailure(evidence, assertion);
+  const example = requests.find(({ failure }) => failure !== null) ?? requests[0];
+  return {
+    diagnosis, message, count: requests.length, routes: requests.map(({ name }) => name),
+    faulty: example && { attempts: [example] },
+  };
+}
+
+function problemOf({ context }: ProblemEvidence, occurrence: Occurrence): DrillProblem {
+  const { diagnosis, message, count = 1, routes = [], needsNoFault = false, faulty } = occurrence;
+  const { kind, subject, dependency = "DynamoDB", detail, fix, places, output } = diagnosis;
+  const [severity, effect, title] = problemKinds[kind];
+  const steady = context.requests.findLast((each) => each.name === faulty?.attempts[0]?.name &&
+    each !== faulty.attempts[0] && each.failure === null && each.ended < context.times.faultsBegan);
+  const { normal = steady && { attempts: [steady] } } = occurrence;
+  return {
+    key: digest(JSON.stringify([kind, ...subject]), keyLength), kind, severity, effect, fix, places, count, routes,
+    title: title.replace("DEPENDENCY", () => dependency), summary: [message, detail].filter(Boolean).join(" "),
+    needsNoFault, faulty: faulty === undefined ? null : showOperation(context, faulty),
+    normal: normal === undefined ? null : showOperation(context, normal),
+    ...(output && { output: outputExcerpt(output) }),
+  };
+}

@@ -1,0 +1,144 @@
+// Tells which DynamoDB calls belong to a user's request, in any language. A call in the time of a request is its own if
+// it carries one of the request's values. A call without anybody's values is its own if the route usually makes such a
+// call. Calls that also occur while their instance serves no request are background work.
+//
+// The result chooses a problem's evidence and its advice. It never decides whether a drill fails.
+import { lineText, type Place } from "@azimuth/problems/problem.ts";
+import type { UserRequest, VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { percentileOf } from "../verdict/percentile.ts";
+import { ValueIndex } from "./checks/value-index.ts";
+import { Spans, Times } from "./instance-activity.ts";
+import type { ProgramCall } from "./program-calls.ts";
+
+/** One attempt of a request, or one verification of it. */
+export type Served = UserRequest | VerifyingRead;
+
+export interface ServedRequests {
+  readonly requests: readonly UserRequest[];
+  readonly reads: readonly VerifyingRead[];
+  readonly serviceCalls?: readonly UserRequest[] | undefined;
+}
+
+/** A route usually makes a call if all but this percentage of its first successful requests do. */
+const unusualPercentMax = 20;
+const samplesMax = 30;
+const backgroundShareMin = 0.3;
+
+export class RequestCalls {
+  /** In the order in which they began. */
+  readonly all: readonly ProgramCall[];
+  readonly #starts: Times;
+  readonly #attemptsByArrival: ReadonlyMap<number, readonly UserRequest[]>;
+  readonly #valuesByCall: ReadonlyMap<ProgramCall, readonly string[]>;
+  /** The instances of the services that others call. */
+  readonly #backends: ReadonlySet<string | null>;
+  readonly #backgroundOrigins: ReadonlySet<string>;
+  readonly #usualByRoute: ReadonlyMap<string, readonly ProgramCall[]>;
+  /** One call of each origin in the time before the faults. */
+  readonly #steady: readonly ProgramCall[];
+
+  constructor(all: readonly ProgramCall[], { requests, reads, serviceCalls = [] }: ServedRequests, faultsBegan: number) {
+    const index = new ValueIndex(new Map(requests.flatMap(valuesOf).map((value) => [value, value])));
+    const served = [...requests, ...reads];
+    const steadyByOrigin = Map.groupBy(all.filter(({ ended }) => ended < faultsBegan), ({ origin }) => origin);
+    this.all = all;
+    this.#starts = new Times(all.map(({ began }) => began));
+    this.#attemptsByArrival = Map.groupBy(requests, ({ arrival }) => arrival);
+    this.#valuesByCall = new Map(all.map((call) => [call, index.ownersIn(call.parts.map(({ members }) => members))]));
+    this.#backends = new Set(serviceCalls.map(({ instance }) => instance));
+    this.#steady = [...steadyByOrigin.values()].flatMap((own) => own.slice(0, 1));
+    this.#backgroundOrigins = findBackground(steadyByOrigin, [...served, ...serviceCalls]);
+    this.#usualByRoute = new Map([...Map.groupBy(served.filter(hasSucceeded), routeOf)]
+      .map(([route, own]) => [route, this.#findUsual(own.slice(0, samplesMax))]));
+  }
+
+  /** Returns all attempts of the request, or of the one that a read verifies. */
+  attemptsOf({ arrival }: Served): readonly UserRequest[] {
+    return this.#attemptsByArrival.get(arrival) ?? [];
+  }
+
+  /** Returns the calls that were made for it until its response. */
+  callsOf(served: Served): readonly ProgramCall[] {
+    const expected = this.usualCallsOf(served).map(({ origin }) => origin);
+    const ofRoutes = new Set([...this.#usualByRoute.values()].flat().map(({ origin }) => origin));
+    return this.#candidatesOf(served).filter((call) => {
+      const position = expected.indexOf(call.origin);
+      if (position >= 0) expected.splice(position, 1);
+      return position >= 0 || this.#valuesIn(call).length > 0 || !(this.isBackground(call) || ofRoutes.has(call.origin));
+    });
+  }
+
+  /** Returns the writes with the values of a request that had not ended when its response did. */
+  laterWritesOf(request: UserRequest): readonly ProgramCall[] {
+    const values = valuesOf(request);
+    return this.all.slice(this.#starts.countUntil(request.began)).filter((call) =>
+      call.isWrite && call.ended > request.ended && this.#valuesIn(call).some((value) => values.includes(value)));
+  }
+
+  /** Returns an example of each call that a successful request of the same route makes. */
+  usualCallsOf(served: Served): readonly ProgramCall[] {
+    return this.#usualByRoute.get(routeOf(served)) ?? [];
+  }
+
+  isBackground({ origin }: ProgramCall): boolean {
+    return this.#backgroundOrigins.has(origin);
+  }
+
+  /** The site is the innermost line that is no wrapper, that is, through which no other kind of call passes. */
+  placeOf(call: ProgramCall): Place {
+    const { instance, operation, tables, stack } = call;
+    const lines = stack.map(lineText).join();
+    const wrappers = new Set(this.#steady
+      .filter((other) => other.shape !== call.shape || this.isBackground(other) !== this.isBackground(call))
+      .map((other) => other.stack.map(lineText)).filter((other) => other.join() !== lines).flat());
+    return {
+      service: serviceNameOf(instance ?? ""), operation, table: tables.toSorted().join(", ") || undefined,
+      ...(stack.length > 0 && { site: stack.find((line) => !wrappers.has(lineText(line))) ?? stack[0], stack }),
+    };
+  }
+
+  #candidatesOf(served: Served): readonly ProgramCall[] {
+    const values = this.attemptsOf(served).flatMap(valuesOf);
+    return this.all.slice(this.#starts.countUntil(served.began - 1), this.#starts.countUntil(served.ended))
+      .filter(({ instance }) => instance === null || instance === served.instance || this.#backends.has(instance))
+      .filter((call) => this.#valuesIn(call).length === 0 || this.#valuesIn(call).some((each) => values.includes(each)));
+  }
+
+  #findUsual(samples: readonly Served[]): readonly ProgramCall[] {
+    const lists = samples.map((served) => this.#candidatesOf(served));
+    return [...Map.groupBy(lists.flat(), ({ origin }) => origin)].flatMap(([origin, own]) => own.slice(0,
+      percentileOf(lists.map((list) => list.filter((call) => call.origin === origin).length), unusualPercentMax)));
+  }
+
+  #valuesIn(call: ProgramCall): readonly string[] {
+    return this.#valuesByCall.get(call) ?? [];
+  }
+}
+
+/** The calls before the first request are those of the start and of the logins, which say nothing. */
+function findBackground(
+  callsByOrigin: ReadonlyMap<string, readonly ProgramCall[]>, served: readonly Served[],
+): ReadonlySet<string> {
+  const anywhere = new Spans(served);
+  const busyByInstance = new Map([...Map.groupBy(served, ({ instance }) => instance)]
+    .map(([instance, own]) => [instance, new Spans(own)])).set(null, anywhere);
+  const isIdle = ({ instance, began }: ProgramCall): boolean =>
+    !busyByInstance.get(instance)?.countOverlapping({ began, ended: began });
+  return new Set([...callsByOrigin].filter(([, all]) => {
+    const own = all.filter(({ began }) => anywhere.starts.countUntil(began) > 0);
+    return own.filter(isIdle).length > backgroundShareMin * own.length;
+  }).map(([origin]) => origin));
+}
+
+function valuesOf({ sent = [], returned = [] }: UserRequest): readonly string[] {
+  return [...sent, ...returned];
+}
+
+function routeOf(served: Served): string {
+  return "purpose" in served ? `verify ${served.name}` : served.name;
+}
+
+function hasSucceeded(served: Served): boolean {
+  return "purpose" in served ? served.answer === "kept" : served.failure === null && served.attempt === 1;
+}

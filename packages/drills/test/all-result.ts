@@ -1,0 +1,21 @@
+// Builds the result of `drill all` from scenarios or from their verdicts, as the command does.
+import type { AllResult } from "../src/all/all-wording.ts";
+import { listProblems } from "../src/all/list-problems.ts";
+import { outcomeOfAll, resultOf, type ScenarioResult } from "../src/all/scenario-result.ts";
+import type { DrillVerdict } from "../src/drill-verdict.ts";
+
+export function allOf(scenarios: readonly ScenarioResult[]): AllResult {
+  return {
+    version: 1, outcome: outcomeOfAll(scenarios, true), seed: 1, began: 0, ended: 1, command: "azimuth drill all", service: "shop",
+    scenarios, problems: listProblems(scenarios, (number) => `azimuth drill all --recheck ${number}`),
+  };
+}
+
+export function allOfVerdicts(verdicts: readonly DrillVerdict[], accepted: readonly string[] = []): AllResult {
+  const earlier: ScenarioResult[] = [];
+  for (const verdict of verdicts) {
+    const { name: only, description: title } = verdict.drill;
+    earlier.push(resultOf({ only, title }, verdict, { earlier, isAccepted: (key) => accepted.includes(key) }));
+  }
+  return allOf(earlier);
+}

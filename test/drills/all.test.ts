@@ -11,15 +11,36 @@ const reports = mkdtempSync(join(tmpdir(), "azimuth-all-"));
 after(() => rmSync(reports, { recursive: true, force: true }));
 const shop = ["--service-from", "examples/shop/shop.yaml", "--reports", reports];
 
-test("one table and one report cover a scenario that fails and one that passes", { timeout: 300_000 }, async () => {
-  const { code, output } = await runAll(root, [...shop, "--env", "SHOP_FLAW=hidden-error", "--only", "errors,slow-zone"]);
+const readReport = () => JSON.parse(readFileSync(join(reports, "all.json"), "utf8")) as
+  { scenarios: { outcome: string }[]; problems: { key: string; isAccepted: boolean }[] };
+
+test("a problem is listed at its line, rechecked by its number, and accepted", { timeout: 400_000 }, async () => {
+  const accepted = join(reports, "accepted.json");
+  const flawed = [...shop, "--env", "SHOP_FLAW=hidden-error", "--accepted", accepted];
+  const { code, output } = await runAll(root, [...flawed, "--only", "errors,slow-zone"]);
   assert.equal(code, 1, output);
-  assert.match(output, /^DynamoDB fails .* FAILED: GET \/products, wrong$/m);
+  assert.match(output, /^DynamoDB fails .* FAILED: A failure of DynamoDB is reported as a success$/m);
   assert.match(output, /^az-2 is slow and lossy.* passed$/m);
-  assert.match(output, /Repeat .* drill all .*--env SHOP_FLAW=hidden-error.* --seed \d+ --only errors$/m);
-  const { scenarios } = JSON.parse(readFileSync(join(reports, "all.json"), "utf8")) as { scenarios: { outcome: string }[] };
+  assert.match(output, /^1 problem\n\n1 .* examples\/shop\/server\.mjs:\d+, GetItem on Shop$[^]*Check .* --reports \S+ --recheck 1$/m);
+  const { scenarios, problems: [problem] } = readReport();
   assert.deepEqual(scenarios.map(({ outcome }) => outcome), ["failed", "passed"]);
   assert.match(readFileSync(join(reports, "all.html"), "utf8"), /1 passed, 1 failed/);
+  assert.match(readFileSync(join(reports, "all.sarif"), "utf8"), /"uri": "examples\/shop\/server\.mjs"/);
+
+  const fixed = await runAll(root, ["--reports", reports, "--recheck", "1", "--env", "SHOP_FLAW="]);
+  assert.deepEqual([fixed.code, /^Problem 1 .*/m.exec(fixed.output)?.[0]], [0, "Problem 1 is fixed."], fixed.output);
+
+  assert.match((await runAll(root, ["--reports", reports, "--accept", "2"])).output, /has no problem 2; it found 1\./);
+  assert.equal((await runAll(root, ["--reports", reports, "--accept", "1"])).code, 0);
+  const again = await runAll(root, [...flawed, "--only", "errors"]);
+  assert.equal(again.code, 0, again.output);
+  assert.deepEqual(readReport().problems.map(({ key, isAccepted }) => [key, isAccepted]), [[problem?.key, true]]);
+});
+
+test("a recheck without a report is refused", async () => {
+  const { code, output } = await runAll(root, ["--reports", join(reports, "none"), "--recheck", "1"]);
+  assert.equal(code, 2);
+  assert.match(output, /no list of problems in .*all\.json: run `drill all` first/);
 });
 
 test("an unknown scenario, and a run without a service, are refused", async () => {

@@ -1,5 +1,5 @@
-// Reads the problems of the last `azimuth drill all` from its report, so that --recheck and --accept can name one by its
-// number, and keeps the file of accepted problems.
+// Reads the problems of the last `azimuth drill all` from its report, so that --recheck and --accept can name one by
+// its number, and keeps the file of accepted problems.
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { AllResult } from "@azimuth/drills/all/all-wording.ts";
@@ -7,7 +7,9 @@ import type { Recheck } from "@azimuth/drills/all/recheck.ts";
 import type { ListedProblem } from "@azimuth/drills/problems/drill-problem.ts";
 import { isJson, visible } from "@azimuth/harness/data/item.ts";
 import { readOptionalText } from "@azimuth/harness/programs/real-text-file.ts";
-import { acceptedFileDefault, acceptedText, parseAccepted, type AcceptedEntry } from "@azimuth/problems/accepted-file.ts";
+import {
+  acceptedFileDefault, acceptedText, parseAccepted, type AcceptedEntry,
+} from "@azimuth/problems/accepted-file.ts";
 import { placeText } from "@azimuth/problems/problem.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -55,7 +57,9 @@ export function accept(context: CommandContext, problems: readonly ListedProblem
   } catch (error) {
     throw new CommandError(`${file} cannot be written: ${(error as Error).message}.`);
   }
-  for (const { number, title } of problems) context.print(`${file} now accepts problem ${number}: ${visible(title)}.\n`);
+  for (const { number, title } of problems) {
+    context.print(`${file} now accepts problem ${number}: ${visible(title)}.\n`);
+  }
 }
 
 function read(path: string): string | undefined {

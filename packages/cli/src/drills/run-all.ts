@@ -102,7 +102,7 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
     void current?.stop();
   });
   const noun = chosen.length === 1 ? "scenario" : "scenarios";
-  if (recheck !== undefined) print(`Checking problem ${recheck.problem.number}: ${visibleLines(recheck.problem.title)}.\n`);
+  if (recheck) print(`Checking problem ${recheck.problem.number}: ${visibleLines(recheck.problem.title)}.\n`);
   print(`Running ${chosen.length} ${noun} of about 20 s each, or longer if a route gets few requests.\n\n`);
   print(`${headingText}\n`);
   try {
@@ -186,7 +186,8 @@ function lineOf({ invocation }: CommandContext, options: RunAll["options"]): str
 
 /** Returns the command with only the options that lead to its report, which has the others. */
 function shortLineOf(context: CommandContext, options: RunAll["options"]): string {
-  return lineOf(context, Object.fromEntries(Object.entries(options).filter(([name]) => /^(reports|(no-)?config)$/.test(name))));
+  const kept = Object.entries(options).filter(([name]) => /^(reports|(no-)?config)$/.test(name));
+  return lineOf(context, Object.fromEntries(kept));
 }
 
 function unknownScenario(name: string, scenarios: readonly Scenario[]): never {

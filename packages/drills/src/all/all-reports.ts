@@ -1,5 +1,5 @@
-// Writes the result of `azimuth drill all` for programs: as JUnit XML with a test for each problem and each scenario, as
-// SARIF, and as JSON.
+// Writes the result of `azimuth drill all` for programs: as JUnit XML with a test for each problem and each scenario,
+// as SARIF, and as JSON.
 import { junitXml, type JunitCase } from "@azimuth/problems/junit-xml.ts";
 import { problemsSarif } from "@azimuth/problems/sarif.ts";
 import type { ListedProblem } from "../problems/drill-problem.ts";

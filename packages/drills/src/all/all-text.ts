@@ -48,7 +48,8 @@ function gapLines(all: AllResult, style: ProblemStyle): readonly string[] {
 }
 
 function section(title: string, texts: readonly string[], { colour }: ProblemStyle): readonly string[] {
-  return texts.length === 0 ? [] : ["", painter(colour)(title, "bold"), ...texts.map((text) => `  ${visibleLines(text)}`)];
+  return texts.length === 0 ? []
+    : ["", painter(colour)(title, "bold"), ...texts.map((text) => `  ${visibleLines(text)}`)];
 }
 
 function aligned(cells: readonly string[]): string {

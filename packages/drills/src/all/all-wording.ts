@@ -185,7 +185,8 @@ function warningsOf(
   const stale = users?.causes.filter(({ cause }) => cause === "stale reads")
     .map(({ failed, example }) => `${failed} requests failed on stale reads; for example, ${example}.`);
   return [
-    ...ofRoutes?.map(({ route, type, table, fix, message }) => [[route, type, table, fix].join(), message] as const) ?? [],
+    ...ofRoutes?.map(({ route, type, table, fix, message }) =>
+      [[route, type, table, fix].join(), message] as const) ?? [],
     ...[...stale ?? [], ...describeHealthCheck(verdict), ...warningTexts(users)]
       .map((text) => [text.replaceAll(/\d+/g, ""), text] as const),
     ...groupFindings(warnings).map(({ title, members }) => [title, `${title}: ${members[0].message}`] as const),

@@ -11,7 +11,8 @@ export function listProblems(
   const seen = results.flatMap(({ only, title, verdict, accepted = [] }) => (verdict?.problems ?? []).map((problem) =>
     ({ problem, scenario: { only, title, seed: verdict?.seed ?? 0 }, isAccepted: accepted.includes(problem.key) })))
     .sort((one, other) => byClarity(one.problem, other.problem));
-  const isAccepted = ({ key }: DrillProblem): boolean => seen.every((each) => each.problem.key !== key || each.isAccepted);
+  const isAccepted = ({ key }: DrillProblem): boolean =>
+    seen.every((each) => each.problem.key !== key || each.isAccepted);
   const merged = mergeByKey(seen.map(({ problem }) => problem));
   return [...Map.groupBy(merged, (problem) => `${isAccepted(problem)} ${causeOf(problem)}`).values()].map((same) => {
     const keys = same.map(({ key }) => key);

@@ -31,7 +31,8 @@ export function hasRecurred({ keys }: ListedProblem, { verdict }: ScenarioResult
 
 /** The result lists the problem if it has recurred, and any new one. The other known problems do not count. */
 export function judgeRecheck({ problem, earlier }: Recheck, all: AllResult): RecheckResult {
-  const isSame = (one: ListedProblem, other: ListedProblem): boolean => one.keys.some((key) => other.keys.includes(key));
+  const isSame = (one: ListedProblem, other: ListedProblem): boolean =>
+    one.keys.some((key) => other.keys.includes(key));
   const { number, check } = problem;
   const again = all.problems.filter((each) => isSame(each, problem))
     .map((each) => ({ ...each, number, check, isAccepted: false }));

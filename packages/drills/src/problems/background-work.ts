@@ -19,8 +19,8 @@ export function findStoppedReader(context: CheckContext): Diagnosis | undefined 
     kind: "stopped-reader", subject: [serviceNameOf(first.instance ?? "")], places: [context.calls.placeOf(first)],
     detail: `${listText(stopped.map(({ instance }) => instance ?? "The service").sort())} stopped reading the stream` +
       `${first.hasFailed ? " after a failed GetRecords" : " during the fault"}.`,
-    fix: "Catch errors inside the loop that reads the stream, wait briefly, and call `GetRecords` again with the same " +
-      "iterator. If that has expired, get a new one after the last sequence number that was processed.",
+    fix: "Catch errors inside the loop that reads the stream, wait briefly, and call `GetRecords` again with the " +
+      "same iterator. If that has expired, get a new one after the last sequence number that was processed.",
   };
 }
 

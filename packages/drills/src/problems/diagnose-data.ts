@@ -1,6 +1,6 @@
-// Finds the cause of a wrong response or of wrong items in the calls of the requests that had them. Each type of symptom
-// has its rules, and the first that applies to a request decides. A rule names only what it has seen, and the last one
-// says what is known.
+// Finds the cause of a wrong response or of wrong items in the calls of the requests that had them. Each type of
+// symptom has its rules, and the first that applies to a request decides. A rule names only what it has seen, and the
+// last one says what is known.
 import { canonical, keyOf, type Item } from "@azimuth/harness/data/item.ts";
 import {
   lostUpdateFix, ownConditionFix, retriedDeleteFix, retriedUpdateFix, staleIndexFix, unprocessedFix,
@@ -53,7 +53,10 @@ const rulesByType: Readonly<Record<RouteFindingType, readonly [readonly Rule[], 
     lostRequest,
   ],
   "never completed": [
-    [partialRequest, earlyAcknowledgement, stoppedReader, stoppedWorker, unprocessedItems, failedCall, skippedRepetition],
+    [
+      partialRequest, earlyAcknowledgement, stoppedReader, stoppedWorker, unprocessedItems, failedCall,
+      skippedRepetition,
+    ],
     unfinishedWork,
   ],
   "duplicated": [[differentKeys, appliedTwice], changedItem],
@@ -142,7 +145,8 @@ function hiddenError({ context: { calls, impairments }, wrong }: Case, failed?: 
   const dependency = failed ? undefined : impairments.failedDependencyIn({ began: began - earlierMs, ended });
   const service = serviceNameOf(instance ?? "");
   const suspects = failed ? [failed] : dependency === undefined ? calls.usualCallsOf(wrong) : [];
-  const common = { dependency, places: suspects.length > 0 ? suspects.map((each) => calls.placeOf(each)) : [{ service }] };
+  const common =
+    { dependency, places: suspects.length > 0 ? suspects.map((each) => calls.placeOf(each)) : [{ service }] };
   const call = failed ? `this ${failed.operation}` : `a call to ${dependency ?? "DynamoDB"}`;
   if (status >= 400) {
     return {
@@ -255,7 +259,8 @@ function partialRequest(each: Case): Diagnosis | undefined {
 
 function unfinishedWork(each: Case): Diagnosis {
   const { context: { calls }, symptom: { table, normal }, last } = each;
-  const later = calls.laterWritesOf(normal?.attempts.at(-1) ?? last).filter(({ tables }) => tables.includes(table ?? ""));
+  const later =
+    calls.laterWritesOf(normal?.attempts.at(-1) ?? last).filter(({ tables }) => tables.includes(table ?? ""));
   return {
     kind: "unfinished-work", subject: [last.name], places: placesOf(each, later.slice(0, 1)),
     fix: "This write follows the response, and nothing repeats it after a failure. Make it before you respond, or " +

@@ -41,7 +41,9 @@ export function diagnoseFailure(evidence: ProblemEvidence, assertion: AssertionR
 }
 
 /** Returns the groups with only those requests that count against the assertion. */
-function groupsBehind({ groups, context: { times } }: ProblemEvidence, { kind }: AssertionResult): readonly CauseGroup[] {
+function groupsBehind(
+  { groups, context: { times } }: ProblemEvidence, { kind }: AssertionResult,
+): readonly CauseGroup[] {
   const having = (counts: (request: UserRequest, cause: Cause) => boolean): readonly CauseGroup[] => groups
     .map((group) => ({ ...group, members: group.members.filter((request) => counts(request, group.cause)) }))
     .filter(({ members }) => members.length > 0);
@@ -139,7 +141,8 @@ function lastingErrors(failure: Failure, service: string | undefined): Diagnosis
 
 function diagnoseDependency(evidence: ProblemEvidence, cause: Cause, dependency: string): Diagnosis {
   const { service, client } = callerOf(evidence, dependency);
-  const common = { dependency, subject: [service, dependency], places: [{ service, operation: `calls to ${dependency}` }] };
+  const common =
+    { dependency, subject: [service, dependency], places: [{ service, operation: `calls to ${dependency}` }] };
   if (cause === "dead connection") {
     return { ...common, kind: "dead-connection", fix: deadConnectionFix({ dependency, client }) };
   }
@@ -147,7 +150,8 @@ function diagnoseDependency(evidence: ProblemEvidence, cause: Cause, dependency:
     return { ...common, kind: "no-reconnection", fix: `Open a new connection to ${dependency} after a connection ` +
       "error, or use a pool that replaces broken connections." };
   }
-  const { protocol, failoverMs, zones } = evidence.drill.service?.backends?.find(({ name }) => name === dependency) ?? {};
+  const { protocol, failoverMs, zones } =
+    evidence.drill.service?.backends?.find(({ name }) => name === dependency) ?? {};
   const redundancy = protocol !== "tcp" ? (zones?.length === 1 ? " Otherwise run it in more `zones`." : "")
     : failoverMs === undefined ? " Otherwise give it a standby, and state its `failover` time in the drill." : "";
   return { ...common, kind: "essential-dependency",

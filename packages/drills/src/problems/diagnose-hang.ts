@@ -22,7 +22,8 @@ const samplesMax = 60;
 export function diagnoseDependencyHang(evidence: ProblemEvidence, dependency: string): Diagnosis {
   const { service, client } = callerOf(evidence, dependency);
   return {
-    kind: "hang", subject: [service, dependency], dependency, places: [{ service, operation: `calls to ${dependency}` }],
+    kind: "hang", subject: [service, dependency], dependency,
+    places: [{ service, operation: `calls to ${dependency}` }],
     fix: clientDeadlineFix({ dependency, client }, deadlineShare * timeoutMsOf(evidence)),
   };
 }
@@ -40,7 +41,8 @@ export function diagnoseDatabaseHang(evidence: ProblemEvidence, hung: readonly U
   const usualCount = arrivals.reduce((sum, each) => sum + calls.usualCallsOf(each).length, 0);
   const isRepeating = made.length > repeatFactor * usualCount;
   const isQueued = repeatFactor * made.length < arrivals.filter((each) => calls.usualCallsOf(each).length > 0).length ||
-    isMost(samples, ({ request, own }) => (own[0]?.began ?? Infinity) - request.began > (1 - deadlineShare) * timeoutMs);
+    isMost(samples, ({ request, own }) =>
+      (own[0]?.began ?? Infinity) - request.began > (1 - deadlineShare) * timeoutMs);
   const unanswered = samples.flatMap(({ request, own }) => own.slice(-1).filter((call) =>
     call.hasFailed && request.failure !== null && call.ended < request.ended - (1 - longShareMin) * timeoutMs));
   if (!isRepeating && !isQueued && 2 * unanswered.length > samples.length) return unansweredError(evidence, unanswered);
@@ -56,7 +58,7 @@ export function diagnoseDatabaseHang(evidence: ProblemEvidence, hung: readonly U
   return {
     kind: "hang", subject: [serviceNameOf(waited[0]?.instance ?? hung[0]?.instance ?? "")],
     places: waited.slice(0, samplesMax).map((call) => calls.placeOf(call)),
-    detail: `Calls took up to ${durationText(longestMs)} with their retries, and users wait ${durationText(timeoutMs)}.`,
+    detail: `Calls took up to ${durationText(longestMs)} with retries, and users wait ${durationText(timeoutMs)}.`,
     fix: fixes.join(" ") || "No single call was too long, but those of a request add up. End the request with 503 " +
       `at its first failed call, and give all its calls one timeout of ${durationText(limitMs)}.`,
   };

@@ -33,8 +33,9 @@ const findingsMax = 20;
 const kindByType: Readonly<Record<FindingType, Diagnosis["kind"]>> = {
   "applied twice": "applied-twice", "retry failed its own condition": "own-condition", "stale read": "stale-check",
   "lost update": "lost-update", "left unprocessed": "unprocessed-items", "no back-off": "no-back-off",
-  "ignored page": "ignored-page", "succeeded in two regions": "regional-conflict", "lost increment": "regional-conflict",
-  "early failover": "regional-conflict", "partial transaction": "regional-conflict",
+  "ignored page": "ignored-page", "succeeded in two regions": "regional-conflict",
+  "lost increment": "regional-conflict", "early failover": "regional-conflict",
+  "partial transaction": "regional-conflict",
 };
 
 /** Returns the problems of a drill that has failed, the gravest first. */

@@ -25,7 +25,8 @@ export function callerOf(
   { drill, record: { serviceCalls = [], periods } }: ProblemEvidence, dependency: string,
 ): { readonly service?: string | undefined; readonly client?: string | undefined } {
   const all = [
-    ...serviceCalls.filter(({ name }) => name === dependency).map(({ caller, client }) => ({ instance: caller, client })),
+    ...serviceCalls.filter(({ name }) => name === dependency)
+      .map(({ caller, client }) => ({ instance: caller, client })),
     ...periods.filter(({ state, peer = "" }) => state === "connected" && serviceNameOf(peer) === dependency),
   ].map(({ instance, client }) => ({ service: serviceNameOf(instance), client }));
   const services = [...new Set(all.map(({ service }) => service))].sort();

@@ -21,14 +21,16 @@ const widthMin = 40;
 export function problemsHeadline(problems: readonly Shown[]): string {
   const { length: accepted } = problems.filter(({ isAccepted }) => isAccepted);
   const open = problems.length - accepted;
-  const text = open === 0 ? `No ${accepted > 0 ? "new " : ""}problems` : `${open} ${open === 1 ? "problem" : "problems"}`;
+  const text =
+    open === 0 ? `No ${accepted > 0 ? "new " : ""}problems` : `${open} ${open === 1 ? "problem" : "problems"}`;
   return accepted === 0 ? text : `${text}, and ${accepted} accepted`;
 }
 
 /** Returns the sentences on where the problem was seen. */
 export function occurrenceText({ scenarios = [], routes, summary, needsNoFault }: Shown): string {
   const [first, ...others] = scenarios;
-  const more = others.length === 0 ? "" : ` and ${others.length} more ${others.length === 1 ? "scenario" : "scenarios"}`;
+  const more =
+    others.length === 0 ? "" : ` and ${others.length} more ${others.length === 1 ? "scenario" : "scenarios"}`;
   const where = [
     routes.every((route) => summary.includes(route)) ? []
       : `on ${routes.length > routesShown ? `${routes.length} routes` : listText(routes)}`,
@@ -39,7 +41,8 @@ export function occurrenceText({ scenarios = [], routes, summary, needsNoFault }
 
 /** An accepted problem has only its first line. */
 export function problemLines(problem: Shown, { colour, columns }: ProblemStyle): readonly string[] {
-  const { number = "", title, effect, summary, fix, check, output, isAccepted, places: [place = {}, ...others] } = problem;
+  const { number = "", title, effect, summary, fix, check, output, isAccepted, places: [place = {}, ...others] } =
+    problem;
   const paint = painter(colour);
   const heading = `${String(number).padEnd(numberWidth)}${isAccepted ? "Accepted: " : ""}${visible(title)}`;
   const first = `${isAccepted ? heading : paint(heading, "bold")}   ${visible(placeText(place))}`.trimEnd();
@@ -51,7 +54,8 @@ export function problemLines(problem: Shown, { colour, columns }: ProblemStyle):
     [effect, wrapped(`${summary} ${occurrenceText(problem)}`)],
     ["Stack", stack.length < 2 ? [] : wrapped(stack.slice(0, framesShown).map(lineText).join(" < "))],
     ["Also", wrapped(others.map(placeText).join("; "))],
-    ["Output", output?.replaceAll("\t", "  ").split("\n") ?? []], ["Fix", wrapped(fix)], ["Check", check ? [check] : []],
+    ["Output", output?.replaceAll("\t", "  ").split("\n") ?? []],
+    ["Fix", wrapped(fix)], ["Check", check ? [check] : []],
   ];
   return [first, ...parts.flatMap(([label, lines]) => lines.map((line, position) =>
     `${" ".repeat(numberWidth)}${(position === 0 ? label : "").padEnd(labelWidth)}${visible(line)}`))];

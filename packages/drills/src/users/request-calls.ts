@@ -38,7 +38,9 @@ export class RequestCalls {
   /** One call of each origin in the time before the faults. */
   readonly #steady: readonly ProgramCall[];
 
-  constructor(all: readonly ProgramCall[], { requests, reads, serviceCalls = [] }: ServedRequests, faultsBegan: number) {
+  constructor(
+    all: readonly ProgramCall[], { requests, reads, serviceCalls = [] }: ServedRequests, faultsBegan: number,
+  ) {
     const index = new ValueIndex(new Map(requests.flatMap(valuesOf).map((value) => [value, value])));
     const served = [...requests, ...reads];
     const steadyByOrigin = Map.groupBy(all.filter(({ ended }) => ended < faultsBegan), ({ origin }) => origin);
@@ -65,7 +67,8 @@ export class RequestCalls {
     return this.#candidatesOf(served).filter((call) => {
       const position = expected.indexOf(call.origin);
       if (position >= 0) expected.splice(position, 1);
-      return position >= 0 || this.#valuesIn(call).length > 0 || !(this.isBackground(call) || ofRoutes.has(call.origin));
+      return position >= 0 || this.#valuesIn(call).length > 0 ||
+        !(this.isBackground(call) || ofRoutes.has(call.origin));
     });
   }
 
@@ -102,7 +105,8 @@ export class RequestCalls {
     const values = this.attemptsOf(served).flatMap(valuesOf);
     return this.all.slice(this.#starts.countUntil(served.began - 1), this.#starts.countUntil(served.ended))
       .filter(({ instance }) => instance === null || instance === served.instance || this.#backends.has(instance))
-      .filter((call) => this.#valuesIn(call).length === 0 || this.#valuesIn(call).some((each) => values.includes(each)));
+      .filter((call) =>
+        this.#valuesIn(call).length === 0 || this.#valuesIn(call).some((each) => values.includes(each)));
   }
 
   #findUsual(samples: readonly Served[]): readonly ProgramCall[] {

@@ -70,7 +70,8 @@ export function checkRoutes(input: RoutesInput, stored: ItemsRecord | null): Rou
   const found = [...ofItems, ...ofReads, ...(responses ? [...responses.findings, ...checkRefusals(context)] : [])]
     .map((symptom) => diagnoseSymptom(context, symptom));
   const lost = findLostRequests(verified).filter(({ route, count }) => !ofItems.some((each) =>
-    each.route === route && each.level === "error" && /^(lost|never completed)$/.test(each.type) && each.count >= count));
+    each.route === route && each.level === "error" && /^(lost|never completed)$/.test(each.type) &&
+    each.count >= count));
   return {
     verified, context, checks: [...responses?.checks ?? [], ...items?.checks ?? []],
     findings: found.map((each) => findingOf(context, each)),

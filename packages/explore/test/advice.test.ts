@@ -226,6 +226,18 @@ for (const { name, fault, fix, run, isScriptOnly, ...rest } of advice) {
   }
 }
 
+test("optimistic locking in a transaction survives a second writer and a lost response", async () => {
+  const run = async (shop: Shop): Promise<void> => {
+    const seen = Number((await shop.get("a")).n.N);
+    const TransactItems = [change(shop, "a", `SET #n = :${seen + 1}`, `#n = :${seen}`)];
+    if (await shop.transact({ TransactItems }).catch(allowing("TransactionCanceled")) === undefined) await run(shop);
+  };
+  for (const [faults, copies] of [["interleave", 2], ["lost-response", 1]] as const) {
+    const { findings, error } = await searchSample({ faults, run, options: () => ({ copies }) }, words);
+    assert.deepEqual([findings, error], [[], null]);
+  }
+});
+
 test("every cause of a finding is covered, except one that test/explore fixes on a real cluster", () => {
   const covered = advice.map(({ fault }) => causeOf(fault));
   assert.deepEqual(faultKinds.filter((kind) => !covered.includes(causeOf(kind))), ["duplicate-records", "race", "concurrent-write"]);

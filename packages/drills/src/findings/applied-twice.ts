@@ -4,6 +4,7 @@
 import { equalValues } from "@azimuth/model/value-compare.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { lostUpdateFix, retriedUpdateFix } from "@azimuth/problems/advice/fixes.ts";
 import { identityOf } from "../traffic/repetitions.ts";
 import type { Traffic } from "../traffic/traffic.ts";
 import type { ItemPart, ParsedRequest } from "../traffic/parsed-request.ts";
@@ -38,8 +39,7 @@ function addedTwice(
     message: `${first.operation} on ${table.name} (${keyText(key)}) counted ${times}. The first attempt was ` +
       `applied at ${timeText(first.ended)}, but no response reached the application, so its SDK retried ` +
       `${laterText(first.ended, second.began)}, and the database added ${again}.`,
-    fix: "Send the update in a TransactWriteItems, whose ClientRequestToken makes a retry idempotent; or record an " +
-      "operation id in the item, and make the update conditional on its absence.",
+    fix: retriedUpdateFix,
     requests: attempts.map((attempt) => showRequest(attempt, attempts.length)),
   };
 }
@@ -89,7 +89,7 @@ function overwritten(
           `and, because no response had reached the application, again ${laterText(first.ended, second.ended)}: ` +
           `it overwrote what another call had written in between, at ${timeText(request.ended)}.` +
           (isLoss ? "" : " That is harmless if the last writer is meant to win."),
-        fix: "Use optimistic locking: make the write conditional on the version number that was read.",
+        fix: lostUpdateFix,
         requests: [...attempts, request].toSorted((one, later) => one.began - later.began)
           .map((each) => (each === request ? showOtherCall(each) : showRequest(each, attempts.length))),
       };

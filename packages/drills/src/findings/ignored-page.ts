@@ -1,6 +1,7 @@
 // Finds pages of a Query, Scan or statement that announce more and are never continued. It is a warning: the traffic
 // does not show whether the application needed the rest. A read that got as many items as its Limit is left alone.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { ignoredPageFix } from "@azimuth/problems/advice/fixes.ts";
 import { continueWithinMs } from "../thresholds.ts";
 import type { Traffic } from "../traffic/traffic.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
@@ -51,7 +52,7 @@ function describe(request: RequestRecord, { NextToken }: Page): Finding {
     type: "ignored page", level: "warning", table, key: "", attributes: [],
     message: `${request.operation} on ${table} at ${timeText(request.began)} returned a page with ${cursor}, ` +
       "and the application never asked for the next page, so it may have seen only a part of the items.",
-    fix: `Repeat the read until the response has no ${cursor}, or use the SDK's paginator.`,
+    fix: ignoredPageFix(cursor),
     requests: [showRequest(request)],
   };
 }

@@ -1,5 +1,6 @@
 // Finds items of a batch that came back as unprocessed and that the application never retried. The response has status
 // 200, so an application that does not inspect it loses those writes, or treats those items as absent.
+import { unprocessedFix } from "@azimuth/problems/advice/fixes.ts";
 import { nextAttemptMs } from "../thresholds.ts";
 import type { Traffic } from "../traffic/traffic.ts";
 import type { ItemPart, ParsedRequest } from "../traffic/parsed-request.ts";
@@ -45,7 +46,7 @@ function detect(
     message: `${request.operation} at ${timeText(request.began)} returned ${countText(dropped)} of ` +
       `${parts.length} as ${field}, and the application never retried ${dropped.length === 1 ? "it" : "them"}: ` +
       `${isWrite ? "the writes were never applied" : "the items look absent to it"} (${keyText(first.key)}).`,
-    fix: `Retry the contents of ${field} with exponential backoff until it is empty.`,
+    fix: unprocessedFix(field),
     requests: [showRequest(request)],
   };
 }

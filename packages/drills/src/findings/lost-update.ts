@@ -13,6 +13,7 @@ import { decodeItem } from "@azimuth/model/item-codec.ts";
 import { keyNames } from "@azimuth/model/key.ts";
 import { equalValues } from "@azimuth/model/value-compare.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
+import { lostUpdateFix } from "@azimuth/problems/advice/fixes.ts";
 import { counterStepsMin, lookBackCount, sameDirectionShare, staleMsMax } from "../thresholds.ts";
 import { membersOf } from "../traffic/attribute-members.ts";
 import type { ItemHistory, ItemRead, ItemWrite } from "../traffic/item-histories.ts";
@@ -179,8 +180,7 @@ function describe(write: ItemWrite, other: ItemWrite, basis: ItemRead, attribute
     message: `${request.operation} on ${table.name} (${keyText(key)}) at ${timeText(at)} undid what ` +
       `another call had written to ${names} at ${timeText(otherAt)}: ${cause} at ` +
       `${timeText(basis.request.ended)}, which lacked that write, and it had no condition.`,
-    fix: "Use optimistic locking: make the write conditional on the version that was read, and start again if " +
-      "that fails. Or let DynamoDB make the change: ADD, list_append.",
+    fix: lostUpdateFix,
     requests: [showRequest(basis.request), showOtherCall(other.request), showRequest(request)],
   };
 }

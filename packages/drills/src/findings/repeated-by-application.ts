@@ -10,6 +10,7 @@ import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { repeatedTransactionFix } from "@azimuth/problems/advice/fixes.ts";
 import { amountsMin, repeatWithinMs, repeatedShareMax } from "../thresholds.ts";
 import { membersOf } from "../traffic/attribute-members.ts";
 import type { ItemHistory, ItemWrite } from "../traffic/item-histories.ts";
@@ -75,8 +76,7 @@ function describeRequest(first: AppliedCall, second: AppliedCall, isCertain: boo
       laterText(request.ended, second.write.request.began) +
       `${isTransaction ? " with a new ClientRequestToken" : ""}. ` +
       (isCertain ? "Both were applied." : "Both were applied, but the application also repeats it without a failure."),
-    fix: isTransaction
-      ? "Create one ClientRequestToken for the operation, and send it with every retry of your own."
+    fix: isTransaction ? repeatedTransactionFix
       : "Send the update in a TransactWriteItems, with one ClientRequestToken for all retries of the operation.",
     requests: [...first.attempts, ...second.attempts].map((attempt) => showRequest(attempt)),
   };

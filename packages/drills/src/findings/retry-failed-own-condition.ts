@@ -6,6 +6,7 @@
 // id, as a payment key is followed by its booking, then that write must follow here too. Without such evidence the
 // application may be right to ignore the failure, so the finding is a warning.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { ownConditionFix, retriedDeleteFix } from "@azimuth/problems/advice/fixes.ts";
 import { FollowUps } from "../traffic/follow-ups.ts";
 import type { Traffic } from "../traffic/traffic.ts";
 import type { ItemPart, ParsedRequest } from "../traffic/parsed-request.ts";
@@ -64,8 +65,7 @@ function detect(failure: OwnFailure, followUps: FollowUps, traffic: Traffic): Fi
       "but it was the call itself that had made its condition false. Its first attempt was applied at " +
       `${timeText(applied.request.ended)}; no response reached the application, so its SDK retried ` +
       `${laterText(applied.request.ended, rejected.began)}. ${consequence}`,
-    fix: "Store a unique id of the operation in the item. When the condition fails, read the item " +
-      "(ReturnValuesOnConditionCheckFailure: ALL_OLD, or a consistent read), and treat your own id as success.",
+    fix: rejected.operation === "DeleteItem" ? retriedDeleteFix : ownConditionFix,
     requests: attempts.map((attempt) => showRequest(attempt, attempts.length)),
   };
 }

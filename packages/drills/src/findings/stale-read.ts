@@ -8,6 +8,7 @@ import { indexEntryOf } from "@azimuth/operations/index-entries.ts";
 import { nodeOperations } from "@azimuth/operations/registry.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import { keyNames } from "@azimuth/model/key.ts";
+import { staleIndexFix, staleReadFix } from "@azimuth/problems/advice/fixes.ts";
 import type { ItemHistory, ItemWrite } from "../traffic/item-histories.ts";
 import { itemText, type ItemText } from "../traffic/item-text.ts";
 import type { ItemImage } from "../traffic/single-copy.ts";
@@ -127,9 +128,7 @@ function describe({ request, range }: ParsedRequest, write: ItemWrite): Finding 
       `${keyText(key)} at ${timeText(write.request.ended)}, ${laterText(write.request.ended, request.began)}: ` +
       (index === undefined ? "without ConsistentRead any replica may respond, even one that lags."
         : "the read of the index is eventually consistent."),
-    fix: index?.kind !== "global" ? "Read your own writes with ConsistentRead: true."
-      : "Do not look for your own writes in a global index: read the item by its key with ConsistentRead, or " +
-        "continue with the values that you have just written.",
+    fix: index?.kind === "global" ? staleIndexFix : staleReadFix,
     requests: [showRequest(write.request), showRequest(request)],
   };
 }

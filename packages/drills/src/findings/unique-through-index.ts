@@ -4,6 +4,7 @@
 import { parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
+import { uniqueValueFix } from "@azimuth/problems/advice/fixes.ts";
 import { decidedWithinMs } from "../thresholds.ts";
 import type { ItemWrite } from "../traffic/item-histories.ts";
 import { valueText } from "../traffic/item-text.ts";
@@ -47,8 +48,7 @@ export function findDuplicate(read: ParsedRequest, missed: ItemWrite, traffic: T
       `${valueText(value)} at ${timeText(read.request.began)}, although one had been written (${keyText(key)}). ` +
       `The application then wrote a second one (${keyText(second.part.key)}).`,
     exercise: "unique-name",
-    fix: "A global index cannot keep a value unique, and has no consistent reads. Write a marker item whose key is " +
-      "the value, with attribute_not_exists, in one TransactWriteItems with the item itself.",
+    fix: `A global index has no consistent reads. ${uniqueValueFix}`,
     requests: [missed.request, read.request, second.request].map((request) => showRequest(request)),
   };
 }

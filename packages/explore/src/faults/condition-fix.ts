@@ -3,6 +3,7 @@
 import type { Table } from "@azimuth/harness/data/database.ts";
 import { isEqualValue, keyOf, valuesIn, type Item } from "@azimuth/harness/data/item.ts";
 import { itemOf, partsOf, type RequestPart } from "@azimuth/harness/data/request-parts.ts";
+import { lostUpdateFix } from "@azimuth/problems/advice/fixes.ts";
 import { mayShareItem, type Call } from "../calls/call.ts";
 import { callTitle } from "../calls/describe-call.ts";
 import { itemReadBy, itemsIn } from "../calls/responses.ts";
@@ -19,8 +20,7 @@ interface Guarded {
 }
 
 const generalConditionFix = "What was read or locked before this write may be out of date when the write " +
-  "arrives. Put the assumption into its ConditionExpression: a version number, attribute_not_exists, or the fencing " +
-  "token of the lease. If the condition fails, read again or give up.";
+  `arrives. ${lostUpdateFix} Under a lease, the condition compares its fencing token.`;
 
 const attributesMax = 3;
 const onFailure = "If the condition fails, start again from the read, or report the conflict.";

@@ -4,6 +4,9 @@ import { sleep } from "@azimuth/harness/sleep.ts";
 import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
 import { conflictError } from "@azimuth/operations/transact-plan.ts";
 import { transactionCancelled } from "@azimuth/operations/transactions/transact-reply.ts";
+import {
+  ownConditionFix, repeatedTransactionFix, retriedDeleteFix, retriedUpdateFix,
+} from "@azimuth/problems/advice/fixes.ts";
 import { createsTable, isItemCall, type Call } from "../calls/call.ts";
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { errorResponse, parseJson, responseText, serverErrorMessage } from "../calls/responses.ts";
@@ -36,8 +39,7 @@ export const lostResponses: FaultDefinition = {
   visibility: "error", errorText: brokenConnection,
   appliesTo: isWrite,
   fix: (call) => (isTransaction(call)
-    ? "A call that fails may still have been applied. Create one ClientRequestToken for the whole operation and send " +
-      "it with every retry of your own; the SDK creates a new token for each call."
+    ? `A call that fails may still have been applied. ${repeatedTransactionFix}`
     : isDelete(call)
     ? "A delete that fails may still have been applied. When you retry it, treat a missing item as deleted."
     : "A call that fails may still have been applied. Before you retry or undo it, find out what happened: store a " +
@@ -165,9 +167,7 @@ function isDelete({ operation, request }: Call): boolean {
 function retriedWriteFix(call: Call): string {
   const { operation, request, attempts } = call;
   if (isDelete(call)) {
-    return "The retry finds no item, because the first attempt deleted it. If it does not matter who deleted the " +
-      "item, treat a missing one as deleted. Otherwise read what you need first, and send the conditional delete in " +
-      "a TransactWriteItems, whose ClientRequestToken makes the retry succeed.";
+    return `The retry finds no item, because the first attempt deleted it. ${retriedDeleteFix}`;
   }
   if (isTransaction(call) && request["ClientRequestToken"] === undefined) {
     return "Send a ClientRequestToken with the transaction, so that its retry succeeds and changes nothing.";
@@ -177,14 +177,11 @@ function retriedWriteFix(call: Call): string {
       "as success, and wait until the table is ACTIVE.";
   }
   if (attempts.some(({ outcome }) => outcome === "rejected")) {
-    return "The retry failed the condition because the first attempt had succeeded. Store a unique id of this " +
-      "operation in the item. When the condition fails, read the item (ReturnValuesOnConditionCheckFailure: " +
-      "ALL_OLD, or a consistent read), and treat your own id as success.";
+    return `The retry failed the condition because the first attempt had succeeded. ${ownConditionFix}`;
   }
   if (request["ReturnValues"] === "ALL_OLD" || request["ReturnValues"] === "UPDATED_OLD") {
     return "The retry returns what the first attempt wrote as the old item. Do not decide by the old item alone: " +
       "store a unique id of this operation, and recognise it.";
   }
-  return `${operation} is not idempotent here. Send the update in a TransactWriteItems, whose ClientRequestToken ` +
-    "makes a retry harmless, or record an operation id in the item and make the update conditional on its absence.";
+  return `${operation} is not idempotent here. ${retriedUpdateFix}`;
 }

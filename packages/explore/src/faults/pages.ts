@@ -1,6 +1,7 @@
 // Faults that change how a read is divided into pages: a page that ends early, an empty page that is not the last, and
 // a batch of stream records that is delivered twice.
 import { parseStatement } from "@azimuth/partiql/statement-parser.ts";
+import { ignoredPageFix } from "@azimuth/problems/advice/fixes.ts";
 import { mayShareItem, type Call } from "../calls/call.ts";
 import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
@@ -16,9 +17,7 @@ export const shortPage: FaultDefinition = {
   description: "the page ends early, as it does when the items reach 1 MB",
   visibility: "response",
   appliesTo: (call, calls) => isRangeRead(call) && scannedCount(call.response) > 1 && !isTopN(call, calls),
-  fix: (call, later) => pagingFix(call, later) ??
-    `Repeat the read until the response has no ${cursorNames(call).next}, sending each one as ` +
-    `${cursorNames(call).start}, or use the SDK's paginator. A page with fewer items than Limit need not be the last.`,
+  fix: (call, later) => pagingFix(call, later) ?? ignoredPageFix(cursorNames(call).next),
   inject({ isTarget, injected, skipped }) {
     let cursor: string | undefined;
     let left = shortPagesMax;

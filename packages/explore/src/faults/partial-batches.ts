@@ -2,6 +2,7 @@
 // 200. BatchExecuteStatement reports the rest as errors of single statements.
 // As on DynamoDB, at least one item of each request is processed.
 import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
+import { unprocessedFix } from "@azimuth/problems/advice/fixes.ts";
 import type { Call } from "../calls/call.ts";
 import { objectsIn, partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
@@ -16,8 +17,7 @@ const backOffMsMax = 2_000;
 
 const common = {
   appliesTo: (call: Call) => /^Batch(Write|Get)Item$/.test(call.operation) && entriesOf(call).length > 1,
-  fix: (call: Call) => `Send ${unprocessedName(call)} again, with back-off, until nothing is left. If you limit the ` +
-    "attempts, fail when something is still left.",
+  fix: (call: Call) => unprocessedFix(unprocessedName(call)),
 };
 
 export const partialBatch: FaultDefinition = {

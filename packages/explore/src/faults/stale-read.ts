@@ -2,6 +2,7 @@
 // run that affects its result. The interceptor keeps the items as they were before each write. At the targeted call it
 // fills a scratch table with an earlier state and sends the read there, so the cluster itself evaluates keys, filters
 // and indexes.
+import { staleIndexFix, staleReadFix, uniqueValueFix } from "@azimuth/problems/advice/fixes.ts";
 import { mayShareItem, type Call } from "../calls/call.ts";
 import { partsOf, statementTable } from "@azimuth/harness/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
@@ -29,11 +30,7 @@ export const staleRead: FaultDefinition = {
   appliesTo: (call, calls) => isEventual(call) &&
     calls.some((other) => other.index < call.index && other.access === "write" && !other.isExempt &&
       mayShareItem(other, call)),
-  fix: ({ request }) => ("IndexName" in request
-    ? "A global index always lags and has no consistent reads. Read the item from the table by its key with " +
-      "ConsistentRead. To keep a value unique, write a marker item for it with a condition, in the same transaction."
-    : "Set ConsistentRead on a read that must see an earlier write, or use the values that the write returns. If " +
-      "the read decides a later write, add a condition to that write, and read again if it fails."),
+  fix: ({ request }) => ("IndexName" in request ? `${staleIndexFix} ${uniqueValueFix}` : staleReadFix),
   inject({ isTarget, injected, skipped, database }) {
     const undos: Undo[] = [];
     let isOver = false;

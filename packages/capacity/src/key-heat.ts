@@ -23,6 +23,8 @@ const busyFrom = 0.8;
 const shareMin = 0.1;
 
 export class KeyHeat {
+  /** The length of the last complete window, and its average load, where 1 is the limit. */
+  lastWindow = { seconds: 0, load: 0 };
   readonly #deps: HeatDeps;
   #beganAt: number;
   /** The load in the current window, in seconds of full load. */
@@ -63,6 +65,7 @@ export class KeyHeat {
     const elapsed = now - this.#beganAt;
     if (elapsed < heatWindowMs) return;
     this.#splitAt = this.#load >= busyFrom * (elapsed / 1000) ? dividingToken(this.#tokens) : undefined;
+    this.lastWindow = { seconds: Math.round(elapsed / 1000), load: this.#load / (elapsed / 1000) };
     this.#beganAt = now;
     this.#load = 0;
     this.#untilSample = 0;

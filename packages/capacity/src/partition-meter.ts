@@ -25,6 +25,13 @@ export interface Metered extends Throughput {
   readonly refused: number;
 }
 
+/** The average load of a partition over some seconds, where 1 is its limit. */
+export interface PartitionHeat {
+  readonly load: number;
+  readonly seconds: number;
+  readonly limit: Throughput;
+}
+
 export const nothingMetered: Metered = { readUnits: 0, writeUnits: 0, readsOver: 0, writesOver: 0, refused: 0 };
 
 export class PartitionMeter {
@@ -87,5 +94,10 @@ export class PartitionMeter {
    */
   get splitAt(): string | undefined {
     return this.#heat.splitAt();
+  }
+
+  /** The measurement on which `splitAt` is based. */
+  get heat(): PartitionHeat {
+    return { ...this.#heat.lastWindow, limit: this.#ceiling };
   }
 }

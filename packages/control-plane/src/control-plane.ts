@@ -30,7 +30,7 @@ import type {
   ControlResponse, ControlCommand, ControlOutcome, ControlRequest, DrawCapacityCommand, RootKey,
 } from "@azimuth/cluster/control/commands.ts";
 import { ControlMachine } from "./state/control-machine.ts";
-import { encodeEffects, type ControlEffect } from "./state/control-records.ts";
+import { encodeEffects, eventsIn, type ControlEffect } from "./state/control-records.ts";
 import { checkInvariants, type ControlState } from "./state/control-state.ts";
 import { internalError } from "@azimuth/model/exceptions.ts";
 import { decide } from "./decide/decide.ts";
@@ -44,6 +44,8 @@ import type { NodeReport } from "@azimuth/cluster/control/node-report.ts";
 import { planCapacity, type Traffic } from "./scaling/plan-capacity.ts";
 import { waitTimeoutOf, WaitQueue, type WaitingCommand } from "./wait-queue.ts";
 import type { MapDelta, MapSource } from "@azimuth/cluster/map/watch.ts";
+import type { EventJournal } from "@azimuth/cluster/events/event-journal.ts";
+import { withEvents } from "./decide/events.ts";
 
 export interface ControlPlaneDeps {
   readonly clock: Clock;
@@ -51,6 +53,8 @@ export interface ControlPlaneDeps {
   readonly log: Logger;
   readonly engine: Engine;
   readonly host: ReplicationHost;
+  /** Absent if no events are recorded. */
+  readonly journal?: EventJournal | undefined;
   /** Sends an instruction to a node (it may be this one); it may be lost. */
   instruct(node: number, instruction: Instruction): void;
   /** Returns whether this node has written a description that lists the backup to the archive. */
@@ -142,7 +146,8 @@ class GroupZero implements ControlPlane {
   }
 
   apply(entry: AppliedEntry, batch: WriteOperation[]): unknown {
-    this.#machine.apply(entry, batch);
+    const events = eventsIn(this.#machine.apply(entry, batch));
+    for (const event of events) this.#deps.journal?.keep(this.#machine.state.meta?.clusterId ?? "", event);
     return undefined;
   }
 
@@ -310,8 +315,10 @@ class GroupZero implements ControlPlane {
         this.#finish(decided, result.kind === "confirmed" ? undefined : this.#notLeader()));
       return;
     }
-    this.#deps.host.propose(controlGroup, encodeEffects(effects), (result) =>
-      this.#finish(decided, this.#failureOf(result)));
+    this.#deps.host.propose(controlGroup, encodeEffects(effects), (result) => {
+      if (result.kind === "applied") for (const { event } of eventsIn(effects)) this.#deps.journal?.announce(event);
+      this.#finish(decided, this.#failureOf(result));
+    });
   }
 
   /** A change that a client waits for is planned at once. All others share one plan after a short delay. */
@@ -345,15 +352,17 @@ class GroupZero implements ControlPlane {
 
   #decideAll(batch: readonly Waiting[]): { decided: readonly Decided[]; effects: readonly ControlEffect[] } {
     const context = this.#decisionContext();
+    const { journal } = this.#deps;
     const effects: ControlEffect[] = [];
     let state: ControlState = this.#machine.state;
     const decided = batch.map((waiting, position) => {
       const decision = this.#decideFor(waiting, () => decideOnce(state, waiting.command, waiting.identity, context));
-      if (decision.effects.length > 0 && position < batch.length - 1) {
+      const own = journal ? withEvents(state, waiting.command, decision.effects, journal) : decision.effects;
+      if (own.length > 0 && position < batch.length - 1) {
         if (state === this.#machine.state) state = state.clone();
-        state.apply(decision.effects);
+        state.apply(own);
       }
-      effects.push(...decision.effects);
+      effects.push(...own);
       return { waiting, outcome: this.#complete(decision.outcome, waiting.command) };
     });
     return { decided, effects };

@@ -31,6 +31,7 @@ export function maybeFailOver(context: HostContext, group: Group, { lostNode, is
   const { term } = raft;
   group.failoverTerm = term;
   raft.leaderUnreachable();
+  context.observer?.leaderUnreachable(group);
   context.wake(group);
 
   const voters = raft.config.voters.filter((replica) => nodeOfReplica(replica) !== lostNode);

@@ -8,6 +8,7 @@ import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
 import type { Group } from "./group.ts";
 import type { ReplicationLimits } from "./limits.ts";
+import type { ReplicaObserver } from "./replica-observer.ts";
 import type { ReplicationTracer } from "./replication-tracer.ts";
 
 export interface HostCounters {
@@ -45,6 +46,8 @@ export interface HostContext {
   readonly counters: HostCounters;
   /** Absent if nothing is traced. */
   readonly tracer?: ReplicationTracer | undefined;
+  /** Absent if no events are recorded. */
+  readonly observer?: ReplicaObserver | undefined;
   readonly listener?: ReplicaListener | undefined;
   send(node: number, message: WireMessage): void;
   /** Queues the group for the next turn, after something happened to it. */

@@ -35,6 +35,7 @@ import {
 import { newCounters, type HostContext, type HostCounters, type ReplicaListener } from "./host-context.ts";
 import { defaultReplicationLimits, type ReplicationLimits } from "./limits.ts";
 import { maybeQuiesce } from "./quiescence.ts";
+import { ReplicaObserver, type ReplicaEvents } from "./replica-observer.ts";
 import { ReplicationTracer, type ReplicationTracing } from "./replication-tracer.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
@@ -58,6 +59,8 @@ export interface ReplicationHostOptions {
   readonly limits?: Partial<ReplicationLimits>;
   /** Absent if nothing is traced. */
   readonly tracing?: ReplicationTracing | undefined;
+  /** Absent if no events are recorded. */
+  readonly events?: ReplicaEvents | undefined;
   readonly listener?: ReplicaListener | undefined;
 }
 
@@ -122,6 +125,7 @@ class Host implements NodeReplicationHost {
       counters: newCounters(),
       listener: options.listener,
       tracer: options.tracing && new ReplicationTracer(clock, options.tracing),
+      observer: options.events && new ReplicaObserver(clock, options.events),
       touch: (group) => this.#turn.touch(group),
       wake: (group) => this.#wake(group),
     };
@@ -154,6 +158,7 @@ class Host implements NodeReplicationHost {
     const { clock, limits } = this.#context;
     this.#tickedAt = clock.now();
     this.#lifecycle.deleteUnfinished(() => this.#running);
+    this.#context.observer?.start(this.#context.groups.values());
     this.#timers = [
       clock.every(limits.tickMs, () => this.#tick()),
       clock.every(limits.compactionPeriodMs, () => this.#compaction.run()),
@@ -389,6 +394,7 @@ class Host implements NodeReplicationHost {
     this.#compaction.maybeRunEarly();
     this.#ticks++;
     this.#detectStall();
+    this.#context.observer?.tick();
     for (const node of this.#heartbeats.newlySilent()) {
       for (const group of this.#context.groups.values()) {
         if (group.quiet && !group.leads) this.#leaderNodeLost(node, group);

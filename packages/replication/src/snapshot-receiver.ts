@@ -130,6 +130,7 @@ export class SnapshotReceiver {
       progressAt: this.#context.clock.now(),
       installing: false,
     };
+    this.#context.observer?.lacks(group, meta.index, "snapshot");
     this.#context.listener?.receiving(group.id, nodeOfReplica(message.from));
     this.#byGroup.set(group.id, receiving);
     this.#emptyLog(receiving);

@@ -127,12 +127,13 @@ export class Turn {
 
   /**
    * Clamps a heartbeat's commit index. A leader may remember entries that this replica discarded for a snapshot
-   * (snapshot-receiver.ts), and announce a commit index within them.
+   * (snapshot-receiver.ts), and announce a commit index within them. In an append, such an index begins a catch-up.
    */
   #withinLog(group: Group, message: Message): Message {
     const { lastIndex } = group.raft;
-    const beyond = message.type === "heartbeat" && message.commit > lastIndex && !group.initialised;
-    return beyond ? { ...message, commit: lastIndex } : message;
+    if (message.commit <= lastIndex) return message;
+    if (message.type === "append") this.#context.observer?.lacks(group, message.commit, "log");
+    return message.type === "heartbeat" && !group.initialised ? { ...message, commit: lastIndex } : message;
   }
 
   #beat(fromNode: number, beat: Heartbeat): void {
@@ -196,6 +197,7 @@ export class Turn {
   }
 
   #changeRole(group: Group, change: NonNullable<Ready["roleChange"]>): void {
+    this.#context.observer?.roleChanged(group, change);
     const led = group.role === "leader";
     group.role = change.role;
     group.leader = change.leader;

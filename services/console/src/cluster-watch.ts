@@ -2,8 +2,8 @@
 // status, the active faults, the routers' request records and the event log all come from one polling round, so they
 // cannot contradict each other.
 //
-// While no page is open, a background poll reads the faults and the request records, which is cheap. It collects the
-// status of all processes only during a fault, and otherwise rarely.
+// While no page is open, a background poll reads the faults, the events and the request records, which is cheap. It
+// collects the status of all processes only during a fault, and otherwise rarely.
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
@@ -11,13 +11,13 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { collectBriefRequests, requestsMax } from "@azimuth/operator/collect-requests.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
-import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import type { FaultSources } from "@azimuth/operator/send-fault.ts";
 import type { UserSecond } from "@azimuth/drills/service/live-report.ts";
 import type { Runner } from "./drill-orders.ts";
 import type { DrillView } from "./drill-view.ts";
-import { EventLog, type LoggedEvent, type SeenFault } from "./event-log.ts";
+import { EventLog, type EventList, type LoggedEvent, type SeenFault } from "./event-log.ts";
+import { EventReader } from "./event-reader.ts";
 import { FaultHistoryReader, type FaultChanges } from "./fault-history.ts";
 import { ServiceWatch, type ServiceNow } from "./service-watch.ts";
 import { secondsKept, TrafficLine, type TrafficSecond } from "./traffic-line.ts";
@@ -71,13 +71,11 @@ export interface WatchDeps {
   readonly outsideFaults: () => readonly OutsideFault[];
 }
 
-/** The polling interval during a failover, so that the log can report how long it took. */
-const failoverPollMs = 150;
 /** The intervals of the background poll. Under high load a router's log holds only about a second of requests. */
 const backgroundPollMs = { idle: 2_000, active: 1_000, loaded: 250 } as const;
 /** The number of requests in one poll from which the cluster counts as loaded. */
 const loadedRequestsMin = 1_000;
-/** The greatest age of the status without a fault. A failover is measured against the leaders in it. */
+/** The greatest age of the status without a fault. */
 const statusAgeMsMax = { idle: 30_000, active: 5_000 } as const;
 /** The number of record requests to each router in one poll. The next poll fetches the rest. */
 const roundsMax = 3;
@@ -88,20 +86,21 @@ export class ClusterWatch {
   readonly #sources: FaultSources;
   readonly #traffic = new TrafficLine();
   readonly #faults: FaultHistoryReader;
+  readonly #eventReader: EventReader;
+  readonly #startedAt: number;
   readonly log = new EventLog();
   readonly service: ServiceWatch;
   #polling: Promise<ClusterNow> | undefined;
   #readingTraffic: Promise<void> | undefined;
   /** The routers that ran in the last status, so that a poll does not wait for one that is down. */
   #runningRouters: readonly string[] | undefined;
-  /** The table names in the last status. */
-  #tables: readonly string[] | undefined;
+  /** The nodes that did not run in the last status, for the same reason. */
+  #downNodes: readonly string[] = [];
+  #readingEvents: Promise<void> | undefined;
   #polledAt = -Infinity;
   #hasActiveFaults = false;
   /** The number of requests since the last background poll. */
   #requestCount = 0;
-  /** Whether an extra poll is scheduled because a failover is in progress. */
-  #isAgainPlanned = false;
   #isStopped = false;
 
   constructor(deps: WatchDeps, sources: FaultSources) {
@@ -110,6 +109,8 @@ export class ClusterWatch {
     this.#deps = { ...deps, fetchJson };
     this.#sources = sources;
     this.service = new ServiceWatch(deps.clock);
+    this.#eventReader = new EventReader(fetchJson, sources);
+    this.#startedAt = deps.clock.wallNow();
     this.#faults = new FaultHistoryReader(fetchJson, sources);
   }
 
@@ -130,6 +131,12 @@ export class ClusterWatch {
     };
   }
 
+  /** Returns the events whose id is above `after`. */
+  async events(after: number): Promise<EventList> {
+    await this.now();
+    return { run: this.#startedAt, ...this.log.since(after) };
+  }
+
   /** Starts the background poll. It runs until the signal aborts. */
   start(log: Pick<Logger, "unexpected">, signal: AbortSignal): void {
     let next: Timer;
@@ -141,9 +148,15 @@ export class ClusterWatch {
       }).then(plan));
     };
     plan(backgroundPollMs.active);
+    // The events have their own timer, so that a silent node does not delay the request records.
+    const events = this.#deps.clock.every(backgroundPollMs.idle, () => {
+      if (this.#readingEvents !== undefined) return;
+      this.#readEvents().catch((error: unknown) => log.unexpected("cluster watch", error));
+    });
     signal.addEventListener("abort", () => {
       this.#isStopped = true;
       next.cancel();
+      events.cancel();
     });
   }
 
@@ -163,11 +176,8 @@ export class ClusterWatch {
   async #collect(): Promise<ClusterNow> {
     const { clock, status: askStatus } = this.#deps;
     this.#polledAt = clock.now();
-    const [{ status, receivedAt }, changes] = await Promise.all([
-      askStatus().then((received) => ({ status: received, receivedAt: clock.wallNow() })),
-      this.#faults.poll(), this.#readTraffic(),
-    ]);
-    await this.#observe(status, receivedAt, changes);
+    const [status, changes] = await Promise.all([askStatus(), this.#faults.poll(), this.#readTraffic()]);
+    await this.#observe(status, changes);
     const traffic = this.#traffic.seconds(clock.wallNow());
     const runner = this.#deps.runner();
     const shownSince = traffic[0]?.from ?? 0;
@@ -176,33 +186,34 @@ export class ClusterWatch {
       status, traffic, drill: this.#deps.drill(), service: this.service.now(runner !== undefined), runner,
       faults: changes.active.map((fault) => ({ ...fault, sentence: describeFault(fault.fault) })),
       seenFaults: this.log.faults.filter(isShown), outsideFaults: this.#deps.outsideFaults().filter(isShown),
-      events: this.log.events.slice(0, eventsShown),
+      events: this.#newestEvents(),
     };
   }
 
-  async #observe(status: ClusterStatus, receivedAt: number, { active, ended }: FaultChanges): Promise<void> {
+  async #observe(status: ClusterStatus, { active, ended }: FaultChanges): Promise<void> {
     this.#runningRouters = status.routers.filter(({ state }) => state === "running").map(({ name }) => name);
     this.#hasActiveFaults = active.length > 0;
-    const createdAt = await this.#readCreationTimes(status);
+    this.#downNodes = (status.regions ?? [status]).flatMap(({ nodes }) => nodes)
+      .filter(({ state }) => state !== "running").map(({ name }) => name);
+    await this.#readEvents();
     this.log.observe({
-      status, receivedAt, faults: active, ended, traffic: (from, to) => this.#traffic.sum(from, to), createdAt,
+      status, faults: active, ended, traffic: (from, to) => this.#traffic.sum(from, to),
       outsideFaults: this.#deps.outsideFaults(),
     });
-    if (this.log.isAwaiting) this.#pollAgain();
   }
 
-  /** Returns the tables' creation times. It asks a router only if there are new tables. */
-  async #readCreationTimes({ tables }: ClusterStatus): Promise<ReadonlyMap<string, number>> {
-    const before = this.#tables;
-    this.#tables = tables;
-    const router = this.#sources.routers.find(({ name }) => this.#runningRouters?.includes(name));
-    if (before === undefined || router === undefined || tables.every((name) => before.includes(name))) return new Map();
-    const reply = await this.#deps.fetchJson(`http://${router.http}/status`, { timeoutMs: this.#sources.timeoutMs });
-    const known = reply.kind === "reply" ? listAt(reply.body, "tables") : [];
-    return new Map(known.flatMap((table) => {
-      const [name, at] = [stringAt(table, "name"), numberAt(table, "createdAt")];
-      return name === null || at === null ? [] : [[name, at] as const];
-    }));
+  #readEvents(): Promise<void> {
+    const { clock } = this.#deps;
+    // A node that was only starting at the last status must not go unread until the next one.
+    const down = clock.now() - this.#polledAt < statusAgeMsMax.active ? this.#downNodes : [];
+    return (this.#readingEvents ??= this.#eventReader.read(clock.wallNow(), down)
+      .then((events) => this.log.take(events)).finally(() => (this.#readingEvents = undefined)));
+  }
+
+  /** Limits the nodes' events separately, so that the elections after a fault do not displace the fault. */
+  #newestEvents(): readonly LoggedEvent[] {
+    const counts = { console: 0, nodes: 0 };
+    return this.log.events.filter(({ kind }) => ++counts[kind === undefined ? "console" : "nodes"] <= eventsShown);
   }
 
   /** Concurrent callers share one read, so that no request is counted twice. */
@@ -223,14 +234,5 @@ export class ClusterWatch {
       for (const count of counts) this.#requestCount += count;
       if (counts.every((count) => count < requestsMax)) return;
     }
-  }
-
-  #pollAgain(): void {
-    if (this.#isAgainPlanned) return;
-    this.#isAgainPlanned = true;
-    this.#deps.clock.after(failoverPollMs, () => {
-      this.#isAgainPlanned = false;
-      if (!this.#isStopped) void this.now();
-    });
   }
 }

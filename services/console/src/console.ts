@@ -133,6 +133,7 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     "/api/nodes": (body) => requestNodeAction(deps.fetchJson, nodeSources(), (body ?? {}) as NodeActionBody),
     "/api/scrub": (body) => requestScrub(deps.fetchJson, config, body),
     "/api/requests": (body) => sendRequest(access, body),
+    "/api/events": (body) => serveEvents(watch, body),
     "/api/heat": (body) => serveHeat(deps, config, body),
     "/api/locate": (body) => locateKey({ ...deps, status }, config, body),
     "/api/record": (body) => serveRecords(deps.fetchJson, { routers, timeoutMs: actionTimeoutMs }, body),
@@ -189,6 +190,12 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     ...Object.keys(getRoutes).map((path) => `GET ${path}`), ...Object.keys(actions).map((path) => `POST ${path}`),
   ];
   return Object.assign(handler, { routes });
+}
+
+async function serveEvents(watch: ClusterWatch, body: unknown): Promise<HttpReply> {
+  const { after = 0 } = (body ?? {}) as { readonly after?: number };
+  if (!Number.isSafeInteger(after) || after < 0) return failure(400, '"after" must be the id of an event, or 0.');
+  return { status: 200, body: await watch.events(after) };
 }
 
 async function serveHeat(

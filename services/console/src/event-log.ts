@@ -1,7 +1,8 @@
-// Describes events in the cluster, such as "node-2 is killed; 22 leaders moved in 0.9 s". It compares each status and
-// list of faults with the previous ones. Polls can be far apart, so an event uses the cluster's own timestamp if there
-// is one, and faults that began and ended between two polls come from the history of the host agents (each machine's
-// supervisor).
+// The console's list of events: those that the nodes have recorded (event-reader.ts), and the faults with their
+// consequences, such as "node-2 is killed; 22 leaders moved in 0.9 s". Only what no process can report about itself
+// comes from the status: that it is down, or that a partition has no leader. Faults that began and ended between two
+// polls come from the history of the host agents (each machine's supervisor).
+import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
 import type { CurrentFault, FaultKind } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
@@ -11,7 +12,22 @@ import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
 import { DamageEvents } from "./damage-events.ts";
 import type { TrafficSum } from "./traffic-line.ts";
 
-export interface LoggedEvent {
+/** An event of the nodes, or one of the console, which has no `kind`. */
+export type LoggedEvent = LogLine & (ClusterEvent | { readonly kind?: undefined });
+
+/** The response of POST /api/events. */
+export interface EventList {
+  /** A number that changes when the console restarts, and with it the ids. */
+  readonly run: number;
+  /** The id of the last event, which the next request gives as `after`. */
+  readonly last: number;
+  /** The number of the requested events that the console has discarded. */
+  readonly discarded: number;
+  /** The events, oldest first. */
+  readonly events: readonly LoggedEvent[];
+}
+
+interface LogLine {
   readonly id: number;
   /** Milliseconds since 1970. */
   readonly at: number;
@@ -31,8 +47,6 @@ export interface SeenFault extends Pick<CurrentFault, "id" | "fault" | "processe
 /** The result of one poll of the cluster. */
 export interface Observation {
   readonly status: ClusterStatus;
-  /** The time at which the status was complete. `status.at` is the time at which the poll began. */
-  readonly receivedAt?: number;
   readonly faults: readonly CurrentFault[];
   /** Faults that have ended. The list may repeat those of earlier observations. */
   readonly ended?: readonly EndedFault[];
@@ -40,8 +54,6 @@ export interface Observation {
   readonly outsideFaults?: readonly OutsideFault[];
   /** Returns the traffic statistics between two timestamps. */
   readonly traffic: (from: number, to: number) => TrafficSum;
-  /** The creation times of new tables, by name. */
-  readonly createdAt?: ReadonlyMap<string, number>;
 }
 
 /** A fault whose consequences are not yet known. */
@@ -51,15 +63,9 @@ interface Incident {
   readonly begun: string;
   readonly since: number;
   readonly processes: readonly string[];
-  /** The partitions that these processes led. */
-  readonly groups: readonly number[];
   readonly seen: Pick<Seen, "ended">;
-  /** The time at which all of those partitions had a leader again. */
-  movedAt: number | undefined;
-  /** How many of them had another leader at that time. */
-  moved: number;
-  /** Whether polls saw the failover in progress and promptly saw its end. If not, `movedAt` is an upper bound. */
-  wasWatched: boolean;
+  /** Whether the fault takes its processes out of their groups, and whether they hand their leaderships over first. */
+  readonly failover: "none" | "abrupt" | "orderly";
 }
 
 interface Seen {
@@ -74,17 +80,10 @@ interface LoggedOutside {
   ended: number | null;
 }
 
-/** The leader of each partition at one poll. */
-interface Snapshot {
-  readonly at: number;
-  readonly leaders: ReadonlyMap<number, string>;
-}
-
 const eventsMax = 2_000;
 const faultsMax = 1_000;
-const snapshotsMax = 40;
-/** The faults that cause a failover. */
-const failoverFaults: readonly FaultKind[] = ["kill", "pause", "stop", "cut", "failed-sync", "wipe"];
+/** The faults that cause a failover without a handover. */
+const failoverFaults: readonly FaultKind[] = ["kill", "pause", "cut", "failed-sync", "wipe"];
 /** How long after the failover traffic still counts towards the incident. */
 const trafficAfterMs = 3_000;
 /** The states of a process that is down. "silent" is not one, because a starting process does not respond yet. */
@@ -94,20 +93,17 @@ const injectionMsMax = 3_000;
 /** How much longer the summary is updated, because a failed attempt may still be retried. */
 const retriesMs = 10_000;
 const failoverTimeoutMs = 15_000;
-/** A slower poll does not tell when a failover ended. */
-const precisePollMsMax = 300;
 /** The shortest leaderless period that is logged, so that an ordinary election is not. */
 const leaderlessMsMin = 3_000;
 
 export class EventLog {
-  readonly #events: (LoggedEvent & { sentence: string })[] = [];
+  readonly #events: LoggedEvent[] = [];
   readonly #faults = new Map<string, Seen>();
   /** The latest start of a fault that was dropped at the limit, so that an agent's history cannot add it again. */
   #droppedSince = -Infinity;
   #outsideById = new Map<string, LoggedOutside>();
-  readonly #snapshots: Snapshot[] = [];
   #incidents: Incident[] = [];
-  #before: ClusterStatus | undefined;
+  #hasObserved = false;
   /** The state of each process that is not running. */
   readonly #down = new Map<string, NodeState>();
   #leaderless: { readonly since: number; isLogged: boolean } | undefined;
@@ -126,11 +122,6 @@ export class EventLog {
       .toSorted((one, other) => one.since - other.since);
   }
 
-  /** Whether a failover is in progress, so that faster polling would time it more precisely. */
-  get isAwaiting(): boolean {
-    return this.#incidents.some(({ movedAt }) => movedAt === undefined);
-  }
-
   /** Whether the last status showed nothing whose outcome an event is waiting for. */
   get isSettled(): boolean {
     return this.#incidents.length === 0 && this.#down.size === 0 && this.#leaderless === undefined;
@@ -141,31 +132,41 @@ export class EventLog {
     return typeof this.#outsideById.get(id)?.ended === "number";
   }
 
+  /** Returns the events whose id is above `after`. */
+  since(after: number): Omit<EventList, "run"> {
+    const events = this.events.filter(({ id }) => id > after).toReversed();
+    return { last: this.#counted, discarded: Math.max(0, this.#counted - after - events.length), events };
+  }
+
+  /** Adds events of the nodes. */
+  take(events: readonly ClusterEvent[]): void {
+    for (const event of events) this.#add({ id: ++this.#counted, ...event, tone: toneOf(event) });
+  }
+
   note(at: number, sentence: string, tone: LoggedEvent["tone"] = "plain"): { sentence: string } {
-    const event = { id: ++this.#counted, at, sentence, tone };
+    return this.#add({ id: ++this.#counted, at, sentence, tone });
+  }
+
+  #add(event: LoggedEvent): LoggedEvent {
     this.#events.push(event);
     if (this.#events.length > eventsMax) {
       // A test suite can create thousands of tables, which must not displace the faults.
-      const routine = this.#events.filter((each) => each.tone === "plain");
+      const routine = this.#events.filter((each) => each.tone === "plain" || each.kind !== undefined);
       this.#events.splice(routine.length > eventsMax / 2 ? this.#events.indexOf(routine[0]!) : 0, 1);
     }
     return event;
   }
 
   observe(observation: Observation): void {
-    const { status, receivedAt = status.at, faults, ended = [], traffic, createdAt = new Map() } = observation;
+    const { status, faults, ended = [], traffic } = observation;
     for (const fault of ended) this.#takeEnded(fault);
     this.#compareFaults(faults, status.at);
     this.#outsideById = new Map(observation.outsideFaults?.map((fault) => [fault.id, this.#takeOutside(fault)]));
     this.#compareProcesses(status);
-    if (this.#before !== undefined) this.#compareTables(this.#before, status, createdAt);
-    this.#followIncidents(status, receivedAt, traffic);
+    this.#followIncidents(status, traffic);
     this.#watchLeaders(status);
     for (const [at, sentence, tone] of this.#damage.eventsIn(status)) this.note(at, sentence, tone);
-    this.#before = status;
-    const led = status.partitions.flatMap(({ group, leader }) => (leader === null ? [] : [[group, leader] as const]));
-    this.#snapshots.push({ at: status.at, leaders: new Map(led) });
-    if (this.#snapshots.length > snapshotsMax) this.#snapshots.shift();
+    this.#hasObserved = true;
   }
 
   #takeEnded({ ended, ...rest }: EndedFault): void {
@@ -207,25 +208,20 @@ export class EventLog {
     const seen = { fault: current, ended };
     this.#faults.set(keyOf(current), seen);
     const begun = describeFault(fault);
-    const event = this.note(since, begun, "bad");
-    // Nothing is known about the failover of a fault that ended before a poll saw it.
-    const groups = ended === null && failoverFaults.includes(fault.kind) ? this.#ledBefore(since, processes) : [];
-    const movedAt = groups.length === 0 ? since : undefined;
-    this.#incidents.push({ event, begun, since, processes, groups, seen, movedAt, moved: 0, wasWatched: false });
+    const event = this.note(since, begun, fault.kind === "restart" ? "plain" : "bad");
+    const failover = fault.kind === "stop" ? "orderly" : failoverFaults.includes(fault.kind) ? "abrupt" : "none";
+    this.#incidents.push({ event, begun, since, processes, seen, failover });
     return seen;
   }
 
-  #takeOutside({ id, sentence, since, ended, processes, hasRestarted }: OutsideFault): LoggedOutside {
+  #takeOutside({ id, cause, sentence, since, ended, processes, hasRestarted }: OutsideFault): LoggedOutside {
     const seen = this.#outsideById.get(id) ?? { event: this.note(since, sentence, "bad"), sentence: "", ended: null };
     // The sentence changes when a further process of the zone joins the fault.
     if (seen.sentence !== sentence) {
       const { event } = Object.assign(seen, { sentence });
-      const groups = ended === null ? this.#ledBefore(since, processes) : [];
-      const movedAt = groups.length === 0 ? since : undefined;
+      const failover = cause === "shutdown" ? "orderly" : "abrupt";
       this.#incidents = this.#incidents.filter((incident) => incident.seen !== seen);
-      this.#incidents.push({
-        event, begun: sentence, since, processes, groups, seen, movedAt, moved: 0, wasWatched: false,
-      });
+      this.#incidents.push({ event, begun: sentence, since, processes, seen, failover });
     }
     if (ended !== null && seen.ended === null) {
       const how = hasRestarted ? "started again" : "responded again, without a restart,";
@@ -246,40 +242,37 @@ export class EventLog {
     this.note(ended, `Ended after ${secondsText(ended - since)}: ${describeFault(fault)}`, "good");
   }
 
-  /**
-   * Returns the partitions that these processes led just before the fault; when a fault is listed, they are already
-   * down.
-   */
-  #ledBefore(since: number, processes: readonly string[]): readonly number[] {
-    const earlier = this.#snapshots.filter(({ at }) => at < since);
-    const recent = earlier.filter(({ at }, place) => at >= since - injectionMsMax || place === earlier.length - 1);
-    const led = recent.flatMap(({ leaders }) => [...leaders].filter(([, leader]) => processes.includes(leader)));
-    return [...new Set(led.map(([group]) => group))];
-  }
-
-  #followIncidents({ at, partitions }: ClusterStatus, receivedAt: number, traffic: Observation["traffic"]): void {
-    const leaderOf = new Map(partitions.map(({ group, leader }) => [group, leader]));
+  #followIncidents({ at, partitions }: ClusterStatus, traffic: Observation["traffic"]): void {
+    const leaderless = partitions.filter(({ leader }) => leader === null).length;
     this.#incidents = this.#incidents.filter((incident) => {
-      const { event, begun, since, processes, groups, seen } = incident;
-      const leaders = groups.map((group) => leaderOf.get(group)).filter((leader) => leader !== undefined);
-      const moved = leaders.filter((leader) => leader !== null && !processes.includes(leader)).length;
-      // After the fault, its processes may lead again.
-      const waiting = seen.ended === null ? leaders.length - moved : leaders.filter((leader) => leader === null).length;
-      if (waiting === 0 && incident.movedAt === undefined) {
-        Object.assign(incident, { movedAt: receivedAt, moved });
-        incident.wasWatched &&= receivedAt - at <= precisePollMsMax;
-      }
-      const { movedAt } = incident;
-      if (movedAt === undefined) {
-        incident.wasWatched = true;
-        event.sentence = `${begun}; ${countOf(waiting, "partition")} of ${groups.length} without a leader`;
+      const { event, begun, since, seen, failover } = incident;
+      const times = failover === "none" ? [] : this.#failoverTimes(incident);
+      const tookMs = Math.max(0, ...times);
+      const moved = `${countOf(times.length, "leader")} moved in ${secondsText(tookMs)}`;
+      event.sentence = times.length === 0 ? begun : `${begun}; ${moved}`;
+      const isLatest = incident === this.#incidents.findLast((each) => each.failover !== "none");
+      if (isLatest && seen.ended === null && leaderless > 0) {
+        event.sentence += `; ${countOf(leaderless, "partition")} without a leader`;
         return at - since < failoverTimeoutMs;
       }
-      const took = `${incident.wasWatched ? "" : "at most "}${secondsText(movedAt - since)}`;
-      event.sentence = incident.moved === 0 ? begun : `${begun}; ${countOf(incident.moved, "leader")} moved in ${took}`;
-      if (at < movedAt + trafficAfterMs) return true;
-      event.sentence += trafficText(traffic(since, movedAt + trafficAfterMs));
-      return at < movedAt + trafficAfterMs + retriesMs;
+      const until = since + tookMs + trafficAfterMs;
+      if (at >= until) event.sentence += trafficText(traffic(since, until));
+      return at < until + retriesMs;
+    });
+  }
+
+  /** Returns how long each partition that the fault's processes led took to elect another leader, in milliseconds. */
+  #failoverTimes({ since, processes, seen, failover }: Incident): readonly number[] {
+    // A fault is listed once its processes are down, which can be after the elections.
+    const earlierEnds = [...this.#faults.values()].flatMap(({ fault, ended }) =>
+      (ended !== null && ended <= since && fault.processes.some((name) => processes.includes(name)) ? [ended] : []));
+    const from = Math.max(since - injectionMsMax, ...earlierEnds);
+    const to = Math.min(seen.ended ?? Infinity, since + failoverTimeoutMs);
+    return this.#events.flatMap((event) => {
+      if (event.kind !== "election" || event.at < from || event.at - event.durationMs > to) return [];
+      if (event.cause === "transfer" && failover === "abrupt") return [];
+      const hasMoved = processes.includes(event.previous ?? "") && !processes.includes(event.node);
+      return hasMoved ? [Math.max(event.at - since, event.durationMs)] : [];
     });
   }
 
@@ -294,29 +287,11 @@ export class EventLog {
       if (!downStates.includes(state) || down === state) continue;
       this.#down.set(name, state);
       // The other states are reported by their fault's event.
-      if (state !== "exited" || this.#before === undefined) continue;
+      if (state !== "exited" || !this.#hasObserved) continue;
       this.note(status.at, `${name} ${problem ?? "exited unexpectedly"}`, "bad");
     }
     if (back.length === 0) return;
     this.note(status.at, `${listOf(back)} ${back.length === 1 ? "is" : "are"} running again`, "good");
-  }
-
-  #compareTables(before: ClusterStatus, after: ClusterStatus, createdAt: ReadonlyMap<string, number>): void {
-    const [earlier, later] = [before, after].map(({ tables }) => tables.filter((name) => !name.startsWith("$")));
-    // The list of tables is empty when no router has responded.
-    if (earlier !== undefined && later !== undefined && before.tables.length > 0 && after.tables.length > 0) {
-      for (const table of later) {
-        if (!earlier.includes(table)) this.note(createdAt.get(table) ?? after.at, `Table ${table} was created`);
-      }
-      for (const table of earlier) if (!later.includes(table)) this.note(after.at, `Table ${table} was deleted`);
-    }
-    const known = new Set(before.partitions.map(({ group }) => group));
-    const splits = before.partitions.flatMap(({ group, table, splitting }) =>
-      (splitting === null || known.has(splitting.child) ? [] : [{ group, table, child: splitting.child }]));
-    for (const { group, table, child } of splits) {
-      if (!after.partitions.some((partition) => partition.group === child)) continue;
-      this.note(after.at, `Partition ${group} of ${table} was split; its second half is partition ${child}`);
-    }
   }
 
   #watchLeaders({ at, partitions }: ClusterStatus): void {
@@ -336,6 +311,11 @@ export class EventLog {
       this.#leaderless = undefined;
     }
   }
+}
+
+function toneOf({ kind, cause }: ClusterEvent): LoggedEvent["tone"] {
+  if (kind === "catch-up") return "good";
+  return ["unreachable", "timeout", "down", "discarded"].includes(cause) ? "warn" : "plain";
 }
 
 /** Returns a key that distinguishes repeated injections of the same fault. */

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
 import type { ClusterStatus, NodeState, PartitionView } from "@azimuth/operator/cluster-status.ts";
 import { EventLog } from "../src/event-log.ts";
+import { describeEvent } from "@azimuth/cluster/events/describe-event.ts";
 
 const quiet = { answered: 0, failed: 0, retries: 0, longestMs: null };
 const names = ["node-1", "node-2", "node-3"] as const;
@@ -28,7 +29,13 @@ function current(fault: Fault, since: number, processes: readonly string[]): Cur
   return { id: `${fault.kind} ${fault.target}`, fault, since, processes, until: null };
 }
 
-const sentences = (log: EventLog): readonly string[] => log.events.map(({ sentence }) => sentence);
+function election(at: number, more: { cause?: "transfer"; previous?: string } = {}) {
+  const won = { partition: 1, table: "Orders", node: "node-3", term: 3, durationMs: 50 };
+  return describeEvent({ kind: "election", cause: "unreachable", previous: "node-2", ...won, ...more }, at);
+}
+
+/** Returns the sentences of the console's own events. */
+const sentences = (log: EventLog): readonly string[] => log.events.filter(({ kind }) => kind === undefined).map(({ sentence }) => sentence);
 const bands = (log: EventLog) => log.faults.map(({ sentence, since, ended }) => [sentence, since, ended]);
 
 test("a killed node's event is extended with the missing leaders, the failover time, and what applications saw", () => {
@@ -37,12 +44,12 @@ test("a killed node's event is extended with the missing leaders, the failover t
   const traffic = () => ({ answered: 90, failed: 0, retries: 4, longestMs: 812 });
   const dead = { "node-2": "killed" } as const;
   log.observe({ status: status(9_000, ["node-1", "node-2", "node-2"]), faults: [], traffic });
+  log.take([election(10_200)]);
   log.observe({ status: status(10_300, ["node-1", null, "node-3"], dead), faults, traffic });
-  assert.deepEqual(sentences(log), ["az-2 is killed; 1 partition of 2 without a leader"]);
-  assert.equal(log.isAwaiting, true);
+  assert.deepEqual(sentences(log), ["az-2 is killed; 1 leader moved in 0.2 s; 1 partition without a leader"]);
+  log.take([election(10_900)]);
   log.observe({ status: status(10_900, ["node-1", "node-3", "node-3"], dead), faults, traffic });
   assert.deepEqual(sentences(log), ["az-2 is killed; 2 leaders moved in 0.9 s"]);
-  assert.equal(log.isAwaiting, false);
   log.observe({ status: status(14_000, ["node-1", "node-3", "node-3"], dead), faults, traffic });
   assert.deepEqual(sentences(log), [
     "az-2 is killed; 2 leaders moved in 0.9 s; none of 90 calls failed, 4 retried, the slowest took 0.8 s",
@@ -59,10 +66,11 @@ test("an outside fault is logged once, with its failover and its end", () => {
   const fault = { id: "1", cause: "shutdown", processes: ["node-2"], sentence, since: 10_000, ended: null, hasRestarted: false } as const;
   const calm = { faults: [], traffic: () => quiet };
   log.observe({ ...calm, status: status(9_000, ["node-2"]) });
+  log.take([election(10_400, { cause: "transfer" })]);
   log.observe({ ...calm, status: status(11_000, ["node-1"], { "node-2": "unreachable" }), outsideFaults: [fault] });
   const outsideFaults = [{ ...fault, ended: 22_000, hasRestarted: true }];
   for (const at of [23_000, 24_000]) log.observe({ ...calm, status: status(at, ["node-1"]), outsideFaults });
-  assert.deepEqual(sentences(log), ["node-2 started again after 12 s", `${sentence}; 1 leader moved in at most 1.0 s`]);
+  assert.deepEqual(sentences(log), ["node-2 started again after 12 s", `${sentence}; 1 leader moved in 0.4 s`]);
 });
 
 test("without a majority the log says how much has no leader, and when all have one again", () => {
@@ -97,8 +105,8 @@ test("what happened between polls has the cluster's timestamp, and is sorted by 
   const log = new EventLog();
   const slow = { ...current({ kind: "slow-disk", target: "node-1", ms: 50 }, 1_000, ["node-1"]), until: 31_000 };
   log.observe({ status: status(5_000, ["node-1"]), faults: [slow], traffic: () => quiet });
-  const later = { ...status(900_000, ["node-1"]), tables: ["Orders", "Carts"] };
-  log.observe({ status: later, faults: [], traffic: () => quiet, createdAt: new Map([["Carts", 20_000]]) });
+  log.observe({ status: status(900_000, ["node-1"]), faults: [], traffic: () => quiet });
+  log.take([describeEvent({ kind: "table", cause: "created", table: "Carts" }, 20_000)]);
   assert.deepEqual(log.events.map(({ at, sentence }) => [at, sentence]), [
     [31_000, "Ended after 30 s: each write to the disk of node-1 takes 50 ms longer"],
     [20_000, "Table Carts was created"],
@@ -111,27 +119,27 @@ test("the agents' history adds the faults between two polls once, and gives the 
   const [short, long] = [1_000, 4_000].map((since) => current({ kind: "kill", target: "az-2" }, since, ["node-2"]));
   const ended = [{ ...short!, ended: 1_300 }, { ...long!, ended: 6_500 }];
   const traffic = () => quiet;
-  log.observe({ status: status(0, ["node-2"]), faults: [], traffic });
+  log.take([election(1_200), election(4_100)]);
   log.observe({ status: status(5_000, ["node-1"]), faults: [long!], ended: ended.slice(0, 1), traffic });
   log.observe({ status: status(9_000, ["node-1"]), faults: [], ended, traffic });
   assert.deepEqual(bands(log), [["az-2 is killed", 1_000, 1_300], ["az-2 is killed", 4_000, 6_500]]);
   assert.deepEqual(sentences(log),
-    ["az-2 is killed; 1 leader moved in at most 1.0 s", "Ended after 0.3 s: az-2 is killed", "az-2 is killed"]);
+    ["az-2 is killed; 1 leader moved in 0.1 s", "Ended after 0.3 s: az-2 is killed", "az-2 is killed; 1 leader moved in 0.2 s"]);
 });
 
 test("thousands of routine events do not displace the event of a fault", () => {
   const log = new EventLog();
   log.note(0, "az-2 is killed", "bad");
-  for (let at = 1; at <= 3_000; at++) log.note(at, `Table T${at} was created`);
+  for (let at = 1; at <= 3_000; at++) log.take([election(at)]);
+  assert.deepEqual([0, 1_000, 2_500].map((after) => log.since(after).discarded), [1_001, 2, 0]);
   assert.deepEqual([log.events.length, sentences(log).at(-1)], [2_000, "az-2 is killed"]);
 });
 
-test("a slow poll bounds a failover by the time of its response, not of its start", () => {
+test("a failover is timed by its elections, however late the poll is, and other elections do not count", () => {
   const log = new EventLog();
   const faults = [current({ kind: "kill", target: "az-2" }, 10_000, ["node-2"])];
-  const traffic = () => quiet;
-  log.observe({ status: status(9_000, ["node-2"]), faults: [], traffic });
-  log.observe({ status: status(10_050, [null]), faults, traffic });
-  log.observe({ status: status(10_200, ["node-1"]), receivedAt: 11_100, faults, traffic });
-  assert.deepEqual(sentences(log), ["az-2 is killed; 1 leader moved in at most 1.1 s"]);
+  log.take([election(2_000), election(9_500, { cause: "transfer" }), election(9_990), election(10_200)]);
+  log.take([election(10_700, { previous: "node-1" })]);
+  log.observe({ status: status(12_000, ["node-3"]), faults, traffic: () => quiet });
+  assert.deepEqual(sentences(log), ["az-2 is killed; 2 leaders moved in 0.2 s"]);
 });

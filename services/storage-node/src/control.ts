@@ -35,6 +35,7 @@ export interface ControlDeps {
   readonly log: Logger;
   readonly host: ReplicationHost;
   readonly engine: Engine;
+  readonly journal?: ControlPlaneDeps["journal"];
   readonly config: {
     readonly accountId: string;
     readonly timeToLiveIntervalMs: number | undefined;
@@ -58,12 +59,12 @@ export interface ControlDeps {
 }
 
 export function createControl(deps: ControlDeps): Control {
-  const { clock, random, log, host, engine, config } = deps;
+  const { clock, random, log, host, engine, journal, config } = deps;
   const { replicas } = defaultAutoadminOptions;
   const { nodeDeadAfterMs = defaultAutoadminOptions.nodeDeadAfterMs } = config;
   const { partitionUnits = defaultAutoadminOptions.partitionUnits } = config;
   const plane = createControlPlane(
-    { clock, random, log, host, engine, instruct: deps.instruct, isBackupDescribed: deps.isBackupDescribed },
+    { clock, random, log, host, engine, journal, instruct: deps.instruct, isBackupDescribed: deps.isBackupDescribed },
     {
       replicas,
       partitionsPerTable: config.partitionsPerTable,

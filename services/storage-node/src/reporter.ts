@@ -21,6 +21,8 @@ export interface ReporterDeps {
   readonly host: NodeReplicationHost;
   /** Partitions with more bytes than this are split. */
   readonly partitionBytesMax: number;
+  /** Whether the node records events, for which a report gives the cause of a split. */
+  readonly hasEvents: boolean;
   identity(): Identity;
   /** Returns undefined while the replicas are being opened. */
   replicas(): Replicas | undefined;
@@ -53,8 +55,10 @@ export function createReporter(deps: ReporterDeps): Reporter {
       const status = host.status(group);
       if (status === undefined) return [];
       const partition = replicas.get(group);
+      const splitAt = partition?.splitPoint(deps.partitionBytesMax);
       const more = {
-        splitAt: partition?.splitPoint(deps.partitionBytesMax), splitRests: partition?.splitRests,
+        splitAt, splitRests: partition?.splitRests,
+        splitCause: deps.hasEvents && splitAt !== undefined ? partition?.splitCause : undefined,
         stream: partition?.stream, archived: partition?.archived,
       };
       return [groupReportOf(status, damaged.has(group), partition?.statistics, more, partition?.metered)];

@@ -89,6 +89,8 @@ import { Scrubber, type ScrubConfig } from "./scrub/scrubber.ts";
 import { nodeStatus, placementOf, tableMapOf, type NodeStatus } from "./status.ts";
 import { loadMap, saveMap } from "./stored-map.ts";
 import { createVectorDeps } from "./vector-deps.ts";
+import type { EventJournal } from "@azimuth/cluster/events/event-journal.ts";
+import { createReplicaEvents } from "./replica-events.ts";
 
 export interface StorageNodeDeps {
   readonly clock: Clock;
@@ -97,6 +99,8 @@ export interface StorageNodeDeps {
   readonly metrics: Metrics;
   /** Absent: requests are not traced. */
   readonly tracer?: Tracer | undefined;
+  /** Absent: no events are recorded. */
+  readonly journal?: EventJournal | undefined;
   readonly engine: Engine;
   readonly files: Files;
   readonly logStore: LogStore;
@@ -302,7 +306,7 @@ class NodeProcess implements StorageNode {
 
   /** Opens everything that needs the node's number. */
   #open(): void {
-    const { clock, random, log, engine, logStore, tracer } = this.#deps;
+    const { clock, random, log, engine, logStore, tracer, journal } = this.#deps;
     const { replication } = this.#config;
     const host = createReplicationHost({
       node: this.#identity.number,
@@ -313,6 +317,10 @@ class NodeProcess implements StorageNode {
       logStore,
       send: (node, message) => this.#sendToNode(node, message),
       tracing: tracer && { tracer, nameOf: this.#names.nameOf },
+      events: journal && createReplicaEvents({
+        journal, node: this.#config.name, follower: this.#follower, names: this.#names,
+        replicas: () => this.#opened?.replicas,
+      }),
       ...(replication === undefined ? {} : { limits: replication }),
       listener: {
         closed: (group, reason, wasRunning) => scrubber.noteClosed(group, reason, wasRunning),
@@ -329,6 +337,7 @@ class NodeProcess implements StorageNode {
       random: random.split("reports"),
       host,
       partitionBytesMax: this.#config.partitionBytesMax ?? defaultPartitionBytesMax,
+      hasEvents: journal !== undefined,
       identity: () => this.#identity,
       replicas: () => this.#opened?.replicas,
       followTables: () => this.#opened?.housekeeping.followTables(),
@@ -455,6 +464,7 @@ class NodeProcess implements StorageNode {
       log,
       host,
       engine,
+      journal: this.#deps.journal,
       config: {
         accountId,
         timeToLiveIntervalMs: ttlUpdateIntervalMs,

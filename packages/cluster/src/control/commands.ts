@@ -8,6 +8,7 @@ import type { GlobalTableEventCommand, JoinGlobalTableCommand } from "@azimuth/m
 import type { TableCommand, TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { SplitDone } from "../map/halves.ts";
 import type { AccountEntry, CredentialRecord, NodeRecord, NodeState } from "../map/cluster-map.ts";
+import type { MoveCause, SplitCause } from "../events/cluster-event.ts";
 
 export interface RegisterNodeCommand {
   readonly operation: "RegisterNode";
@@ -149,6 +150,7 @@ export interface StartReplacementCommand {
   readonly configEpoch: number;
   readonly remove: number;
   readonly node: number;
+  readonly why?: MoveCause;
 }
 
 /** Requests a split, for an operator or the autoadmin. It is rejected during a membership change of the partition. */
@@ -159,6 +161,8 @@ export interface StartSplitCommand {
   readonly at?: string | undefined;
   /** The epoch (version) of the range on which the request is based. If absent, any epoch matches. */
   readonly epoch?: number | undefined;
+  /** The autoadmin's reason. An operator's request has none. */
+  readonly why?: SplitCause;
 }
 
 /** Records a split that is in the partition's log, with both halves as its leader reported them. */

@@ -8,6 +8,7 @@ import type { GroupStatus, ReplicaStatus } from "@azimuth/replication/host-api.t
 import type { Served } from "@azimuth/capacity/heat-history.ts";
 import type { Metered } from "@azimuth/capacity/partition-meter.ts";
 import type { SplitDone } from "../map/halves.ts";
+import type { SplitCause } from "../events/cluster-event.ts";
 
 /** The topic of the notice that contains a NodeReport. */
 export const nodeReportTopic = "node-report";
@@ -37,6 +38,8 @@ export interface GroupReport extends ReportedStatus {
    * The best token (key hash) at which to split. Only the leader of a partition that has grown too large reports it.
    */
   readonly splitAt?: string;
+  /** The limit that the partition has reached, with `splitAt`. */
+  readonly splitCause?: SplitCause;
   /** True on the leader if a split cannot start now because indexes are lagging. */
   readonly splitRests?: boolean;
   /**
@@ -99,6 +102,7 @@ export function groupReportOf(
   counts: PartitionCounts = { items: 0, bytes: 0, builtIndexes: [], localIndexes: [], lastSplit: undefined },
   more: {
     readonly splitAt?: string | undefined;
+    readonly splitCause?: SplitCause | undefined;
     readonly splitRests?: boolean | undefined;
     readonly stream?: StreamReported | undefined;
     readonly archived?: ArchiveReported | undefined;
@@ -117,6 +121,7 @@ export function groupReportOf(
     ...(counts.localIndexes.length > 0 ? { localIndexes: counts.localIndexes } : {}),
     ...(counts.lastSplit === undefined ? {} : { lastSplit: counts.lastSplit }),
     ...(more.splitAt === undefined ? {} : { splitAt: more.splitAt }),
+    ...(more.splitCause === undefined ? {} : { splitCause: more.splitCause }),
     ...(more.splitRests === true ? { splitRests: true } : {}),
     ...(more.stream === undefined ? {} : { stream: more.stream }),
     ...(more.archived === undefined ? {} : { archived: more.archived }),

@@ -3,6 +3,7 @@
 // group 0's log) that last changed it, and a watcher requests everything above the revision that it has. The map is
 // plain data that can be written as JSON.
 import type { TableDefinition } from "@azimuth/model/table.ts";
+import type { MoveCause, SplitCause } from "../events/cluster-event.ts";
 
 /**
  * The Raft group of the control plane. It belongs to no table, and its record is kept apart from those of partitions.
@@ -50,9 +51,9 @@ export interface PartitionRecord {
    * The membership change in progress: `add` is a learner until it has caught up, and then replaces `remove`. If
    * `remove` is 0 it only adds; if `add` is 0 it only removes (the node that lost the replica gets a fresh one later).
    */
-  readonly replacing: { readonly remove: number; readonly add: number } | undefined;
+  readonly replacing: { readonly remove: number; readonly add: number; readonly why?: MoveCause } | undefined;
   /** The split in progress: the number and the first token of the new partition. A split is never rolled back. */
-  readonly splitting?: { readonly child: number; readonly at: string };
+  readonly splitting?: { readonly child: number; readonly at: string; readonly why?: SplitCause };
   /** The index in the group's log of the configuration in `voters` and `learners`. Absent until it first changes. */
   readonly configIndex?: number;
 }

@@ -35,7 +35,7 @@ function planSplit(
     .toSorted((left, right) => Number(widthOf(right) - widthOf(left)));
   if (widest === undefined) return [];
   const { partition, epoch } = widest;
-  return [command({ operation: "StartSplit", partition, epoch })];
+  return [command({ operation: "StartSplit", partition, epoch, why: { cause: "capacity" } })];
 }
 
 /** `splitRests` means that a split would have to wait, as for an index that lags. */

@@ -25,6 +25,7 @@ import { isBroken, type ClusterView } from "./observations.ts";
 import { command, type Action } from "./action.ts";
 import { replacementCandidates } from "../decide/placer.ts";
 import { planRebalance } from "./plan-rebalance.ts";
+import type { MoveCause } from "@azimuth/cluster/events/cluster-event.ts";
 
 export function planReplicas(view: ClusterView): readonly Action[] {
   const actions: Action[] = [];
@@ -66,8 +67,8 @@ function planRepair(
   view: ClusterView, record: PartitionRecord, ring: Ring<NodeRecord>, leader: GroupReport,
 ): Action | undefined {
   const { partition, configEpoch } = record;
-  const start = (remove: number, node: number): Action =>
-    command({ operation: "StartReplacement", partition, configEpoch, remove, node });
+  const start = (remove: number, node: number, why: MoveCause): Action =>
+    command({ operation: "StartReplacement", partition, configEpoch, remove, node, why });
   const { replicas } = view.options;
   const lost = record.voters.find((voter) => view.isDead(nodeOfReplica(voter)));
   const broken = record.voters.find((voter) => isBroken(view, record, voter));
@@ -80,19 +81,21 @@ function planRepair(
     : record.voters.find((voter) => view.state.nodes.get(nodeOfReplica(voter))?.state === "draining");
   const remove = lost ?? broken ?? drained;
   if (remove !== undefined) {
+    const why = remove === lost ? "node-lost" : remove === broken ? "damaged" : "drain";
     const target = replacementCandidates(view.state, ring, record, { remove, replicas })[0];
-    if (target !== undefined) return start(remove, target.number);
+    if (target !== undefined) return start(remove, target.number, why);
     // No other node can take it: remove the replica first, so that its own node can get a new one.
-    if (remove === broken && record.voters.length > 1 && leader.replica !== remove) return start(remove, 0);
+    if (remove === broken && record.voters.length > 1 && leader.replica !== remove) return start(remove, 0, why);
     return undefined;
   }
   if (record.voters.length >= replicas) return planSpread(view, record, ring, start);
-  return missing === undefined ? undefined : start(0, missing.number);
+  return missing === undefined ? undefined : start(0, missing.number, "too-few");
 }
 
 /** Moves one of two replicas that share a zone (placed during a zone outage) to a zone that has none. */
 function planSpread(
-  view: ClusterView, record: PartitionRecord, ring: Ring<NodeRecord>, start: (remove: number, node: number) => Action,
+  view: ClusterView, record: PartitionRecord, ring: Ring<NodeRecord>,
+  start: (remove: number, node: number, why: MoveCause) => Action,
 ): Action | undefined {
   const zoneOf = (replica: number): string | undefined => view.state.nodes.get(nodeOfReplica(replica))?.zone;
   const zones = record.voters.map(zoneOf);
@@ -100,7 +103,7 @@ function planSpread(
   if (remove === undefined) return undefined;
   const target = replacementCandidates(view.state, ring, record, { remove, replicas: view.options.replicas })
     .find((node) => !zones.includes(node.zone));
-  return target === undefined ? undefined : start(remove, target.number);
+  return target === undefined ? undefined : start(remove, target.number, "zones");
 }
 
 /** Plans the next step of a replacement in progress. */

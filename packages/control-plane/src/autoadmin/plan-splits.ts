@@ -21,9 +21,9 @@ export function planSplits(view: ClusterView): readonly Action[] {
 }
 
 function planStart(view: ClusterView, { partition, epoch, splitting, replacing }: PartitionRecord): readonly Action[] {
-  const { splitAt: at, splitRests } = view.group(partition).leader ?? {};
+  const { splitAt: at, splitRests, splitCause } = view.group(partition).leader ?? {};
   if (at === undefined || splitRests === true || splitting !== undefined || replacing !== undefined) return [];
-  return [command({ operation: "StartSplit", partition, at, epoch })];
+  return [command({ operation: "StartSplit", partition, at, epoch, why: splitCause ?? { cause: "unknown" } })];
 }
 
 function planNext(view: ClusterView, { partition, splitting, replacing }: PartitionRecord): readonly Action[] {
@@ -33,7 +33,7 @@ function planNext(view: ClusterView, { partition, splitting, replacing }: Partit
   if (lastSplit?.child === splitting.child) return [command({ operation: "RecordSplit", partition, ...lastSplit })];
   // A learner means that a membership change is in progress, during which nothing is split.
   if (replacing !== undefined) return [];
-  const instruction = { kind: "split" as const, group: partition, ...splitting };
+  const instruction = { kind: "split" as const, group: partition, child: splitting.child, at: splitting.at };
   return [{ kind: "instruct", node: nodeOfReplica(leader.replica), instruction }];
 }
 

@@ -26,16 +26,17 @@ export class ControlMachine {
     this.#engine = engine;
   }
 
-  /** Applies the effects of a committed entry, as engine writes and in memory. */
-  apply(entry: AppliedEntry, batch: WriteOperation[]): void {
+  /** Applies the effects of a committed entry, as engine writes and in memory. Returns them. */
+  apply(entry: AppliedEntry, batch: WriteOperation[]): readonly ControlEffect[] {
     // A new leader appends an empty entry to begin its term.
-    if (entry.data.length === 0) return;
+    if (entry.data.length === 0) return [];
     assert(entry.index > this.history.revision, "entries are applied in the order of the log");
     const effects = decodeEffects(entry.data);
     for (const effect of effects) batch.push(writeOf(effect));
     batch.push({ kind: "put", key: revisionKey, value: encodeValue(entry.index) });
     this.state.apply(effects);
     this.history.add(entry.index, effects);
+    return effects;
   }
 
   /** Keeps the old state until everything is read: to readers of the map, a partial state would look like deletions. */

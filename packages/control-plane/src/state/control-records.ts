@@ -9,6 +9,7 @@ import type { BackupRecord } from "@azimuth/model/backup.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { AccountEntry, CredentialRecord, NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { ControlOutcome } from "@azimuth/cluster/control/commands.ts";
+import type { NumberedEvent } from "@azimuth/cluster/events/cluster-event.ts";
 
 /** The cluster's identity and counters. Numbers are never reused. */
 export interface ClusterMeta {
@@ -17,6 +18,8 @@ export interface ClusterMeta {
   readonly nextNode: number;
   readonly nextTable: number;
   readonly nextPartition: number;
+  /** The number of the last event (decide/events.ts). Absent before the first. */
+  readonly eventCount?: number;
   /** Numbers that the founding members of group 0 use and have not registered yet. */
   readonly founders: readonly number[];
   /** Every object of the archive (the object store of backups) is encrypted with the cluster key. */
@@ -69,7 +72,20 @@ export type PutEffect = {
   };
 }[RecordKind];
 
-export type ControlEffect = PutEffect | { readonly kind: "delete"; readonly record: RecordKind; readonly id: string };
+export type ControlEffect = (PutEffect | DeleteEffect) & {
+  /** The events of the decision that this effect ends. They are in the log only, and older versions ignore them. */
+  readonly events?: readonly NumberedEvent[];
+};
+
+interface DeleteEffect {
+  readonly kind: "delete";
+  readonly record: RecordKind;
+  readonly id: string;
+}
+
+export function eventsIn(effects: readonly ControlEffect[]): readonly NumberedEvent[] {
+  return effects.flatMap(({ events = [] }) => events);
+}
 
 export const metaId = "cluster";
 

@@ -13,6 +13,7 @@ import type { ReplicaState } from "../replica-state.ts";
 import type { PartitionReply, ReadRequest, WriteRequest } from "../requests.ts";
 import { isWithin } from "../splits/split.ts";
 import { isCharged, isThrottleable, unitsOf } from "./consumption.ts";
+import type { SplitCause } from "@azimuth/cluster/events/cluster-event.ts";
 
 type Command = WriteCommand | PointReadCommand | RangeReadCommand;
 type Done = (reply: PartitionReply) => void;
@@ -49,6 +50,11 @@ export class Admission {
     const at = this.#meter?.splitAt;
     if (at !== undefined) probe("a partition was too busy and its traffic could be divided");
     return at !== undefined && isWithin(this.#state.descriptor, at) ? at : undefined;
+  }
+
+  /** The load and the limit on which `splitAt` is based. */
+  get splitCause(): SplitCause | undefined {
+    return this.#meter && { cause: "throughput", ...this.#meter.heat };
   }
 
   write({ command, attempt }: WriteRequest<WriteCommand>, done: Done, submit: Submit): void {

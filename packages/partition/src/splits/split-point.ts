@@ -11,6 +11,7 @@ import { readToken } from "@azimuth/storage/keys/token-bytes.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
 import { rangeChunkBytes } from "../limits.ts";
 import type { ReplicaState } from "../replica-state.ts";
+import type { SplitCause } from "@azimuth/cluster/events/cluster-event.ts";
 
 interface SplitSearch {
   readonly epoch: number;
@@ -29,6 +30,7 @@ export class SplitPoint {
   readonly #engine: Pick<Engine, "iterate">;
   readonly #state: ReplicaState;
   #found: SplitSearch | undefined;
+  #bytesMax = Infinity;
 
   constructor(engine: Pick<Engine, "iterate">, state: ReplicaState) {
     this.#engine = engine;
@@ -41,6 +43,7 @@ export class SplitPoint {
    */
   find(bytesMax: number): string | undefined {
     const { readyTerm: term, statistics: { bytes }, descriptor: { epoch } } = this.#state;
+    this.#bytesMax = bytesMax;
     if (term === 0 || bytes <= bytesMax) return undefined;
     const found = this.#found;
     const isStale = found?.epoch !== epoch || found.term !== term || bytes >= found.bytes * growthBeforeRecompute;
@@ -48,6 +51,13 @@ export class SplitPoint {
     this.#found = { epoch, term, bytes, at: found?.epoch === epoch ? found.at : undefined };
     this.#walk(this.#found);
     return this.#found.at;
+  }
+
+  /** The size and the limit, if `find` has just returned a point. */
+  get cause(): SplitCause | undefined {
+    const { readyTerm, statistics: { bytes } } = this.#state;
+    const isFound = readyTerm !== 0 && bytes > this.#bytesMax && this.#found?.at !== undefined;
+    return isFound ? { cause: "size", bytes, limitBytes: this.#bytesMax } : undefined;
   }
 
   #walk(found: SplitSearch): void {

@@ -33,6 +33,8 @@ import { splitRequestIn, unreadableSplit, type SplitResponse } from "../split-re
 import { createNodeMetrics } from "../node-metrics.ts";
 import type { NodeStorage, StorageOptions } from "./real-storage.ts";
 import { createStorageNode, type StorageNode } from "../storage-node.ts";
+import { cursorsIn, EventJournal } from "@azimuth/cluster/events/event-journal.ts";
+import { toHex } from "@azimuth/foundation/bytes.ts";
 
 const drainLimitMs = 5000;
 const rebuildPollMs = 5000;
@@ -80,9 +82,10 @@ function start(host: NodeHost): void {
     const archive = openEncryptedArchive({ ...args.buckets, scope }, clusterKey, { random, isComplete });
     const spans = createRealSpanRecorder(host, { name, zone, kind: "storage-node", log });
     const tracer = new NodeTracer(spans);
+    const journal = new EventJournal({ clock: host.clock, log, metrics, run: toHex(random.bytes(8)) });
     const node = createStorageNode(
       {
-        clock, random, log, metrics, tracer, engine, files, logStore, transport, faults, archive,
+        clock, random, log, metrics, tracer, journal, engine, files, logStore, transport, faults, archive,
         disk: withDiskFaults(disk, faults), onRemoved: args.rejoins ? () => restartEmpty(host, data, name) : undefined,
       },
       { ...config, isEncrypted: clusterKey() !== undefined, databaseDamage },
@@ -111,6 +114,7 @@ function start(host: NodeHost): void {
     const routes = {
       ...adminRoutes(node, transport, metrics),
       ...tracer.routes(),
+      "GET /events": ({ query }: AdminRequest) => ({ status: 200, json: journal.page(cursorsIn(query)) }),
       "POST /faults": faultsRoute(faults),
       "POST /encrypt-archive": ({ query }: AdminRequest) => encryptArchive(archive, node, query.has("again")),
     };

@@ -1,0 +1,75 @@
+// The events of a cluster: elections, catch-ups, splits, moves of replicas, and changes of nodes and tables. The
+// component that acts records the event with its cause. Events are plain data that can be written as JSON.
+import type { PartitionHeat } from "@azimuth/capacity/partition-meter.ts";
+import type { CatchUp, Election } from "@azimuth/replication/replica-observer.ts";
+
+export const eventKinds = ["election", "catch-up", "split", "move", "node", "table", "gap"] as const;
+
+export type ClusterEvent = EventFacts & {
+  /** The time in milliseconds since 1970, by the clock of the machine that recorded the event. */
+  readonly at: number;
+  /** The event and its cause, without a full stop. */
+  readonly sentence: string;
+  /** The region, in a cluster that has several. */
+  readonly region?: string;
+};
+
+/** What happened. Nodes are given by name. */
+export type EventFacts =
+  | (OfPartition & Omit<Election, "previous">
+    & { readonly kind: "election"; readonly node: string; readonly previous: string | null })
+  | (OfPartition & CatchUp & { readonly kind: "catch-up"; readonly node: string })
+  | (OfPartition & SplitCause & { readonly kind: "split"; readonly child: number; readonly token: string })
+  | (OfPartition & Move)
+  | { readonly kind: "node"; readonly cause: NodeChange; readonly node: string; readonly zone: string }
+  | { readonly kind: "table"; readonly cause: "created" | "deleted"; readonly table: string }
+  /** Events are missing. `node` is null for those of the control plane. */
+  | { readonly kind: "gap"; readonly cause: "discarded"; readonly node: string | null; readonly count: number }
+  | { readonly kind: "gap"; readonly cause: "restart"; readonly node: string };
+
+export interface OfPartition {
+  /** The partition's number; 0 is the control plane. */
+  readonly partition: number;
+  /** The table, or "table/index". It is null for the control plane and for a deleted table. */
+  readonly table: string | null;
+}
+
+/** A change of a partition's replicas. `from` is null if one was only added, and `to` if one was only removed. */
+export interface Move {
+  readonly kind: "move";
+  readonly cause: MoveCause;
+  readonly from: string | null;
+  readonly to: string | null;
+}
+
+/** The cause of a split, with the limit that applied to the partition. A node of an older version reports none. */
+export type SplitCause =
+  | { readonly cause: "size"; readonly bytes: number; readonly limitBytes: number }
+  | ({ readonly cause: "throughput" } & PartitionHeat)
+  | { readonly cause: "capacity" | "operator" | "unknown" };
+
+export type MoveCause = "node-lost" | "damaged" | "drain" | "too-few" | "zones" | "balance" | "unknown";
+
+export type NodeChange = "joined" | "replaced" | "down" | "up" | "draining" | "removed";
+
+/** An event with its position in a sequence, from 1 and without holes. */
+export interface NumberedEvent {
+  readonly number: number;
+  readonly event: ClusterEvent;
+}
+
+/** A position in a sequence of events. */
+export interface EventCursor {
+  /** The sequence: one run of a node's process, or for the control plane the cluster's id. */
+  readonly id: string;
+  readonly after: number;
+}
+
+/** A value for each of the two sequences that a node holds: its own events, and those of the control plane. */
+export interface BySequence<Value> {
+  readonly own: Value;
+  readonly control: Value;
+}
+
+/** The response of a node's GET /events. */
+export type EventPage = BySequence<{ readonly id: string; readonly events: readonly NumberedEvent[] }>;

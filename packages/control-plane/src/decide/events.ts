@@ -1,0 +1,95 @@
+// Adds the events of a decision to its effects. They travel in the same log entry, so an event exists exactly if its
+// change was committed, and every replica of the control plane has it under the same number. The cause of a split or a
+// move stays in the partition's record while the change is in progress, so it survives a change of leader.
+import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
+import type { EventFacts, OfPartition } from "@azimuth/cluster/events/cluster-event.ts";
+import type { EventJournal } from "@azimuth/cluster/events/event-journal.ts";
+import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
+import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
+import { putMeta, putPartition, type ControlEffect } from "../state/control-records.ts";
+import type { ControlState } from "../state/control-state.ts";
+
+/** Returns the effects with their causes and events. `state` is the state before them. */
+export function withEvents(
+  state: ControlState, command: ControlCommand, decided: readonly ControlEffect[],
+  journal: Pick<EventJournal, "describe">,
+): readonly ControlEffect[] {
+  const effects = decided.map((effect) => withCause(effect, command));
+  const lastByRecord = new Map(effects.map((effect) => [`${effect.record} ${effect.id}`, effect]));
+  const facts = [...lastByRecord.values()].flatMap((effect) => factsOf(state, effect));
+  const meta = effects.findLast((effect) => effect.kind === "put" && effect.record === "meta")?.value ?? state.meta;
+  if (facts.length === 0 || meta === undefined) return effects;
+  const { eventCount = 0 } = meta;
+  const events = facts.map((each, position) => ({ number: eventCount + position + 1, event: journal.describe(each) }));
+  return [...effects, { ...putMeta({ ...meta, eventCount: eventCount + events.length }), events }];
+}
+
+function withCause(effect: ControlEffect, command: ControlCommand): ControlEffect {
+  if (effect.kind !== "put" || effect.record !== "partition") return effect;
+  const { splitting, replacing } = effect.value;
+  if (command.operation === "StartSplit" && splitting !== undefined) {
+    return putPartition({ ...effect.value, splitting: { ...splitting, why: command.why ?? { cause: "operator" } } });
+  }
+  if (command.operation === "StartReplacement" && replacing !== undefined) {
+    return putPartition({ ...effect.value, replacing: { ...replacing, why: command.why ?? "unknown" } });
+  }
+  return effect;
+}
+
+function factsOf(state: ControlState, effect: ControlEffect): readonly EventFacts[] {
+  const id = Number(effect.id);
+  switch (effect.record) {
+    case "table":
+      return tableFacts(state.tables.get(id), effect.kind === "put" ? effect.value : undefined);
+    case "node":
+      return nodeFacts(state, state.nodes.get(id), effect.kind === "put" ? effect.value : undefined);
+    case "partition": {
+      const before = state.group(id);
+      return before === undefined || effect.kind === "delete" ? [] : partitionFacts(state, before, effect.value);
+    }
+    default:
+      return [];
+  }
+}
+
+/** System tables have no events. A deleted table that is kept for its streams takes the name of one. */
+function tableFacts(before: TableDefinition | undefined, after: TableDefinition | undefined): readonly EventFacts[] {
+  const [was, is] = [before, after].map((table) => (table?.name.startsWith("$") === false ? table.name : undefined));
+  if (was === undefined && is !== undefined) return [{ kind: "table", cause: "created", table: is }];
+  return was !== undefined && is === undefined ? [{ kind: "table", cause: "deleted", table: was }] : [];
+}
+
+function nodeFacts(
+  state: ControlState, before: NodeRecord | undefined, after: NodeRecord | undefined,
+): readonly EventFacts[] {
+  const record = after ?? before;
+  // The event of its successor covers a node that has lost its data.
+  if (record === undefined || record.retired === true || before?.state === after?.state) return [];
+  const arrival = state.nodeByName(record.name) === undefined ? "joined" : "replaced";
+  const cause = before === undefined ? arrival : after?.state ?? "removed";
+  return [{ kind: "node", cause, node: record.name, zone: record.zone }];
+}
+
+function partitionFacts(state: ControlState, before: PartitionRecord, after: PartitionRecord): readonly EventFacts[] {
+  if (before.splitting !== undefined && after.epoch > before.epoch) {
+    const { child, at: token, why = { cause: "unknown" } } = before.splitting;
+    return [{ kind: "split", ...why, ...subjectOf(state, before), child, token }];
+  }
+  const nodeOnlyIn = (one: PartitionRecord, other: PartitionRecord): string | null => {
+    const node = nodeOfReplica(one.voters.find((voter) => !other.voters.includes(voter)) ?? 0);
+    return node === 0 ? null : state.nodes.get(node)?.name ?? `node ${node}`;
+  };
+  const [from, to] = [nodeOnlyIn(before, after), nodeOnlyIn(after, before)];
+  if (from === null && to === null) return [];
+  return [{ kind: "move", cause: before.replacing?.why ?? "unknown", ...subjectOf(state, before), from, to }];
+}
+
+function subjectOf(state: ControlState, { partition, tableId }: PartitionRecord): OfPartition {
+  for (const table of state.tables.values()) {
+    if (table.tableId === tableId) return { partition, table: table.name };
+    const index = table.indexes?.find(({ indexId }) => indexId === tableId);
+    if (index !== undefined) return { partition, table: `${table.name}/${index.name}` };
+  }
+  return { partition, table: null };
+}

@@ -1,0 +1,43 @@
+// Reads the events that the storage nodes of all regions have recorded since the last read. A node that does not
+// respond keeps its events for a later read.
+import type { ClusterEvent, EventPage } from "@azimuth/cluster/events/cluster-event.ts";
+import { cursorsQuery } from "@azimuth/cluster/events/event-journal.ts";
+import { EventMerger } from "@azimuth/cluster/events/event-merger.ts";
+import type { FetchJson } from "@azimuth/operator/http.ts";
+import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { membersIn, type RegionalMembers } from "@azimuth/operator/regions/region-sources.ts";
+
+type EventSources = RegionalMembers & { readonly timeoutMs: number };
+
+export class EventReader {
+  readonly #fetchJson: FetchJson;
+  readonly #sources: EventSources;
+  readonly #regions: readonly { readonly region: string | undefined; readonly merger: EventMerger }[];
+
+  constructor(fetchJson: FetchJson, sources: EventSources) {
+    this.#fetchJson = fetchJson;
+    this.#sources = sources;
+    this.#regions = (sources.regions ?? [undefined]).map((each) => ({ region: each?.name, merger: new EventMerger() }));
+  }
+
+  /** Returns the new events, oldest first. It does not wait for the nodes in `down`. Reads must not overlap. */
+  async read(now: number, down: readonly string[] = []): Promise<readonly ClusterEvent[]> {
+    const events = await Promise.all(this.#regions.map(async ({ region, merger }) => {
+      const nodes = membersIn(this.#sources, region).nodes.filter(({ name }) => !down.includes(name));
+      const pages = await Promise.all(nodes.map(async ({ name, http }) => {
+        const url = `http://${http}/events?${cursorsQuery(merger.cursorsOf(name)).toString()}`;
+        const reply = await this.#fetchJson(url, { timeoutMs: this.#sources.timeoutMs });
+        return reply.kind === "reply" && isPage(reply.body) ? [[name, reply.body] as const] : [];
+      }));
+      return merger.merge(new Map(pages.flat()), now).map((event) =>
+        (region === undefined ? event : { ...event, region, sentence: `${region}: ${event.sentence}` }));
+    }));
+    return events.flat().toSorted((one, other) => one.at - other.at);
+  }
+}
+
+/** A node of an older version responds with an error. */
+function isPage(body: unknown): body is EventPage {
+  const { own, control } = (body ?? {}) as Partial<EventPage>;
+  return [own, control].every((sequence) => stringAt(sequence, "id") !== null && Array.isArray(sequence?.events));
+}

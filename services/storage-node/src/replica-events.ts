@@ -1,0 +1,28 @@
+// Records the elections and catch-ups of this node's replicas in its journal, with the names of their tables and nodes.
+import type { OfPartition } from "@azimuth/cluster/events/cluster-event.ts";
+import type { EventJournal } from "@azimuth/cluster/events/event-journal.ts";
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import type { NodeNames } from "@azimuth/cluster/map/node-names.ts";
+import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
+import type { ReplicaEvents } from "@azimuth/replication/replica-observer.ts";
+import type { Replicas } from "./replicas/replicas.ts";
+import { nameOf } from "./status.ts";
+
+export function createReplicaEvents({ journal, node, follower, names, replicas }: {
+  readonly journal: EventJournal;
+  readonly node: string;
+  readonly follower: MapFollower;
+  readonly names: NodeNames;
+  readonly replicas: () => Replicas | undefined;
+}): ReplicaEvents {
+  // The second half of a split elects its leader before the cluster map lists it.
+  const subjectOf = (partition: number): OfPartition =>
+    ({ partition, table: nameOf(follower, replicas()?.get(partition)?.descriptor.tableId ?? 0) ?? null });
+  return {
+    elected(group, election) {
+      const previous = names.nameOf(nodeOfReplica(election.previous)) ?? null;
+      journal.record({ kind: "election", ...election, ...subjectOf(group), node, previous });
+    },
+    caughtUp: (group, catchUp) => journal.record({ kind: "catch-up", ...catchUp, ...subjectOf(group), node }),
+  };
+}

@@ -20,6 +20,7 @@ x-internal-routes:
   - GET /api/capacity
   - GET /api/nodes
   - POST /api/nodes
+  - POST /api/events
   - POST /api/heat
   - POST /api/locate
   - POST /api/scrub

@@ -2,7 +2,7 @@
 // does not give up.
 import assert from "node:assert/strict";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { World } from "@azimuth/simulation/world/world.ts";
+import { World, type WorldOptions } from "@azimuth/simulation/world/world.ts";
 
 const answersWithinMs = 6000;
 
@@ -11,7 +11,7 @@ export type Body = Record<string, unknown>;
 export class SmallCluster {
   readonly world: World;
 
-  constructor(seed: string, size = { routers: 3, partitionsPerTable: 6 }) {
+  constructor(seed: string, size: Partial<WorldOptions> & Pick<WorldOptions, "routers"> = { routers: 3, partitionsPerTable: 6 }) {
     this.world = new World({ random: createSeededRandom(seed), zones: 3, nodesPerZone: 1, ...size });
     this.world.startAll();
   }

@@ -90,26 +90,26 @@ function observe(situation: Situation, record: PartitionRecord): Observations {
 
 const replacing = { remove: 3, add: fresh };
 const underWay = { configEpoch: 1, learners: [fresh], replacing };
-const start = (remove: number, node: number): object =>
-  ({ operation: "StartReplacement", partition: 1, configEpoch: 0, remove, node });
+const start = (remove: number, node: number, why: string): object =>
+  ({ operation: "StartReplacement", partition: 1, configEpoch: 0, remove, node, why });
 const change = (steps: readonly object[], learners: readonly number[] = []): object =>
   ({ kind: "change-replicas", group: 1, steps, expect: { voters: [1, 2, 3], learners } });
 
 const situations: readonly (readonly [string, Situation, readonly object[]])[] = [
   ["all is well", {}, []],
-  ["a voter's node is dead", { silent: [3] }, [start(3, 4)]],
+  ["a voter's node is dead", { silent: [3] }, [start(3, 4, "node-lost")]],
   ["a voter's node is dead and there is no leader to act", { silent: [3], leaderless: true }, []],
   ["a voter's node is dead, and other groups lost their leaders in the middle of a replacement",
-    { silent: [3], hanging: defaultAutoadminOptions.replacementsMax }, [start(3, 4)]],
+    { silent: [3], hanging: defaultAutoadminOptions.replacementsMax }, [start(3, 4, "node-lost")]],
   ["a voter's node is dead and the only spare is in a zone that is used", { silent: [2] }, []],
-  ["a voter is damaged and there is a spare", { corrupted: [3] }, [start(3, 4)]],
-  ["a voter is damaged and its node is the last of its zone", { corrupted: [2] }, [start(2, 0)]],
-  ["a voter's node drains", { states: { 3: "draining" } }, [start(3, 4)]],
-  ["a replica is missing", { record: { voters: [1, 2] } }, [start(0, 4)]],
+  ["a voter is damaged and there is a spare", { corrupted: [3] }, [start(3, 4, "damaged")]],
+  ["a voter is damaged and its node is the last of its zone", { corrupted: [2] }, [start(2, 0, "damaged")]],
+  ["a voter's node drains", { states: { 3: "draining" } }, [start(3, 4, "drain")]],
+  ["a replica is missing", { record: { voters: [1, 2] } }, [start(0, 4, "too-few")]],
   ["a replica is missing, and a zone that has one has a spare, too",
-    { record: { voters: [1, 2] }, zones: { 4: "a" } }, [start(0, 3)]],
+    { record: { voters: [1, 2] }, zones: { 4: "a" } }, [start(0, 3, "too-few")]],
   ["two replicas share a zone and another zone has none",
-    { record: { voters: [1, 3, 4] } }, [start(4, 2)]],
+    { record: { voters: [1, 3, 4] } }, [start(4, 2, "zones")]],
   ["a replacement was opened", { record: underWay }, [change([{ kind: "add-learner", replica: fresh }])]],
   ["the group is between two memberships", { record: underWay, group: { joint: true } }, []],
   ["the learner has no state yet",

@@ -189,8 +189,9 @@ test("the leader is asked to split until it reports that it has, and a partition
   const plans = (more: Partial<GroupReport>) => planSplits(viewOf(plane, more));
   const { partition, epoch, voters } = plane.only;
   assert.deepEqual(plans({}), []);
-  assert.deepEqual(plans({ splitAt: middle }),
-    [{ kind: "command", command: { operation: "StartSplit", partition, at: middle, epoch } }]);
+  const why = { cause: "size", bytes: 11, limitBytes: 10 } as const;
+  assert.deepEqual(plans({ splitAt: middle, splitCause: why }),
+    [{ kind: "command", command: { operation: "StartSplit", partition, at: middle, epoch, why } }]);
   plane.run({ operation: "StartSplit", partition, at: middle, epoch });
   assert.deepEqual(plans({ splitAt: middle }),
     [{ kind: "instruct", node: voters[0], instruction: { kind: "split", group: partition, child: 2, at: middle } }]);

@@ -241,6 +241,7 @@ export class GroupLifecycle {
     const group = new Group(log, machine, raft, applied);
     group.hardState = hardState;
     context.groups.set(id, group);
+    context.observer?.opened(group);
     const loaded = (): void => {
       this.#end(id);
       done();

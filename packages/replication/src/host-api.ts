@@ -62,6 +62,29 @@ export interface ReplicaProgress {
   readonly active: boolean;
 }
 
+export interface Election {
+  readonly cause: "new-group" | "start" | "transfer" | "unreachable" | "timeout" | "stepped-down";
+  readonly term: number;
+  /** The last leader that the winner knew; 0 if it knew none. */
+  readonly previous: ReplicaId;
+  /** The time since the winner noticed that there was no leader. */
+  readonly durationMs: number;
+}
+
+export interface CatchUp {
+  readonly cause: "restart" | "disconnected" | "pause" | "new-replica" | "lag";
+  /** The number of committed entries that the replica lacked. */
+  readonly entries: number;
+  readonly bySnapshot: boolean;
+  readonly durationMs: number;
+}
+
+/** The receiver of the elections and catch-ups of a node's replicas (replica-observer.ts). */
+export interface ReplicaEvents {
+  elected(group: number, election: Election): void;
+  caughtUp(group: number, catchUp: CatchUp): void;
+}
+
 export interface ReplicationHost {
   /**
    * Creates a replica of a group on this node. With `bootstrap` it starts as a member of that configuration

@@ -6,28 +6,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { noReplica, type Ready, type ReplicaId } from "@azimuth/raft/types.ts";
 import type { Group } from "./group.ts";
-
-export interface Election {
-  readonly cause: "new-group" | "start" | "transfer" | "unreachable" | "timeout" | "stepped-down";
-  readonly term: number;
-  /** The last leader that the winner knew; 0 if it knew none. */
-  readonly previous: ReplicaId;
-  /** The time since the winner noticed that there was no leader. */
-  readonly durationMs: number;
-}
-
-export interface CatchUp {
-  readonly cause: "restart" | "disconnected" | "pause" | "new-replica" | "lag";
-  /** The number of committed entries that the replica lacked. */
-  readonly entries: number;
-  readonly bySnapshot: boolean;
-  readonly durationMs: number;
-}
-
-export interface ReplicaEvents {
-  elected(group: number, election: Election): void;
-  caughtUp(group: number, catchUp: CatchUp): void;
-}
+import type { CatchUp, Election, ReplicaEvents } from "./host-api.ts";
 
 /** What a replica has seen since it last had a leader. */
 interface Leadership {
@@ -60,7 +39,7 @@ export class ReplicaObserver {
   /** Why a replica may have missed entries. It holds until the replica's log grows. */
   readonly #absenceByGroup = new WeakMap<Group, { readonly cause: CatchUp["cause"]; readonly lastIndex: number }>();
   readonly #backlogByGroup = new Map<Group, Backlog>();
-  #tickedAt = 0;
+  #tickedAt = Infinity;
   #resumedAt = -Infinity;
 
   constructor(clock: Clock, events: ReplicaEvents) {
@@ -68,13 +47,10 @@ export class ReplicaObserver {
     this.#events = events;
   }
 
-  /** Takes the replicas that the host has recovered from its disk. */
-  start(groups: Iterable<Group>): void {
-    this.#tickedAt = this.#clock.now();
-    for (const group of groups) {
-      const { lastIndex } = group.raft;
-      if (lastIndex > newGroupIndex) this.#absenceByGroup.set(group, { cause: "restart", lastIndex });
-    }
+  /** Notes a replica that was created or recovered from the disk. */
+  opened(group: Group): void {
+    const { lastIndex } = group.raft;
+    if (lastIndex > newGroupIndex) this.#absenceByGroup.set(group, { cause: "restart", lastIndex });
   }
 
   leaderUnreachable(group: Group): void {

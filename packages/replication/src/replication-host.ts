@@ -30,12 +30,13 @@ import { type Group, membersOf } from "./group.ts";
 import { bootstrapTerm, GroupLifecycle } from "./group-lifecycle.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import {
-  nodeOfReplica, type CreateGroupOptions, type GroupStatus, type ProposalResult, type ReadResult, type ReplicationHost,
+  nodeOfReplica, type CreateGroupOptions, type GroupStatus, type ProposalResult, type ReadResult, type ReplicaEvents,
+  type ReplicationHost,
 } from "./host-api.ts";
 import { newCounters, type HostContext, type HostCounters, type ReplicaListener } from "./host-context.ts";
 import { defaultReplicationLimits, type ReplicationLimits } from "./limits.ts";
 import { maybeQuiesce } from "./quiescence.ts";
-import { ReplicaObserver, type ReplicaEvents } from "./replica-observer.ts";
+import { ReplicaObserver } from "./replica-observer.ts";
 import { ReplicationTracer, type ReplicationTracing } from "./replication-tracer.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
@@ -158,7 +159,6 @@ class Host implements NodeReplicationHost {
     const { clock, limits } = this.#context;
     this.#tickedAt = clock.now();
     this.#lifecycle.deleteUnfinished(() => this.#running);
-    this.#context.observer?.start(this.#context.groups.values());
     this.#timers = [
       clock.every(limits.tickMs, () => this.#tick()),
       clock.every(limits.compactionPeriodMs, () => this.#compaction.run()),

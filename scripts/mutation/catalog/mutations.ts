@@ -379,8 +379,8 @@ export const mutations: readonly Mutation[] = [
   {
     name: "respond to a command before it is committed",
     file: `${control}/control-plane.ts`,
-    from: "      this.#finish(decided, this.#failureOf(result)));",
-    to: "      this.#finish(decided, void result));",
+    from: "      this.#finish(decided, this.#failureOf(result));",
+    to: "      this.#finish(decided, void result);",
   },
   {
     name: "execute a retried table command again",

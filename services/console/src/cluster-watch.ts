@@ -213,7 +213,7 @@ export class ClusterWatch {
   /** Limits the nodes' events separately, so that the elections after a fault do not displace the fault. */
   #newestEvents(): readonly LoggedEvent[] {
     const counts = { console: 0, nodes: 0 };
-    return this.log.events.filter(({ kind }) => ++counts[kind === undefined ? "console" : "nodes"] <= eventsShown);
+    return this.log.events.filter(({ kind }) => ++counts[kind === "fault" ? "console" : "nodes"] <= eventsShown);
   }
 
   /** Concurrent callers share one read, so that no request is counted twice. */

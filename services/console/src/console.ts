@@ -8,6 +8,7 @@
 //   GET  /api/outside-faults  OutsideFaults: the hosts that went down without an injected fault
 //   GET  /api/status   a ClusterStatus;  GET /api/service  only its `service`
 //   GET  /api/capacity  a CapacityReport: what tables have used; with `sentences` on exceeded limits
+//   POST /api/events { after? } → an EventList: the events with a greater id
 //   POST /api/heat { table?, minutes? } → a HeatMap: what partitions served over time, and their splits
 //   POST /api/locate   { table, key?, join? } → a KeyLocation: the key's hash, partition and replicas, and the ring
 //   POST /api/split    { partition, at? };  POST /api/scrub  a ScrubRequest → { results }

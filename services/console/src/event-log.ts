@@ -12,8 +12,8 @@ import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
 import { DamageEvents } from "./damage-events.ts";
 import type { TrafficSum } from "./traffic-line.ts";
 
-/** An event of the nodes, or one of the console, which has no `kind`. */
-export type LoggedEvent = LogLine & (ClusterEvent | { readonly kind?: undefined });
+/** An event of the nodes, or a fault or its end, which the console records itself. */
+export type LoggedEvent = LogLine & (ClusterEvent | { readonly kind: "fault" });
 
 /** The response of POST /api/events. */
 export interface EventList {
@@ -144,14 +144,14 @@ export class EventLog {
   }
 
   note(at: number, sentence: string, tone: LoggedEvent["tone"] = "plain"): { sentence: string } {
-    return this.#add({ id: ++this.#counted, at, sentence, tone });
+    return this.#add({ id: ++this.#counted, at, kind: "fault", sentence, tone });
   }
 
   #add(event: LoggedEvent): LoggedEvent {
     this.#events.push(event);
     if (this.#events.length > eventsMax) {
       // A test suite can create thousands of tables, which must not displace the faults.
-      const routine = this.#events.filter((each) => each.tone === "plain" || each.kind !== undefined);
+      const routine = this.#events.filter((each) => each.tone === "plain" || each.kind !== "fault");
       this.#events.splice(routine.length > eventsMax / 2 ? this.#events.indexOf(routine[0]!) : 0, 1);
     }
     return event;

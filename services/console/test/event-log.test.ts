@@ -35,7 +35,7 @@ function election(at: number, more: { cause?: "transfer"; previous?: string } = 
 }
 
 /** Returns the sentences of the console's own events. */
-const sentences = (log: EventLog): readonly string[] => log.events.filter(({ kind }) => kind === undefined).map(({ sentence }) => sentence);
+const sentences = (log: EventLog): readonly string[] => log.events.filter(({ kind }) => kind === "fault").map(({ sentence }) => sentence);
 const bands = (log: EventLog) => log.faults.map(({ sentence, since, ended }) => [sentence, since, ended]);
 
 test("a killed node's event is extended with the missing leaders, the failover time, and what applications saw", () => {

@@ -90,7 +90,7 @@ import { nodeStatus, placementOf, tableMapOf, type NodeStatus } from "./status.t
 import { loadMap, saveMap } from "./stored-map.ts";
 import { createVectorDeps } from "./vector-deps.ts";
 import type { EventJournal } from "@azimuth/cluster/events/event-journal.ts";
-import { createReplicaEvents } from "./replica-events.ts";
+import { createReplicaEvents } from "./replicas/replica-events.ts";
 
 export interface StorageNodeDeps {
   readonly clock: Clock;

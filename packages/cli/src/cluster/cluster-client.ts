@@ -2,6 +2,8 @@
 // the processes) and the nodes directly, which works even when the console has been killed. For a remote cluster it
 // calls the console's routes.
 import type { NodeAction } from "@azimuth/cluster/control/commands.ts";
+import { EventLog, type EventList } from "@azimuth/console/event-log.ts";
+import { EventReader } from "@azimuth/console/event-reader.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
@@ -60,6 +62,10 @@ export interface ClusterClient {
   status(): Promise<ClusterStatus>;
   /** Returns the status with the user's service, unless the console, which knows the service, does not respond. */
   statusWithService(): Promise<ClusterStatus>;
+  /** Returns the console's events whose id is above `after`. They include those of nodes that have died since. */
+  events(after: number): Promise<EventList>;
+  /** Returns the events that the running nodes of a local cluster hold, without the console. */
+  eventsOfNodes?(): Promise<Omit<EventList, "run">>;
   capacity(): Promise<CapacityReport>;
   /** Returns the traffic of each partition of a table over time. */
   heat(table: string, minutes: number | undefined): Promise<HeatMap>;
@@ -136,6 +142,8 @@ function localClient(
       const [found, service] = [await status(), await readService()];
       return { ...found, ...(service && { service }) };
     },
+    events: (after) => whenRunning(() => throughConsole.events(after)),
+    eventsOfNodes: () => whenRunning(() => readEventsOfNodes(new EventReader(fetchJson, sources), now())),
     capacity: () => whenRunning(() => collectCapacity(fetchJson, sources)),
     heat: (table, minutes) => whenRunning(async () =>
       heatMap(await collectHeat(fetchJson, sources, table), { now: now(), rowsMax: heatRowsMax, minutes })),
@@ -158,6 +166,12 @@ function localClient(
       listReplicas: () => whenRunning(() => listCopies(fetchJson, nodeSources)),
     },
   };
+}
+
+async function readEventsOfNodes(reader: EventReader, now: number): Promise<Omit<EventList, "run">> {
+  const log = new EventLog();
+  log.take(await reader.read(now));
+  return log.since(0);
 }
 
 function remoteClient(fetchJson: FetchJson, console: string): ClusterClient {
@@ -184,6 +198,7 @@ function remoteClient(fetchJson: FetchJson, console: string): ClusterClient {
     isLocal: false,
     status,
     statusWithService: status,
+    events: async (after) => bodyWithList<EventList>(await post("events", { after }), "events"),
     capacity: async () => bodyWithList<CapacityReport>(await get("capacity"), "tables"),
     heat: async (table, minutes) => bodyWithList<HeatMap>(await post("heat", { table, minutes }), "blocks"),
     act: ({ action, from }, target) => post(action, { target, from }),

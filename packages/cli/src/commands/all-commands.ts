@@ -14,7 +14,7 @@ import { explain } from "./explain.ts";
 import { explore } from "./explore.ts";
 import { fault, faultCommands, faults, faultShortcuts, heal, resume } from "./fault.ts";
 import { init } from "./init.ts";
-import { capacity, cost, logs, status } from "./inspect.ts";
+import { capacity, cost, events, logs, status } from "./inspect.ts";
 import { run, serve } from "./launch.ts";
 import { locate } from "./locate.ts";
 import { addNode, drain, encrypt, recover, removeNode, scrub, split } from "./operate.ts";
@@ -23,7 +23,7 @@ import { exportTable, importTable, replicate } from "./transfer.ts";
 // Before the command's name, whether a flag takes a value depends on the first command in the list that declares it.
 // `explore` comes last for that reason: its --json takes a file.
 const commands = [
-  withSettings(start), stop, reset, env, status, logs, explain, capacity, cost, resume, heal, faults,
+  withSettings(start), stop, reset, env, status, events, logs, explain, capacity, cost, resume, heal, faults,
   ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,
   locate, split, addNode, drain, removeNode, encrypt, scrub, recover, exportTable, importTable, replicate,
   explainAccess, trail, certificate, replaceRootKey, drillList, withSettings(drillRun), withSettings(drillLimit),
@@ -46,7 +46,7 @@ export const commandSet: CommandSet = {
   parents: [fault, drill, exercise],
   groups: {
     "Run a cluster": ["start", "stop", "reset", "env", "completion"],
-    "Inspect": ["status", "logs", "explain", "locate", "capacity", "cost"],
+    "Inspect": ["status", "events", "logs", "explain", "locate", "capacity", "cost"],
     "Inject faults": ["kill", "restart", "pause", "resume", "cut", "fault", "faults", "heal"],
     "Test an application": ["init", "explore", "drill", "compose", "run", "serve", "exercise"],
     "Manage data and nodes": [

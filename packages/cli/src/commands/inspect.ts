@@ -1,4 +1,4 @@
-// Declares the commands that show the state of a cluster: status, logs, capacity and cost.
+// Declares the commands that show the state of a cluster: status, events, logs, capacity and cost.
 import { heatMinutes } from "@azimuth/operator/heat/heat-map.ts";
 import { UsageError } from "../command-error.ts";
 import { jsonText, type CommandContext } from "../context.ts";
@@ -8,6 +8,7 @@ import { dataFlag, jsonFlag, parseWhere, parseWholeNumber, targetArgument, where
 
 const followTailDefault = 10;
 const tailMax = 1_000_000;
+const eventKinds = ["election", "catch-up", "split", "move", "node", "table", "fault", "gap"];
 
 export const status = defineCommand({
   name: "status",
@@ -23,6 +24,36 @@ export const status = defineCommand({
     const found = await (await connect(context, where)).statusWithService();
     context.print(json ? jsonText(found) : statusTable(found, { colour: context.colour, now: context.now() }));
   },
+});
+
+export const events = defineCommand({
+  name: "events",
+  summary: "Show elections, splits and other events, with their causes",
+  details: "The oldest event comes first. Where events may be missing, a gap is listed, whatever the filter.",
+  flags: {
+    follow: { short: "f", description: "Keep printing new events" },
+    tail: {
+      short: "n", value: "N",
+      description: `Start with the last N events (default: all, or ${followTailDefault} with --follow)`,
+    },
+    kind: { value: "KIND", choices: eventKinds, description: "Show only the events of one kind" },
+    table: { value: "TABLE", description: "Show only the events of one table and its indexes" },
+    json: { description: "Print one JSON object for each event" },
+    ...whereFlags,
+  },
+  examples: [
+    ["azimuth events -f", "Follow the events"],
+    ["azimuth events --kind split --table Orders", "Show why the partitions of a table split"],
+  ],
+  parse({ flags }) {
+    const { kind, table, json = false } = flags;
+    if (kind !== undefined && !eventKinds.includes(kind)) {
+      throw new UsageError(`--kind is one of ${eventKinds.join(", ")}, not ${kind}`);
+    }
+    return { kind: "events", only: { kind, table }, ...parseTail(flags), json, where: parseWhere(flags) };
+  },
+  run: async (context, input) =>
+    (await import("../cluster/show-events.ts")).showEvents(context, await connect(context, input.where), input),
 });
 
 export const logs = defineCommand({
@@ -48,10 +79,7 @@ export const logs = defineCommand({
     ["azimuth logs --json node-1 | jq 'select(.level == \"warn\")'", "Filter the lines of one node"],
   ],
   parse({ flags, args: targets }) {
-    const follow = flags.follow === true;
-    const tailDefault = follow ? followTailDefault : undefined;
-    const tail = flags.tail === undefined ? tailDefault : parseWholeNumber("tail", flags.tail, 0, tailMax);
-    return { kind: "logs", targets, follow, tail, json: flags.json === true, data: flags.data };
+    return { kind: "logs", targets, ...parseTail(flags), json: flags.json === true, data: flags.data };
   },
   run: async (context, input) => (await import("../logs/show-logs.ts")).showLogs(context, input),
 });
@@ -108,6 +136,12 @@ export const cost = defineCommand({
     context.print(json ? jsonText(report) : costText(report));
   },
 });
+
+function parseTail(flags: { readonly follow?: boolean | undefined; readonly tail?: string | undefined }) {
+  const follow = flags.follow === true;
+  const tailDefault = follow ? followTailDefault : undefined;
+  return { follow, tail: flags.tail === undefined ? tailDefault : parseWholeNumber("tail", flags.tail, 0, tailMax) };
+}
 
 async function connect(context: CommandContext, where: Where) {
   return (await import("../cluster/cluster-client.ts")).connect(context, where);

@@ -1,9 +1,7 @@
 // The events of a cluster: elections, catch-ups, splits, moves of replicas, and changes of nodes and tables. The
 // component that acts records the event with its cause. Events are plain data that can be written as JSON.
 import type { PartitionHeat } from "@azimuth/capacity/partition-meter.ts";
-import type { CatchUp, Election } from "@azimuth/replication/replica-observer.ts";
-
-export const eventKinds = ["election", "catch-up", "split", "move", "node", "table", "gap"] as const;
+import type { CatchUp, Election } from "@azimuth/replication/host-api.ts";
 
 export type ClusterEvent = EventFacts & {
   /** The time in milliseconds since 1970, by the clock of the machine that recorded the event. */

@@ -24,7 +24,8 @@ export function planRebalance(view: ClusterView, ring: Ring<NodeRecord>): readon
     if (move === undefined) continue;
     const { partition, configEpoch } = move.partition;
     const remove = replicaOn(move.partition, move.from.number) as number;
-    return [command({ operation: "StartReplacement", why: "balance", partition, configEpoch, remove, node: move.to.number })];
+    const node = move.to.number;
+    return [command({ operation: "StartReplacement", partition, configEpoch, remove, node, why: "balance" })];
   }
   return [];
 }

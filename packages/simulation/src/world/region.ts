@@ -29,6 +29,7 @@ import type { SimulatedNetwork } from "./simulated-network.ts";
 import type { ProcessClock, VirtualTime } from "./virtual-time.ts";
 import type { ProcessSettings } from "./world-options.ts";
 import { WatchedEngine, type EngineWatcher } from "./watched-engine.ts";
+import { EventJournal } from "@azimuth/cluster/events/event-journal.ts";
 
 export interface RegionDeps {
   readonly time: VirtualTime;
@@ -59,6 +60,7 @@ const largeDisk: DiskSpace = { freeBytes: 2 ** 40, totalBytes: 2 ** 40 };
 export interface NodeLife {
   readonly clock: ProcessClock;
   readonly node: StorageNode;
+  readonly journal?: EventJournal | undefined;
   readonly logStore: LogStore;
   readonly engine: Engine;
   readonly faults?: ActiveFaults | undefined;
@@ -187,10 +189,12 @@ export class Region {
       const space = spaceOf ?? (faults === undefined ? undefined : () => largeDisk);
       const plainDisk = space && { measure: (done: (spaces: readonly DiskSpace[]) => void) => done([space(name)]) };
       const disk = plainDisk && faults ? withDiskFaults(plainDisk, faults) : plainDisk;
+      const { recordsEvents = false } = this.#settings;
+      const journal = recordsEvents ? new EventJournal({ clock, log, metrics, run: String(machine.lives) }) : undefined;
       const node = createStorageNode(
         {
           clock, random: random.split("node"), log, metrics, engine, files, logStore, transport, disk, faults,
-          archive: this.archive,
+          archive: this.archive, journal,
         },
         {
           cluster: "simulation",
@@ -209,7 +213,7 @@ export class Region {
           ...this.#settings.scrub,
         },
       );
-      Object.assign(life, { node, logStore, engine });
+      Object.assign(life, { node, logStore, engine, journal });
       node.start();
     });
   }

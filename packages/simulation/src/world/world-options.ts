@@ -30,6 +30,8 @@ export interface ProcessSettings {
   readonly capacity?: SimulatedCapacity | undefined;
   /** The background scrubs. Without it there are none, so that they do not change the runs of other seeds. */
   readonly scrub?: { readonly scrubSeconds: number; readonly scrubMbPerSecond: number } | undefined;
+  /** Whether nodes record events. That enlarges the control plane's log entries, which changes the run of a seed. */
+  readonly recordsEvents?: boolean;
   readonly ttlSweepMs?: number;
   /** The interval between deletions of expired idempotency records. */
   readonly recordSweepMs?: number;

@@ -3,10 +3,9 @@ import type { OfPartition } from "@azimuth/cluster/events/cluster-event.ts";
 import type { EventJournal } from "@azimuth/cluster/events/event-journal.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { NodeNames } from "@azimuth/cluster/map/node-names.ts";
-import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
-import type { ReplicaEvents } from "@azimuth/replication/replica-observer.ts";
-import type { Replicas } from "./replicas/replicas.ts";
-import { nameOf } from "./status.ts";
+import { nodeOfReplica, type ReplicaEvents } from "@azimuth/replication/host-api.ts";
+import type { Replicas } from "./replicas.ts";
+import { nameOf } from "../status.ts";
 
 export function createReplicaEvents({ journal, node, follower, names, replicas }: {
   readonly journal: EventJournal;

@@ -1,0 +1,26 @@
+// Reads the histories in histories/, and renders what the current rules say about them.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { verdictText } from "../src/report/report-text.ts";
+import { buildVerdict } from "../src/verdict/build-verdict.ts";
+import type { History } from "../src/verdict/history.ts";
+import { readHistory } from "../src/verdict/history-file.ts";
+import { caseByName } from "./recording/cases.ts";
+
+export const historiesFolder = join(import.meta.dirname, "histories");
+
+/** Returns the histories of a case, in the order of its scenarios. */
+export function readCase(name: string): Promise<readonly History[]> {
+  const { scenarios } = caseByName[name] ?? assert.fail(`There is no case ${name}.`);
+  return Promise.all(scenarios.map(async (scenario) => {
+    const file = join(historiesFolder, name, `${scenario}.history.gz`);
+    const history = await readHistory(gunzipSync(readFileSync(file)).toString().split("\n"));
+    return typeof history === "string" ? assert.fail(`${file}: ${history}`) : history;
+  }));
+}
+
+export function caseText(histories: readonly History[]): string {
+  return histories.map((history) => `==== ${history.drill.name}\n${verdictText(buildVerdict(history), { colour: false })}`).join("\n");
+}

@@ -1,0 +1,73 @@
+// The table of the recorded histories. A case is a folder of ../histories, with a history for each of its scenarios.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { parse } from "yaml";
+
+export interface Case {
+  /** The scenarios of `drill all`. If `drill` has steps of its own, this is its name, and `drill run` runs it. */
+  readonly scenarios: readonly string[];
+  /** The content of the drill file. */
+  readonly drill: Readonly<Record<string, unknown>>;
+  /** The working directory, to which the paths of stacks are relative. */
+  readonly folder: string;
+  readonly flags: readonly string[];
+  /** Why the verdict is known to be wrong. The expected text begins with it. */
+  readonly wrong?: string;
+}
+
+export const root = join(import.meta.dirname, "../../../..");
+
+const read = ["GET /things/{id}"];
+const verified = [{ send: "PUT /things/{id}", verify: "GET /things/{id}" }];
+const basket = program("basket", ["lost-responses"], {
+  requests: ["POST /by-path/{id}", { send: "POST /by-cookie", headers: { Cookie: "basket={id}" } }], rate: 20,
+});
+const dependencyHang = program("dependency-hang", ["prices-silent"], { requests: read }, {
+  service: undefined,
+  services: { web: { ...serviceOf("dependency-hang"), env: { PRICES: "{services.prices.url}" } }, prices: serviceOf("dependency-hang") },
+});
+const earlyMarker = program("early-marker", ["lost-responses"], { requests: verified, rate: 15 });
+
+export const caseByName: Readonly<Record<string, Case>> = {
+  // These programs call DynamoDB without an SDK.
+  "stale-read-fixed": fixed(program("stale-read", ["stale-reads"], { requests: verified })),
+  "stopped-reader": program("stopped-reader", ["access-denied"], { requests: verified, readAfterWrite: "0%" }),
+  "ignored-hang": program("long-timeout", ["silence"], { requests: read }, { ignore: [{ route: read[0] }] }),
+  "race": program("race", ["throttling", "partial-batches"], { requests: ["POST /visits"], rate: 5 }),
+  "basket-in-cookie": basket,
+  "dependency-hang": dependencyHang,
+  "early-marker": earlyMarker,
+
+  "shop-three-flaws": shop("double-charge,hidden-error,stale-read", ["lost-responses", "errors", "access-denied", "stale-reads"], {
+    rate: 20,
+  }),
+
+  // Record these while other programs keep every CPU busy.
+  "busy-before-fault": basket,
+  "busy-cpus": earlyMarker,
+  "busy-during-fault": dependencyHang,
+};
+
+/** Returns the case of a file in programs/. `fields` are further fields of the drill file. */
+function program(name: string, scenarios: readonly string[], traffic: object, fields: object = {}): Case {
+  return {
+    scenarios, folder: join(import.meta.dirname, "programs"), flags: ["--no-auth", "--tables", "table.json"],
+    drill: { service: serviceOf(name), traffic: { rate: 10, ...traffic }, ...fields },
+  };
+}
+
+function serviceOf(name: string): object {
+  return { run: `node ${name}.mjs`, ready: "/health" };
+}
+
+function fixed(flawed: Case): Case {
+  return { ...flawed, flags: [...flawed.flags, "--env", "FIXED=1"] };
+}
+
+/** Returns a case with the programs and the traffic of a drill file in examples/shop. */
+function shop(flaws: string, scenarios: readonly string[], { file = "shop", rate = 12 } = {}): Case {
+  const { setup, service, services, traffic } = parse(readFileSync(join(root, `examples/shop/${file}.yaml`), "utf8"));
+  return {
+    scenarios, folder: root, flags: ["--env", `SHOP_FLAW=${flaws}`], drill: { setup, service, services, traffic: { ...traffic, rate } },
+  };
+}

@@ -31,6 +31,7 @@ export function* historyLines(history: History, secrets: Secrets | undefined): G
 /** Returns a sentence if the lines are not a whole history. */
 export async function readHistory(lines: AsyncIterable<string> | Iterable<string>): Promise<History | string> {
   let history: History | undefined;
+  const stackByText = new Map<string, unknown>();
   try {
     for await (const line of lines) {
       if (history === undefined) {
@@ -41,12 +42,20 @@ export async function readHistory(lines: AsyncIterable<string> | Iterable<string
       }
       const [name, member] = JSON.parse(line) as [string, unknown];
       if (name === "end") return history;
+      if (name === "service.calls") shareStack(member as Tree, stackByText);
       listAt(history, lists.find((each) => each === name) ?? "")?.push(member);
     }
   } catch (error) {
     if (!(error instanceof SyntaxError || error instanceof TypeError)) throw error;
   }
   return "it is not the whole history of a drill";
+}
+
+/** Lets equal stacks share one array, as they do during the drill. */
+function shareStack(call: Tree, stackByText: Map<string, unknown>): void {
+  if (call["stack"] === undefined) return;
+  const text = JSON.stringify(call["stack"]);
+  stackByText.set(text, (call["stack"] = stackByText.get(text) ?? call["stack"]));
 }
 
 function listAt(history: History, name: string): unknown[] | undefined {

@@ -46,7 +46,7 @@ def _holds_hooks(folder):
 
 if os.environ.get("AZIMUTH_GUARD") and sys.version_info >= _OLDEST_VERSION:
     _install()
-if os.environ.get("AZIMUTH_TESTS") and sys.version_info >= _OLDEST_VERSION:
+if (os.environ.get("AZIMUTH_TESTS") or os.environ.get("AZIMUTH_STACKS")) and sys.version_info >= _OLDEST_VERSION:
     import azimuth_search
 
     azimuth_search.install()

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { redirectPatch } from "../compiled/go-sources.ts";
 import { overlayGo } from "../compiled/real-go-overlay.ts";
-import { loadJavaAgent } from "../compiled/real-java-agent.ts";
+import { jvmSigns, loadJavaAgent } from "../compiled/real-java-agent.ts";
 import type { GuardSpec } from "../guard/guard.ts";
 import { reachedCommands } from "../guard/reached-commands.ts";
 import { readScript } from "../guard/real-check-command.ts";
@@ -27,8 +27,7 @@ const runtimes = [{
   install: (folder: string, cwd: string, environment: Environment) =>
     overlayGo([redirectPatch], { folder, cwd, environment }),
 }, {
-  name: "the JVM", programs: /^(java|mvnw?|gradlew?|sbt)$/,
-  projectFiles: ["pom.xml", "build.gradle", "build.gradle.kts", "build.sbt"],
+  name: "the JVM", ...jvmSigns,
   install: (folder: string, cwd: string, environment: Environment) => loadJavaAgent({ folder, cwd, environment }),
 }];
 

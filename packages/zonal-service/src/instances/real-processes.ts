@@ -11,6 +11,7 @@ import { programOf, withAddresses } from "../programs.ts";
 import { ServiceError, type ServiceSpec } from "../spec.ts";
 import { localZone } from "./placement.ts";
 import type { InstanceHost, NetworkDeps } from "./real-instances.ts";
+import { withJavaAgent } from "./real-java-stacks.ts";
 
 export interface ProcessDeps extends NetworkDeps {
   readonly folder: string;
@@ -40,13 +41,14 @@ export function hostInProcesses(deps: ProcessDeps, service: ServiceSpec): Instan
         .catch((error: unknown) => {
           throw error instanceof GuardError ? new ServiceError(error.message) : error;
         });
+      const command = program.run as CommandLine;
+      const environment = await withJavaAgent({ command, folder, environment: guard.environment });
       return {
         async launch() {
           const port = await freePort(deps.random, [...portByName.values()]);
           portByName.set(name, port);
           const own = { PORT: String(port), AZIMUTH_ZONE: localZone(instance), AZIMUTH_INSTANCE: name };
-          const command = program.run as CommandLine;
-          return startRealProgram({ command, folder: deps.folder, environment: { ...guard.environment, ...own } });
+          return startRealProgram({ command, folder: deps.folder, environment: { ...environment, ...own } });
         },
         connect: () => connectToLoopback(portByName.get(name) ?? 0),
         addressText: () => `its PORT, ${portByName.get(name) ?? 0}`,

@@ -6,8 +6,8 @@ import java.nio.file.Paths;
 import java.util.jar.JarFile;
 
 /**
- * The Java agent of fault search and of --redirect. JAVA_TOOL_OPTIONS loads it into every JVM of the command, and it
- * adds an adapter for each library that it finds on the class path. It never stops a JVM from starting.
+ * The Java agent of fault search, drills and --redirect. JAVA_TOOL_OPTIONS loads it into every JVM of the command, and
+ * it adds an adapter for each library that it finds on the class path. It never stops a JVM from starting.
  */
 public final class Agent {
   static final boolean IS_SEARCHING = System.getenv("AZIMUTH_TESTS") != null;
@@ -37,6 +37,8 @@ public final class Agent {
         System.setProperty("jacoco.skip", "true");
       }
       load(RUNNERS, sources, instrumentation);
+    } else if (Channel.PROJECT != null) {
+      CallStacks.install();
     }
     if (IS_SEARCHING || Redirect.isOn()) {
       load(SDKS, sources, instrumentation);

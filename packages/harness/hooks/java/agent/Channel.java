@@ -6,6 +6,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.util.Arrays;
@@ -15,11 +16,12 @@ import java.util.Map;
 
 /** The files through which the adapters talk to the search (explore/src/runners/protocol.ts). */
 final class Channel {
-  static final Path FOLDER = Paths.get(System.getenv("AZIMUTH_TESTS"));
+  /** It is null outside a search, where events are dropped. */
+  static final Path FOLDER = pathIn("AZIMUTH_TESTS");
   /** The selected names by file, where an empty list stands for all. Without a selection it is null. */
-  static final Map<String, List<String>> SELECTION = readSelection();
-  /** The folder in which the search runs, or null if it is unknown. */
-  static final Path PROJECT = readProject();
+  static final Map<String, List<String>> SELECTION = FOLDER == null ? null : readSelection();
+  /** The folder in which the search or the drill runs, or null if it is unknown. */
+  static final Path PROJECT = FOLDER == null ? pathIn("AZIMUTH_STACKS") : readProject();
 
   private Channel() {}
 
@@ -29,6 +31,9 @@ final class Channel {
 
   /** Appends an event. The members are JSON text. */
   static void emit(String event, String members) {
+    if (FOLDER == null) {
+      return;
+    }
     // Unlike a file channel, this stream also works in a thread that a test has interrupted.
     try (OutputStream events = new FileOutputStream(FOLDER.resolve("events.jsonl").toFile(), true)) {
       events.write(("{\"event\":" + quote(event) + "," + members + "}\n").getBytes(UTF_8));
@@ -43,6 +48,16 @@ final class Channel {
       json.append(each < ' ' || each == '"' || each == '\\' ? String.format("\\u%04x", (int) each) : each);
     }
     return json.append('"').toString();
+  }
+
+  private static Path pathIn(String variable) {
+    String path = System.getenv(variable);
+    try {
+      return path == null || path.isEmpty() ? null : Paths.get(path);
+    } catch (InvalidPathException error) {
+      // The JVM's locale cannot represent the name.
+      return null;
+    }
   }
 
   private static Path readProject() {

@@ -17,6 +17,7 @@ final class ClassFile {
   private static final int UTF8 = 1, LONG = 5, DOUBLE = 6, CLASS = 7, STRING = 8, METHOD = 10, NAME_AND_TYPE = 12;
   private static final int[] CONSTANT_BYTES_BY_TAG = {0, 0, 0, 4, 4, 8, 8, 2, 2, 4, 4, 4, 4, 0, 0, 3, 2, 4, 4, 2, 2};
   private static final int ACONST_NULL = 0x01, LDC_W = 0x13, ALOAD = 0x19, ALOAD_0 = 0x2a, ALOAD_1 = 0x2b;
+  private static final int ALOAD_2 = 0x2c, ASTORE_1 = 0x4c, POP = 0x57, ARETURN = 0xb0, CHECKCAST = 0xc0;
   private static final int RETURN = 0xb1, INVOKESPECIAL = 0xb7, INVOKESTATIC = 0xb8, ATHROW = 0xbf;
   private static final int SAME_LOCALS_1_STACK_ITEM_EXTENDED = 247, ITEM_OBJECT = 7;
 
@@ -42,7 +43,7 @@ final class ClassFile {
     }
   }
 
-  /** Wraps "package/Class.method", which must be an instance method that takes only objects and returns nothing. */
+  /** Wraps "package/Class.method", which must be an instance method that takes and returns only objects, if any. */
   byte[] withHooks(String method) throws IOException {
     int poolEnd = position;
     int thisClass = input.getChar(poolEnd + 2);
@@ -56,7 +57,7 @@ final class ClassFile {
     int start = findMethod(name);
     String type = texts[input.getChar(start + 4)];
     String newName = name + "$azimuth";
-    Output code = wrapperCode(method, methodConstant(thisClass, newName, type), type.split(";").length - 1);
+    Output code = wrapperCode(method, methodConstant(thisClass, newName, type), type);
     Output wrapper = new Output().shorts(input.getChar(start), text(name), text(type), 1).attribute(text("Code"), code);
 
     input.putChar(start, (char) Modifier.PRIVATE).putChar(start + 2, (char) text(newName));
@@ -75,7 +76,7 @@ final class ClassFile {
     for (int methods = readShort(); methods > 0; methods--) {
       boolean hasInstanceCode = (input.getChar(position) & (Modifier.STATIC | Modifier.ABSTRACT)) == 0;
       if (hasInstanceCode && texts[input.getChar(position + 2)].equals(name)
-          && texts[input.getChar(position + 4)].matches("\\((L[^;]+;)*\\)V")) {
+          && texts[input.getChar(position + 4)].matches("\\((L[^;]+;)*\\)(V|L.+)")) {
         return position;
       }
       skipMember();
@@ -83,24 +84,30 @@ final class ClassFile {
     throw new IOException("the class has no such method");
   }
 
-  /** Returns the Code attribute of {@code before(method, this, first); try { original(); } finally { after(); }}. */
-  private Output wrapperCode(String method, int original, int argumentCount) throws IOException {
+  /** Returns the Code attribute of {@code first = before(...); try { return original(); } finally { after(); }}. */
+  private Output wrapperCode(String method, int original, String type) throws IOException {
+    int argumentCount = type.substring(0, type.indexOf(')') + 1).split(";").length - 1;
     int hooks = constant(CLASS, text("azimuth/search/Hooks"));
-    int before = methodConstant(hooks, "before", "(Ljava/lang/String;Ljava/lang/Object;Ljava/lang/Object;)V");
+    int before = methodConstant(hooks, "before",
+        "(Ljava/lang/String;Ljava/lang/Object;Ljava/lang/Object;Ljava/lang/Object;)Ljava/lang/Object;");
     int after = methodConstant(hooks, "after", "(Ljava/lang/String;)V");
     int key = constant(STRING, text(method));
     Output code = new Output().tagged(LDC_W, key).bytes(ALOAD_0, argumentCount > 0 ? ALOAD_1 : ACONST_NULL);
-    int tryStart = code.tagged(INVOKESTATIC, before).size();
+    code.bytes(argumentCount > 1 ? ALOAD_2 : ACONST_NULL).tagged(INVOKESTATIC, before);
+    if (argumentCount > 0) {
+      code.tagged(CHECKCAST, constant(CLASS, text(type.substring(2, type.indexOf(';')))));
+    }
+    int tryStart = code.bytes(argumentCount > 0 ? ASTORE_1 : POP).size();
     for (int local = 0; local <= argumentCount; local++) {
       code.bytes(ALOAD, local);
     }
     int tryEnd = code.tagged(INVOKESPECIAL, original).size();
-    int handler = code.tagged(LDC_W, key).tagged(INVOKESTATIC, after).bytes(RETURN).size();
+    int handler = code.tagged(LDC_W, key).tagged(INVOKESTATIC, after).bytes(type.endsWith("V") ? RETURN : ARETURN).size();
     code.tagged(LDC_W, key).tagged(INVOKESTATIC, after).bytes(ATHROW);
 
     Output frames = new Output().shorts(1).tagged(SAME_LOCALS_1_STACK_ITEM_EXTENDED, handler)
         .tagged(ITEM_OBJECT, constant(CLASS, text("java/lang/Throwable")));
-    int stackMax = argumentCount + 3;
+    int stackMax = argumentCount + 4;
     return new Output().shorts(stackMax, argumentCount + 1).withLength(code)
         .shorts(1, tryStart, tryEnd, handler, 0)
         .shorts(1).attribute(text("StackMapTable"), frames);

@@ -8,16 +8,29 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/** Runs an adapter's code before and after methods of JUnit, where it has no extension point for an agent. */
+/** Runs an adapter's code before and after methods of a library, where it has no extension point for an agent. */
 public final class Hooks implements ClassFileTransformer {
-  private static final Map<String, BiConsumer<Object, Object>> BEFORE = new ConcurrentHashMap<>();
+  private static final Map<String, Before> BEFORE = new ConcurrentHashMap<>();
   private static final Map<String, Runnable> AFTER = new ConcurrentHashMap<>();
 
   private Hooks() {}
 
+  interface Before {
+    /** Receives the object and the first two arguments, and returns the first argument for the method. */
+    Object run(Object self, Object first, Object second) throws ReflectiveOperationException;
+  }
+
+  /** Adds a hook to "package/Class.method". */
+  static void add(String method, Before before) {
+    BEFORE.put(method, before);
+  }
+
   /** Adds hooks to "package/Class.method". The first one receives the object and the first argument. */
   static void around(String method, BiConsumer<Object, Object> before, Runnable after) {
-    BEFORE.put(method, before);
+    add(method, (self, first, second) -> {
+      before.accept(self, first);
+      return first;
+    });
     AFTER.put(method, after);
   }
 
@@ -27,27 +40,28 @@ public final class Hooks implements ClassFileTransformer {
     }
   }
 
-  public static void before(String method, Object self, Object argument) {
+  public static Object before(String method, Object self, Object first, Object second) {
     try {
-      BEFORE.get(method).accept(self, argument);
-    } catch (RuntimeException | LinkageError error) {
+      return BEFORE.get(method).run(self, first, second);
+    } catch (ReflectiveOperationException | RuntimeException | LinkageError error) {
       Channel.note("The adapter for JUnit failed in " + method + ": " + error);
+      return first;
     }
   }
 
   public static void after(String method) {
-    AFTER.get(method).run();
+    AFTER.getOrDefault(method, () -> { }).run();
   }
 
   @Override
   public byte[] transform(ClassLoader loader, String name, Class<?> redefined, ProtectionDomain domain, byte[] bytes) {
-    if (loader != Hooks.class.getClassLoader() || name == null || !name.startsWith("org/junit/")) {
+    if (name == null) {
       return null;
     }
     byte[] changed = null;
     for (String method : BEFORE.keySet()) {
       try {
-        if (method.startsWith(name + ".")) {
+        if (method.startsWith(name) && method.startsWith(".", name.length()) && canHook(loader)) {
           changed = new ClassFile(changed == null ? bytes : changed).withHooks(method);
         }
       } catch (IOException | RuntimeException error) {
@@ -55,5 +69,15 @@ public final class Hooks implements ClassFileTransformer {
       }
     }
     return changed;
+  }
+
+  /** The search's adapters are linked to the system class loader's JUnit. Other classes only need to see this one. */
+  private static boolean canHook(ClassLoader loader) {
+    try {
+      return Agent.IS_SEARCHING ? loader == Hooks.class.getClassLoader()
+          : Class.forName(Hooks.class.getName(), false, loader) == Hooks.class;
+    } catch (ClassNotFoundException error) {
+      return false;
+    }
   }
 }

@@ -5,7 +5,7 @@ import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The header that tells the search which test and which source lines a request comes from. */
+/** The header that tells a search or a drill which test and which source lines a request comes from. */
 final class Origin {
   static final String HEADER = "x-azimuth-origin";
   private static final int FRAMES_MAX = 16;
@@ -24,7 +24,7 @@ final class Origin {
             + "}"));
       }
     }
-    String test = ReportedTest.running();
+    String test = Agent.IS_SEARCHING ? ReportedTest.running() : null;
     String json = "{" + (test == null ? "" : "\"test\":" + test + ",") + "\"frames\":" + frames + "}";
     try {
       return URLEncoder.encode(json, "UTF-8").replace("+", "%20");

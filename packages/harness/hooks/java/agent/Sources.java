@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 
 /** Finds the source file of a class, in the module whose build folder has the class, or else in the project. */
 final class Sources {
@@ -20,6 +21,7 @@ final class Sources {
   private static final Map<Path, List<Path>> FILES_BY_FOLDER = new ConcurrentHashMap<>();
   private static final List<String> BUILD_FILES =
       Arrays.asList("pom.xml", "build.gradle", "build.gradle.kts", "settings.gradle", "settings.gradle.kts");
+  private static final Pattern SOURCE_NAME = Pattern.compile("\\.(java|kts?|groovy|scala|cljc?)$");
 
   private Sources() {}
 
@@ -40,13 +42,13 @@ final class Sources {
     return FOUND.computeIfAbsent(className + "/" + fileName, key -> {
       String path = className.replace('.', '/');
       String ending = "/" + path.substring(0, path.lastIndexOf('/') + 1) + fileName;
-      return Optional.ofNullable(ClassLoader.getSystemResource(path + ".class"))
-          .flatMap(Sources::fileOf)
-          .flatMap(origin -> {
-            Optional<String> own = findIn(moduleOf(origin), ending);
-            // The tests may use the application as a JAR file, from a repository or from another module.
-            return own.isPresent() || !origin.toString().endsWith(".jar") ? own : findIn(Channel.PROJECT, ending);
-          });
+      ClassLoader loader = Agent.IS_SEARCHING ? null : Thread.currentThread().getContextClassLoader();
+      URL resource = (loader == null ? ClassLoader.getSystemClassLoader() : loader).getResource(path + ".class");
+      Path origin = Optional.ofNullable(resource).flatMap(Sources::fileOf).orElse(null);
+      Optional<String> own = findIn(moduleOf(origin), ending);
+      // Tests may use the application as a JAR file from a repository or another module, and a service in any form.
+      boolean mayBeElsewhere = !Agent.IS_SEARCHING || String.valueOf(origin).endsWith(".jar");
+      return own.isPresent() || !mayBeElsewhere ? own : findIn(Channel.PROJECT, ending);
     });
   }
 
@@ -59,7 +61,8 @@ final class Sources {
 
   /** Returns the file of a resource, or the JAR file that contains it. */
   static Optional<Path> fileOf(URL resource) {
-    String address = resource.toString().replaceAll("^jar:|!/.*$", "");
+    // Spring Boot names the contents of its JAR file as jar:nested:/app.jar/!BOOT-INF/classes/!/Main.class.
+    String address = resource.toString().replaceAll("^jar:nested:(.*?)/!.*", "file:$1").replaceAll("^jar:|!/.*$", "");
     try {
       return address.startsWith("file:") ? Optional.of(Paths.get(URI.create(address)).normalize()) : Optional.empty();
     } catch (IllegalArgumentException error) {
@@ -80,7 +83,7 @@ final class Sources {
     File[] entries = folder.toFile().listFiles((parent, name) -> !name.startsWith(".") && !name.equals("node_modules")
         && !((name.equals("target") || name.equals("build")) && isModule(parent)));
     for (File entry : entries == null ? new File[0] : entries) {
-      if (entry.isFile()) {
+      if (SOURCE_NAME.matcher(entry.getName()).find() && entry.isFile()) {
         files.add(entry.toPath());
       } else if (entry.isDirectory() && !Files.isSymbolicLink(entry.toPath())) {
         files.addAll(list(entry.toPath()));

@@ -8,6 +8,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import NamedTuple
 
+# It is false in a drill, where the hooks change no behaviour and have no folder.
+IS_SEARCHING = bool(os.environ.get("AZIMUTH_TESTS"))
 MESSAGE_LENGTH_MAX = 300
 # The name under which a failure that belongs to no test is reported.
 WHOLE_FILE = "(file)"
@@ -26,8 +28,9 @@ class Channel:
         self._open, self._write, self._close = os.open, os.write, os.close
         self.to_json = json.JSONEncoder(separators=(",", ":")).encode
         self.selection: dict[str, list[str] | None] | None = None
-        with suppress(OSError), open(os.path.join(folder, "selection.json"), encoding="utf-8") as file:
-            self.selection = json.load(file)
+        if IS_SEARCHING:
+            with suppress(OSError), open(os.path.join(folder, "selection.json"), encoding="utf-8") as file:
+                self.selection = json.load(file)
         # The runner that runs tests in this very process.
         self.runner: str | None = None
         # The test that the runner has reached, and whether its own code is running.
@@ -35,6 +38,8 @@ class Channel:
         self.is_in_body = False
 
     def emit(self, event: str, **members: object) -> None:
+        if not IS_SEARCHING:
+            return
         # The search may have ended and removed the folder.
         with suppress(OSError):
             file = self._open(self._events_path, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600)
@@ -84,7 +89,7 @@ class Channel:
         self.emit("result", test=test._asdict(), status=status, message=message, **more)
 
 
-channel = Channel(os.environ["AZIMUTH_TESTS"])
+channel = Channel(os.environ.get("AZIMUTH_TESTS", ""))
 
 
 @contextmanager

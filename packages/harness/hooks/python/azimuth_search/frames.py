@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import os
 import sys
+from collections.abc import Callable
 from contextvars import ContextVar
+from functools import wraps
 from types import FrameType, TracebackType
 from typing import Any, NamedTuple
 
+from .channel import IS_SEARCHING
 from .installed import installed_path, source_of
 
 FRAMES_MAX = 20
@@ -73,18 +76,48 @@ def project_file(file: str) -> str | None:
     parts = installed_path(file)
     if parts is not None:
         return None if not parts or parts[0] in SDKS else source_of(file, parts)
-    return None if file.startswith(("<", *FOREIGN_FOLDERS)) else os.path.abspath(file)
+    return None if file.startswith(("<", *FOREIGN_FOLDERS)) or is_launcher(file) else os.path.abspath(file)
 
 
-def patch_event_loop(base_events: Any) -> None:
-    original = base_events.BaseEventLoop.create_task
+def is_launcher(file: str) -> bool:
+    """Tells whether this is a script like ~/.local/bin/gunicorn, which pip has installed outside `sys.prefix`."""
+    return os.path.dirname(file).endswith(("/.local/bin", "/usr/local/bin"))
 
-    def create_task(*args: Any, **kwargs: Any) -> Any:
+
+def follow_tasks(loop_class: Any) -> None:
+    original = loop_class.create_task
+
+    def create_task(loop: Any, *args: Any, **kwargs: Any) -> Any:
+        # A server creates the task of a request in a callback, whose context may be that of an earlier request.
+        is_related = IS_SEARCHING or sys.modules["asyncio"].current_task(loop) is not None
         # A new task copies the current context.
-        token = _task_creation.set(current_stack())
+        return continuing(current_stack() if is_related else (), original)(loop, *args, **kwargs)
+
+    loop_class.create_task = create_task
+
+
+def follow_threads(owner: Any, name: str, index: int) -> None:
+    """Wraps a function whose argument at `index` runs in another thread."""
+    original = getattr(owner, name)
+
+    @wraps(original)
+    def start(*args: Any, **kwargs: Any) -> Any:
+        # A subclass of an executor may inspect or pickle the function.
+        if len(args) > index and (index == 0 or type(args[0]) is owner):
+            args = (*args[:index], continuing(current_stack(), args[index]), *args[index + 1 :])
+        return original(*args, **kwargs)
+
+    setattr(owner, name, start)
+
+
+def continuing(stack: tuple[Call, ...], function: Callable[..., Any]) -> Callable[..., Any]:
+    """Returns a function during whose call the current stack continues with `stack`."""
+
+    def run(*args: Any, **kwargs: Any) -> Any:
+        token = _task_creation.set(stack)
         try:
-            return original(*args, **kwargs)
+            return function(*args, **kwargs)
         finally:
             _task_creation.reset(token)
 
-    base_events.BaseEventLoop.create_task = create_task
+    return run

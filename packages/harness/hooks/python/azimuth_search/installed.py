@@ -7,7 +7,7 @@ import os
 from contextlib import suppress
 from functools import lru_cache
 
-from .channel import channel
+from .channel import IS_SEARCHING, channel
 
 INSTALL_FOLDERS = ("site-packages", "dist-packages")
 # This reaches services/orders/src.
@@ -60,6 +60,8 @@ def import_roots() -> list[tuple[str, list[str]]]:
 
 
 def project_folder() -> str:
+    if not IS_SEARCHING:
+        return os.environ["AZIMUTH_STACKS"]
     with suppress(OSError), open(os.path.join(channel.folder, "project.txt"), encoding="utf-8") as file:
         return file.read()
     return os.getcwd()

@@ -12,7 +12,7 @@ from functools import wraps
 from typing import Any
 from urllib.parse import quote
 
-from .channel import attempt, channel
+from .channel import IS_SEARCHING, attempt, channel
 from .frames import current_stack, project_frames, uses_sdk
 
 ORIGIN_HEADER = "x-azimuth-origin"
@@ -73,7 +73,7 @@ def encode_origin() -> str:
     if channel.runner is not None:
         origin["test"] = channel.test._asdict() if channel.test and channel.is_in_body else None
     frames = project_frames(stack)
-    if uses_sdk(stack):
+    if not IS_SEARCHING or uses_sdk(stack):
         origin["frames"] = frames
     while frames and len(quote(channel.to_json(origin))) > HEADER_BYTES_MAX:
         frames.pop()

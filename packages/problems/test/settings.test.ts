@@ -1,5 +1,6 @@
 // Tests which advice a client gets. test/sdks/advice tests that the advice works.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { clientDeadlineFix, deadConnectionFix } from "../src/advice/client-settings.ts";
 import { sdkDeadlineFix, sdkOf } from "../src/advice/sdk-settings.ts";
@@ -45,5 +46,17 @@ test("two waits and their backoff fit into any limit, and no timeout is zero", (
     const { callMs, waitMs, backoffMs } = timeoutsWithin(limitMs);
     assert.ok(2 * waitMs + backoffMs <= callMs && callMs < limitMs, String(limitMs));
     assert.ok([callMs, waitMs, backoffMs].every((ms) => Number.isInteger(ms) && ms > 0), String(limitMs));
+  }
+});
+
+test("the guides have the same code as the advice", () => {
+  const sdks = ["Botocore/1", "aws-sdk-js/3", "aws-sdk-nodejs/2", "aws-sdk-java/2", "aws-sdk-java/1", "aws-sdk-go-v2/1", "aws-sdk-go/1"];
+  const clients = ["redis", "node-redis", "postgresql", "node", "axios/1", "python-requests/2", "Go-http-client/1.1"];
+  for (const [guide, fixes] of [
+    ["sdk-settings", sdks.map((client) => sdkDeadlineFix(client, 1500))],
+    ["systems", clients.map((client) => clientDeadlineFix({ dependency: "cart", client }, 1500))],
+  ] as const) {
+    const page = readFileSync(new URL(`../../../docs/guides/${guide}.md`, import.meta.url), "utf8");
+    assert.deepEqual(fixes.join().match(/`[^`]+`/g)?.filter((code) => !page.includes(code)), [], guide);
   }
 });

@@ -42,6 +42,7 @@ export function deadlineFixOf(sdk: SdkName | undefined, limitMs: number): string
 
 /** The mode "legacy" waits 50 ms before the retry, and the other modes up to a second. */
 const botocoreRetries = '{"mode": "legacy", "total_max_attempts": 2}';
+const firstJavaCall = "The first call also loads classes, so make one at startup, and repeat it if it times out.";
 
 const fixBySdk: Readonly<Record<SdkName, (timeouts: Timeouts) => string>> = {
   "boto3": ({ waitMs }) => "In boto3 or botocore, create the client or resource with a timeout and one retry: " +
@@ -58,10 +59,10 @@ const fixBySdk: Readonly<Record<SdkName, (timeouts: Timeouts) => string>> = {
     `retryDelayOptions: { base: ${backoffMs} } }\`.`,
   "Java": ({ callMs, waitMs }) => "In the SDK for Java v2, add a timeout to the builder of the DynamoDB client: " +
     `\`.overrideConfiguration(c -> c.apiCallTimeout(Duration.ofMillis(${callMs}))` +
-    `.apiCallAttemptTimeout(Duration.ofMillis(${waitMs})))\`.`,
+    `.apiCallAttemptTimeout(Duration.ofMillis(${waitMs})))\`. ${firstJavaCall}`,
   "Java v1": ({ callMs, waitMs }) => "In the SDK for Java v1, add a timeout to the builder of the DynamoDB client: " +
     `\`.withClientConfiguration(new ClientConfiguration().withClientExecutionTimeout(${callMs})` +
-    `.withConnectionTimeout(${waitMs}).withSocketTimeout(${waitMs}))\`.`,
+    `.withConnectionTimeout(${waitMs}).withSocketTimeout(${waitMs}))\`. ${firstJavaCall}`,
   "Go": ({ waitMs, backoffMs }) => "In the SDK for Go v2, pass a timeout and one retry to dynamodb.NewFromConfig: " +
     `\`func(o *dynamodb.Options) { o.HTTPClient = &http.Client{Timeout: ${waitMs} * time.Millisecond}; ` +
     "o.Retryer = retry.NewStandard(func(r *retry.StandardOptions) { r.MaxAttempts = 2; " +
@@ -77,7 +78,7 @@ const fixBySdk: Readonly<Record<SdkName, (timeouts: Timeouts) => string>> = {
   "Rust": ({ callMs, waitMs }) => "In the SDK for Rust, give the client a TimeoutConfig with an operation_timeout of " +
     `${callMs} ms and an operation_attempt_timeout of ${waitMs} ms.`,
   ".NET": ({ callMs }) => "In the SDK for .NET, pass each asynchronous call the token of a new " +
-    `CancellationTokenSource with a timeout of ${callMs} ms. The client's Timeout does not limit such a call.`,
+    `CancellationTokenSource with a timeout of ${callMs} ms.`,
 };
 
 /** A model's `max_retry_attempts` cannot shorten the backoff, and also limits the retries of unprocessed items. */

@@ -40,6 +40,19 @@ test("a connection to a dependency survives a change of the holder, who learns o
   assert.deepEqual([await ask(client), states], ["ping", ["connected true", "connected true"]]);
 });
 
+test("each holder learns once which client a caller uses", async (context) => {
+  const { routes, open } = await setUp(context);
+  const clients: string[] = [];
+  for (const host of ["first", "second"]) {
+    routes.attach({ host, report: (report) => void ("client" in report && clients.push(`${host} ${report.client}`)) });
+    const client = open();
+    client.write("*1\r\n$4\r\nPING\r\n");
+    await once(client, "data");
+    routes.detach();
+  }
+  assert.deepEqual(clients, ["first redis", "second redis"]);
+});
+
 test("a failover leaves a connection dead until its holder leaves, and new connections work", async (context) => {
   const { routes, states, open, attach } = await setUp(context);
   attach();

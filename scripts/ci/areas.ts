@@ -12,7 +12,7 @@ export interface Area {
 
 export type AreaName =
   | "database" | "console" | "commands" | "harness" | "drills" | "examples" | "search" | "exercises" | "clients" | "lab"
-  | "containers" | "package" | "manual" | "scripts";
+  | "containers" | "package" | "manual" | "scripts" | "settings";
 
 const inside = (folder: string, ...names: readonly string[]): readonly string[] =>
   names.map((name) => `${folder}/${name}`);
@@ -36,7 +36,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
     ],
     affects: [
       "lab", "console", "commands", "containers", "drills", "manual", "package", "harness", "search", "exercises",
-      "clients", "scripts", "examples",
+      "clients", "scripts", "examples", "settings",
     ],
   },
   console: {
@@ -66,6 +66,14 @@ export const areas: Readonly<Record<AreaName, Area>> = {
       "test/upgrade/d0f350f3/", "packages/cli/test/readme-drill.", "services/console/test/drills-page.",
     ],
     affects: ["examples", "console", "exercises"],
+  },
+  settings: {
+    sources: [
+      ...inside("packages/problems/src/advice", "client-settings.ts", "sdk-settings.ts", "timeouts.ts"),
+      ...inside("packages/zonal-service/src/network", "client-name.ts", "real-gateway.ts", "real-silence.ts"),
+    ],
+    tests: ["test/sdks/advice/"],
+    affects: ["drills", "examples"],
   },
   examples: {
     sources: ["drills/", "examples/"],

@@ -37,6 +37,11 @@ test("a change to the drills or the lab selects the tests that start it, and not
   assert.deepEqual([...drills, ...lab].filter((path) => /power-cuts|corpus|compatibility|test\/sdks/.test(path)), []);
 });
 
+test("a change to the advised settings selects the tests that apply them, and no other test of the SDKs", () => {
+  assert.deepEqual(selected("packages/problems/src/advice/sdk-settings.ts").filter((path) => path.startsWith("test/sdks/")),
+    ["test/sdks/advice/client-settings.test.ts", "test/sdks/advice/sdk-settings.test.ts"]);
+});
+
 test("a change to the lab selects every simulation that imports it", () => {
   const importing = jobs.filter(({ path }) => path.startsWith("test/simulation/") &&
     [...graph.modulesOf(path)].some((module) => module.startsWith("packages/lab/")));

@@ -3,7 +3,7 @@
 //   MODE      `right` fails if the write fails; `wrong` swallows the error
 //   ENDPOINT  the endpoint to set in code, unless it is empty
 //   PROFILE   the profile to name in code, unless it is empty
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { maven, succeed, type Tool } from "./tools.ts";
@@ -23,6 +23,12 @@ const go = join(programs, "go");
 const java = join(programs, "java");
 const python = join(programs, "python");
 
+export const installJavaScript =
+  buildOnce(javascript, ["npm", "install", "--no-save", "--ignore-scripts", "--no-audit", "--prefer-offline"]);
+export const installPython = buildOnce(python,
+  ["sh", "-c", "{ test -e target/bin/pip || python3 -m venv target; } && target/bin/pip install --requirement requirements.txt"]);
+export const buildJava = buildOnce(java, [...maven, "compile", "dependency:build-classpath", "-Dmdep.outputFile=target/libraries"]);
+
 export const sdks: readonly Sdk[] = [
   goSdk("Go v1", "v1", "github.com/aws/aws-sdk-go"),
   goSdk("Go v2", "v2", "github.com/aws/aws-sdk-go-v2/service/dynamodb"),
@@ -32,7 +38,7 @@ export const sdks: readonly Sdk[] = [
   {
     name: "JavaScript v2", tools: ["npm"],
     async build() {
-      await succeed(["npm", "ci", "--ignore-scripts", "--no-audit", "--prefer-offline"], { cwd: javascript });
+      await installJavaScript();
       return npmVersion("aws-sdk");
     },
     command: () => [process.execPath, join(javascript, "v2.mjs")],
@@ -45,13 +51,18 @@ export const sdks: readonly Sdk[] = [
   {
     name: "boto3", tools: ["python3 with venv"],
     async build() {
-      if (!existsSync(join(python, "target/bin/pip"))) await succeed(["python3", "-m", "venv", "target"], { cwd: python });
-      await succeed(["target/bin/pip", "install", "--requirement", "requirements.txt"], { cwd: python });
+      await installPython();
       return succeed(["target/bin/python", "-c", "import boto3; print(boto3.__version__)"], { cwd: python });
     },
     command: () => [join(python, "target/bin/python"), join(python, "put_order.py")],
   },
 ];
+
+/** Several test files build in the same folder, so the command locks it, and must leave a finished build unchanged. */
+function buildOnce(cwd: string, command: readonly string[]): () => Promise<string> {
+  let build: Promise<string> | undefined;
+  return () => (build ??= succeed([...(process.platform === "linux" ? ["flock", "."] : []), ...command], { cwd }));
+}
 
 function goSdk(name: string, folder: string, module: string): Sdk {
   return {
@@ -64,16 +75,12 @@ function goSdk(name: string, folder: string, module: string): Sdk {
   };
 }
 
-/** The three Java programs share one build. */
-let javaBuild: Promise<string> | undefined;
-
 function javaSdk(name: string, className: string, artifact: string): Sdk {
   const libraries = (): string => readFileSync(join(java, "target/libraries"), "utf8");
   return {
     name, tools: ["Maven"],
     async build() {
-      javaBuild ??= succeed([...maven, "compile", "dependency:build-classpath", "-Dmdep.outputFile=target/libraries"], { cwd: java });
-      await javaBuild;
+      await buildJava();
       return new RegExp(`/${artifact}-([\\d.]+)\\.jar`).exec(libraries())?.[1] ?? "unknown";
     },
     // Java takes the home directory from the user database, not from HOME.

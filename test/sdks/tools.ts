@@ -1,5 +1,6 @@
 // Finds and runs the tools of other languages, and the network namespace in which every SDK of these tests runs.
 import { execFile, spawnSync } from "node:child_process";
+import { globSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../scripts/source-files.ts";
 
@@ -13,11 +14,19 @@ export const maven = ["mvn", "--batch-mode", "--no-transfer-progress"];
 const probeByTool = {
   "network namespaces": [...loopbackOnly, "true"],
   "python3 with venv": ["python3", "-c", "import ensurepip, venv"],
+  Linux: ["test", "-e", "/proc/net/tcp"],
   npm: ["npm", "--version"],
   Go: ["go", "version"],
   Maven: ["mvn", "--version"],
+  Redis: ["redis-server", "--version"],
+  PostgreSQL: [postgresProgram("postgres"), "--version"],
 };
 export type Tool = keyof typeof probeByTool;
+
+/** Finds a program of PostgreSQL's server, which Debian and Ubuntu keep off the PATH. */
+export function postgresProgram(name: string): string {
+  return globSync(`/usr/lib/postgresql/*/bin/${name}`).toSorted().at(-1) ?? name;
+}
 
 /** Returns the reason to skip a test, or false if the machine has all the tools. */
 export function skipWithout(...tools: readonly Tool[]): string | false {

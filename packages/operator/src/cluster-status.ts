@@ -86,7 +86,18 @@ export interface PartitionView {
   /** Whether a majority of its voters respond and can reach each other. */
   readonly quorum: boolean;
   readonly voters: number;
+  /** The replicas that responded. */
   readonly replicas: readonly ReplicaView[];
+  /** The members of the group that are not current, whether or not they responded; absent if there are none. */
+  readonly impaired?: readonly ImpairedReplica[];
+}
+
+export interface ImpairedReplica {
+  readonly node: string;
+  /** "no data" means that the node runs, but the replica is damaged, is loading, or waits for a snapshot. */
+  readonly state: "down" | "cut off" | "no data" | "lagging";
+  /** The number of committed entries that it lacks; null if that is unknown. */
+  readonly behind: number | null;
 }
 
 export interface ZoneView {

@@ -9,6 +9,7 @@ import type {
   ClusterStatus, NodeState, NodeView, PartitionView, ProcessView, RegionDetails, ReplicaView, RouterView, ZoneView,
 } from "./cluster-status.ts";
 import { findCuts, type Cuts, type PeerReport } from "./find-cuts.ts";
+import { impairedReplicas } from "./impaired-replicas.ts";
 import { listAt, numberAt, stringAt, textsAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
 import { assessDamage } from "./scrub/assess-damage.ts";
@@ -224,7 +225,9 @@ function partitionViews(responses: readonly StatusResponse[], cuts: Cuts): reado
   const reports = responses.flatMap(({ member, body }) =>
     groupsOf(body).map((group): Report => ({ member, group, revision: numberAt(body, "revision") ?? 0 })));
   const byGroup = Map.groupBy(reports, ({ group }) => numberAt(group, "group") ?? -1);
-  const views = [...byGroup].map(([group, members]) => partitionView(group, members, { names, cuts }));
+  const nameByNumber = new Map(responses.flatMap(({ body }) => listAt(body, "nodes"))
+    .map((node) => [numberAt(node, "number") ?? 0, stringAt(node, "name") ?? ""]));
+  const views = [...byGroup].map(([group, members]) => partitionView(group, members, { names, nameByNumber, cuts }));
   return views.toSorted(byTableAndRange);
 }
 
@@ -248,6 +251,8 @@ interface Report {
 interface Connectivity {
   /** The names of the responding nodes, by node number. */
   readonly names: ReadonlyMap<number, string>;
+  /** The names of all nodes in the cluster map. */
+  readonly nameByNumber: ReadonlyMap<number, string>;
   readonly cuts: Cuts;
 }
 
@@ -265,6 +270,12 @@ function partitionView(group: number, reports: readonly Report[], connectivity: 
     ?? Math.max(...reports.map((report) => numberAt(report.group, field) ?? 0));
   // A leader that has just lost its quorum still reports that it leads.
   const quorum = reachableCounts.some((count) => count > voters.length / 2);
+  const impaired = impairedReplicas({
+    source: source?.group, nameByNumber: connectivity.nameByNumber,
+    reportByNode: new Map(reports.map((report) => [report.member.name, report.group])),
+    isResponding: (node) => [...connectivity.names.values()].includes(node),
+    isCutFromLeader: (node) => leading !== undefined && connectivity.cuts.isCut(leading.member.name, node),
+  });
   return {
     group,
     table: firstText(leaderFirst, "table"),
@@ -280,6 +291,7 @@ function partitionView(group: number, reports: readonly Report[], connectivity: 
     quorum,
     voters: voters.length,
     replicas: reports.map(({ member, group: report }) => replicaView(member.name, report)),
+    ...(impaired.length > 0 && { impaired }),
   };
 }
 

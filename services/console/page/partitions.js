@@ -6,8 +6,9 @@ import { bytesText, plural } from "./words.js";
 /** @typedef {import("./picture.js").ShownTable} ShownTable */
 /** @typedef {import("./picture.js").ShownPartition} ShownPartition */
 
+const nodeOrder = new Intl.Collator("en", { numeric: true });
 const headings = /** @type {const} */ ([
-  ["Number", ""], ["Tokens", ""], ["Leader", ""], ["Term", "number minor"], ["Commit", "number minor"],
+  ["Partition", ""], ["Tokens", ""], ["Leader", ""], ["Term", "number minor"], ["Commit", "number minor"],
   ["Items", "number"], ["Size", "number"], ["Applied by replica", ""],
 ]);
 
@@ -20,15 +21,14 @@ export function partitionGroups(tables, accentOf, choose) {
   if (tables.length === 0) return [element("p", { class: "quiet" }, "No table and no partition of that name.")];
   const isAlone = tables.filter(({ isControl }) => !isControl).length === 1;
   return tables.map((table) => {
-    const { name, partitions, isControl, isPart, items, bytes, leaderless } = table;
+    const { name, partitions, isControl, isPart, items, bytes } = table;
     const size = isControl ? "" : `${plural(items, "item")}, ${bytesText(bytes)}`;
     return element("details", { key: `${name}${isPart ? " in part" : ""}`, open: isPart || (isAlone && !isControl) },
       element("summary", { onclick: () => choose(name) },
         element("span", { class: "table-name", title: name }, name),
         element("span", { class: "quiet" }, plural(partitions.length, "partition")),
         element("span", { class: "quiet" }, size),
-        element("span", { class: `state ${leaderless > 0 ? "bad" : "good"}` },
-          leaderless > 0 ? `${leaderless} without a leader` : "all have a leader"),
+        tableState(table),
         leaderBar(partitions)),
       element("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": `Partitions of ${name}` },
         isControl || table.isSystem ? null
@@ -38,6 +38,13 @@ export function partitionGroups(tables, accentOf, choose) {
             element("th", { scope: "col", class: kind }, text)))),
           element("tbody", {}, ...partitions.map((partition) => partitionRow(partition, accentOf))))));
   });
+}
+
+function tableState(/** @type {ShownTable} */ { leaderless, partitions }) {
+  const lacking = partitions.filter(({ isUnderReplicated }) => isUnderReplicated).length;
+  if (leaderless > 0) return element("span", { class: "state bad" }, `${leaderless} without a leader`);
+  if (lacking > 0) return element("span", { class: "state warn" }, `${lacking} under-replicated`);
+  return element("span", { class: "state good" }, "all have a leader");
 }
 
 /** Builds a bar with one stripe for each partition, in its leader's colour. */
@@ -53,12 +60,6 @@ function partitionRow(partition, accentOf) {
   const leader = partition.leader === null
     ? element("span", { class: "bad" }, partition.quorum ? "none" : "none: no quorum")
     : element("span", { accent: partition.accent }, element("span", { class: "swatch" }), partition.leader);
-  const replicas = partition.replicas.map((replica) =>
-    element("span", {
-      class: replica.node === partition.leader ? "replica leads" : "replica",
-      accent: accentOf(replica.node),
-      title: `${replica.role}, term ${replica.term}, log ${replica.firstIndex} to ${replica.lastIndex}`,
-    }, element("span", { class: "name" }, replica.node), String(replica.applied)));
   const range = firstToken === null ? "" : `${firstToken.slice(0, 4)} … ${lastToken.slice(0, 4)}`;
   const isControl = group === 0;
   return element("tr", { key: String(group) },
@@ -70,7 +71,25 @@ function partitionRow(partition, accentOf) {
     element("td", { class: "number minor" }, String(partition.commit)),
     element("td", { class: "number" }, isControl ? "–" : String(partition.items)),
     element("td", { class: "number" }, isControl ? "–" : bytesText(partition.bytes)),
-    element("td", {}, ...replicas));
+    element("td", {}, ...replicaMarks(partition, accentOf)));
+}
+
+/**
+ * Builds a mark for every member of the group, so that one that is down or behind keeps its place.
+ * @param {ShownPartition} partition @param {(node: string) => string} accentOf
+ */
+function replicaMarks({ replicas, impaired = [], leader }, accentOf) {
+  const nodes = [...new Set([...replicas, ...impaired].map(({ node }) => node))];
+  return nodes.toSorted(nodeOrder.compare).map((name) => {
+    const replica = replicas.find(({ node }) => node === name);
+    const { state, behind } = impaired.find(({ node }) => node === name) ?? {};
+    const severity = state === undefined ? "" : state === "lagging" ? " warn" : " bad";
+    return element("span", {
+      key: name, class: `replica${name === leader ? " leads" : ""}${severity}`, accent: accentOf(name),
+      title: replica && `${replica.role}, term ${replica.term}, log ${replica.firstIndex} to ${replica.lastIndex}`,
+    }, element("span", { class: "name" }, name),
+    state === undefined ? String(replica.applied) : behind ? `${state}, ${behind} behind` : state);
+  });
 }
 
 /** Builds the split button, or the progress of a split. The control plane has neither. */

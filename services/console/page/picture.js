@@ -11,7 +11,7 @@ import { plural } from "./words.js";
 /** @typedef {ReturnType<typeof pictureOf>} Picture */
 /** @typedef {ReturnType<typeof regionPictureOf>} RegionPicture */
 /** @typedef {"good" | "warn" | "bad"} Severity */
-/** @typedef {PartitionView & { index: string | null, accent: string }} ShownPartition */
+/** @typedef {PartitionView & { index: string | null, accent: string, isUnderReplicated?: boolean }} ShownPartition */
 /**
  * A table with its partitions and those of its global indexes. `items` and `bytes` are the table's own. A system
  * table belongs to a service such as CloudWatch, or holds the stream of a deleted table.
@@ -65,12 +65,12 @@ function regionPictureOf({ status, faults, seenFaults, outsideFaults, events, tr
   const accentByNode = new Map(status.nodes.map(({ name, zone }) => [name, accents.get(zone) ?? noAccent]));
   /** @param {string | null} node */
   const accentOf = (node) => accentByNode.get(node) ?? noAccent;
-  const tables = tablesOf(status.partitions, accentOf);
+  const { partitions: assessed, underReplicated, catchUpOf } = replicationOf(status, earlier);
+  const tables = tablesOf(assessed, accentOf);
   const gone = outsideFaults.filter(({ ended }) => ended === null).flatMap(({ processes }) => processes);
   const nodes = status.nodes.map((one) => withSilence(one, status.at, gone));
   const routers = status.routers.map((one) => withSilence(one, status.at, gone));
   const others = status.others.map((one) => withSilence(one, status.at, gone));
-  const { underReplicated, catchUpOf } = replicationOf(status, earlier);
   const recent = traffic.slice(-2);
   const instances = service?.members ?? [];
   const users = service?.seconds ?? [];

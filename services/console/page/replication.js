@@ -2,6 +2,8 @@
 // at slightly different times, so a replica is current if it has applied what was committed at the previous poll.
 
 /** @typedef {import("@azimuth/operator/cluster-status.ts").ClusterStatus} ClusterStatus */
+/** @typedef {import("@azimuth/operator/cluster-status.ts").ImpairedReplica} ImpairedReplica */
+/** @typedef {import("@azimuth/operator/cluster-status.ts").PartitionView} PartitionView */
 /** @typedef {{ current: number, replicas: number, entries: number }} CatchUp */
 
 /**
@@ -12,17 +14,27 @@
 export function replicationOf({ zones, partitions }, earlier) {
   const commits = new Map(earlier?.partitions.map(({ group, commit }) => [group, commit]));
   const cutOff = zones.filter(({ state }) => state === "cut off").flatMap(({ nodes }) => nodes);
-  const lags = partitions.map(({ group, commit, voters, replicas }) => ({
-    voters,
-    replicas: replicas.filter(({ node }) => !cutOff.includes(node)).map(({ node, applied }) =>
-      ({ node, entries: applied >= (commits.get(group) ?? 0) ? 0 : commit - applied })),
-  }));
+  /** Adds what two polls show to the status's own findings. @returns {ImpairedReplica[]} */
+  const impairedOf = (/** @type {PartitionView} */ { group, commit, replicas, impaired = [] }) => [
+    ...impaired,
+    ...replicas.filter(({ node }) => !impaired.some((one) => one.node === node))
+      .filter(({ node, applied }) => cutOff.includes(node) || applied < (commits.get(group) ?? 0))
+      .map(({ node, applied }) => /** @type {ImpairedReplica} */ (
+        { node, state: cutOff.includes(node) ? "cut off" : "lagging", behind: commit - applied })),
+  ];
+  const assessed = partitions.map((partition) => {
+    const impaired = impairedOf(partition);
+    const current = partition.replicas.filter(({ node }) => !impaired.some((one) => one.node === node));
+    return { ...partition, impaired, isUnderReplicated: current.length < partition.voters };
+  });
   return {
-    underReplicated: lags.filter(({ voters, replicas }) =>
-      replicas.filter(({ entries }) => entries === 0).length < voters).length,
+    partitions: assessed,
+    underReplicated: assessed.filter(({ isUnderReplicated }) => isUnderReplicated).length,
     /** @param {readonly string[]} nodes @returns {CatchUp | null} */
     catchUpOf(nodes) {
-      const own = lags.flatMap(({ replicas }) => replicas.filter(({ node }) => nodes.includes(node)));
+      const own = assessed.flatMap(({ commit, replicas, impaired }) =>
+        replicas.filter(({ node }) => nodes.includes(node) && !cutOff.includes(node)).map(({ node, applied }) =>
+          ({ entries: impaired.some((one) => one.node === node) ? commit - applied : 0 })));
       const entries = own.reduce((sum, replica) => sum + replica.entries, 0);
       const current = own.filter((replica) => replica.entries === 0).length;
       return entries === 0 ? null : { current, replicas: own.length, entries };

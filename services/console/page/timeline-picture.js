@@ -33,7 +33,8 @@ export function timelineShapes(layout, selection) {
   return {
     height: bottom + 20,
     shapes: [
-      element("g", { class: "shades" }, ...bands.map(({ start, end, fault }) =>
+      element("g", { class: "shades" }, ...bands.filter(({ fault }) => !isRestart(fault))
+        .map(({ start, end, fault }) =>
         element("rect", { class: "shade", x: start, y: top, width: end - start, height: bottom - top },
           element("title", {}, fault.sentence)))),
       element("g", {}, ...bands.filter(({ lane }) => lane !== -1).map(faultShapes)),
@@ -51,10 +52,15 @@ export function timelineShapes(layout, selection) {
   };
 }
 
+/** A restart usually ends an outage, so it is not drawn like one. */
+function isRestart(/** @type {import("./timeline-layout.js").SeenFault} */ fault) {
+  return "fault" in fault && fault.fault.kind === "restart";
+}
+
 /** @param {Layout["bands"][number]} band */
 function faultShapes({ fault, start, end, label, right, isLeftward, lane }) {
   const y = lane * laneHeight;
-  return element("g", "cause" in fault ? { class: "outside" } : {},
+  return element("g", "cause" in fault ? { class: "outside" } : { class: isRestart(fault) ? "restart" : null },
     element("text", {
       class: "fault-name", x: isLeftward ? right : start, y: y + 11, "text-anchor": isLeftward ? "end" : "start",
     }, label),

@@ -6,6 +6,9 @@ import { limitsOfTable } from "@azimuth/capacity/table-limits.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Throughput } from "@azimuth/model/table.ts";
 import { nameOf } from "./status.ts";
+import { splitReason } from "@azimuth/cluster/events/describe-event.ts";
+import type { EventJournal } from "@azimuth/cluster/events/event-journal.ts";
+import type { SplitReason } from "@azimuth/operator/heat/collect-heat.ts";
 
 export interface NodeHeat {
   /** The names of the tables. An index is named with its table, as in "Orders/ByDate". */
@@ -14,10 +17,11 @@ export interface NodeHeat {
   readonly ceiling: Throughput;
   /** The history of the requested table. */
   readonly spans: readonly HeatSpan[];
+  readonly reasons: readonly SplitReason[];
 }
 
 export function heatOf(
-  history: HeatHistory, follower: MapFollower,
+  history: HeatHistory, follower: MapFollower, journal: EventJournal | undefined,
   { table: wanted, ceiling }: { readonly table: string | undefined; readonly ceiling: Throughput },
 ): NodeHeat {
   const tables = history.used().map((tableId) => nameOf(follower, tableId)).filter((name) => name !== undefined);
@@ -25,5 +29,7 @@ export function heatOf(
   const table = follower.tableByName(name);
   const tableId = index === undefined ? table?.tableId : table?.indexes?.find((each) => each.name === index)?.indexId;
   const spans = tableId === undefined ? [] : history.of(tableId);
-  return { tables, ceiling: limitsOfTable(table).ceiling ?? ceiling, spans };
+  const reasons = (journal?.page().control.events ?? []).flatMap(({ event }) =>
+    (event.kind === "split" && event.table === wanted ? [{ child: event.child, because: splitReason(event) }] : []));
+  return { tables, ceiling: limitsOfTable(table).ceiling ?? ceiling, spans, reasons };
 }

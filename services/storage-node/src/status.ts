@@ -42,6 +42,8 @@ export interface NodeStatus {
   /** Revision of the cluster map that it follows. */
   readonly revision: number;
   readonly groups: readonly NodeGroupStatus[];
+  /** The nodes in that map, by which a reader can name the replicas that do not respond. */
+  readonly nodes?: readonly { readonly number: number; readonly name: string }[];
   readonly log: ReturnType<LogStore["stats"]>;
   /** The disk's status; undefined if it cannot be measured. */
   readonly disk: DiskStatus | undefined;
@@ -138,6 +140,7 @@ export function nodeStatus(parts: {
     clusterId: follower.clusterId,
     revision: follower.revision,
     groups,
+    nodes: [...follower.nodes()].map(({ number, name }) => ({ number, name })),
     log: logStore.stats(),
     disk,
     replication: host?.stats(),

@@ -582,7 +582,8 @@ class NodeProcess implements StorageNode {
   }
 
   heat(table: string | undefined): NodeHeat {
-    return heatOf(this.#heat, this.#follower, { table, ceiling: this.#config.partitionUnits ?? partitionCeiling });
+    const ceiling = this.#config.partitionUnits ?? partitionCeiling;
+    return heatOf(this.#heat, this.#follower, this.#deps.journal, { table, ceiling });
   }
 
   split(request: SplitRequest, done: (response: SplitResponse) => void): void {

@@ -29,7 +29,7 @@ export function heatText(map: HeatMap, colour: boolean): string {
     ...notes.map(({ at, sentence }) => `${clockText(at ?? 0)}  ${sentence}.`),
   ].join("\n");
   return `${table}: the last ${minutes} minutes, one character per ${stepText(stepMs)}\n\n` +
-    `${textTable(["PARTITION", "HASHES", timesText(map)], lines)}\n${more}\n${legend}\n\n${events}\n`;
+    `${textTable(["PARTITION", "TOKENS", timesText(map)], lines)}\n${more}\n${legend}\n\n${events}\n`;
 }
 
 function rowText({ blocks, splits, from, to, stepMs }: HeatMap, row: number, colour: boolean): string {

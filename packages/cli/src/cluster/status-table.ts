@@ -1,6 +1,5 @@
 // Formats a ClusterStatus for a terminal: zones with their nodes, routers, tables, then partitions. Colour marks only
-// unhealthy states, and every state is also spelled out. A group is the Raft group of a partition, or the control plane
-// if it is 0. Tokens are key hashes.
+// unhealthy states, and every state is also spelled out. Partition 0 is the control plane. Tokens are key hashes.
 import type {
   ClusterStatus, NodeState, NodeView, PartitionView, ProcessView,
 } from "@azimuth/operator/cluster-status.ts";
@@ -113,10 +112,22 @@ function partitionTable(partitions: readonly PartitionView[], options: TableOpti
     String(partition.term),
     String(partition.commit),
     partition.quorum ? "yes" : styled("NO", "red", options.colour),
-    partition.replicas.map(({ node, applied }) => `${node}:${applied}`).join(" "),
+    replicasText(partition, options),
   ]);
-  const head = ["GROUP", "TABLE", "TOKENS", "ITEMS", "SIZE", "LEADER", "TERM", "COMMIT", "QUORUM", "APPLIED"];
+  const head = ["PARTITION", "TABLE", "TOKENS", "ITEMS", "SIZE", "LEADER", "TERM", "COMMIT", "QUORUM", "APPLIED"];
   return textTable(head, rows);
+}
+
+/** Lists every member of the group with its applied index, and says what is wrong with those that are not current. */
+function replicasText({ replicas, impaired = [] }: PartitionView, { colour }: TableOptions): string {
+  const nodes = [...new Set([...replicas, ...impaired].map(({ node }) => node))];
+  return nodes.toSorted((left, right) => left.localeCompare(right, "en", { numeric: true })).map((name) => {
+    const text = `${name}:${replicas.find(({ node }) => node === name)?.applied ?? "-"}`;
+    const { state, behind } = impaired.find(({ node }) => node === name) ?? {};
+    if (state === undefined) return text;
+    const note = behind ? `${state}, ${behind} behind` : state;
+    return styled(`${text} (${note})`, state === "lagging" ? "yellow" : "red", colour);
+  }).join(" ");
 }
 
 function tokensText({ firstToken, lastToken, splitting }: PartitionView, options: TableOptions): string {
@@ -151,5 +162,5 @@ function age(since: number | null, now: number): string {
 
 function bytesText(bytes: number | null): string {
   if (bytes === null) return "-";
-  return bytes < 1_048_576 ? `${(bytes / 1024).toFixed(0)} KiB` : `${(bytes / 1_048_576).toFixed(1)} MiB`;
+  return bytes < 1_048_576 ? `${Math.ceil(bytes / 1024)} KiB` : `${(bytes / 1_048_576).toFixed(1)} MiB`;
 }

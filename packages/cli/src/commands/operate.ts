@@ -16,7 +16,7 @@ const nodeArgument: Argument = {
 export const split = defineCommand({
   name: "split",
   summary: "Split a partition in two",
-  arguments: [{ name: "PARTITION", description: "A number from the GROUP column of `azimuth status`" }],
+  arguments: [{ name: "PARTITION", description: "A number from the PARTITION column of `azimuth status`" }],
   flags: {
     at: {
       value: "TOKEN",
@@ -28,7 +28,7 @@ export const split = defineCommand({
   examples: [["azimuth split 3", "Split in the middle"], ["azimuth split 3 --at a", "Split at a000000000000000"]],
   parse({ flags, args: [partition = ""] }) {
     if (!/^\d{1,15}$/.test(partition)) {
-      throw new UsageError(`PARTITION is a number from the GROUP column of the status, not ${partition}`);
+      throw new UsageError(`PARTITION is a number from the PARTITION column of the status, not ${partition}`);
     }
     const at = flags.at === undefined ? undefined : tokenBeginningWith(flags.at);
     if (flags.at !== undefined && at === undefined) {

@@ -17,8 +17,17 @@ export interface HeatReport {
   readonly ceiling: Throughput;
   /** The load of each partition, with one span for each period in which its key range was unchanged. */
   readonly spans: readonly HeatSpan[];
+  /** The causes of the table's splits, as far as the nodes remember their events. */
+  readonly reasons?: readonly SplitReason[];
   /** Messages about missing data. */
   readonly problems: readonly string[];
+}
+
+export interface SplitReason {
+  /** The partition that the split created. */
+  readonly child: number;
+  /** The clause that follows "because". */
+  readonly because: string;
 }
 
 interface Sources {
@@ -48,6 +57,7 @@ export async function collectHeat(
       writeUnits: numberAt(ceiling, "writeUnits") ?? partitionCeiling.writeUnits,
     },
     spans: Array.from(spans.values(), merged),
+    reasons: responses.flatMap((body) => listAt(body, "reasons") as readonly SplitReason[]),
     problems: responses.length > 0 ? [] : ["No storage node responds, so the load of the partitions is unknown."],
   };
 }

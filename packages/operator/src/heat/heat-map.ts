@@ -8,7 +8,7 @@ import { notesOnHot, notesOnSplits, type HeatNote } from "./heat-notes.ts";
 import { findSplits, type HeatSplit } from "./heat-splits.ts";
 import { byTokens, isWithin, type TokenRange } from "./token-ranges.ts";
 
-export interface HeatMap extends Omit<HeatReport, "spans"> {
+export interface HeatMap extends Omit<HeatReport, "spans" | "reasons"> {
   readonly minutes: number;
   readonly from: number;
   readonly to: number;
@@ -36,7 +36,9 @@ export interface HeatView {
 export const heatMinutes = [10, 30, 60, 180];
 export const heatSteps = 60;
 
-export function heatMap({ spans, ...report }: HeatReport, { now, rowsMax, minutes: wanted }: HeatView): HeatMap {
+export function heatMap(
+  { spans, reasons = [], ...report }: HeatReport, { now, rowsMax, minutes: wanted }: HeatView,
+): HeatMap {
   const firstUse = Math.min(now, ...spans.flatMap(({ cells }) => cells.map(([from]) => from)));
   const minutes = wanted ?? heatMinutes.find((each) => now - firstUse < (each - 1) * 60_000) ?? heatMinutes.at(-1)!;
   const stepMs = (minutes * 60_000) / heatSteps;
@@ -61,7 +63,7 @@ export function heatMap({ spans, ...report }: HeatReport, { now, rowsMax, minute
     blocks,
     splits: splits.map((split) => ({ ...split, ...rowsOf(split) })).filter((split) => split.rows > 0),
     hot: notesOnHot(blocks, { now, stepMs }),
-    notes: notesOnSplits(splits),
+    notes: notesOnSplits(splits, reasons),
   };
 }
 

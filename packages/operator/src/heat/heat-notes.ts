@@ -1,5 +1,6 @@
 // Describes a heat map in words: which partitions are hot, since when, and whether splits helped. Each note has its
 // time as a separate field, so that the caller can format it.
+import type { SplitReason } from "./collect-heat.ts";
 import type { HeatBlock, HeatField } from "./heat-fields.ts";
 import type { HeatSplit } from "./heat-splits.ts";
 import { isWithin } from "./token-ranges.ts";
@@ -38,8 +39,9 @@ export function notesOnHot(
   ];
 }
 
-export function notesOnSplits(splits: readonly HeatSplit[]): readonly HeatNote[] {
-  return splits.slice(-splitsShown).toReversed().map(noteOnSplit);
+export function notesOnSplits(splits: readonly HeatSplit[], reasons: readonly SplitReason[]): readonly HeatNote[] {
+  return splits.slice(-splitsShown).toReversed()
+    .map((split) => noteOnSplit(split, reasons.find(({ child }) => child === split.child)?.because));
 }
 
 /** Returns the most recent step that is long enough to give a reliable rate. */
@@ -69,13 +71,15 @@ function hotSince(field: HeatField, blocks: readonly HeatBlock[], stepMs: number
   return since;
 }
 
-function noteOnSplit({ at, partition, child, before, after }: HeatSplit): HeatNote {
-  const split = `Partition ${partition} was split, creating partition ${child}`;
+function noteOnSplit({ at, partition, child, before, after }: HeatSplit, because: string | undefined): HeatNote {
+  const cause = because === undefined ? "" : `, because ${because}`;
+  const split = `Partition ${partition} was split, creating partition ${child}${cause}`;
   if (after === null || before.units + before.tooMany === 0) return { at, sentence: split, tone: "plain" };
   const units = `its keys used ${rateText(before.units)} units/s before, ${rateText(after.units)} after`;
   const tooMany = Math.max(before.tooMany, after.tooMany) < 0.05 ? ""
     : `, and ${rateText(before.tooMany)} requests/s exceeded the limit before, ${rateText(after.tooMany)} after`;
-  return { at, sentence: `${split}: ${units}${tooMany}`, tone: after.tooMany < before.tooMany ? "good" : "plain" };
+  const sentence = `${split}${because === undefined ? ":" : ";"} ${units}${tooMany}`;
+  return { at, sentence, tone: after.tooMany < before.tooMany ? "good" : "plain" };
 }
 
 /** Describes the rate of the requests over the limit, and whether they were throttled. */

@@ -1,0 +1,42 @@
+// Finds the replicas of a partition that are down, cut off, missing or behind. It starts from the group's membership,
+// because a dead node reports nothing.
+import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
+import type { ImpairedReplica } from "./cluster-status.ts";
+import { listAt, numberAt } from "./json-fields.ts";
+
+export interface GroupReports {
+  /** The report with the newest membership: the leader's, if there is one. */
+  readonly source: unknown;
+  readonly reportByNode: ReadonlyMap<string, unknown>;
+  /** The names of all nodes in the cluster map, by number. */
+  readonly nameByNumber: ReadonlyMap<number, string>;
+  readonly isResponding: (node: string) => boolean;
+  readonly isCutFromLeader: (node: string) => boolean;
+}
+
+/** The number of entries from which a replica counts as behind. Under load, a few are always in flight. */
+const behindEntriesMin = 100;
+
+export function impairedReplicas(reports: GroupReports): readonly ImpairedReplica[] {
+  const { source, reportByNode, nameByNumber } = reports;
+  const members = [...listAt(source, "voters"), ...listAt(source, "learners")].filter((id) => typeof id === "number");
+  return members.flatMap((replica): readonly ImpairedReplica[] => {
+    const node = nameByNumber.get(nodeOfReplica(replica));
+    if (node === undefined) return [];
+    const report = reportByNode.get(node);
+    const behind = entriesBehind(source, replica, report);
+    if (!reports.isResponding(node)) return [{ node, state: "down", behind }];
+    if (reports.isCutFromLeader(node)) return [{ node, state: "cut off", behind }];
+    const { initialised, replaying } = (report ?? {}) as Readonly<Record<string, unknown>>;
+    if (report === undefined || initialised === false) return [{ node, state: "no data", behind: null }];
+    return replaying === true || (behind ?? 0) >= behindEntriesMin ? [{ node, state: "lagging", behind }] : [];
+  });
+}
+
+/** Prefers the leader's own record of the replica, because the nodes respond at different times. */
+function entriesBehind(source: unknown, replica: number, report: unknown): number | null {
+  const match = numberAt(listAt(source, "progress").find((each) => numberAt(each, "replica") === replica), "match");
+  const isReplaying = (report as { readonly replaying?: unknown } | undefined)?.replaying === true;
+  const held = isReplaying || match === null || match === 0 ? numberAt(report, "applied") : match;
+  return held === null ? null : Math.max(0, (numberAt(source, "commit") ?? 0) - held);
+}

@@ -56,7 +56,7 @@ function optionsFor(endpoint: string, credentials = readCredentials(directory)!)
 }
 
 test("by default only the routes of the first version are answered without a certificate", async () => {
-  const reads = [`${agent}/faults`, `${node}/heat`, `${node}/nodes`, `${router}/requests`, `${router}/capacity`];
+  const reads = [`${agent}/faults`, `${node}/heat`, `${node}/events`, `${node}/nodes`, `${router}/requests`, `${router}/capacity`];
   for (const url of reads) assert.deepEqual([await statusOf(`http://${url}`), await statusOf(`https://${url}`, member)], [403, 200], url);
   const actions = [
     ...["faults", "reload", "cut", "heal"].map((path) => `${agent}/${path}`),

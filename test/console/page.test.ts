@@ -40,6 +40,12 @@ test("the console of a cluster with traffic", { ...needsBrowser, timeout: 400_00
       await page.click(`[aria-label="Kill ${zone}"]`);
       await page.waitForSelector(`.zone.down[aria-label="Zone ${zone}"]`);
       await page.waitForSelector("#events >> text=/leaders? moved in .* calls?/");
+      assert.match(await page.textContent("#events") ?? "",
+        new RegExp(`elected leader of partition \\d+ of ${TableName} in term \\d+ because .*previous leader, ${leader},`));
+      await page.click('nav :text-is("Partitions")');
+      assert.match(await page.textContent("#partitions .replica.bad") ?? "", new RegExp(`^${leader}down`));
+      assert.equal(await page.locator("#partitions .state.good").count(), 0);
+      await page.click('nav :text-is("Cluster")');
     } finally {
       isWriting = false;
       await writing;

@@ -149,6 +149,8 @@ test("a split states the limit that applied to its table", async () => {
     for (let count = 0; count < 100; count++) await put(`item ${count}`, 12_000);
     await run(2_000);
     assert.match(of("split")[0]!.sentence, reason);
+    const { because } = cluster.world.nodes.get("node-3")!.life!.node.heat("Orders").reasons[0]!;
+    assert.ok(of("split")[0]!.sentence.includes(`because ${because};`), "the heat map has the same cause");
     assert.equal(logged.filter((line) => line.includes('"event":"split"')).length, of("split").length);
     await cluster.within(cluster.call("DeleteTable", { TableName: "Orders" }));
     await run(2_000);

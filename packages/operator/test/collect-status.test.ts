@@ -238,3 +238,20 @@ test("a router that follows another cluster than the nodes shows that all data w
   assert.match((await problemsWith("old")).join(), /^All nodes have lost their data.*`azimuth restart router-1`/);
   assert.deepEqual([...await problemsWith("new"), ...await problemsWith("")], []);
 });
+
+test("a replica that is down, empty or far behind stays in its partition, and a few entries in flight do not count", async () => {
+  const nodes = [1, 2, 3].map((number) => ({ number, name: `node-${number}` }));
+  const impairedWith = async (match: number, third?: unknown) => {
+    const leader = { ...group("leader", 4, 500), progress: [{ replica: 1, match: 495 }, { replica: 3, match }] };
+    const replies = {
+      "http://n1:1/status": node(1, group("follower", 4, 300)), "http://n2:1/status": { ...node(2, leader), nodes },
+      ...(third !== undefined && { "http://n3:1/status": third }),
+    };
+    return (await collectStatus(answering(replies), sources, 1)).partitions[0]?.impaired;
+  };
+  assert.equal(await impairedWith(500, node(3, group("follower", 4, 500))), undefined);
+  assert.deepEqual(await impairedWith(480), [{ node: "node-3", state: "down", behind: 20 }]);
+  assert.deepEqual(await impairedWith(0), [{ node: "node-3", state: "down", behind: null }]);
+  assert.deepEqual(await impairedWith(0, node(3)), [{ node: "node-3", state: "no data", behind: null }]);
+  assert.deepEqual(await impairedWith(100, node(3, group("follower", 4, 90))), [{ node: "node-3", state: "lagging", behind: 400 }]);
+});

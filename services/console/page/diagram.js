@@ -75,7 +75,7 @@ function trafficNumbers(seconds) {
 }
 
 /** @param {Picture["zones"][number]} zone @param {string} state @param {Picture} picture */
-function zoneBox({ name, accent, members, routers, instances, cutOffFrom, catchUp }, state, picture) {
+function zoneBox({ name, accent, members, routers, instances, cutOffFrom, catchUp, caughtUp }, state, picture) {
   const possible = possibleActions(members);
   const isDead = state === "down" || (!possible.has("kill") && possible.has("restart"));
   const power = state === "paused" ? "resume" : isDead ? "restart" : "kill";
@@ -84,6 +84,8 @@ function zoneBox({ name, accent, members, routers, instances, cutOffFrom, catchU
   const kind = `zone ${state.replaceAll(" ", "-")} is-${markOf(state).severity}`;
   return element("article", { key: name, class: kind, accent, "aria-label": `Zone ${name}` },
     element("div", { class: "zone-head" }, element("h3", {}, icon("zone"), withoutRegion(name)),
+      caughtUp === 0 || catchUp !== null || state !== "up" ? null : element("small", { class: "good" },
+        `Caught up: ${caughtUp} ${caughtUp === 1 ? "entry" : "entries"}`),
       stateLabel(state)),
     element("div", { class: "buttons" },
       actionButton(power, name, possible),

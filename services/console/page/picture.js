@@ -24,6 +24,7 @@ const noAccent = "var(--zone-none)";
 const startMsMax = 60_000;
 /** The summary counts the failures of users in this time. */
 const usersRecentMs = 6_000;
+const caughtUpShownMs = 15_000;
 const controlName = "control plane";
 
 /**
@@ -97,6 +98,9 @@ function regionPictureOf({ status, faults, seenFaults, outsideFaults, events, tr
       routers: routers.filter((router) => router.zone === zone.name),
       instances: instances.filter((instance) => instance.zone === zone.name),
       catchUp: catchUpOf(zone.nodes),
+      /** The number of entries with which its nodes have just caught up. That is often over between two polls. */
+      caughtUp: events.filter(({ at }) => at >= status.at - caughtUpShownMs).reduce((sum, event) =>
+        sum + (event.kind === "catch-up" && zone.nodes.includes(event.node) ? event.entries : 0), 0),
     })),
     routers, others, processes: [...routers, ...others],
     partitionCount: status.partitions.length,

@@ -23,17 +23,27 @@ export class EventReader {
   /** Returns the new events, oldest first. It does not wait for the nodes in `down`. Reads must not overlap. */
   async read(now: number, down: readonly string[] = []): Promise<readonly ClusterEvent[]> {
     const events = await Promise.all(this.#regions.map(async ({ region, merger }) => {
-      const nodes = membersIn(this.#sources, region).nodes.filter(({ name }) => !down.includes(name));
+      const members = membersIn(this.#sources, region).nodes;
+      const nodes = members.filter(({ name }) => !down.includes(name));
       const pages = await Promise.all(nodes.map(async ({ name, http }) => {
         const url = `http://${http}/events?${cursorsQuery(merger.cursorsOf(name)).toString()}`;
         const reply = await this.#fetchJson(url, { timeoutMs: this.#sources.timeoutMs });
         return reply.kind === "reply" && isPage(reply.body) ? [[name, reply.body] as const] : [];
       }));
       return merger.merge(new Map(pages.flat()), now).map((event) =>
-        (region === undefined ? event : { ...event, region, sentence: `${region}: ${event.sentence}` }));
+        (region === undefined ? event : inRegion(event, region, members)));
     }));
     return events.flat().toSorted((one, other) => one.at - other.at);
   }
+}
+
+/** Adds the region. Nodes know each other by names without it, while the status and the faults include it. */
+function inRegion(event: ClusterEvent, region: string, members: RegionalMembers["nodes"]): ClusterEvent {
+  const names = ["node", "previous", "from", "to"].flatMap((field) => {
+    const member = members.find(({ name }) => name === `${region}/${stringAt(event, field)}`);
+    return member === undefined ? [] : [[field, member.name] as const];
+  });
+  return { ...event, ...Object.fromEntries(names), region, sentence: `${region}: ${event.sentence}` };
 }
 
 /** A node of an older version responds with an error. */

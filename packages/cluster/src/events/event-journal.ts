@@ -19,6 +19,12 @@ export interface JournalDeps {
 /** The number of events that are kept of each sequence. */
 export const journalEventsMax = 1_000;
 
+const usualCauses: Partial<Record<EventFacts["kind"], readonly EventFacts["cause"][]>> = {
+  election: ["unreachable", "timeout", "transfer"],
+  split: ["size", "throughput", "operator"],
+  move: ["node-lost", "damaged", "balance"],
+};
+
 export class EventJournal {
   readonly #deps: JournalDeps;
   readonly #counter: Counter;
@@ -30,6 +36,10 @@ export class EventJournal {
     this.#counter = deps.metrics.counter(
       "azimuth_events_total", "Elections, catch-ups, splits, moves, and changes of nodes and tables", ["kind", "cause"],
     );
+    // Prometheus computes no increase for the first sample of a series, so the usual ones begin at zero.
+    for (const [kind, causes] of Object.entries(usualCauses)) {
+      for (const cause of causes) this.#counter.labels({ kind, cause }).increment(0);
+    }
   }
 
   /** Adds the current time and the sentence. */

@@ -27,6 +27,7 @@ const dependencyHang = program("dependency-hang", ["prices-silent"], { requests:
   services: { web: { ...serviceOf("dependency-hang"), env: { PRICES: "{services.prices.url}" } }, prices: serviceOf("dependency-hang") },
 });
 const earlyMarker = program("early-marker", ["lost-responses"], { requests: verified, rate: 15 });
+const system = readShopFile("system").services;
 
 export const caseByName: Readonly<Record<string, Case>> = {
   // These programs call DynamoDB without an SDK.
@@ -41,6 +42,13 @@ export const caseByName: Readonly<Record<string, Case>> = {
   "shop-three-flaws": shop("double-charge,hidden-error,stale-read", ["lost-responses", "errors", "access-denied", "stale-reads"], {
     rate: 20,
   }),
+  "shop-write-behind": shop("write-behind", ["az-2-loses-power"]),
+  "shop-no-spare-capacity": shop("no-spare-capacity", ["az-2-loses-power"], { rate: 30 }),
+  "shop-stuck-breaker": shop("stuck-breaker", ["errors"]),
+  "shop-deep-health-check": shop("deep-health-check", ["errors"]),
+  "shop-unfenced-lease": shop("unfenced-lease", ["az-1-paused"]),
+  "shop-dead-worker": shop("dead-worker", ["errors"]),
+  "shop-no-cache-timeout": shop("no-cache-timeout", ["az-2-loses-power"], { file: "system" }),
 
   // Record these while other programs keep every CPU busy.
   "busy-before-fault": basket,
@@ -65,9 +73,14 @@ function fixed(flawed: Case): Case {
 }
 
 /** Returns a case with the programs and the traffic of a drill file in examples/shop. */
-function shop(flaws: string, scenarios: readonly string[], { file = "shop", rate = 12 } = {}): Case {
-  const { setup, service, services, traffic } = parse(readFileSync(join(root, `examples/shop/${file}.yaml`), "utf8"));
+function shop(flaws: string, scenarios: readonly string[], { file = "shop", rate = 12 } = {}, fields: object = {}): Case {
+  const { setup, service, services, traffic } = readShopFile(file);
   return {
-    scenarios, folder: root, flags: ["--env", `SHOP_FLAW=${flaws}`], drill: { setup, service, services, traffic: { ...traffic, rate } },
+    scenarios, folder: root, flags: ["--env", `SHOP_FLAW=${flaws}`],
+    drill: { setup, service, services, traffic: { ...traffic, rate }, ...fields },
   };
+}
+
+function readShopFile(name: string) {
+  return parse(readFileSync(join(root, `examples/shop/${name}.yaml`), "utf8"));
 }

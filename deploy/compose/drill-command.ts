@@ -8,11 +8,13 @@ import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { documentFile, type DrillCommand, type RunnerDeps } from "./drill-runner.ts";
 
 export function startDrillCommand(
-  environment: Environment, { id, words, document }: Parameters<RunnerDeps["start"]>[0],
+  environment: Environment, { id, words, document, earlier }: Parameters<RunnerDeps["start"]>[0],
 ): DrillCommand {
   const folder = join(tmpdir(), "azimuth-drill");
   rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder);
+  const reports = join(folder, "drill-reports");
+  mkdirSync(reports, { recursive: true });
+  if (earlier !== undefined) writeFileSync(join(reports, "all.json"), JSON.stringify(earlier));
   if (document !== undefined) writeFileSync(join(folder, documentFile), document);
   const program = startRealProgram({
     command: [join(import.meta.dirname, "azimuth"), ...words], folder,
@@ -22,7 +24,7 @@ export function startDrillCommand(
     exit: program.exit,
     signal: (signal) => program.signal(signal),
     readReport() {
-      const [path] = globSync(join(folder, "drill-reports", "*.json"));
+      const [path] = globSync(join(reports, earlier === undefined ? "*.json" : "recheck.json"));
       return path === undefined ? undefined : JSON.parse(readFileSync(path, "utf8")) as unknown;
     },
   };

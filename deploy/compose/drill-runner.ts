@@ -6,7 +6,7 @@
 import type { DrillOrder, RunnerPoll, RunnerReply, ServiceSetting } from "@azimuth/console/runner-protocol.ts";
 import { lastLines, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import type { FetchResult } from "@azimuth/operator/http.ts";
-import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { StoredSetting } from "./read-setting.ts";
 
 export interface RunnerDeps {
@@ -14,8 +14,10 @@ export interface RunnerDeps {
   callConsole(path: string, body: object): Promise<FetchResult>;
   /** Resolves when the instances are ready again. */
   restartInstances(): Promise<void>;
-  /** Starts `azimuth` in a new folder. `document` becomes its file `documentFile`. */
-  start(command: { readonly id: string; readonly words: readonly string[]; readonly document?: string }): DrillCommand;
+  /** Starts `azimuth` in a new folder. `document` becomes its file `documentFile`, and `earlier` its all.json. */
+  start(command: {
+    readonly id: string; readonly words: readonly string[]; readonly document?: string; readonly earlier?: unknown;
+  }): DrillCommand;
   /** Ends the claim of a command that was killed. */
   releaseContainers(): Promise<void>;
 }
@@ -25,6 +27,8 @@ export interface DrillCommand extends Pick<RunningProgram, "exit"> {
   /** Returns the JSON report, once the command has written it. */
   readReport(): unknown;
 }
+
+type Offer = Pick<RunnerPoll, "service" | "scenarios">;
 
 interface Job {
   readonly order: DrillOrder;
@@ -38,17 +42,21 @@ export const documentFile = "drill.yaml";
 /** The console accepts 64 KB in one request, and a character takes up to six bytes in JSON. */
 const partLength = 10_000;
 const errorLines = 3;
+/** The console lists as many drills. */
+const reportsMax = 20;
 const results = ["passed", "failed"] as const;
 
 export class DrillRunner {
   readonly #deps: RunnerDeps;
-  readonly #service: string;
+  readonly #offer: Offer;
+  /** For each of the last runs of `all`, the JSON report to which the numbers of its problems refer. */
+  readonly #reportById = new Map<string, unknown>();
   #setting: StoredSetting | undefined;
   #job: Job | undefined;
 
-  constructor(deps: RunnerDeps, service: string, setting: StoredSetting | undefined) {
+  constructor(deps: RunnerDeps, offer: Offer, setting: StoredSetting | undefined) {
     this.#deps = deps;
-    this.#service = service;
+    this.#offer = offer;
     this.#setting = setting;
   }
 
@@ -57,7 +65,7 @@ export class DrillRunner {
     const [job, stored] = [this.#job, this.#setting];
     const setting: ServiceSetting | undefined =
       stored && { title: stored.title, values: stored.values, value: stored.value };
-    const poll: RunnerPoll = { service: this.#service, setting, id: job?.order.id, ended: job?.ended };
+    const poll: RunnerPoll = { ...this.#offer, setting, id: job?.order.id, ended: job?.ended };
     const reply = await this.#deps.callConsole("drills/runner", poll);
     if (reply.kind !== "reply" || reply.status !== 200) return;
     const { order, action } = reply.body as RunnerReply;
@@ -73,17 +81,29 @@ export class DrillRunner {
     await Promise.race([this.#applySetting(order.value), job.stopped.promise]);
     if (job.action === "stop") return "";
     const document = order.kind === "document" && { document: order.text };
-    const command = (job.command = this.#deps.start({ id: order.id, words: wordsOf(order), ...document }));
+    const earlier = this.#findEarlier(order);
+    const words = wordsOf(order, { isRecheck: earlier !== undefined });
+    const command = (job.command = this.#deps.start({ id: order.id, words, earlier, ...document }));
     const { code, signal, stdout, output } = await command.exit;
     if (signal === "SIGKILL") {
       await Promise.all([this.#deps.releaseContainers(), this.#deps.callConsole("heal", {})]);
       return "The drill's command was killed.";
     }
     const verdict = command.readReport();
+    if (order.kind === "all") this.#reportById.set(order.id, earlier ?? verdict);
+    for (const id of [...this.#reportById.keys()].slice(0, -reportsMax)) this.#reportById.delete(id);
     if (verdict !== undefined) {
       await this.#upload(order.id, { result: results[code ?? -1] ?? "inconclusive", text: stdout, verdict });
     }
     return /^azimuth: (.*)/ms.exec(output)?.[1]?.trim() ?? lastLines(output, errorLines);
+  }
+
+  /** Returns the report that has the problem which the order checks again. */
+  #findEarlier(order: DrillOrder): unknown {
+    if (order.kind !== "all" || order.recheck === undefined) return undefined;
+    const { drill, problem } = order.recheck;
+    const report = this.#reportById.get(drill);
+    return listAt(report, "problems").some((each) => numberAt(each, "number") === problem) ? report : undefined;
   }
 
   async #applySetting(value: string | undefined): Promise<void> {
@@ -118,12 +138,14 @@ function end(job: Job, action: RunnerReply["action"]): void {
   job.command?.signal(action === "stop" && job.order.kind === "manual" ? "SIGKILL" : "SIGTERM");
 }
 
-function wordsOf(order: DrillOrder): readonly string[] {
+function wordsOf(order: DrillOrder, { isRecheck }: { isRecheck: boolean }): readonly string[] {
   const seed = order.seed === undefined ? [] : [`--seed=${order.seed}`];
   switch (order.kind) {
     case "manual": return ["drill", "observe"];
     case "built-in": return ["drill", "run", order.name, ...seed];
     case "document": return ["drill", "run", documentFile, ...seed];
-    case "all": return ["drill", "all", ...(order.only === undefined ? [] : [`--only=${order.only}`]), ...seed];
+    case "all":
+      if (isRecheck) return ["drill", "all", `--recheck=${order.recheck?.problem}`, ...seed];
+      return ["drill", "all", ...(order.only === undefined ? [] : [`--only=${order.only}`]), ...seed];
   }
 }

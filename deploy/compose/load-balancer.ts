@@ -5,7 +5,9 @@
 import { connect, createServer } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 import { readComposeService } from "@azimuth/cli/compose/compose-service.ts";
+import { scenarioTitle } from "@azimuth/cli/drills/drill-files.ts";
 import { withConsoleLogin } from "@azimuth/cli/where.ts";
+import { scenariosOf } from "@azimuth/drills/all/scenarios.ts";
 import { parseFlags, wholeNumber } from "@azimuth/foundation/flags.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
@@ -52,6 +54,7 @@ await runMain("load balancer", async () => {
   const readHolder = async () => (await composed.call("/holder", {}))?.body as Partial<Holder> | undefined;
   let ending = new Ending();
   let restart: PromiseWithResolvers<void> | undefined;
+  const scenarios = scenariosOf(composed.service).map((each) => ({ name: each.name, title: scenarioTitle(each) }));
   const runner = new DrillRunner({
     callConsole, start: (command) => startDrillCommand(environment, command),
     restartInstances() {
@@ -62,7 +65,7 @@ await runMain("load balancer", async () => {
       const holder = await readHolder();
       if (holder?.kind === "drill") await composed.call("/release", { id: holder.id });
     },
-  }, composed.service.compose ?? "", readSetting(environment["AZIMUTH_COMPOSE_SETTING"]));
+  }, { service: composed.service.compose ?? "", scenarios }, readSetting(environment["AZIMUTH_COMPOSE_SETTING"]));
   let giveUpAt = clock.now() + firstStartMsMax;
   void (async () => {
     for (;; await wait(orderPollMs)) {

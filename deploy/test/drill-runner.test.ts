@@ -26,12 +26,12 @@ function setUp({ storeStatus = 200 } = {}) {
     },
     restartInstances: async () => void done.push("restart"),
     releaseContainers: async () => void done.push("release"),
-    start({ id, words, document }) {
-      done.push([...words, document ?? []].flat().join(" "));
+    start({ id, words, document, earlier }) {
+      done.push([...words, document ?? [], JSON.stringify(earlier) ?? []].flat().join(" "));
       command = { id, ...Promise.withResolvers<ProgramExit>() };
       return { exit: command.promise, signal: (signal) => void done.push(signal), readReport: () => report };
     },
-  }, "shop", { ...setting, statement: "UPDATE" });
+  }, { service: "shop" }, { ...setting, statement: "UPDATE" });
   const poll = () => runner.poll().then(() => settle());
   return {
     clock, post, get, done, poll,
@@ -66,6 +66,24 @@ test("a drill of the console runs on the service with the chosen value, and has 
   assert.deepEqual(done, ["requests write-behind", "restart", "drill run kill"]);
   await exit({ code: 2, output: "Starting.\nazimuth: It needs two regions.\n" });
   assert.partialDeepStrictEqual(await last(), { outcome: "none", findings: [{ sentence: "It needs two regions." }] });
+});
+
+test("a problem is checked again with the report that listed it, or else by its scenario", async () => {
+  const { post, done, poll, exit } = setUp();
+  await poll();
+  const run = async (recheck: object | undefined, report: object) => {
+    const { body } = await post("drills", { name: "all", only: "errors", recheck });
+    await poll();
+    await exit({ code: 1 }, report);
+    return body["id"];
+  };
+  const report = { problems: [{ number: 1 }, { number: 2 }] };
+  const first = await run(undefined, report);
+  const second = await run({ drill: first, problem: 2 }, { problems: [{ number: 2 }, { number: 3 }] });
+  for (const [drill, problem] of [[second, 2], [second, 3], ["cli-1", 1]]) await run({ drill, problem }, {});
+  const [only, again] = ["drill all --only=errors", `drill all --recheck=2 ${JSON.stringify(report)}`];
+  assert.deepEqual(done.filter((line) => line.startsWith("drill")), [only, again, again, only, only]);
+  assert.equal((await post("drills", { name: "all", only: "errors", recheck: { drill: first, problem: "--help" } })).status, 400);
 });
 
 test("a manual drill is checked once its command observes, and a stopped one leaves no fault and no claim", async () => {

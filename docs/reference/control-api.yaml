@@ -528,6 +528,15 @@ paths:
                     A drill file as YAML text or as an object. It may not have `setup`, `run` or a `command` assertion.
                   type: [string, object]
                 only: { type: string, description: The one scenario of `all` to run. }
+                recheck:
+                  description: >-
+                    Checks a problem of an earlier run of `all`, as `--recheck` does. It needs `only`, which runs
+                    instead if the console did not start that run.
+                  type: object
+                  required: [drill, problem]
+                  properties:
+                    drill: { type: string, description: The `id` of that run. }
+                    problem: { type: integer, description: The number of the problem. }
                 value: { type: string, description: "The service's setting, such as a flaw of the shop." }
                 load: { type: [string, "null"], description: The built-in load of a manual drill. }
                 perSecond: { type: number, exclusiveMinimum: 0, maximum: 500, default: 20 }

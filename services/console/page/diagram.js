@@ -20,7 +20,7 @@ export function drawDiagram(picture) {
   patch(byId("user-numbers"), ...userNumbers(picture));
   byId("users").hidden = byId("balancer").hidden = !picture.hasService;
   const targets = picture.zones.flatMap(instancesOf);
-  const serving = targets.filter(({ isRemoved }) => !isRemoved).length;
+  const serving = targets.filter(({ isRemoved, state }) => !isRemoved && state !== "starting").length;
   patch(byId("rotation"), `${serving} of ${targets.length} in rotation`);
   byId("rotation").className = serving < targets.length ? "warn" : "";
   // The zones show their own routers, and the links lead to the instances instead.

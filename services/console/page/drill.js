@@ -2,6 +2,7 @@
 // the user starts a load, injects faults with any button on the page, and asks for the verdict.
 import { act } from "./actions.js";
 import { element } from "./dom.js";
+import { problemList, scenarioTable } from "./drill-results.js";
 import { linkTo } from "./route.js";
 import { durationText } from "./words.js";
 
@@ -31,8 +32,11 @@ export function drillPart({ drill, faults, seenFaults, outsideFaults, at, isImpa
     element("div", { key: "verdict", class: `verdict ${tone}`, role: "status" },
       // The findings push the timeline off the screen, and a terminal has already shown those of its own drill.
       element("details", { key: String(drill.began), open: drill.source !== "command line" },
-        element("summary", {}, element("h3", {}, `${drill.name}: ${words.toLowerCase()}`)),
-        findingList(drill),
+        element("summary", {}, element("h3", {}, `${drill.name}: ${words.toLowerCase()}`),
+          drill.results === undefined ? null : ` (${drill.results.headline})`),
+        drill.results === undefined ? null : element("div", { class: "drill-results" },
+          problemList(drill, { isBrief: true }), scenarioTable(drill)),
+        drill.results?.scenarios.length ? null : findingList(drill),
         element("p", {}, element("a", { href: "api/drills/report", target: "_blank" }, "Open the full report")))),
     startForm(offer, "#drill"),
   ];

@@ -1,11 +1,12 @@
-// The Drills page: the running drill with the progress of its stages, the reports of past drills, and the drills that
-// can be started. Drills of the command line appear here too.
-import { act } from "./actions.js";
+// The Drills page: the problems and scenarios of the latest drill or of the one in the URL, the stages of a running
+// drill, the reports of past drills, and the drills that can be started. Drills of the command line appear here too.
 import { byId, element, patch } from "./dom.js";
 import { awaitsFaults, drillButtons, findingList, outcomes, startForm } from "./drill.js";
+import { problemList, resultsHead, scenarioTable } from "./drill-results.js";
 import { icon } from "./icon.js";
-import { linkTo } from "./route.js";
+import { currentRoute, linkTo } from "./route.js";
 import { get } from "./server.js";
+import { checkButton, order, recheckNote, serviceForm } from "./service-drill.js";
 import { clockText, durationText, msText } from "./words.js";
 
 /** @typedef {import("./drill.js").DrillView} DrillView */
@@ -23,13 +24,21 @@ let draw = () => {};
 /** @param {ReturnType<typeof import("./picture.js").pictureOf>} picture @param {import("./drill.js").Offer} offer */
 export function showDrills({ drill, runner }, offer) {
   draw = () => {
-    const own = drill?.outcome === null && drill.source === "console" ? [drill] : [];
-    const running = [...own, ...runs].filter(({ id, outcome }, _, all) =>
-      outcome === null && !all.some((other) => other.id === id && other.outcome !== null));
+    // The list lacks a drill that the console runs itself, until that has ended.
+    const all = drill === null || runs.some(({ id }) => id === drill.id) ? runs : [drill, ...runs];
+    const running = all.filter(({ outcome }) => outcome === null);
     const finished = runs.filter(({ outcome }) => outcome !== null);
+    const chosen = all.find(({ id }) => id === currentRoute().name) ?? running[0] ?? all[0];
+    const shown = chosen?.results === undefined ? undefined : chosen;
+    const idleRunner = running.length === 0 ? runner : undefined;
     patch(byId("drills-page"),
-      element("div", { key: "runs", class: "view" }, ...running.map(runningCard), reportsCard(finished)),
-      element("div", { key: "offer", class: "view" }, ...offerCards(offer, running.length > 0, runner)));
+      shown === undefined ? null : resultsCard(shown, { runner: idleRunner, isLatest: shown === all[0] }),
+      element("div", { key: "runs", class: "view" },
+        ...running.filter((each) => each !== shown).map(runningCard), reportsCard(finished)),
+      element("div", { key: "offer", class: "view" },
+        idleRunner === undefined || shown !== undefined ? null
+          : element("section", { key: "service", class: "card" }, serviceForm(idleRunner, { hasTitle: true })),
+        ...offerCards(offer, running.length > 0, runner)));
   };
   draw();
   // The page's header reports a console that does not respond.
@@ -37,6 +46,28 @@ export function showDrills({ drill, runner }, offer) {
     runs = reply.runs;
     draw();
   }, () => undefined);
+}
+
+/**
+ * `runner` is given if it can start a drill. A command refers to the files of the latest run, once that has ended.
+ * @param {DrillView} drill @param {{ runner: import("./picture.js").Picture["runner"], isLatest: boolean }} options
+ */
+function resultsCard(drill, { runner, isLatest }) {
+  const { id, name, began, outcome, sentence, results } = drill;
+  const checkOf = (/** @type {import("./drill-results.js").Problem} */ problem) =>
+    checkButton(drill, problem, runner) ??
+    (problem.check !== "" && isLatest && outcome !== null ? element("code", {}, problem.check) : null);
+  const state = outcome === null || results.scenarios.length > 0 ? sentence
+    : `${name}: ${outcomes[outcome].words.toLowerCase()}`;
+  return element("section", { key: `results ${id}`, class: "card drill-results" },
+    element("div", {},
+      resultsHead(drill, element("span", { class: "muted" }, clockText(began))),
+      recheckNote(drill), problemList(drill, { checkOf }) ?? scenarioTable(drill)),
+    element("div", {},
+      outcome === null ? drillButtons(drill, page) : null,
+      runner === undefined ? null : serviceForm(runner, { hasTitle: false }),
+      element("p", { key: "state", role: "status" }, state),
+      results.problems.length + results.omitted === 0 ? null : scenarioTable(drill)));
 }
 
 /** @param {DrillView} drill */
@@ -51,7 +82,8 @@ function runningCard(drill) {
     element("p", { role: "status" }, ...(awaitsFaults(drill)
       ? ["Inject faults on the ", link, ", then heal them to get the verdict."]
       : [`${sentence} The `, link, " shows the effect."])),
-    drill.findings.length === 0 ? null : element("div", { key: "findings", class: "verdict" }, findingList(drill)),
+    drill.findings.length === 0 || drill.results !== undefined ? null
+      : element("div", { key: "findings", class: "verdict" }, findingList(drill)),
     drillButtons(drill, page));
 }
 
@@ -83,14 +115,17 @@ function reportsCard(drills) {
 
 /** @param {ListedDrill} drill @param {number} position */
 function reportRow(drill, position) {
-  const { id, name, began, source, outcome, hasReport } = drill;
+  const { id, name, began, source, outcome, hasReport, results } = drill;
   const { tone, words } = outcomes[outcome ?? "none"];
   // The key changes when a newer report arrives, which collapses this one.
   return element("div", { key: position === 0 ? `${id} newest` : id, class: "report" },
     element("details", { open: position === 0 },
       element("summary", {}, element("strong", { class: tone }, words), " ", element("strong", {}, name), " ",
         element("span", { class: "quiet" }, `${clockText(began)}, from the ${source}`)),
-      element("div", { class: `verdict ${tone}` }, findingList(drill))),
+      element("div", { class: `verdict ${tone}` },
+        results === undefined ? null
+          : element("a", { href: linkTo("drills", id), onclick: () => scrollTo(0, 0) }, results.headline),
+        results?.scenarios.length ? element("p", {}, drill.sentence) : findingList(drill))),
     hasReport ? element("a", {
       href: `api/drills/report/${id}`, target: "_blank", "aria-label": `Report of ${name} at ${clockText(began)}`,
     }, "Report") : null);
@@ -117,19 +152,20 @@ function offerCards(offer, isBusy, runner) {
  * @param {import("./drill.js").Offer} offer @param {boolean} isBusy
  * @param {NonNullable<import("./picture.js").Picture["runner"]>} runner
  */
-function serviceCard({ drills }, isBusy, { service, setting }) {
+function serviceCard({ drills }, isBusy, runner) {
   return element("section", { key: "built-in", class: "card" },
     element("h2", {}, "Built-in drills"),
-    element("p", {}, `Each drill judges ${service}. `, setting ? `${setting.title}: ${setting.value}. ` : null,
-      "The ", element("a", { href: linkTo("overview") }, "Cluster page"), " starts all scenarios, or a manual drill."),
-    element("ul", { class: "built-in" }, ...drills.map((drill) => builtInRow({ ...drill, load: null }, isBusy))));
+    element("p", {}, `Each drill judges ${runner.service}.`),
+    element("ul", { class: "built-in" },
+      ...drills.map((drill) => builtInRow({ ...drill, load: null }, isBusy, runner))));
 }
 
-/** @param {import("./drill.js").BuiltIn} drill @param {boolean} isBusy */
-function builtInRow({ name, description, load, steps, plannedMs }, isBusy) {
-  const run = async () => {
-    if (await act("drills", { name }, `Run ${name}`, `${page} [data-key=stop]`) !== undefined) scrollTo(0, 0);
-  };
+/**
+ * @param {import("./drill.js").BuiltIn} drill @param {boolean} isBusy
+ * @param {import("./picture.js").Picture["runner"]} [runner]
+ */
+function builtInRow({ name, description, load, steps, plannedMs }, isBusy, runner) {
+  const run = () => order(runner, { name }, `Run ${name}`);
   const facts = [...steps, ...(load === null ? [] : [`load ${load}`]), `about ${durationText(plannedMs)}`];
   return element("li", { key: name },
     element("h3", {}, name),

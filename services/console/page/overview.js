@@ -19,7 +19,8 @@ const timeline = new Timeline("timeline", (period) => (location.hash = linkTo("r
  */
 export function drawOverview(picture, { offer, faultKinds }) {
   arrange(picture.hasService);
-  patch(byId("drill"), ...(picture.runner === undefined ? drillPart(picture, offer) : serviceDrillPart(picture)));
+  const isOnService = picture.runner !== undefined || (picture.hasService && picture.drill?.results !== undefined);
+  patch(byId("drill"), ...(isOnService ? serviceDrillPart(picture) : drillPart(picture, offer)));
   patch(byId("faults"), ...currentFaults(picture));
   patch(byId("events"), ...eventList(picture.events));
   updateTarget(picture, faultKinds);

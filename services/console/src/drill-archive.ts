@@ -23,7 +23,7 @@ interface Entry {
 }
 
 const drillsMax = 20;
-const reportLengthMax = 2_000_000;
+export const reportLengthMax = 2_000_000;
 /** The command line reports every second, but not while it computes the verdict. */
 const silenceMsMax = { running: 10_000, checking: 120_000 } as const;
 const ok = { status: 200, body: {} } as const;

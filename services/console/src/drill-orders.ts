@@ -3,12 +3,12 @@
 // drill can start.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { failure, type HttpReply } from "@azimuth/operator/http.ts";
-import { stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
+import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import type { DrillArchive } from "./drill-archive.ts";
 import { parseView, type DrillView } from "./drill-view.ts";
 import type { DrillOrder, RunnerPoll, RunnerReply, ServiceSetting } from "./runner-protocol.ts";
 
-export type Runner = Pick<RunnerPoll, "service" | "setting">;
+export type Runner = Pick<RunnerPoll, "service" | "setting" | "scenarios">;
 
 interface Open {
   readonly order: DrillOrder;
@@ -21,6 +21,7 @@ interface Open {
 /** The runner polls twice a second. */
 const silenceMsMax = 10_000;
 const valuesMax = 50;
+const scenariosMax = 200;
 const textLengthMax = 100;
 
 export class DrillOrders {
@@ -69,7 +70,9 @@ export class DrillOrders {
     const service = stringAt(body, "service")?.slice(0, textLengthMax);
     if (!service) return failure(400, 'A runner needs "service".');
     const { setting, ended } = body as Readonly<Record<string, unknown>>;
-    [this.#runner, this.#polledAt] = [{ service, setting: parseSetting(setting) }, this.#clock.now()];
+    const scenarios = listAt(body, "scenarios").slice(0, scenariosMax)
+      .map((each) => ({ name: stringAt(each, "name") ?? "", title: stringAt(each, "title") ?? "" }));
+    [this.#runner, this.#polledAt] = [{ service, setting: parseSetting(setting), scenarios }, this.#clock.now()];
     const open = this.#open;
     if (open === undefined) return { status: 200, body: {} };
     const isTaken = stringAt(body, "id") === open.order.id;

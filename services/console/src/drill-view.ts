@@ -4,7 +4,10 @@ import { lastEndMs, type Drill } from "@azimuth/drills/drill.ts";
 import type { DrillPhase } from "@azimuth/drills/drill-events.ts";
 import { stageStates, stagesOf, type DrillProgress, type DrillStage } from "@azimuth/drills/drill-stages.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
+import { problemsHeadline } from "@azimuth/drills/problems/problem-text.ts";
+import { serviceTitleOf, showProblemsOf } from "@azimuth/drills/problems/shown-problem.ts";
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
+import { parseResults, problemViewOf, type DrillResults } from "./drill-results.ts";
 import { findingsOf, type Finding } from "./verdict-findings.ts";
 
 export interface DrillView {
@@ -27,6 +30,8 @@ export interface DrillView {
   readonly outcome: DrillVerdict["outcome"] | null;
   /** A summary of the verdict. */
   readonly findings: readonly Finding[];
+  /** Present for `azimuth drill all`, and for a drill that has found problems. */
+  readonly results?: DrillResults | undefined;
 }
 
 export interface DrillRun extends Pick<DrillView, "id" | "source" | "isByHand"> {
@@ -34,6 +39,9 @@ export interface DrillRun extends Pick<DrillView, "id" | "source" | "isByHand"> 
   readonly progress: DrillProgress;
   readonly verdict: DrillVerdict | undefined;
 }
+
+/** The console accepts 64 KB in one request. */
+const viewBytesMax = 60_000;
 
 /** `now` is in milliseconds since 1970. */
 export function viewOf({ id, source, isByHand, drill, progress, verdict }: DrillRun, now: number): DrillView {
@@ -50,7 +58,26 @@ export function viewOf({ id, source, isByHand, drill, progress, verdict }: Drill
     until: isByHand ? null : measuredFrom + plannedMs(drill),
     outcome: verdict?.outcome ?? null,
     findings: verdict === undefined ? [] : findingsOf(verdict),
+    results: verdict && resultsOf(verdict),
   };
+}
+
+function resultsOf(verdict: DrillVerdict): DrillResults | undefined {
+  const problems = showProblemsOf(verdict);
+  return problems.length === 0 ? undefined : {
+    service: serviceTitleOf(verdict.drill), headline: problemsHeadline(problems),
+    problems: problems.map(problemViewOf), omitted: 0, scenarios: [],
+  };
+}
+
+/** Leaves out the last problems of a view that would not fit in one request. */
+export function withinRequest(view: DrillView): DrillView {
+  if (view.results === undefined) return view;
+  const { problems: all, ...rest } = view.results;
+  const bytesOf = (value: object): number => Buffer.byteLength(JSON.stringify(value)) + 1;
+  let bytes = bytesOf({ ...view, results: rest });
+  const problems = all.filter((problem) => (bytes += bytesOf(problem)) <= viewBytesMax);
+  return { ...view, results: { ...rest, problems, omitted: all.length - problems.length } };
 }
 
 /** Returns the duration of a drill without its preparation and its checks. */
@@ -75,6 +102,7 @@ export function parseView(body: unknown, source: DrillView["source"] = "command 
     })),
     findings: listAt(body, "findings").map((finding) =>
       ({ sentence: stringAt(finding, "sentence") ?? "", tone: choiceAt(finding, "tone", ["good", "bad"]) ?? "plain" })),
+    results: parseResults((body as Partial<DrillView>).results),
   };
 }
 

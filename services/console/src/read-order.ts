@@ -1,6 +1,7 @@
 // Reads the body of POST /api/drills as an order for the runner of a service in the zones. The runner passes the order
 // to `azimuth drill`, which could run commands, so a document may have no field that starts one.
 import type { Drill } from "@azimuth/drills/drill.ts";
+import { numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Runner } from "./drill-orders.ts";
 import type { OrderedDrill } from "./runner-protocol.ts";
 
@@ -10,7 +11,7 @@ export const allName = "all";
 export function readOrder(
   body: Readonly<Record<string, unknown>>, drill: Drill | undefined, { service, setting }: Runner,
 ): (OrderedDrill & { readonly value: string | undefined }) | string {
-  const { name, document, only, value: given } = body;
+  const { name, document, only, recheck, value: given } = body;
   const value = setting?.values.find((each) => each === (given ?? setting.value));
   if (given !== undefined && value === undefined) {
     return setting === undefined ? `${service} has no setting that takes a "value".`
@@ -18,7 +19,12 @@ export function readOrder(
   }
   if (drill === undefined) {
     const isValid = only === undefined || (typeof only === "string" && /^\w[\w.-]{0,99}$/.test(only));
-    return isValid ? { kind: "all", only, value } : '"only" must be the name of a scenario.';
+    if (!isValid) return '"only" must be the name of a scenario.';
+    if (recheck === undefined) return { kind: "all", only, value };
+    const [id, problem] = [stringAt(recheck, "drill"), numberAt(recheck, "problem")];
+    return id === null || problem === null || only === undefined
+      ? '"recheck" needs the id of a "drill" and the number of a "problem", and "only" beside it.'
+      : { kind: "all", only, value, recheck: { drill: id, problem } };
   }
   if (name !== undefined) return { kind: "built-in", name: drill.name, value };
   if (document === undefined) return { kind: "manual", value };

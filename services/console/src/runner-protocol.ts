@@ -7,6 +7,8 @@ export interface RunnerPoll {
   /** The name of the service in the zones. */
   readonly service: string;
   readonly setting?: ServiceSetting | undefined;
+  /** The scenarios of `azimuth drill all` for that service, each with its name for `only`. */
+  readonly scenarios?: readonly { readonly name: string; readonly title: string }[] | undefined;
   /** The id of the order that it has taken last. */
   readonly id?: string | undefined;
   /** Present when the command of that order has ended. `error` explains a missing verdict. */
@@ -33,8 +35,14 @@ export type DrillOrder = OrderedDrill & {
   readonly value?: string | undefined;
 };
 
+/** A problem by its number and its drill's id. A runner that lacks the report of that drill runs `only` instead. */
+export interface OrderedRecheck {
+  readonly drill: string;
+  readonly problem: number;
+}
+
 export type OrderedDrill =
   | { readonly kind: "built-in"; readonly name: string }
   | { readonly kind: "document"; readonly text: string }
-  | { readonly kind: "all"; readonly only?: string | undefined }
+  | { readonly kind: "all"; readonly only?: string | undefined; readonly recheck?: OrderedRecheck | undefined }
   | { readonly kind: "manual" };

@@ -2,6 +2,7 @@
 // or a built-in drill. It also lists the built-in drills and writes the template for `azimuth drill new`.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { fillIn, type Scenario } from "@azimuth/drills/all/scenarios.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { readDrillFile } from "@azimuth/drills/file/drill-file.ts";
 import { TemplateError } from "@azimuth/drills/fis/template.ts";
@@ -66,6 +67,11 @@ export function findServiceDrill(folder: string, { serviceFrom, composed }: Dril
 /** Returns the drill in the file of a scenario of `azimuth drill all`. */
 export function readScenario(name: string): Drill {
   return parseAt(join(builtInFolder, "all", `${name}${extension}`), name);
+}
+
+/** Returns the title of a scenario that has not begun, and so may have no zone yet. */
+export function scenarioTitle(scenario: Scenario): string {
+  return fillIn(readScenario(scenario.file).description, { ...scenario, zone: scenario.zone ?? "A zone" });
 }
 
 interface ParseOptions extends TemplateOptions {

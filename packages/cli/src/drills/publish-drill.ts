@@ -1,7 +1,7 @@
 // Sends the progress and the report of a drill (a chaos experiment) to the cluster's web console, whose Drills page
 // shows them, and the state of its service for the first page. The drill does not depend on this: if the console is
 // down or refuses, the terminal and the report files still have everything.
-import { viewOf, type DrillView } from "@azimuth/console/drill-view.ts";
+import { viewOf, withinRequest, type DrillView } from "@azimuth/console/drill-view.ts";
 import type { Timer } from "@azimuth/foundation/clock.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
@@ -23,7 +23,7 @@ const timeoutMs = 3_000;
 /** The characters of a report in one request. They take at most three bytes each, and the console accepts 64 KB. */
 const partLength = 20_000;
 
-type PublisherDeps = Pick<DrillDeps, "clock" | "fetchJson" | "random">;
+export type PublisherDeps = Pick<DrillDeps, "clock" | "fetchJson" | "random">;
 type ViewOf = (identity: Pick<DrillView, "id" | "source">) => DrillView;
 
 interface Published extends Pick<RunningDrill, "liveReport"> {
@@ -70,7 +70,7 @@ export class Publisher {
     this.close();
     await this.#sending;
     if (this.#published.hasOwnInstances) await this.#post("service", { members: [], seconds: [] });
-    if (result === undefined || !await this.#post("drills/progress", result.viewOf(this.#identity))) return;
+    if (result === undefined || !await this.#sendView(result.viewOf)) return;
     await this.sendReport(result.html);
   }
 
@@ -92,8 +92,12 @@ export class Publisher {
     if (this.#sending !== undefined) return;
     const report = this.#published.liveReport?.();
     this.#sending = Promise.all([
-      this.#post("drills/progress", this.#published.viewOf(this.#identity)), report && this.#post("service", report),
+      this.#sendView(this.#published.viewOf), report && this.#post("service", report),
     ]).finally(() => (this.#sending = undefined));
+  }
+
+  #sendView(view: ViewOf): Promise<boolean> {
+    return this.#post("drills/progress", withinRequest(view(this.#identity)));
   }
 
   async #post(path: string, body: object): Promise<boolean> {

@@ -1,33 +1,40 @@
-// Shows `azimuth drill all` in the console as one drill, with a stage and a line of results for each scenario. A failed
-// scenario has its reasons there as soon as it has ended.
+// Shows `azimuth drill all` in the console as one drill, with its problems and a row for each scenario. A problem is
+// there, with a report that has its evidence, as soon as its first scenario has ended.
+import { reportLengthMax } from "@azimuth/console/drill-archive.ts";
+import { problemViewOf, type DrillResults } from "@azimuth/console/drill-results.ts";
 import type { DrillView } from "@azimuth/console/drill-view.ts";
 import { allHtml } from "@azimuth/drills/all/all-html.ts";
-import { cellsOf, detailsOf, stateOf, tallyOf, type AllResult } from "@azimuth/drills/all/all-wording.ts";
-import { fillIn, type Scenario } from "@azimuth/drills/all/scenarios.ts";
+import { headlineOf, rowOf } from "@azimuth/drills/all/all-overview.ts";
+import { cellsOf, stateOf, tallyOf, type AllResult } from "@azimuth/drills/all/all-wording.ts";
+import type { ScenarioRow } from "@azimuth/drills/all/scenario-row.ts";
+import type { Scenario } from "@azimuth/drills/all/scenarios.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
-import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
+import { showListed, type ShowOptions } from "@azimuth/drills/problems/shown-problem.ts";
 import type { RunningDrill } from "@azimuth/drills/run-drill.ts";
-import { readScenario } from "./drill-files.ts";
-import { Publisher, type ConsoleAddress } from "./publish-drill.ts";
+import { scenarioTitle } from "./drill-files.ts";
+import { Publisher, type ConsoleAddress, type PublisherDeps } from "./publish-drill.ts";
 
 const scenarioMs = 20_000;
-/** The console accepts 64 KB in one request. */
-const explainedMax = 4;
-const sentenceLengthMax = 600;
+/** A sentence may quote a service's output, and the console's requests are small. */
+const sentenceLengthMax = 300;
 
 export class ScenarioPublisher {
-  readonly #clock: DrillDeps["clock"];
+  readonly #clock: PublisherDeps["clock"];
   readonly #publisher: Publisher;
   readonly #began: number;
+  readonly #service: string;
+  readonly #options: ShowOptions;
   readonly #stages: { title: string; began?: number; ended?: number }[];
   #current: { readonly position: number; readonly running: RunningDrill } | undefined;
   #result: AllResult | undefined;
 
-  constructor(deps: DrillDeps, address: ConsoleAddress, chosen: readonly Scenario[], drill: Drill) {
+  constructor(deps: PublisherDeps, address: ConsoleAddress, chosen: readonly Scenario[], drill: Drill) {
     this.#clock = deps.clock;
     this.#began = deps.clock.wallNow();
-    this.#stages = chosen.map((each) =>
-      ({ title: fillIn(readScenario(each.file).description, { ...each, zone: each.zone ?? "A zone" }) }));
+    // A command or an address may have credentials, which only a result is free of.
+    this.#service = drill.service?.name ?? drill.service?.compose ?? "";
+    this.#options = { hasCommands: address.drillId === undefined };
+    this.#stages = chosen.map((each) => ({ title: scenarioTitle(each) }));
     this.#publisher = new Publisher(deps, address, {
       viewOf: (identity) => this.#viewOf(identity, false), liveReport: () => this.#current?.running.liveReport?.(),
       hasOwnInstances: drill.service?.run !== undefined,
@@ -43,16 +50,25 @@ export class ScenarioPublisher {
   update(result: AllResult): void {
     this.#result = result;
     Object.assign(this.#stages[result.scenarios.length - 1] ?? {}, { ended: this.#clock.wallNow() });
-    if (result.scenarios.some((each) => stateOf(each) === "failed")) void this.#publisher.sendReport(allHtml(result));
+    const isLast = result.scenarios.length === this.#stages.length;
+    if (!isLast && result.scenarios.at(-1)?.verdict !== undefined && result.problems.length > 0) {
+      void this.#publisher.sendReport(this.#reportOf(result));
+    }
   }
 
-  finish(result: AllResult, html: string): Promise<void> {
+  finish(result: AllResult): Promise<void> {
     this.#result = result;
-    return this.#publisher.finish({ viewOf: (identity) => this.#viewOf(identity, true), html });
+    return this.#publisher.finish({ viewOf: (identity) => this.#viewOf(identity, true), html: this.#reportOf(result) });
   }
 
   close(): void {
     this.#publisher.close();
+  }
+
+  #reportOf(all: AllResult): string {
+    const options = { ...this.#options, waiting: this.#stages.slice(all.scenarios.length).map(({ title }) => title) };
+    const html = allHtml(all, options);
+    return html.length <= reportLengthMax ? html : allHtml(all, { ...options, isBrief: true });
   }
 
   #viewOf(identity: Pick<DrillView, "id" | "source">, isDone: boolean): DrillView {
@@ -66,26 +82,38 @@ export class ScenarioPublisher {
       phase: isDone ? "done" : "faults", began: this.#began, until: (all?.ended ?? this.#began) + left * scenarioMs,
       outcome: isDone ? all?.outcome ?? null : null,
       sentence: isDone && all ? `${tallyOf(all)}.`
-        : `${position + 1} of ${this.#stages.length}: ${message.split("\n")[0]}`,
+        : `${position + 1} of ${this.#stages.length}: ${firstLine(message)}`,
       stages: this.#stages.map(({ title, began, ended }) => ({
         title, state: ended !== undefined ? "done" : began === undefined ? "waiting" : "running",
         elapsedMs: began === undefined ? 0 : (ended ?? now) - began, plannedMs: scenarioMs,
       })),
-      findings: all === undefined ? [] : findingsOf(all),
+      findings: all === undefined ? [] : findingsOf(all), results: this.#resultsOf(isDone),
+    };
+  }
+
+  #resultsOf(isDone: boolean): DrillResults {
+    const all = this.#result;
+    const ended = all?.scenarios.map((result) => rowOf(all, result)) ?? [];
+    const rest = this.#stages.slice(ended.length).map(({ title, began }): ScenarioRow =>
+      ({ title, state: began === undefined ? "waiting" : "running", problems: [], reason: "" }));
+    return {
+      service: firstLine(all?.service ?? this.#service),
+      headline: headlineOf(all ?? { problems: [], scenarios: [], outcome: "none" }, !isDone),
+      problems: showListed(all?.problems ?? [], this.#options).map(problemViewOf), omitted: 0,
+      scenarios: [...ended.map((row) => ({ ...row, reason: firstLine(row.reason) })), ...rest],
     };
   }
 }
 
-/** The failed scenarios come first. */
-function findingsOf(all: AllResult): DrillView["findings"] {
-  const failed = all.scenarios.filter((result) => stateOf(result) === "failed");
-  return [...failed, ...all.scenarios.filter((result) => !failed.includes(result))].flatMap((result, position) => {
-    const tone = stateOf(result) === "failed" ? "bad" : stateOf(result) === "passed" ? "good" : "plain";
-    const details = tone === "good" || position >= explainedMax ? [] : detailsOf(all, result);
-    return [
-      { tone, sentence: `${result.title}: ${cellsOf(result).at(-1)}` } as const,
-      ...details.filter(([label]) => label !== "Repeat" && label !== "Expected")
-        .map((line) => ({ tone: "plain" as const, sentence: line.join(": ").slice(0, sentenceLengthMax) })),
-    ];
-  });
+function firstLine(text: string): string {
+  const [line = ""] = text.split("\n");
+  return line.length <= sentenceLengthMax ? line : `${line.slice(0, sentenceLengthMax)}…`;
+}
+
+/** Returns a sentence for each scenario, for clients of the control API. The failed ones come first. */
+function findingsOf({ scenarios }: AllResult): DrillView["findings"] {
+  return scenarios.map((result) => ({
+    tone: stateOf(result) === "failed" ? "bad" : stateOf(result) === "passed" ? "good" : "plain",
+    sentence: firstLine(`${result.title}: ${cellsOf(result).at(-1)}`),
+  } as const)).sort((one, other) => Number(other.tone === "bad") - Number(one.tone === "bad"));
 }

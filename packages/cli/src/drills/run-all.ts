@@ -12,10 +12,10 @@ import { runScenarios } from "@azimuth/drills/all/run-scenarios.ts";
 import { outcomeOfAll, type ScenarioResult } from "@azimuth/drills/all/scenario-result.ts";
 import { findScenario, scenariosOf, type Scenario } from "@azimuth/drills/all/scenarios.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
+import { serviceTitleOf } from "@azimuth/drills/problems/shown-problem.ts";
 import { visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { startDrill, type RunningDrill } from "@azimuth/drills/run-drill.ts";
 import { randomSeeds } from "@azimuth/drills/run-steps.ts";
-import { commandText } from "@azimuth/harness/programs/program.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -131,8 +131,8 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
         if (!isInterrupted) writeHistory(join(path, result.verdict.drill.name), running?.historyLines?.() ?? []);
       },
     }, { ...drill, seed }, chosen);
-    const [all, html] = report(context, plan, resultOf(!isInterrupted));
-    await publisher.finish(all, html);
+    const all = report(context, plan, resultOf(!isInterrupted));
+    await publisher.finish(all);
     return exitCodes[all.outcome];
   } finally {
     publisher.close();
@@ -145,19 +145,18 @@ function describeRun(
   context: CommandContext, { command: { options }, drill }: Plan,
   { done, secrets }: { done: readonly ScenarioResult[]; secrets: Secrets },
 ): Pick<AllResult, "command" | "options" | "service" | "problems"> {
-  const { name, compose, url, run = "" } = drill.service ?? {};
   const command = secrets.removeFrom(lineOf(context, options));
   const isStored = command === lineOf(context, options);
   const start = isStored ? shortLineOf(context, options) : command;
   return {
     command, options: isStored ? options : undefined,
-    service: secrets.removeFrom(name ?? compose ?? url ?? commandText(run)),
+    service: secrets.removeFrom(serviceTitleOf(drill)),
     problems: listProblems(done, (number) => `${start} --recheck ${number}`),
   };
 }
 
-/** Returns the final result with its HTML report. */
-function report(context: CommandContext, plan: Plan, result: AllResult): readonly [AllResult, string] {
+/** Prints and writes the reports, and returns the final result. */
+function report(context: CommandContext, plan: Plan, result: AllResult): AllResult {
   const { print, invocation: { folder, shown } } = context;
   const { command, recheck, path } = plan;
   const rechecked = recheck && judgeRecheck(recheck, result);
@@ -174,7 +173,7 @@ function report(context: CommandContext, plan: Plan, result: AllResult): readonl
     print(`To accept a problem: ${shortLineOf(context, command.options)} --accept NUMBER\n`);
   }
   print(`Report: ${shown(`${path}.html`)}\n`);
-  return [all, html];
+  return all;
 }
 
 function lineOf({ invocation }: CommandContext, options: RunAll["options"]): string {

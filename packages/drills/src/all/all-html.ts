@@ -1,71 +1,117 @@
-// Writes the result of `azimuth drill all` as one HTML page.
+// Writes the result of `azimuth drill all` as one HTML page: the problems, the table of scenarios, the limits of the
+// run, the evidence of each problem, and the details of each scenario.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
-import { htmlPage, listHtml } from "@azimuth/harness/report/html-page.ts";
-import { outcomes, reportParts } from "../report/report-html.ts";
-import { timelineStyle } from "../report/timeline-html.ts";
-import { usersStyle } from "../users/report/users-html.ts";
+import { htmlPage, listHtml, resultsHtml } from "@azimuth/harness/report/html-page.ts";
+import { chartsMax, evidenceHtml, problemListHtml, problemStyle } from "../problems/problem-html.ts";
+import { showListed, type ShownProblem, type ShowOptions } from "../problems/shown-problem.ts";
+import { detailsHtml, leadHtml } from "../report/report-html.ts";
+import { timelineHtml, timelineStyle } from "../report/timeline-html.ts";
+import { usersStyle, usersSummaryLines } from "../users/report/users-html.ts";
+import { headlineOf, rowOf } from "./all-overview.ts";
 import {
   cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, warningsOfAll, type AllResult,
 } from "./all-wording.ts";
 import type { ScenarioResult } from "./scenario-result.ts";
+import { wordsByState, type ScenarioRow } from "./scenario-row.ts";
 
-const tones =
-  { passed: "good", accepted: "good", known: "open", failed: "bad", none: "open", untested: "quiet" } as const;
+export interface AllHtmlOptions extends ShowOptions {
+  /** The titles of the scenarios that are still to come. */
+  readonly waiting?: readonly string[];
+  /** Leaves out the scenarios' measurements and output, which are most of a large report. */
+  readonly isBrief?: boolean;
+}
 
-const style = `${timelineStyle}${usersStyle}
-  .scenarios td, .scenarios th { text-align: left; }
-  .scenarios td:last-child { white-space: normal; }
-  .details { display: grid; grid-template-columns: max-content 1fr; gap: .35em 1em; }
-  .details dt { font-weight: 600; }
-  .details dd { margin: 0; overflow-wrap: anywhere; }
+const tones: Partial<Record<ScenarioRow["state"], string>> =
+  { passed: "good", failed: "bad", known: "open", none: "open" };
+
+const style = `${timelineStyle}${usersStyle}${problemStyle}
+  .scenarios { width: 100%; margin: 0; font-size: .9rem; }
+  .scenarios tbody th { font-weight: 400; }
+  .scenarios td:nth-last-child(-n + 3) { white-space: normal; }
+  .scenarios td a { display: inline-block; min-width: 1.5rem; line-height: 1.5rem; text-align: center; }
 `;
 
-export function allHtml(all: AllResult): string {
-  const { outcome, began, ended, seed, scenarios } = all;
-  const rows = scenarios.map((result, position) => {
-    const [title = "", ...cells] = cellsOf(result).map(escaped);
-    const name = result.verdict === undefined ? title : `<a href="#scenario-${position + 1}">${title}</a>`;
-    return `<tr><th scope="row">${name}</th>${cells.map((cell, at) =>
-      `<td${at === cells.length - 1 ? ` class="${tones[stateOf(result)]}"` : ""}>${cell}</td>`).join("")}</tr>`;
-  });
-  const [needs, warnings] = [needsOf(all).map(needText), warningsOfAll(all)];
-  const isOpen = (result: ScenarioResult): boolean => stateOf(result) === "failed" || stateOf(result) === "none";
-  const parts = (select: (result: ScenarioResult) => boolean): string => scenarios
-    .map((result, position) => (select(result) ? scenarioHtml(all, result, `scenario-${position + 1}`) : "")).join("");
-  return htmlPage({ title: `All scenarios: ${outcomes[outcome].toLowerCase()}`, style }, `<header>
-<h1>All scenarios</h1>
+export function allHtml(all: AllResult, options: AllHtmlOptions = { hasCommands: true }): string {
+  const { service, outcome, began, ended, seed, scenarios } = all;
+  const { waiting = [] } = options;
+  const problems = showListed(all.problems, options);
+  const headline = headlineOf(all, waiting.length > 0);
+  const tally = `Scenarios: ${tallyOf(all)}${waiting.length === 0 ? "" : `, ${waiting.length} still to come`}.`;
+  return htmlPage({ title: `${service}: ${headline}`, style }, `<header>
+<h1>Drill of ${escaped(service)}</h1>
 <p class="quiet">${new Date(began).toISOString().slice(0, 19).replace("T", " ")} UTC, ${durationText(ended - began)},
 seed ${seed}</p>
 </header>
 <main>
-<section class="summary ${outcome}">
-<h2><span class="outcome">${outcomes[outcome]}</span></h2>
-<p class="why">${tallyOf(all)}.</p>
-<div class="wide" role="region" aria-label="Scenarios" tabindex="0"><table class="scenarios">
-<thead><tr>${columns.map((name) => `<th scope="col">${name}</th>`).join("")}</tr></thead>
-<tbody>${rows.join("\n")}</tbody></table></div>
-</section>
-${parts(isOpen)}
-${needs.length === 0 ? "" : `<h2>Which routes need which service</h2>\n${listHtml(needs)}`}
-${warnings.length === 0 ? "" : `<h2>Warnings</h2>\n${listHtml(warnings)}`}
-<h2>Not tested, and assumed</h2>
-${listHtml(limitsOf(all))}
-${parts((result) => !isOpen(result))}
+${leadHtml(waiting.length > 0 ? null : outcome, headline, `<a href="#scenarios">${tally}</a>`)}
+${problemListHtml(problems)}
+<h2 id="scenarios">Scenarios</h2>
+${tableHtml(all, waiting)}
+${part("Which routes need which service", listHtml(needsOf(all).map(needText)))}
+${part("Warnings", listHtml(warningsOfAll(all)))}
+${part("Not tested, and assumed", listHtml(limitsOf(all)))}
+${part("Evidence", problems.map((problem) => evidenceHtml(problem, chartHtml(all, problem))).join("\n"))}
+${scenarios.map((result) => scenarioHtml(all, result, options)).join("")}
 </main>`);
 }
 
-/** A scenario that passed shows only its summary, because its own report has the rest. */
-function scenarioHtml(all: AllResult, result: ScenarioResult, id: string): string {
+function part(heading: string, html: string): string {
+  return html === "" ? "" : `<h2>${heading}</h2>\n${html}`;
+}
+
+function tableHtml(all: AllResult, waiting: readonly string[]): string {
+  const rows = all.scenarios.map((result) => {
+    const { state, reason, problems } = rowOf(all, result);
+    const cells = cellsOf(result).slice(1, -1).map((cell) => `<td>${escaped(cell)}</td>`);
+    const links = problems.map((number) => `<a href="#problem-${number}" aria-label="Problem ${number}">${number}</a>`);
+    return `<tr><th scope="row">${scenarioLink(all, result)}</th>${cells.join("")}
+<td class="${tones[state] ?? "quiet"}">${wordsByState[state]}${reason && `: ${escaped(reason)}`}</td>
+<td>${links.join(" ")}</td></tr>`;
+  });
+  const rest = waiting.map((title) => `<tr class="quiet"><th scope="row">${escaped(title)}</th>
+<td colspan="${columns.length - 2}"></td><td>${wordsByState.waiting}</td><td></td></tr>`);
+  return `<div class="wide" role="region" aria-label="Scenarios" tabindex="0"><table class="scenarios">
+<thead><tr>${[...columns, "problems"].map((name) => `<th scope="col">${name}</th>`).join("")}</tr></thead>
+<tbody>${[...rows, ...rest].join("\n")}</tbody></table></div>`;
+}
+
+function idOf({ scenarios }: AllResult, result: ScenarioResult): string {
+  return `scenario-${scenarios.indexOf(result) + 1}`;
+}
+
+function scenarioLink(all: AllResult, result: ScenarioResult): string {
+  const title = escaped(result.title);
+  return result.verdict === undefined ? title : `<a href="#${idOf(all, result)}">${title}</a>`;
+}
+
+/** Returns the chart of the scenario that the problem's requests are from. */
+function chartHtml(all: AllResult, { scenarios, number }: ShownProblem): string {
+  const [first, ...others] =
+    scenarios.flatMap(({ title }) => all.scenarios.find((each) => each.title === title) ?? []);
+  if (first?.verdict === undefined) return "";
+  return `<h4>Scenario: ${scenarioLink(all, first)}</h4>
+${number > chartsMax ? "" : timelineHtml(first.verdict)}
+${others.length === 0 ? "" : `<p>Also seen in: ${others.map((each) => scenarioLink(all, each)).join("; ")}.</p>`}`;
+}
+
+/** A scenario that passed shows only its summary and its chart, because its own report has the rest. */
+function scenarioHtml(all: AllResult, result: ScenarioResult, { hasCommands, isBrief }: AllHtmlOptions): string {
   const { verdict, title } = result;
   if (verdict === undefined) return "";
-  const { summary, evidence } = reportParts(verdict);
-  // The ids of each report must stay unique within this page.
-  const own = (html: string): string => html.replaceAll(/(<[^<>]* (?:id="|href="#)|url\(#)/g, `$1${id}-`);
-  const heading = `<h2 id="${id}">${escaped(title)}</h2>\n`;
-  if (verdict.outcome === "passed") return `${heading}${summary.replaceAll(/<\/?a\b[^>]*>|<p>The <a.*/g, "")}\n`;
-  const lines = detailsOf(all, result).map(([label, text]) =>
-    `<dt>${label}</dt><dd>${label === "Repeat" ? `<code>${escaped(text)}</code>` : escaped(text)}</dd>`);
-  return `${heading}<section class="card"><dl class="details">${lines.join("\n")}</dl></section>
-<details><summary>The evidence</summary>${own(evidence)}</details>\n`;
+  const id = idOf(all, result);
+  const lines = stateOf(result) !== "none" ? usersSummaryLines(verdict) : detailsOf(all, result)
+    .filter(([label]) => hasCommands || label !== "Repeat").map(([label, text]) => ({
+      label: label.toLowerCase(), tone: "quiet" as const,
+      html: label === "Repeat" ? `<code>${escaped(text)}</code>` : escaped(text),
+    }));
+  const summary = `<h2 id="${id}">${escaped(title)}</h2>\n${resultsHtml(lines)}\n`;
+  if (isBrief) return summary;
+  if (verdict.outcome === "passed") {
+    return `${summary}<details><summary>Chart</summary>${timelineHtml(verdict)}</details>\n`;
+  }
+  // The ids and the regions' names of each scenario must stay unique within this page.
+  const details = detailsHtml(verdict).replaceAll(/(<[^<>]* (?:id="|href="#)|url\(#)/g, `$1${id}-`)
+    .replaceAll('role="region" aria-label="', (start) => `${start}${escaped(title)}: `);
+  return `${summary}<details><summary>Chart, measurements and output</summary>${details}</details>\n`;
 }

@@ -1,9 +1,12 @@
 // Writes the verdict of a drill as one HTML file that needs no other: no script, font or picture from elsewhere. So
-// it can be mailed, kept by continuous integration, and shown by the console. It begins with the result and what
-// failed; the evidence follows.
+// it can be mailed, kept by continuous integration, and shown by the console. It begins with the problems and the
+// result; the evidence follows.
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { groupFindings, type FindingGroup } from "../findings/group-findings.ts";
+import { chartsMax, evidenceHtml, problemListHtml, problemStyle } from "../problems/problem-html.ts";
+import { problemsHeadline } from "../problems/problem-text.ts";
+import { serviceTitleOf, showProblemsOf } from "../problems/shown-problem.ts";
 import { resilienceText, resilienceTitle } from "../resilience/resilience.ts";
 import { discardsLinks, regionsHtml, regionsStyle } from "../regions/report/regions-html.ts";
 import { serviceOutputHtml, usersHtml, usersStyle, usersSummaryLines } from "../users/report/users-html.ts";
@@ -23,28 +26,39 @@ const warningsNote = "<p>These look suspicious, but the traffic does not prove a
 
 export function reportHtml(verdict: DrillVerdict): string {
   const { drill, seed, outcome, times, regions } = verdict;
-  const { summary, evidence } = reportParts(verdict);
+  const problems = showProblemsOf(verdict);
+  const evidence = problems.map((problem) =>
+    evidenceHtml(problem, problem.number > chartsMax ? "" : timelineHtml(verdict)));
   const load = drill.traffic !== undefined && "rate" in drill.traffic ? `${drill.traffic.rate} requests/s`
     : drill.load === undefined ? "the application's own load"
     : `load ${drill.load.name} at ${drill.load.perSecond} actions/s`;
-  const style = `${timelineStyle}${regions === undefined ? "" : regionsStyle}${verdict.users ? usersStyle : ""}`;
+  const style = [timelineStyle, problemStyle, regions && regionsStyle, verdict.users && usersStyle].join("");
   return htmlPage({ title: `${drill.name}: ${outcomes[outcome].toLowerCase()}`, style }, `<header>
-<h1>${escaped(drill.name)}</h1>
+<h1>${escaped(drill.name)}${drill.service === undefined ? "" : ` on ${escaped(serviceTitleOf(drill))}`}</h1>
 <p>${escaped(drill.description)}</p>
 <p class="quiet">${new Date(times.began).toISOString().slice(0, 19).replace("T", " ")} UTC,
 ${durationText(times.ended - times.began)}, ${escaped(load)}, seed ${seed}</p>
 </header>
 <main>
-${summary}
-${evidence}
+${problems.length === 0 ? "" : leadHtml(outcome, problemsHeadline(problems)) + problemListHtml(problems)}
+${summaryPart(verdict)}
+${problems.length === 0 ? "" : `<h2>Evidence</h2>\n${evidence.join("\n")}`}
+${detailsHtml(verdict)}
 </main>`);
 }
 
-/** Returns the two parts of the report, which that of `drill all` also shows. */
-export function reportParts(verdict: DrillVerdict): { readonly summary: string; readonly evidence: string } {
+/** Returns the line above the problems. `outcome` is null while the drill runs. */
+export function leadHtml(outcome: DrillVerdict["outcome"] | null, headline: string, noteHtml = ""): string {
+  const state = outcome === null ? "Running" : outcomes[outcome];
+  return `<div class="lead ${outcome ?? "none"}"><h2><span class="outcome">${state}.</span>
+${escaped(headline)}</h2><p>${noteHtml}</p></div>\n`;
+}
+
+/** Returns the measurements and the checks, which the report of `drill all` also shows. */
+export function detailsHtml(verdict: DrillVerdict): string {
   const { notes, regions } = verdict;
   const [findings, warnings] = [groupFindings(verdict.findings), groupFindings(verdict.warnings)];
-  const evidence = `${usersHtml(verdict)}
+  return `${usersHtml(verdict)}
 ${findingsPart("<h2>Findings</h2>", "finding", findings)}
 ${regions === undefined ? "" : `${regionsHtml(regions)}\n`}${trafficPart(verdict)}
 ${resiliencePart(verdict)}
@@ -54,12 +68,10 @@ ${resultsPart("Database guarantees", guaranteeLines(verdict, true))}
 ${resultsPart("Faults", faultLines(verdict))}
 ${applicationPart(verdict)}${serviceOutputHtml(verdict)}
 ${notes.length === 0 ? "" : `<h2 id="notes">Notes</h2>\n${listHtml(notes)}`}`;
-  return { summary: summaryPart(verdict, findings, warnings), evidence };
 }
 
-function summaryPart(
-  verdict: DrillVerdict, findings: readonly FindingGroup[], warnings: readonly FindingGroup[],
-): string {
+function summaryPart(verdict: DrillVerdict): string {
+  const [findings, warnings] = [groupFindings(verdict.findings), groupFindings(verdict.warnings)];
   const { outcome, why, notes } = verdict;
   const links = (label: string, tone: ResultLine["tone"], groups: readonly FindingGroup[]) =>
     groups.slice(0, groupsMax).map(({ title, members }, position): ResultLine => ({
@@ -126,10 +138,11 @@ function resultsPart(heading: string, lines: readonly ResultLine[]): string {
   return lines.length === 0 ? "" : `<h2>${heading}</h2>\n${resultsHtml(lines)}`;
 }
 
-function assertionLines({ assertions }: DrillVerdict): readonly ResultLine[] {
-  return assertions.map(({ name, result, actual }) => {
-    const html = result === "failed" ? `Expected: ${escaped(name)}<br>Actual: ${escaped(actual)}`
-      : escaped(`${name}: ${actual}`);
+function assertionLines({ assertions, problems = [] }: DrillVerdict): readonly ResultLine[] {
+  return assertions.map(({ kind, name, result, actual }) => {
+    const html = result !== "failed" ? escaped(`${name}: ${actual}`)
+      : kind === "findings" && problems.length > 0 ? `Wrong data or responses: ${escaped(actual)}`
+      : `Expected: ${escaped(name)}<br>Actual: ${escaped(actual)}`;
     return { label: result, tone: tones[result], html };
   });
 }

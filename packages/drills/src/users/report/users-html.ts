@@ -3,12 +3,13 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { listHtml, type ResultLine } from "@azimuth/harness/report/html-page.ts";
 import type { DrillVerdict } from "../../drill-verdict.ts";
+import { fixHtml, requestsHtml } from "../../problems/problem-html.ts";
 import { timelineHtml } from "../../report/timeline-html.ts";
-import type { RouteFinding, ShownOperation } from "../checks/route-finding.ts";
+import type { RouteFinding } from "../checks/route-finding.ts";
 import { totalOf } from "../user-assertions.ts";
 import type { FailureGroup, UsersSummary } from "../users-summary.ts";
 import {
-  countCells, countColumns, findingTitle, operationParts, periodText, phaseRows, sizeText, statusesText,
+  countCells, countColumns, findingTitle, periodText, phaseRows, sizeText, statusesText,
   summaryLines, zoneColumns, zoneRecoveryNotes, zoneRow,
 } from "./users-wording.ts";
 
@@ -68,16 +69,13 @@ function factsHtml({ faults, times }: DrillVerdict, users: UsersSummary): string
   return `<dl class="facts">${entries.join("")}</dl>`;
 }
 
+/** The fix of a finding that fails the drill is in its problem. */
 function findingHtml(finding: RouteFinding): string {
-  const column = (title: string, operation: ShownOperation | null): string => (operation === null ? "" : `<div>
-<h4>${title} <span class="quiet small">${escaped(operation.values.join(", "))}</span></h4>
-<dl>${operationParts(operation).map(([name, lines]) =>
-    `<dt>${name}</dt>${lines.map((line) => `<dd><code>${escaped(line)}</code></dd>`).join("")}`).join("")}</dl></div>`);
   const level = finding.level === "error" ? "" : ' <span class="quiet small">does not fail the drill</span>';
   return `<section class="card"><h3>${escaped(findingTitle(finding))}${level}</h3>
 <p>${escaped(finding.message)}</p>
-<div class="pair">${column("A normal request", finding.normal)}${column("One that differs", finding.faulty)}</div>
-<p class="fix">${escaped(finding.fix)}</p></section>`;
+${requestsHtml(finding)}
+${finding.level === "error" ? "" : fixHtml(finding.fix)}</section>`;
 }
 
 function causeHtml(group: FailureGroup, verdict: DrillVerdict): string {
@@ -111,10 +109,5 @@ function tableHtml(label: string, columns: readonly string[], rows: readonly (re
 export const usersStyle = `
   .wide { overflow-x: auto; }
   .wide td { white-space: nowrap; }
-  .pair { display: grid; grid-template-columns: repeat(auto-fit, minmax(20rem, 1fr)); gap: 0 1.5rem; }
-  .pair h4, .pair dl { margin: .4em 0; }
-  .pair h4 .small { display: block; font-weight: normal; overflow-wrap: anywhere; }
-  .pair dt { margin-top: .5em; font-size: .85em; opacity: .8; }
-  .pair dd { margin: .15em 0; font-size: .9em; overflow-wrap: anywhere; }
   .card h3 .small { margin-left: .5em; }
 `;

@@ -33,7 +33,7 @@ export function drillPart({ drill, faults, seenFaults, outsideFaults, at, isImpa
       // The findings push the timeline off the screen, and a terminal has already shown those of its own drill.
       element("details", { key: String(drill.began), open: drill.source !== "command line" },
         element("summary", {}, element("h3", {}, `${drill.name}: ${words.toLowerCase()}`),
-          drill.results === undefined ? null : ` (${drill.results.headline})`),
+          drill.results === undefined ? null : ` (${drill.results.service}: ${drill.results.headline})`),
         drill.results === undefined ? null : element("div", { class: "drill-results" },
           problemList(drill, { isBrief: true }), scenarioTable(drill)),
         drill.results?.scenarios.length ? null : findingList(drill),

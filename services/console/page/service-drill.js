@@ -107,7 +107,7 @@ function briefResults(drill, runner) {
   return element("div", { key: "results", class: "drill-results" },
     resultsHead(drill, element("a", { href: linkTo("drills") }, "Details")),
     element("div", { class: "findings", tabindex: "0", role: "region", "aria-label": "Results" },
-      drill.outcome === "none" ? element("p", { key: "why" }, `No verdict: ${drill.sentence}`) : null,
+      drill.outcome === "none" ? element("p", { key: "why" }, `There is no verdict. ${drill.sentence}`) : null,
       recheckNote(drill),
       problemList(drill, { isBrief: true, checkOf: (problem) => checkButton(drill, problem, runner) }),
       scenarioTable(drill) ?? element("div", { class: "verdict" }, findingList(drill))));

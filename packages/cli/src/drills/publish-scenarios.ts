@@ -81,7 +81,7 @@ export class ScenarioPublisher {
       ...identity, name: "all", description: "Every scenario runs in turn on the service.", isByHand: false, load: null,
       phase: isDone ? "done" : "faults", began: this.#began, until: (all?.ended ?? this.#began) + left * scenarioMs,
       outcome: isDone ? all?.outcome ?? null : null,
-      sentence: isDone && all ? `${tallyOf(all)}.`
+      sentence: isDone && all ? `Scenarios: ${tallyOf(all)}.`
         : `${position + 1} of ${this.#stages.length}: ${firstLine(message)}`,
       stages: this.#stages.map(({ title, began, ended }) => ({
         title, state: ended !== undefined ? "done" : began === undefined ? "waiting" : "running",

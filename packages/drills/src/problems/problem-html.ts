@@ -80,7 +80,7 @@ export const problemStyle = `
   body:has(.lead) > header, .lead, .heading, .next {
     display: flex; flex-wrap: wrap; align-items: baseline; gap: 0 1rem;
   }
-  body:has(.lead) h1, .lead h2 { margin: 0; font-size: 1.35rem; }
+  body:has(.lead) h1, .lead h2, .lead ~ .summary h2 { margin: 0; font-size: 1.35rem; }
   body:has(.lead) > header p, .lead p { margin: 0; font-size: .9rem; }
   .problem {
     --tone: var(--red); margin: .5rem 0; padding: .45rem .9rem .25rem; border: 1px solid var(--line);
@@ -101,7 +101,7 @@ export const problemStyle = `
   .evidence .fix { margin-top: .8rem; }
   .evidence .timeline { font-size: .8rem; }
   .evidence .timeline .name { margin-block: .6rem .5rem; }
-  .beside { display: grid; grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); gap: 0 2rem; }
+  .beside { display: grid; grid-template-columns: minmax(0, 9fr) minmax(0, 5fr); gap: 0 2rem; }
   .places { margin: 0; padding: 0; list-style: none; }
   .places pre { color: var(--quiet); }
   .pair { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 18rem), 1fr)); gap: 0 1.5rem; }
@@ -109,6 +109,7 @@ export const problemStyle = `
   .pair h4 .small { display: block; font-weight: normal; overflow-wrap: anywhere; }
   .pair dt { margin-top: .5em; font-size: .9em; color: var(--quiet); }
   .pair dd { margin: .25em 0; padding-left: .5em; border-left: 2px solid var(--line); overflow-wrap: anywhere; }
+  .pair dd code { display: block; font-size: .78rem; }
   @media (max-width: 64rem) {
     .beside { display: block; }
     .heading .place { margin-left: 0; }

@@ -20,7 +20,7 @@ import { timelineHtml, timelineStyle } from "./timeline-html.ts";
 
 /** The number of groups of findings, and of warnings, that are shown. */
 const groupsMax = 20;
-export const outcomes = { passed: "Passed", failed: "Failed", none: "No verdict" } as const;
+const outcomes = { passed: "Passed", failed: "Failed", none: "No verdict" } as const;
 const tones = { passed: "good", held: "good", failed: "bad", violated: "bad", untested: "open" } as const;
 const warningsNote = "<p>These look suspicious, but the traffic does not prove any damage.</p>";
 
@@ -88,7 +88,7 @@ function summaryPart(verdict: DrillVerdict): string {
     ...checks.filter(({ tone }) => tone === "open" && why === null), ...links("warning", "open", warnings),
   ];
   return `<section class="summary ${outcome}">
-<h2><span class="outcome">${outcomes[outcome]}</span></h2>
+<h2>${verdict.problems?.length ? "Summary" : `<span class="outcome">${outcomes[outcome]}</span>`}</h2>
 <p class="why">${escaped(why ?? `${headlineText(verdict)}.`)}</p>
 ${verdict.scope === "calls" ? `<p class="quiet">${escaped(callsOnlyText)}</p>\n` : ""}${resultsHtml(lines)}
 ${notes.length === 0 ? "" : '<p>The <a href="#notes">notes</a> state the limits of this result.</p>'}
@@ -139,9 +139,9 @@ function resultsPart(heading: string, lines: readonly ResultLine[]): string {
 }
 
 function assertionLines({ assertions, problems = [] }: DrillVerdict): readonly ResultLine[] {
-  return assertions.map(({ kind, name, result, actual }) => {
+  return assertions.map(({ name, result, actual }) => {
     const html = result !== "failed" ? escaped(`${name}: ${actual}`)
-      : kind === "findings" && problems.length > 0 ? `Wrong data or responses: ${escaped(actual)}`
+      : name === "no findings" && problems.length > 0 ? `Wrong data or responses: ${escaped(actual)}`
       : `Expected: ${escaped(name)}<br>Actual: ${escaped(actual)}`;
     return { label: result, tone: tones[result], html };
   });

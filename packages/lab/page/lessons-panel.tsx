@@ -23,8 +23,8 @@ export function LessonsPanel({ view }: { view: View }) {
   return <>
     {view.lesson === undefined && <p>
       A database built like Amazon DynamoDB runs in this tab. If it is new to you, <b>start with lesson 1</b>. Or click
-      anything to learn what it is, inject a fault, and go back in time. Under <b>Challenges</b>
-      you design and break replication yourself.
+      anything to learn what it is, inject a fault, and go back in time. Under <b>Challenges</b> you
+      design and break replication yourself.
     </p>}
     <ol class="lessons">
       {bundled.lessons.map((lesson) => <li>

@@ -1,5 +1,5 @@
 // The card above a run of one group: the decision that made it go wrong with its diagram, or else its steps.
-import type { Decision, Diagram } from "../src/counterexample/diagram.ts";
+import type { Decision } from "../src/counterexample/diagram.ts";
 import { describeDesign } from "../src/group/design.ts";
 import { describeStep, isFault, type Scenario } from "../src/group/scenario.ts";
 import { describeStart } from "../src/group/start.ts";
@@ -25,7 +25,7 @@ export function ScenarioCard({ view, scenario }: { view: View; scenario: Scenari
   const decision = diagram?.decision;
   const tone = work.shown?.isMet ? "ok" : "violated";
   return <section class="card scenario" aria-label="Run">
-    {decision ? <DecisionSummary decision={decision} subject={diagram.subject} tone={tone} />
+    {decision ? <DecisionSummary decision={decision} tone={tone} />
       : sentence && <p class={`verdict ${tone}`}>{sentence}</p>}
     <p class="row">
       <small>
@@ -43,16 +43,27 @@ export function ScenarioCard({ view, scenario }: { view: View; scenario: Scenari
   </section>;
 }
 
-function DecisionSummary(props: { decision: Decision; subject: Diagram["subject"]; tone: string }) {
-  const { decision: { action, context, evaluation }, subject, tone } = props;
+function DecisionSummary(props: { decision: Decision; tone: string }) {
+  const { decision: { action, context, evaluation }, tone } = props;
   return <div class={`verdict decision ${tone}`} role="group" aria-label="Decision" aria-live="polite">
     <p class="action">
       {action}{evaluation ? ": " : "."}
       {evaluation?.inputs.map(([name, value], position, { length }) =>
         <><span class="unbroken"><code>{name}</code> {value}{position < length - 1 ? "," : ""}</span> </>)}
     </p>
-    {evaluation && typeof subject !== "string"
-      && <p>With these inputs, the rule <code>{subject.text}</code> is <b>{String(evaluation.holds)}</b>.</p>}
+    {evaluation && <MarkedRule {...evaluation} />}
     <p>{context.split(/(node-\d+)/).map((part, at) => (at % 2 ? <span class="unbroken">{part}</span> : part))}</p>
   </div>;
+}
+
+function MarkedRule({ parts, holds }: NonNullable<Decision["evaluation"]>) {
+  const reasons = parts.flatMap(({ reason }) => reason ?? []);
+  const marked = parts.map(({ text, reason }) => (reason === undefined ? text : <mark title={reason}>{text}</mark>));
+  const hasFraction = parts.some(({ text, reason }) => text.includes("/") && reason?.includes("."));
+  return <p>
+    With these inputs, the rule <code>{marked}</code> is <b>{String(holds)}</b>.
+    {reasons.length > 0
+      && <> The marked {reasons.length === 1 ? "part" : "parts"} decided: <b>{reasons.join(", ")}</b>.</>}
+    {hasFraction && !holds && " Division does not round; floor(x) rounds down."}
+  </p>;
 }

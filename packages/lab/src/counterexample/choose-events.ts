@@ -3,8 +3,9 @@
 // diagram goes from the decision straight to the violation.
 import { itemName, labelOf, valueIn } from "../group/item.ts";
 import type { Violation } from "../group/safety.ts";
-import { describeStep, isFault, namesOf, type GroupFault } from "../group/scenario.ts";
+import { describeStep, isFault, namesOf, timing, type GroupFault } from "../group/scenario.ts";
 import type { Cause } from "./cause.ts";
+import { describeWait } from "./describe-wait.ts";
 import { acknowledgedBy, entryWords, votersOf, type Evidence } from "./evidence.ts";
 import { hasEntry, stateOf, termAt, type EntryId, type Fact, type FactOf, type Trace } from "./trace.ts";
 
@@ -40,7 +41,7 @@ const eventsOnScreen = 10;
 export function chooseEvents(explained: Case): readonly Event[] {
   const { trace, violation, cause } = explained;
   const last = trace.facts.at(-1) as Fact;
-  const decisive: Event[] = cause === undefined ? [] : [
+  const decisive: Event[] = cause === undefined ? waitsOf(explained) : [
     { ...eventOf(cause.fact, `${cause.action}.`), kind: "decision", fact: cause.effect ?? cause.fact },
     ...(cause.others ?? []).map(({ fact, action }) => eventOf(fact, `${action}.`)),
   ];
@@ -88,6 +89,17 @@ function lastOrderShown({ trace, violation, evidence }: Case, decisive: readonly
   // Without a decision, the diagram shows the first attempt to write after the last step, or the first election.
   const attempt = trace.facts.find((fact) => fact.at > lastStepAt && (fact.kind === "elected" || isWrite(fact)));
   return attempt?.order ?? Infinity;
+}
+
+/** Returns why each call waited, in a run in which nothing but the design can have delayed it. */
+function waitsOf({ trace, violation }: Case): readonly Event[] {
+  if (violation !== undefined || trace.run.steps.some(isFault)) return [];
+  return trace.all("responded").flatMap(({ call, node, result }): Event[] => {
+    const text = typeof result === "string" ? undefined : describeWait(trace.run, call);
+    const at = call.at + timing.inZoneMs;
+    const fact = trace.facts.findLast((one) => one.at < at) as Fact;
+    return text === undefined ? [] : [{ kind: "decision", fact, order: fact.order + 0.5, at, node, text }];
+  });
 }
 
 function startOf({ facts: [first] }: Trace): readonly Event[] {

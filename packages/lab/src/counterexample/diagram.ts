@@ -1,5 +1,6 @@
 // The explanation of a run of one group, as plain data that a worker can send to the page: the decision that caused its
 // violation, and the rows of a sequence diagram. explain-run.ts builds it, and draw-diagram.ts draws it.
+import type { RulePart } from "../rules/deciding-parts.ts";
 import type { Rule } from "../rules/rules.ts";
 
 export interface Diagram {
@@ -20,8 +21,12 @@ export interface Decision {
   /** What the node did, without a full stop. */
   readonly action: string;
   readonly context: string;
-  /** For a rule, its inputs by name and its result. */
-  readonly evaluation: { readonly inputs: readonly (readonly [string, string])[]; readonly holds: boolean } | undefined;
+  /** For a rule, its inputs by name, its result, and its text with the parts that decided. */
+  readonly evaluation: {
+    readonly inputs: readonly (readonly [string, string])[];
+    readonly holds: boolean;
+    readonly parts: readonly RulePart[];
+  } | undefined;
 }
 
 export type Row = (EventRow | FaultRow | MessageRow) & {

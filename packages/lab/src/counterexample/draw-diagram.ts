@@ -26,7 +26,8 @@ export function drawSlide(diagram: Diagram, palette: Palette): SvgElement {
   const { decision, subject, violation } = diagram;
   const body = drawBody(diagram, palette);
   const title = decision ? describeDecision(decision) : violation ?? "A run of one group";
-  const result = decision?.evaluation ? ` Its result is ${decision.evaluation.holds}.` : "";
+  const reasons = (decision?.evaluation?.parts ?? []).map(({ text, reason }) => reason && ` In "${text}", ${reason}.`);
+  const result = decision?.evaluation ? ` Its result is ${decision.evaluation.holds}.${reasons.join("")}` : "";
   const paragraphs = [
     { text: title, font: 17, weight: 700 },
     { text: typeof subject === "string" ? subject : `The ${subject.name} rule is "${subject.text}".${result}` },

@@ -63,12 +63,13 @@ function drawCell(
   const isCommitted = stage === "committed";
   const frame = element("rect", {
     x: x + 1, y: y - 9, width: width - 2, height: 18, rx: isMarked ? 9 : 2,
-    fill: isCommitted ? palette.good : palette.card, "stroke-width": isMarked ? 2.5 : 1,
+    fill: isCommitted ? palette.good : palette.card, "fill-opacity": isCommitted ? 0.25 : undefined,
+    "stroke-width": isMarked ? 2.5 : isCommitted ? 2 : 1,
     stroke: isMarked ? palette.accent : isCommitted ? palette.good : palette.quiet,
     "stroke-dasharray": stage === "memory" ? "3 2" : undefined,
   });
   return [frame, label(x + width / 2, y + 4.5, term, {
-    "font-size": 12.5, "font-weight": 700, "text-anchor": "middle", fill: isCommitted ? palette.card : palette.text,
+    "font-size": 12.5, "font-weight": 700, "text-anchor": "middle", fill: palette.text,
   })];
 }
 

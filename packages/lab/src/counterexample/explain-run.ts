@@ -2,7 +2,8 @@
 // around it. A run without a violation gets a diagram of its elections and calls.
 import { describeDesign } from "../group/design.ts";
 import type { Violation } from "../group/safety.ts";
-import { isCondition } from "../rules/rules.ts";
+import { markDecidingParts } from "../rules/deciding-parts.ts";
+import { isCondition, type Rule } from "../rules/rules.ts";
 import { blameDesign } from "./blame-design.ts";
 import { blameGrant } from "./blame-grant.ts";
 import { blameRefusal } from "./blame-refusal.ts";
@@ -36,7 +37,7 @@ export function explainRun(trace: Trace, violation: Violation | undefined): Diag
     .map(({ row, fact, order }): Row => ({ ...row, conditions: conditionsAt(events, { ...fact, order, at: row.at }) }));
   return {
     nodes: machines.map(({ node: { id, zone } }) => ({ id, zone })), subject: rule ?? describeDesign(design),
-    decision: cause && decisionOf(cause), violation: violation?.sentence, indexes, rows,
+    decision: cause && decisionOf(cause, rule), violation: violation?.sentence, indexes, rows,
   };
 }
 
@@ -48,9 +49,9 @@ function findCause(trace: Trace, violation: Violation, evidence: Evidence): Caus
     ?? (violation.kind === "unavailable" ? blameRefusal(trace, rule.name) : blameDesign(trace, violation, evidence));
 }
 
-function decisionOf({ fact, action, context }: Cause): Decision {
-  const evaluation = fact.kind !== "evaluated" ? undefined : {
-    holds: fact.evaluation.holds,
+function decisionOf({ fact, action, context }: Cause, rule: Rule | undefined): Decision {
+  const evaluation = fact.kind !== "evaluated" || rule === undefined ? undefined : {
+    holds: fact.evaluation.holds, parts: markDecidingParts(rule.text, fact.evaluation.values),
     inputs: Object.entries(fact.evaluation.values)
       .map(([name, value]) => [name, String(isCondition(name) ? value === 1 : value)] as const),
   };

@@ -47,6 +47,8 @@ export interface ClientCall {
   readonly machine: GroupMachine | undefined;
   /** The value to write, or the one that was read. */
   value: number;
+  /** For a read at a leader, how long the lease still held when it arrived, by the leader's clock. */
+  leaseLeftMs?: number;
   end: { readonly at: number; readonly error: string | undefined } | undefined;
 }
 
@@ -166,6 +168,7 @@ export class GroupRun {
       failAfter(timing.callMs, "timed out");
       const respond = this.#responder(call, machine);
       this.#schedule(this.now + timing.inZoneMs, () => machine.run((replica) => {
+        if (kind === "read" && replica.raft.role === "leader") call.leaseLeftMs = replica.leaseLeftMs;
         if (kind === "read") return replica.read(respond);
         if (replica.raft.role === "leader") this.#happened("accepted", machine.node.id);
         replica.write(value, respond);

@@ -42,7 +42,13 @@ export function compileCondition(text: string, types: Types): (values: Values) =
   return (values) => evaluate(values) === 1;
 }
 
-function parse(written: string): jsep.Expression {
+/** Returns the value of a part of a valid rule. */
+export function evaluatePart(part: jsep.Expression, types: Types, values: Values): number | boolean {
+  const { type, evaluate } = compile(part, types);
+  return type === "condition" ? evaluate(values) === 1 : evaluate(values);
+}
+
+export function parse(written: string): jsep.Expression {
   // Text that is copied from slides often has no-break spaces.
   const text = written.replaceAll(/\s/g, " ");
   const [keyword] = /\b(if|then|else|return)\b/.exec(text) ?? [];

@@ -20,6 +20,8 @@ export interface ChallengeGrade {
   readonly outcome: "passed" | "failed" | "missing";
   /** Why it failed, or else what was tried. */
   readonly sentence: string;
+  /** Whether it failed without a run, as steps do that were made under another name. */
+  readonly isInvalid?: true;
 }
 
 export type HandInGrade = Graded | NoGrade;
@@ -28,7 +30,9 @@ export interface Graded {
   readonly kind: "graded";
   readonly student: string;
   readonly challenges: readonly ChallengeGrade[];
-  /** Sentences about answers that got no mark. */
+  /** The student's own words, by challenge. */
+  readonly explanations: Readonly<Record<string, string>>;
+  /** Sentences about answers that could not be checked. */
   readonly notes: readonly string[];
   /** The text of the student's rules, if there are enough of them for an equal text to suggest a copy. */
   readonly rules: string | undefined;

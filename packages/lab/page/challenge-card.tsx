@@ -3,13 +3,14 @@ import { useEffect, useRef } from "preact/hooks";
 import type { Challenge } from "../src/challenges/challenge.ts";
 import { goalsOf } from "../src/challenges/goals.ts";
 import { variantOf, type Variant } from "../src/challenges/variant.ts";
+import { explanationLengthMax } from "../src/hand-in/hand-in.ts";
 import {
-  cancelCheck, challenges, check, leaveChallenge, openChallenge, setStudent, show, work,
+  answerTo, cancelCheck, challenges, check, discardDraft, leaveChallenge, openChallenge, setStudent, show, work,
 } from "./challenge-store.ts";
 import { DesignForm } from "./design-form.tsx";
 import { Field, Form } from "./form.tsx";
 import { RuleForm } from "./rule-form.tsx";
-import { savedWork } from "./saved-work.ts";
+import { save, savedWork } from "./saved-work.ts";
 import { startNewRun } from "./set-up-panel.tsx";
 import { StepsForm } from "./steps-form.tsx";
 import { change } from "./store.ts";
@@ -18,7 +19,7 @@ export function ChallengeCard({ challenge }: { challenge: Challenge }) {
   const card = useRef<HTMLElement>(null);
   useEffect(() => card.current?.focus({ preventScroll: true }), []);
   const { student } = savedWork();
-  const variant = variantOf(challenge, student, savedWork().answers[challenge.name]);
+  const variant = variantOf(challenge, student, answerTo(challenge));
   return <section class="card challenge" aria-label="Challenge" tabIndex={-1} ref={card}>
     <h2>
       {challenges.indexOf(challenge) + 1}. {challenge.title}
@@ -34,8 +35,20 @@ export function ChallengeCard({ challenge }: { challenge: Challenge }) {
         : <StepsForm challenge={challenge} variant={variant} />}
       <Results challenge={challenge} variant={variant} />
       <details><summary>Hint</summary><p>{challenge.hint}</p></details>
+      <Explanation name={challenge.name} />
     </>}
   </section>;
+}
+
+function Explanation({ name }: { name: string }) {
+  const { explanations } = savedWork();
+  return <details>
+    <summary>Your explanation, for the hand-in file</summary>
+    <label>Why did an earlier attempt fail, and why does your answer work?
+      <textarea class="prose" rows={3} maxLength={explanationLengthMax} value={explanations[name] ?? ""}
+        onInput={({ currentTarget }) => save({ explanations: { ...explanations, [name]: currentTarget.value } })} />
+    </label>
+  </details>;
 }
 
 function showList(): void {
@@ -68,6 +81,10 @@ function Results({ challenge, variant }: { challenge: Challenge; variant: Varian
         <b>Passed.</b> {challenge.kind !== "break" && "The search found no counterexample, which is not a proof."}
       </p>}
     </div>
+    {savedWork().drafts[challenge.name] !== undefined && <p class="kept">
+      Your {savedWork().passed.includes(challenge.name) ? "passing" : "earlier"} answer is handed in until another
+      passes. <button class="link" onClick={() => discardDraft(challenge)}>Return to it</button>
+    </p>}
     <ol class="goals" aria-label="Goals">
       {goalsOf(challenge, variant).map(({ title }, position) => {
         const goal = result?.kind === "invalid" ? undefined : result?.goals[position];

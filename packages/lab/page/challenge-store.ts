@@ -76,29 +76,37 @@ export function leaveChallenge(): void {
 }
 
 export function answerTo(challenge: Challenge): unknown {
-  return savedWork().answers[challenge.name] ?? startingAnswer(challenge);
+  const { drafts, answers } = savedWork();
+  return drafts[challenge.name] ?? answers[challenge.name] ?? startingAnswer(challenge);
 }
 
-/** Stores an answer, which has not passed until it is checked. */
-export function setAnswer(challenge: Challenge, answer: unknown): void {
-  const { answers, passed } = savedWork();
+/** Stores an answer that has not been checked. Beside a kept answer it is a draft. */
+export function setAnswer({ name }: Challenge, answer: unknown): void {
+  const { answers, drafts, kept } = savedWork();
   cancelCheck();
   work.result = undefined;
-  save({ answers: { ...answers, [challenge.name]: answer }, passed: passed.filter((name) => name !== challenge.name) });
+  if (!kept.includes(name)) return save({ answers: { ...answers, [name]: answer } });
+  const isChanged = JSON.stringify(answer) !== JSON.stringify(answers[name]);
+  save({ drafts: { ...drafts, [name]: isChanged ? answer : undefined } });
+}
+
+export function discardDraft(challenge: Challenge): void {
+  setAnswer(challenge, savedWork().answers[challenge.name]);
+  check(challenge);
 }
 
 /** Sets the student's name. It selects the variant of each run to break, so those must be checked again. */
 export function setStudent(typed: string): void {
   const student = orNotice(() => parseStudent(typed));
   if (student === undefined || student === savedWork().student) return;
-  const { student: before, passed } = savedWork();
+  const { student: before, passed, answers } = savedWork();
   const kept = challenges.filter(({ name, kind }) => kind !== "break" && passed.includes(name));
   if (work.open === undefined) change({ notice: "" });
   save({ student, passed: kept.map(({ name }) => name) });
   if (work.open !== undefined) openChallenge(work.open);
   const isLost = (challenge: Challenge): boolean => challenge.kind === "break"
-    && ownRun(challenge, before, answerTo(challenge)) !== undefined
-    && ownRun(challenge, student, answerTo(challenge)) === undefined;
+    && ownRun(challenge, before, answers[challenge.name]) !== undefined
+    && ownRun(challenge, student, answers[challenge.name]) === undefined;
   if (!challenges.some(isLost)) return;
   change({ notice: `Your runs to break hold only for the name ${before}. Enter it again, or make new ones.` });
 }
@@ -132,7 +140,7 @@ export function check(challenge: Challenge): void {
   worker.addEventListener("message", ({ data }: MessageEvent<CheckerReport>) => {
     if (worker !== checker) return;
     if (typeof data === "number") work.runs = data;
-    else finishCheck(challenge, data);
+    else finishCheck(challenge, answer, data);
     change({});
   });
   worker.postMessage({ challenge, student: savedWork().student, answer });
@@ -140,14 +148,25 @@ export function check(challenge: Challenge): void {
   change({});
 }
 
-function finishCheck(challenge: Challenge, result: CheckResult): void {
+function finishCheck(challenge: Challenge, answer: unknown, result: CheckResult): void {
   cancelCheck();
   work.result = result;
   if (result.kind === "invalid") return;
-  if (result.kind === "passed") save({ passed: [...savedWork().passed, challenge.name] });
+  saveMark(challenge, answer, result.kind === "passed");
   const goal = result.goals.find(({ shown }) => shown !== undefined);
   if (goal === undefined) preview(challenge, answerTo(challenge));
   else show(goal);
+}
+
+function saveMark({ name }: Challenge, answer: unknown, isPassed: boolean): void {
+  const { answers, drafts, passed, kept } = savedWork();
+  // Only a failure of the stored answer itself takes its mark away.
+  if (!isPassed && JSON.stringify(answer) !== JSON.stringify(answers[name])) return;
+  const marked = (names: readonly string[]) => [...names.filter((other) => other !== name), ...isPassed ? [name] : []];
+  save({
+    answers: { ...answers, [name]: answer }, drafts: { ...drafts, [name]: undefined },
+    passed: marked(passed), kept: marked(kept),
+  });
 }
 
 export function show(goal: Judgement): void {

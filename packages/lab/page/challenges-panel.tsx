@@ -10,7 +10,7 @@ import { change } from "./store.ts";
 const headings = { design: "Design", rule: "Write the rule", break: "Break it" };
 
 export function ChallengesPanel() {
-  const { student, answers, passed } = savedWork();
+  const { student, answers, passed, kept } = savedWork();
   return <>
     <p>Change one decision of the protocol, and watch the run that refutes it. This browser keeps your answers.</p>
     <label>Your name, which selects your variant of each run to break
@@ -26,6 +26,7 @@ export function ChallengesPanel() {
         <button onClick={() => openChallenge(challenge)}>
           {challenge.title}
           {passed.includes(challenge.name) ? <b class="solved ok">✓ passed</b>
+            : kept.includes(challenge.name) ? <small class="solved">check again</small>
             : challenge.name in answers && <small class="solved">begun</small>}
         </button>
       </li>)}
@@ -41,11 +42,10 @@ export function ChallengesPanel() {
 }
 
 export function download(): void {
-  const { answers } = savedWork();
   const student = orNotice(() => parseStudent(savedWork().student));
   if (student === undefined) return;
   const link = document.createElement("a");
-  link.href = `data:application/json,${encodeURIComponent(formatHandIn({ student, answers }))}`;
+  link.href = `data:application/json,${encodeURIComponent(formatHandIn({ ...savedWork(), student }))}`;
   link.download = `${student.toLowerCase().replaceAll(/[^\p{L}\p{N}]+/gu, "-")}-hand-in.json`;
   link.click();
 }
@@ -61,6 +61,6 @@ async function restore(input: HTMLInputElement): Promise<void> {
   input.value = "";
   const handIn = bytes && orNotice(() => parseHandIn(decodeHandIn(new Uint8Array(bytes))));
   if (handIn === undefined) return;
-  save({ ...handIn, passed: [] });
+  save({ ...handIn, passed: [], kept: Object.keys(handIn.answers), drafts: {} });
   change({ notice: `The answers of ${handIn.student} are loaded. Check each one to see whether it passes.` });
 }

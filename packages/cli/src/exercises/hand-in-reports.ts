@@ -10,9 +10,12 @@ const notedCopiesMax = 3;
 /** Returns a line for each challenge, with the reason for a failure. */
 export function handInText({ grade }: GradedFile, colour: boolean): string {
   const paint = painter(colour);
-  return (grade.kind === "graded" ? grade.challenges : []).map(({ name, outcome, sentence }) => {
-    if (outcome === "failed") return `${paint("FAILED", "red")}   ${name}\n  ${visible(sentence)}\n`;
-    return outcome === "passed" ? `${paint("passed", "green")}   ${name}\n` : `missing  ${name}\n`;
+  if (grade.kind !== "graded") return "";
+  return grade.challenges.map(({ name, outcome, sentence }) => {
+    const written = grade.explanations[name];
+    const explanation = written === undefined ? "" : `  The student explains: ${visible(written)}\n`;
+    if (outcome === "failed") return `${paint("FAILED", "red")}   ${name}\n  ${visible(sentence)}\n${explanation}`;
+    return `${outcome === "passed" ? `${paint("passed", "green")} ` : "missing"}  ${name}\n${explanation}`;
   }).join("");
 }
 
@@ -50,20 +53,27 @@ export function handInJunit(all: readonly GradedFile[], durationMs: number): str
 }
 
 /**
- * Returns a row for each file, with 1 or 0 for each challenge, and the names of the wrong and the missing answers. The
- * byte order mark tells Excel that it is UTF-8.
+ * Returns a row for each file, with 1 or 0 for each challenge, the names of the wrong and the missing answers, and the
+ * explanations. The byte order mark tells Excel that it is UTF-8.
  */
 export function gradesCsv(all: readonly GradedFile[]): string {
   const names = [...new Set(all.flatMap(({ grade }) =>
     (grade.kind === "graded" ? grade.challenges.map(({ name }) => name) : [])))];
-  const rows = all.map((one) => {
+  const explanationIn = ({ grade }: GradedFile, name: string): string =>
+    (grade.kind === "graded" ? grade.explanations[name] ?? "" : "");
+  const explained = names.filter((name) => all.some((one) => explanationIn(one, name) !== ""));
+  const gradesOf = (one: GradedFile): readonly string[] => {
     const { file, grade } = one;
     if (grade.kind !== "graded") return ["", file, "", ...names.map(() => ""), noteOn(one, all), "", ""];
     const marks = grade.challenges.map(({ outcome }) => (outcome === "passed" ? "1" : "0"));
     const unpassed = [namesWith(grade, "failed").join(" "), namesWith(grade, "missing").join(" ")];
     return [grade.student, file, String(namesWith(grade, "passed").length), ...marks, noteOn(one, all), ...unpassed];
-  });
-  const header = ["student", "file", "passed", ...names, "note", "wrong", "missing"];
+  };
+  const rows = all.map((one) => [...gradesOf(one), ...explained.map((name) => explanationIn(one, name))]);
+  const header = [
+    "student", "file", "passed", ...names, "note", "wrong", "missing",
+    ...explained.map((name) => `${name} explanation`),
+  ];
   return `\ufeff${[header, ...rows].map((row) => `${row.map(csvField).join(",")}\r\n`).join("")}`;
 }
 

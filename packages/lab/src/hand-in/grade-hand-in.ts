@@ -20,8 +20,10 @@ export async function gradeHandIn(bytes: Uint8Array, { known, graded, check }: G
   try {
     const handIn = parseHandIn(decodeHandIn(bytes));
     const challenges = await Promise.all(graded.map((challenge) => grade(handIn, challenge, check)));
-    const { student } = handIn;
-    return { kind: "graded", student, challenges, notes: notesOn(handIn, known), rules: rulesIn(handIn, known) };
+    const { student, explanations } = handIn;
+    const invalid = challenges.filter(({ isInvalid }) => isInvalid).map(({ name, sentence }) => `${name}: ${sentence}`);
+    const notes = [...notesOn(handIn, known), ...invalid];
+    return { kind: "graded", student, challenges, explanations, notes, rules: rulesIn(handIn, known) };
   } catch (error) {
     if (error instanceof ExperimentError) return { kind: "unreadable", sentence: error.message };
     throw error;
@@ -32,7 +34,7 @@ async function grade(handIn: HandIn, challenge: Challenge, check: Grading["check
   const [{ student, answers }, { name }] = [handIn, challenge];
   if (!Object.hasOwn(answers, name)) return { name, outcome: "missing", sentence: "There is no answer." };
   const result = await check({ challenge, student, answer: answers[name] });
-  if (result.kind === "invalid") return { name, outcome: "failed", sentence: result.sentence };
+  if (result.kind === "invalid") return { name, outcome: "failed", sentence: result.sentence, isInvalid: true };
   const told = result.goals.filter(({ isMet }) => isMet === (result.kind === "passed"));
   const sentences = told.map(({ title, isMet, sentence }) => (isMet ? sentence : `Not met: ${title}. ${sentence}`));
   return { name, outcome: result.kind, sentence: sentences.join(" ") };

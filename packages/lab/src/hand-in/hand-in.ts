@@ -10,16 +10,19 @@ export interface HandIn {
   readonly student: string;
   /** The answers by the name of their challenge. Each is validated when it is checked. */
   readonly answers: Readonly<Record<string, unknown>>;
+  /** What the student has written for the teacher, by challenge. It has no effect on a mark. */
+  readonly explanations?: Readonly<Record<string, string>>;
 }
 
 export const formatName = "azimuth-hand-in";
 const format = `${formatName}-1`;
 export const handInBytesMax = 256 * 1024;
 export const tooLarge = `A hand-in file must have at most ${handInBytesMax / 1024} KB.`;
+export const explanationLengthMax = 1000;
 const depthMax = 20;
 
-export function formatHandIn({ student, answers }: HandIn): string {
-  return `${JSON.stringify({ format, student, answers }, undefined, 2)}\n`;
+export function formatHandIn({ student, answers, explanations }: HandIn): string {
+  return `${JSON.stringify({ format, student, answers, explanations }, undefined, 2)}\n`;
 }
 
 export function decodeHandIn(bytes: Uint8Array): string {
@@ -28,13 +31,22 @@ export function decodeHandIn(bytes: Uint8Array): string {
 }
 
 /** Parses a file's text, and ignores its other members. Throws an ExperimentError if it is invalid. */
-export function parseHandIn(text: string): HandIn {
+export function parseHandIn(text: string): Required<HandIn> {
   if (scanBrackets(text).depthMax > depthMax) {
     throw new ExperimentError(`A hand-in file must be nested at most ${depthMax} levels deep.`);
   }
   const given = objectOf("A hand-in file", parseJson(text));
   if (given["format"] !== format) throw new ExperimentError(`A hand-in file must have the "format" ${format}.`);
-  return { student: parseStudent(given["student"]), answers: objectOf("A hand-in's answers", given["answers"]) };
+  return {
+    student: parseStudent(given["student"]), answers: objectOf("A hand-in's answers", given["answers"]),
+    explanations: explanationsIn(given["explanations"]),
+  };
+}
+
+/** Skips what is not text, because a malformed explanation must not cost a student the marks. */
+function explanationsIn(value: unknown): Record<string, string> {
+  return Object.fromEntries(Object.entries(value instanceof Object ? value : {}).flatMap(([name, text]) =>
+    (typeof text === "string" && text.trim() !== "" ? [[name, text.trim().slice(0, explanationLengthMax)]] : [])));
 }
 
 function parseJson(text: string): unknown {

@@ -62,7 +62,7 @@ test("answers are refuted on the timeline, survive a reload, and get the same gr
   const [download] = await Promise.all([page.waitForEvent("download"), visitor.press("Download the hand-in file")]);
   await download.saveAs(join(folder, "ada.json"));
   const { stdout, status } = check("ada.json");
-  assert.match(stdout, /^passed +survive-a-zone$[^]*^FAILED +commit-an-entry\n.*in its place[^]*Ada <b> passed 2 of 13/m);
+  assert.match(stdout, /^passed +survive-a-zone$[^]*^FAILED +commit-an-entry\n.*in its place[^]*Ada <b> passed 2 of 14/m);
   assert.equal(status, 1);
   assert.deepEqual(visitor.problems, []);
 });
@@ -91,7 +91,7 @@ test("a teacher's file works on a static host, from a file, and in the grader", 
   assert.equal(await page.getByRole("button", { name: "A stale follower" }).count(), 0);
   await visitor.open("/#challenges");
   await page.getByLabel("Open your own challenge file").setInputFiles(join(folder, "course.yaml"));
-  await page.getByRole("heading", { name: "14. Cheap zones" }).waitFor();
+  await page.getByRole("heading", { name: "15. Cheap zones" }).waitFor();
   await page.reload();
   await visitor.press("All challenges, and hand-in", "A stale follower");
   const [, node = ""] = /Bob reads from (node-\d+)/.exec(await visitor.read("Challenge")) ?? [];

@@ -67,7 +67,7 @@ test("for every placement and pair of quorums, the check agrees with quorum inte
 
 for (const challenge of challenges) {
   test(`${challenge.name} can be solved, and not by its starting answer`, () => {
-    assertPasses(challenge, earlier.student, earlier.answers[challenge.name]);
+    if (challenge.kind !== "key") assertPasses(challenge, earlier.student, earlier.answers[challenge.name]);
     for (const student of students) {
       const answer = solve(challenge, student);
       if (isThorough || answer !== earlier.answers[challenge.name]) assertPasses(challenge, student, answer);

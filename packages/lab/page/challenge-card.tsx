@@ -4,11 +4,13 @@ import type { Challenge } from "../src/challenges/challenge.ts";
 import { goalsOf } from "../src/challenges/goals.ts";
 import { variantOf, type Variant } from "../src/challenges/variant.ts";
 import { explanationLengthMax } from "../src/hand-in/hand-in.ts";
+import { keyGoalTitles } from "../src/keys/workload.ts";
 import {
   answerTo, cancelCheck, challenges, check, discardDraft, leaveChallenge, openChallenge, setStudent, show, work,
 } from "./challenge-store.ts";
 import { DesignForm } from "./design-form.tsx";
 import { Field, Form } from "./form.tsx";
+import { KeyForm } from "./key-form.tsx";
 import { RuleForm } from "./rule-form.tsx";
 import { save, savedWork } from "./saved-work.ts";
 import { startNewRun } from "./set-up-panel.tsx";
@@ -32,6 +34,7 @@ export function ChallengeCard({ challenge }: { challenge: Challenge }) {
     </Form> : <>
       {challenge.kind === "design" ? <DesignForm challenge={challenge} />
         : challenge.kind === "rule" ? <RuleForm challenge={challenge} />
+        : challenge.kind === "key" ? <KeyForm challenge={challenge} />
         : <StepsForm challenge={challenge} variant={variant} />}
       <Results challenge={challenge} variant={variant} />
       <details><summary>Hint</summary><p>{challenge.hint}</p></details>
@@ -63,11 +66,15 @@ function Results({ challenge, variant }: { challenge: Challenge; variant: Varian
   useEffect(() => void (result && area.current?.scrollIntoView({ block: "nearest" })), [result]);
   const next = challenges[challenges.indexOf(challenge) + 1];
   const isPassed = result?.kind === "passed";
+  const isSearched = challenge.kind === "design" || challenge.kind === "rule";
+  const titles = challenge.kind === "key" ? Object.values(keyGoalTitles(challenge))
+    : goalsOf(challenge, variant).map(({ title }) => title);
   return <div class="panel" ref={area}>
     <p class="buttons">
       <button class={isPassed ? "" : "primary"} onClick={() => check(challenge)}>Check</button>
       {runs !== undefined && <>
-        <button onClick={() => (cancelCheck(), change({}))}>Cancel</button><span class="quiet">{runs} runs…</span>
+        <button onClick={() => (cancelCheck(), change({}))}>Cancel</button>
+        {isSearched && <span class="quiet">{runs} runs…</span>}
       </>}
       {isPassed && next && <button class="primary" onClick={() => openChallenge(next)}>Next challenge</button>}
       <button class="link" onClick={showList}>All challenges, and hand-in</button>
@@ -78,7 +85,7 @@ function Results({ challenge, variant }: { challenge: Challenge; variant: Varian
         <b>Not passed.</b> {work.shown && "The diagram shows why."}
       </p>}
       {isPassed && <p class="verdict ok">
-        <b>Passed.</b> {challenge.kind !== "break" && "The search found no counterexample, which is not a proof."}
+        <b>Passed.</b> {isSearched && "The search found no counterexample, which is not a proof."}
       </p>}
     </div>
     {savedWork().drafts[challenge.name] !== undefined && <p class="kept">
@@ -86,7 +93,7 @@ function Results({ challenge, variant }: { challenge: Challenge; variant: Varian
       passes. <button class="link" onClick={() => discardDraft(challenge)}>Return to it</button>
     </p>}
     <ol class="goals" aria-label="Goals">
-      {goalsOf(challenge, variant).map(({ title }, position) => {
+      {titles.map((title, position) => {
         const goal = result?.kind === "invalid" ? undefined : result?.goals[position];
         return <li class={goal === undefined ? "waiting" : goal.isMet ? "ok" : "failed"}>
           <b role="img" aria-label={goal === undefined ? "not checked" : goal.isMet ? "met" : "not met"}>

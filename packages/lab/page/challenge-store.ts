@@ -5,6 +5,7 @@ import type { CheckResult } from "../src/challenges/check-answer.ts";
 import type { Judgement } from "../src/challenges/goals.ts";
 import { parseStudent, variantOf } from "../src/challenges/variant.ts";
 import { parseScenario, type Scenario } from "../src/group/scenario.ts";
+import type { KeyRun } from "../src/keys/run-workload.ts";
 import { ExperimentError } from "../src/run/experiment.ts";
 import type { CheckerReport } from "./checker.ts";
 import { adoptFile, fetchFile, forgetFile, keptFile, type OwnChallenges } from "./own-challenges.ts";
@@ -23,6 +24,8 @@ export const work = {
   result: undefined as CheckResult | undefined,
   /** The goal whose run the timeline shows. */
   shown: undefined as Judgement | undefined,
+  /** The run of the key that was checked last. */
+  keyRun: undefined as KeyRun | undefined,
 };
 
 /** The time at which a run without faults is opened. Its write and its read have ended by then. */
@@ -67,12 +70,16 @@ export function openChallenge(challenge: Challenge): void {
   history.replaceState(null, "", `#challenge=${challenge.name}`);
   leaveChallenge();
   work.open = challenge;
-  if (!preview(challenge, answerTo(challenge))) preview(challenge, startingAnswer(challenge));
+  if (challenge.kind === "key") {
+    // A key has no timeline. A new, paused run ends whatever lesson or run was open.
+    sendCommand({ kind: "start", settings: {} });
+    sendCommand({ kind: "pause" });
+  } else if (!preview(challenge, answerTo(challenge))) preview(challenge, startingAnswer(challenge));
 }
 
 export function leaveChallenge(): void {
   cancelCheck();
-  work.open = work.result = work.shown = undefined;
+  work.open = work.result = work.shown = work.keyRun = undefined;
 }
 
 export function answerTo(challenge: Challenge): unknown {
@@ -121,6 +128,7 @@ export function preview(challenge: Challenge, answer: unknown): boolean {
 }
 
 function ownRun(challenge: Challenge, student: string, answer: unknown): Scenario | undefined {
+  if (challenge.kind === "key") return undefined;
   try {
     return parseScenario(scenarioOf(challenge, variantOf(challenge, student, answer), answer));
   } catch (error) {
@@ -152,6 +160,7 @@ function finishCheck(challenge: Challenge, answer: unknown, result: CheckResult)
   cancelCheck();
   work.result = result;
   if (result.kind === "invalid") return;
+  work.keyRun = result.keyRun;
   saveMark(challenge, answer, result.kind === "passed");
   const goal = result.goals.find(({ shown }) => shown !== undefined);
   if (goal === undefined) preview(challenge, answerTo(challenge));

@@ -7,7 +7,7 @@ import {
 import { save, savedWork } from "./saved-work.ts";
 import { change } from "./store.ts";
 
-const headings = { design: "Design", rule: "Write the rule", break: "Break it" };
+const headings = { design: "Design", rule: "Write the rule", break: "Break it", key: "Choose the key" };
 
 export function ChallengesPanel() {
   const { student, answers, passed, kept } = savedWork();

@@ -58,7 +58,9 @@ function currentDesign(challenge: DesignChallenge): Design {
   }
 }
 
-function Select(parts: { label: string; look: string; options: Options; value: unknown; set: (to: unknown) => void }) {
+export function Select(
+  parts: { label: string; look: string; options: Options; value: unknown; set: (to: unknown) => void },
+) {
   const { label, look, options, value, set } = parts;
   return <label class={look}>{label}
     <select value={String(value)} onChange={({ currentTarget }) => set(options[currentTarget.selectedIndex]?.[0])}>

@@ -8,6 +8,7 @@ import { challenges, leaveChallenge, openChallenge, work } from "./challenge-sto
 import { ChallengesPanel } from "./challenges-panel.tsx";
 import { Cluster } from "./cluster.tsx";
 import { Inspector } from "./inspector.tsx";
+import { KeyRunCards } from "./key-run.tsx";
 import { LessonCard } from "./lesson-card.tsx";
 import { LessonsPanel } from "./lessons-panel.tsx";
 import { Loads } from "./loads.tsx";
@@ -41,7 +42,7 @@ function Page() {
     <button class="skip" onClick={() => document.querySelector("aside")?.focus()}>Skip to lessons and tools</button>
     <header>
       <h1><img src="icon.svg" alt="" />Azimuth <span>lab</span></h1>
-      {view && <TimeBar view={view} />}
+      {view && work.open?.kind !== "key" && <TimeBar view={view} />}
     </header>
     <div role="alert">{notice && <p class="notice">{notice}</p>}</div>
     {state.progress && <p class="notice">{state.progress}</p>}
@@ -60,7 +61,7 @@ function Workspace({ view }: { view: View }) {
   const offered = tabs.filter((tab) => view.scenario === undefined || !clusterTabs.includes(tab));
   const current = offered.includes(state.tab) ? state.tab : "Lessons";
   return <>
-    <div class="sights">
+    {work.open?.kind === "key" ? <div class="sights"><KeyRunCards run={work.keyRun} /></div> : <div class="sights">
       {view.scenario && !view.lesson && <ScenarioCard view={view} scenario={view.scenario} />}
       {hasRegions && isShown(view, "regions") && <Regions view={view} />}
       {(!hasRegions || !view.revealed.includes("regions") || isShown(view, "roles"))
@@ -71,7 +72,7 @@ function Workspace({ view }: { view: View }) {
       {isShown(view, "calls") && <Calls view={view} />}
       {isShown(view, "events") && <Notes view={view} />}
       {!isLoadRevealed && !isGuided(view) && view.loadCalls.length > 0 && <Loads view={view} group={group} />}
-    </div>
+    </div>}
     <aside tabIndex={-1} aria-label="Lessons and tools">
       <LessonCard view={view} />
       {work.open && <ChallengeCard key={work.open.name} challenge={work.open} />}
@@ -108,5 +109,5 @@ const container = document.getElementById("lab") as HTMLElement;
 container.replaceChildren();
 onChange(() => render(<Page />, container));
 addEventListener("hashchange", openAddress);
-addEventListener("keydown", handleKey);
+addEventListener("keydown", (event) => work.open?.kind !== "key" && handleKey(event));
 openAddress();

@@ -83,6 +83,7 @@ export function solve(challenge: Challenge, student: string): unknown {
     "survive-a-node": { zones: [0, 3, 0], ...quorums(2) },
     "survive-a-zone": { zones: [1, 1, 1], ...quorums(2) },
     "survive-two-nodes": { zones: [2, 1, 2], ...quorums(3) },
+    "choose-a-key": { attributes: ["shop"], suffixes: 4 },
     "fast-writes": quorums(2, 3),
     "fast-reads": { reads: "lease", leaseMs: 80 },
     "untrusted-clocks": { reads: "confirmed", acknowledge: "quorum-disk" },

@@ -1,9 +1,9 @@
 // A student's answer to a challenge, as the page stores it and a hand-in file holds it: a design, the text of a rule,
-// or the steps that break a design. Only what the challenge lets the student choose is taken from an answer.
+// a key, or the steps that break a design. Only what the challenge lets the student choose is taken from an answer.
 import { majorityDesign, parseDesign, type Design } from "../group/design.ts";
 import { isFault, parseGroupStep, type GroupStep, type Scenario } from "../group/scenario.ts";
 import { ExperimentError, listOf, objectOf } from "../run/experiment.ts";
-import type { BreakChallenge, Challenge, DesignChallenge } from "./challenge.ts";
+import type { BreakChallenge, Challenge, DesignChallenge, GroupChallenge } from "./challenge.ts";
 import { idsOf } from "./planned-runs.ts";
 import { nodesIn, type Variant } from "./variant.ts";
 
@@ -12,6 +12,7 @@ export const answerStepsMax = 20;
 const ownClient = "Cleo";
 
 export function startingAnswer(challenge: Challenge): unknown {
+  if (challenge.kind === "key") return { attributes: [challenge.attributes[0]?.name], suffixes: 1 };
   return challenge.kind === "design" ? challenge.design : challenge.kind === "rule" ? challenge.start : [];
 }
 
@@ -37,7 +38,7 @@ export function parseStepsAnswer({ design }: BreakChallenge, variant: Variant, a
 }
 
 /** Returns the run that shows an answer: the student's own for a design to break, and else one without faults. */
-export function scenarioOf(challenge: Challenge, variant: Variant, answer: unknown): Scenario {
+export function scenarioOf(challenge: GroupChallenge, variant: Variant, answer: unknown): Scenario {
   const { seed, firstNode, firstLeader, calls } = variant;
   const common: Omit<Scenario, "design"> =
     { seed, firstNode, firstLeader, steps: [{ kind: "write", at: 100 }, { kind: "read", at: 150 }] };

@@ -1,12 +1,15 @@
-// Parses a challenge, a task of the lab in which a student chooses a design, writes a rule of Raft, or breaks a flawed
-// design. The files are in packages/lab/challenges, and docs/guides/challenges.md has their format.
+// Parses a challenge, a task of the lab in which a student chooses a design or a key, writes a rule of Raft, or breaks
+// a flawed design. The files are in packages/lab/challenges, and docs/reference/lab.md has their format.
 import { parseDesign, type Design } from "../group/design.ts";
+import { parseWorkload, type Workload } from "../keys/workload.ts";
 import { compileRule, ruleNames, type RuleName } from "../rules/rules.ts";
 import {
   choiceOf, ExperimentError, integerOf, listOf, objectOf, rejectUnknownMembers, textOf,
 } from "../run/experiment.ts";
 
-export type Challenge = DesignChallenge | RuleChallenge | BreakChallenge;
+export type Challenge = GroupChallenge | KeyChallenge;
+/** A challenge that is judged by runs of one replicated group. */
+export type GroupChallenge = DesignChallenge | RuleChallenge | BreakChallenge;
 
 interface Task {
   readonly name: string;
@@ -42,6 +45,10 @@ export interface BreakChallenge extends Task {
   readonly faultsMax: number;
 }
 
+export interface KeyChallenge extends Task, Workload {
+  readonly kind: "key";
+}
+
 /** A challenge's file: its name, and its parsed YAML. */
 export interface ChallengeFile {
   readonly name: string;
@@ -68,7 +75,8 @@ function parseRange(value: unknown): readonly [number, number] {
 }
 
 function parseKind(given: Record<string, unknown>, task: Task): Challenge {
-  const kind = choiceOf("A challenge's kind", given["kind"], ["design", "rule", "break"] as const);
+  const kind = choiceOf("A challenge's kind", given["kind"], ["design", "rule", "break", "key"] as const);
+  if (kind === "key") return { ...task, kind, ...parseWorkload(given) };
   const limit = (member: string): number => integerOf(`"${member}"`, given[member], 1, 1000);
   const optional = (member: string): number | undefined => (member in given ? limit(member) : undefined);
   if (kind === "rule") {

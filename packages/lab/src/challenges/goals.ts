@@ -4,7 +4,7 @@ import { majorityDesign, type Design } from "../group/design.ts";
 import { playScenario } from "../group/play-scenario.ts";
 import type { Violation } from "../group/safety.ts";
 import { isFault, type Scenario } from "../group/scenario.ts";
-import type { BreakChallenge, Challenge, DesignChallenge } from "./challenge.ts";
+import type { BreakChallenge, DesignChallenge, GroupChallenge } from "./challenge.ts";
 import { figureEightAttempts } from "./figure-eight.ts";
 import { emptyLogRuns, faultRuns, latencyRuns, longLogRuns, lossRuns, type Setup } from "./planned-runs.ts";
 import { plannedAttempts, randomAttempts, search, variedAttempts, type Attempt } from "./search.ts";
@@ -34,7 +34,7 @@ const randomRuns = { design: 300, rule: 1200, variedRule: 2400 };
 export const prices = [2, 3, 5] as const;
 const ruleDesigns = [[1, 1, 1], [2, 2, 1]].map(majorityDesign);
 
-export function goalsOf(challenge: Challenge, variant: Variant): readonly Goal[] {
+export function goalsOf(challenge: GroupChallenge, variant: Variant): readonly Goal[] {
   switch (challenge.kind) {
     case "design": return designGoals(challenge, variant);
     case "break": return breakGoals(challenge, variant);

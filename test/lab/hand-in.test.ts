@@ -117,7 +117,58 @@ test("a teacher's file works on a static host, from a file, and in the grader", 
   assert.match(graded.stdout, /Pat O'Neil passed 2 of 2/);
   assert.match(check("pat.json").stdout, /"cheap-zones" was not graded.*--challenge-file adds your own/);
   assert.match(check("pat.json", "--challenge-file", "none.yaml").stderr, /none\.yaml cannot be read/);
+
+  writeFileSync(join(folder, "course.yaml"), body.replace("budget: 10", "budget: 8"));
+  const reviewed = check("--challenge-file", "course.yaml");
+  assert.match(reviewed.stdout, /^unsolvable +cheap-zones: .*cost at most 8.*\nsolvable +stale-follower/);
+  assert.equal(reviewed.status, 1);
+  await page.getByLabel("Open your own challenge file").setInputFiles(join(folder, "course.yaml"));
+  await page.getByRole("region", { name: "Challenge" }).getByText("No solution.").waitFor();
+  await visitor.picture("challenge-unsolvable");
   assert.deepEqual(visitor.problems, []);
+});
+
+test("a pass outlasts experiments, a reload and another browser, and is handed in with its explanation", needsBrowser, async (context) => {
+  const lab = await serveLab();
+  context.after(() => lab.close());
+  const { folder, check, report } = teacher(context);
+  const file = join(folder, "ada.json");
+  for (const colorScheme of ["dark", "light"] as const) {
+    const visitor = await lab.visitor({ viewport: { width: 1366, height: 768 }, colorScheme });
+    const { page } = visitor;
+    if (colorScheme === "dark") {
+      await visitor.open("#challenge=choose-a-key");
+      await page.getByRole("textbox", { name: "Your name", exact: true }).fill("Ada");
+      await visitor.press("Begin");
+      await page.getByRole("checkbox", { name: /^day/ }).uncheck();
+      await page.getByRole("checkbox", { name: /^shop/ }).check();
+      await visitor.choose("Suffix", "a random number from 1 to 4");
+      await visitor.press("Check");
+      await page.getByText("Your explanation").click();
+      await page.getByLabel("Why did an earlier").fill("=One key, one hash.");
+      await visitor.picture("key-passed");
+    } else {
+      await visitor.open("#challenges");
+      await page.getByLabel("Replace these answers").setInputFiles(file);
+      await visitor.press(/Choose a partition key.*check again/);
+    }
+    await visitor.choose("Suffix", "none");
+    await page.reload();
+    await visitor.press("Check");
+    assert.match(await visitor.read("Challenge"), /Not passed[^]*answer is handed in until another passes/);
+    assert.match(await visitor.read("Load"), /cannot help/);
+    await visitor.picture(`key-${colorScheme}`);
+    await assertAccessible(page, "a hot key");
+    await visitor.press("All challenges, and hand-in");
+    const [download] = await Promise.all([page.waitForEvent("download"), visitor.press("Download the hand-in file")]);
+    await download.saveAs(file);
+    assert.equal(check("ada.json", "--challenges", "choose-a-key", "--csv", "exercise-reports/ada.csv").status, 0);
+    assert.match(report("ada.csv"), /,choose-a-key explanation\r\nAda,ada.json,1,1,,,,"'=One key, one hash."/);
+    await visitor.press(/Choose a partition key/, "Return to it");
+    assert.match(await page.getByRole("status").innerText(), /^Passed/);
+    assert.deepEqual(visitor.problems, []);
+    await page.close();
+  }
 });
 
 test("a folder gives one CSV and one JUnit report, in which students' text stays text", (context) => {

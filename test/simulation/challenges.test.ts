@@ -12,6 +12,7 @@ const { startingAnswer } = await import("@azimuth/lab/challenges/answer.ts");
 const { parseChallenge } = await import("@azimuth/lab/challenges/challenge.ts");
 const { checkAnswer } = await import("@azimuth/lab/challenges/check-answer.ts");
 const { judgeAll, safetyGoal, survivalGoal } = await import("@azimuth/lab/challenges/goals.ts");
+const { reviewChallenge } = await import("@azimuth/lab/challenges/review-challenge.ts");
 const { variantOf } = await import("@azimuth/lab/challenges/variant.ts");
 const { majorityDesign } = await import("@azimuth/lab/group/design.ts");
 const { playScenario } = await import("@azimuth/lab/group/play-scenario.ts");
@@ -143,4 +144,16 @@ test("two zones, four replicas, a lease under drift and early acknowledgements e
       assert.match(refutation(named("fast-writes"), student, { commitQuorum: 2, electionQuorum: 3, acknowledge }), /is lost|were lost/);
     }
   }
+});
+
+test("a review finds a solution of each built-in challenge, and the flaws of changed ones", () => {
+  for (const challenge of challenges) assert.equal(reviewChallenge(challenge).outcome, "solvable", challenge.name);
+  for (const [name, changes, outcome] of [
+    ["survive-a-zone", { budget: 8 }, "unsolvable"],
+    ["survive-a-zone", { budget: undefined, writeMs: 10, choose: Object.keys(majorityDesign([1, 1, 1])) }, "unsolvable"],
+    ["fast-reads", { driftPercent: [90, 90] }, "unsolvable"],
+    ["fast-reads", { readMs: 50 }, "trivial"],
+    ["choose-a-key", { queriesMax: 2 }, "unsolvable"],
+    ["break-a-lease", { design: majorityDesign([1, 1, 1]) }, "unknown"],
+  ] as const) assert.equal(reviewChallenge({ ...named(name), ...changes } as Challenge).outcome, outcome, JSON.stringify(changes));
 });

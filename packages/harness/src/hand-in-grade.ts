@@ -43,3 +43,13 @@ export interface NoGrade {
   readonly kind: "unreadable" | "skipped";
   readonly sentence: string;
 }
+
+/** The result of the search for a solution of a teacher's challenge. "trivial" means that its start already passes. */
+export interface ChallengeReview {
+  readonly name: string;
+  readonly outcome: "solvable" | "unsolvable" | "trivial" | "unknown";
+  readonly sentence: string;
+}
+
+/** A request to review the challenges of a teacher's files, instead of grading. */
+export type ReviewRequest = Pick<GradeRequest, "challengeFiles">;

@@ -5,6 +5,7 @@ import { goalsOf } from "../src/challenges/goals.ts";
 import { variantOf, type Variant } from "../src/challenges/variant.ts";
 import { explanationLengthMax } from "../src/hand-in/hand-in.ts";
 import { keyGoalTitles } from "../src/keys/workload.ts";
+import { ReviewNote } from "./challenge-review.tsx";
 import {
   answerTo, cancelCheck, challenges, check, discardDraft, leaveChallenge, openChallenge, setStudent, show, work,
 } from "./challenge-store.ts";
@@ -28,6 +29,7 @@ export function ChallengeCard({ challenge }: { challenge: Challenge }) {
       <button aria-label="Leave the challenge" onClick={showList}>✕</button>
     </h2>
     <p>{challenge.task}</p>
+    <ReviewNote challenge={challenge} />
     {student === "" ? <Form verb="Begin" submit={(typed) => setStudent(typed("student"))}>
       <p class="wide quiet">Your name selects your variant of each run to break, and goes into your hand-in file.</p>
       <Field label="Your name" name="student" />

@@ -7,6 +7,7 @@ import { parseStudent, variantOf } from "../src/challenges/variant.ts";
 import { parseScenario, type Scenario } from "../src/group/scenario.ts";
 import type { KeyRun } from "../src/keys/run-workload.ts";
 import { ExperimentError } from "../src/run/experiment.ts";
+import { reviewChallenges } from "./challenge-review.tsx";
 import type { CheckerReport } from "./checker.ts";
 import { adoptFile, fetchFile, forgetFile, keptFile, type OwnChallenges } from "./own-challenges.ts";
 import { save, savedWork } from "./saved-work.ts";
@@ -37,14 +38,17 @@ setOwn(keptFile(builtIn));
 const hosted = new URLSearchParams(location.search).get("challenges");
 if (hosted !== null) await loadOwn(hosted, fetchFile(hosted));
 
-/** Adds the challenges of a file in place of the previous file's, and opens the first. */
+/** Adds the challenges of a file in place of the previous file's, reviews them, and opens the first. */
 export async function openChallengeFile(file: File): Promise<void> {
-  const first = (await loadOwn(file.name, file))?.challenges[0];
-  if (first !== undefined) openChallenge(first);
+  const own = await loadOwn(file.name, file);
+  if (own === undefined) return;
+  reviewChallenges(own.challenges);
+  openChallenge(own.challenges[0] as Challenge);
 }
 
 export function removeChallengeFile(): void {
   forgetFile();
+  reviewChallenges([]);
   setOwn(undefined);
   change({});
 }

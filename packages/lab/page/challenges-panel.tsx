@@ -1,6 +1,7 @@
 // The list of challenges with the student's progress, and the file that they hand in.
 import { parseStudent, studentLengthMax } from "../src/challenges/variant.ts";
 import { decodeHandIn, formatHandIn, handInBytesMax, parseHandIn } from "../src/hand-in/hand-in.ts";
+import { ReviewNote } from "./challenge-review.tsx";
 import {
   challenges, openChallenge, openChallengeFile, orNotice, removeChallengeFile, setStudent, work,
 } from "./challenge-store.ts";
@@ -29,6 +30,7 @@ export function ChallengesPanel() {
             : kept.includes(challenge.name) ? <small class="solved">check again</small>
             : challenge.name in answers && <small class="solved">begun</small>}
         </button>
+        <ReviewNote challenge={challenge} />
       </li>)}
     </ol>
     {work.own && <p><button class="link" onClick={removeChallengeFile}>Remove the challenges of that file</button></p>}

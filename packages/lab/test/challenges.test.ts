@@ -142,3 +142,10 @@ test("a run to break holds under another order of the same name, and under anoth
     assert.match(result.kind === "invalid" ? result.sentence : "", /only under the name for which they were made/);
   }
 });
+
+test("the note of a renamed hand-in says why its run to break does not count", async () => {
+  const challenge = breaks[0] as Challenge;
+  const text = formatHandIn({ student: "Grace M. Hopper", answers: { [challenge.name]: solve(challenge, "Grace Hopper") } });
+  const grade = await gradeHandIn(Buffer.from(text), { known: challenges, graded: breaks, check: checkAnswer });
+  assert.match(grade.kind === "graded" ? grade.notes.join() : "", /^break-asynchronous-replication: .*only under the name/);
+});

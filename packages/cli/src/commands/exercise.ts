@@ -47,7 +47,8 @@ const check = defineCommand({
   name: "exercise check",
   summary: "Grade a program by injecting faults at its calls, or the lab's hand-in files",
   details: "Runs PROGRAM in the current folder, on a temporary cluster. Without PROGRAM it runs main.py or main.mjs, " +
-    "from the folder NAME or the current one. For hand-in files it checks every answer again.\n\n" +
+    "from the folder NAME or the current one. For hand-in files it checks every answer again. With only " +
+    "--challenge-file, it checks that each challenge of that file can be solved.\n\n" +
     "Exit codes: 0 passed, 1 failed, 2 no grade.",
   arguments: [{
     ...nameArgument, optional: true,
@@ -65,6 +66,7 @@ const check = defineCommand({
     ["azimuth exercise check payment", "Grade payment/main.py or payment/main.mjs"],
     ["azimuth exercise check payment --all -- java -jar payment.jar", "Grade every scenario of a program in Java"],
     ["azimuth exercise check hand-ins", "Grade the hand-in files of a class"],
+    ["azimuth exercise check --challenge-file course.yaml", "Check your own challenges"],
   ],
   errorExitCode: 2,
   parse({ args: [name], flags, program }) {
@@ -73,6 +75,9 @@ const check = defineCommand({
       const names = challenges?.split(",").map((one) => one.trim());
       return { kind: "check-hand-ins", path: name, junit, csv, challenges: names, challengeFiles } as const;
     }
+    if (challengeFiles.length > 0 && program.length === 0 && (name ?? junit ?? csv ?? challenges) === undefined) {
+      return { kind: "check-challenges", challengeFiles } as const;
+    }
     if (challengeFiles.length > 0) throw new UsageError("--challenge-file applies only to hand-in files");
     if ((csv ?? challenges) !== undefined) throw new UsageError("--csv and --challenges apply only to hand-in files");
     return {
@@ -80,9 +85,13 @@ const check = defineCommand({
       command: program.length === 0 ? undefined : parseProgram(program), keepsGoing: all === true, junit,
     } as const;
   },
-  run: async (context, input) => (input.kind === "check-hand-ins"
-    ? (await import("../exercises/check-hand-ins.ts")).checkHandIns(context, input)
-    : (await import("../exercises/check-exercise.ts")).checkExercise(context, input)),
+  async run(context, input) {
+    if (input.kind === "check-exercise") {
+      return (await import("../exercises/check-exercise.ts")).checkExercise(context, input);
+    }
+    const { checkChallenges, checkHandIns } = await import("../exercises/check-hand-ins.ts");
+    return input.kind === "check-hand-ins" ? checkHandIns(context, input) : checkChallenges(context, input);
+  },
 });
 
 const solution = defineCommand({

@@ -6,7 +6,7 @@ import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { visible } from "@azimuth/harness/data/item.ts";
 import { exerciseNames } from "@azimuth/harness/exercise-catalog.ts";
-import type { GradedFile, GradeRequest } from "@azimuth/harness/hand-in-grade.ts";
+import type { ChallengeReview, GradedFile, GradeRequest, ReviewRequest } from "@azimuth/harness/hand-in-grade.ts";
 import { programArguments } from "@azimuth/local-cluster/installation.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -31,7 +31,7 @@ export async function checkHandIns(context: CommandContext, check: CheckHandIns)
   const [began, graded]: [number, GradedFile[]] = [now(), []];
   const isAlone = ({ file }: GradedFile): boolean => !isFolder && file === basename(path);
   const challengeFiles = check.challengeFiles.map((file) => resolve(invocation.folder, file));
-  await runGrader({ path, challenges: check.challenges, challengeFiles }, (one) => {
+  await runGrader({ path, challenges: check.challenges, challengeFiles }, (one: GradedFile) => {
     graded.push(one);
     print((isAlone(one) ? handInText(one, colour) : "") + summaryText(one, graded));
   });
@@ -56,7 +56,18 @@ export async function checkHandIns(context: CommandContext, check: CheckHandIns)
     grade.kind === "graded" && grade.challenges.some(({ outcome }) => outcome !== "passed")));
 }
 
-async function runGrader(request: GradeRequest, onGrade: (one: GradedFile) => void): Promise<void> {
+/** Prints whether each of a teacher's challenges can be solved. Returns 1 if one is flawed, or 2 if that is unknown. */
+export async function checkChallenges(context: CommandContext, request: ReviewRequest): Promise<number> {
+  const challengeFiles = request.challengeFiles.map((file) => resolve(context.invocation.folder, file));
+  const outcomes = new Set<ChallengeReview["outcome"]>();
+  await runGrader({ challengeFiles }, ({ name, outcome, sentence }: ChallengeReview) => {
+    outcomes.add(outcome);
+    context.print(`${outcome.padEnd(10)}  ${name}: ${sentence}\n`);
+  });
+  return outcomes.has("unsolvable") || outcomes.has("trivial") ? 1 : outcomes.has("unknown") ? 2 : 0;
+}
+
+async function runGrader<Line>(request: GradeRequest | ReviewRequest, onLine: (line: Line) => void): Promise<void> {
   const words = [...programArguments("grade-hand-in"), JSON.stringify(request)];
   const grader = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "pipe"] });
   let errors = "";
@@ -66,7 +77,7 @@ async function runGrader(request: GradeRequest, onGrade: (one: GradedFile) => vo
   grader.stdout.setEncoding("utf8").on("data", (text: string) => {
     const lines = (pending + text).split("\n");
     pending = lines.pop() as string;
-    for (const line of lines) onGrade(JSON.parse(line) as GradedFile);
+    for (const line of lines) onLine(JSON.parse(line) as Line);
   });
   const [code, signal] = await once(grader, "close") as [number | null, string | null];
   if (code === 2) throw new CommandError(visible(errors));

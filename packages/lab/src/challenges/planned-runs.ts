@@ -112,7 +112,7 @@ export function idsOf(setup: Pick<Setup, "design" | "firstNode">): readonly numb
 }
 
 /** Returns all subsets, the smallest first. */
-function subsets(ids: readonly number[]): readonly (readonly number[])[] {
+export function subsets(ids: readonly number[]): readonly (readonly number[])[] {
   return ids.reduce<number[][]>((sets, id) => [...sets, ...sets.map((set) => [...set, id])], [[]])
     .sort((one, other) => one.length - other.length);
 }

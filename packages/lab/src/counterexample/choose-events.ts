@@ -41,7 +41,7 @@ const eventsOnScreen = 10;
 export function chooseEvents(explained: Case): readonly Event[] {
   const { trace, violation, cause } = explained;
   const last = trace.facts.at(-1) as Fact;
-  const decisive: Event[] = cause === undefined ? waitsOf(explained) : [
+  const decisive: readonly Event[] = cause === undefined ? waitsOf(explained) : [
     { ...eventOf(cause.fact, `${cause.action}.`), kind: "decision", fact: cause.effect ?? cause.fact },
     ...(cause.others ?? []).map(({ fact, action }) => eventOf(fact, `${action}.`)),
   ];

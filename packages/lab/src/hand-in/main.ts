@@ -1,9 +1,10 @@
 // The process in which `azimuth exercise check` grades hand-in files: main.ts REQUEST, a GradeRequest as JSON. It is
 // separate from the command line, because it loads Raft with the lab's decision points. It prints one line of JSON for
 // each file, in order. If the request is invalid, it exits with 2 and one sentence. Its threads run this file, too.
+// For a ReviewRequest, it prints a line for each of the teacher's challenges instead.
 import "../bugs/load-planted.ts";
 import { isMainThread } from "node:worker_threads";
-import type { GradedFile, GradeRequest, HandInGrade } from "@azimuth/harness/hand-in-grade.ts";
+import type { GradedFile, GradeRequest, HandInGrade, ReviewRequest } from "@azimuth/harness/hand-in-grade.ts";
 import { readChallenges } from "../build/read-challenges.ts";
 import { parseChallenge, type Challenge } from "../challenges/challenge.ts";
 import { challengeFileBytesMax, parseOwnChallenges } from "../challenges/own-challenges.ts";
@@ -15,7 +16,8 @@ import { readStart, readSubmitted } from "./real-folder.ts";
 if (!isMainThread) serveChecks((await import("../challenges/check-answer.ts")).checkAnswer);
 else {
   try {
-    await gradeAll(JSON.parse(process.argv[2] ?? "") as GradeRequest);
+    const request = JSON.parse(process.argv[2] ?? "") as GradeRequest | ReviewRequest;
+    await ("path" in request ? gradeAll(request) : reviewAll(request));
   } catch (error) {
     if (!(error instanceof ExperimentError)) throw error;
     process.stderr.write(error.message);
@@ -40,6 +42,13 @@ async function gradeAll({ path, challenges: wanted, challengeFiles }: GradeReque
     return { file, grade };
   });
   for (const grade of grades) process.stdout.write(`${JSON.stringify(await grade)}\n`);
+}
+
+async function reviewAll({ challengeFiles }: ReviewRequest): Promise<void> {
+  const { reviewChallenge } = await import("../challenges/review-challenge.ts");
+  for (const challenge of knownChallenges(challengeFiles).slice(readChallenges().length)) {
+    process.stdout.write(`${JSON.stringify(reviewChallenge(challenge))}\n`);
+  }
 }
 
 function knownChallenges(files: readonly string[]): readonly Challenge[] {

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { authorityFile } from "@azimuth/foundation/tls/real-tls-folder.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
+import { collectStatus } from "@azimuth/operator/collect-status.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import { allNodesOf } from "@azimuth/operator/regions/region-sources.ts";
 import { clientEnvironment, clientVariables, powerShellEnvironment, type ClientCluster } from "./client-environment.ts";
@@ -12,6 +13,7 @@ import { connect } from "./cluster/cluster-client.ts";
 import { remoteService } from "./find-service.ts";
 import { evaluationLine, type Shell } from "./shell.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
+import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { keyFileOf } from "@azimuth/local-cluster/local-key.ts";
 import { startLocalCluster, stopLocalCluster, type StartedCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import {
@@ -42,6 +44,8 @@ export type ClusterCommand = { readonly data: string | undefined } & (
   | EnvCommand
   | { readonly kind: "stop-cluster" }
   | { readonly kind: "reset-cluster"; readonly yes: boolean });
+
+const statusMs = 1_000;
 
 /** Returns the exit code. */
 export async function runClusterCommand(context: CommandContext, command: ClusterCommand): Promise<number> {
@@ -103,7 +107,7 @@ async function start(context: CommandContext, directory: string, command: StartC
   const headline = started.alreadyRan ? alreadyRunning(started, stopLine)
     : startedText(started, { seconds, options, before });
   if (command.json) print(jsonText(summaryJson(started, directory)));
-  else print(`${headline}\n${summaryText(started, directory, context)}`);
+  else print(`${headline}\n${summaryText(started, directory, context)}${await nextSteps(started, directory, context)}`);
   if (started.silent.length > 0) warn(`Not responding yet: ${started.silent.join(", ")}. Clients are served.`);
   const unapplied = !started.alreadyRan ? [] : [
     ...unappliedOptions(options, started.cluster),
@@ -162,7 +166,6 @@ function summaryText(
   const keys = cluster.auth
     ? `  access key  ${keyId}\n  secret key  ${secret}\n  stored in   ${file}\n${strict}`
     : "  access key  none: AUTHENTICATION IS OFF, anyone who reaches the port has full access\n";
-  const line = (words: string): string => invocation.line(words, directory);
   const keyFile = keyFileOf(directory);
   const encrypted = keyFile === undefined ? "" : `  encrypted   with the key in ${keyFile}\n`;
   const trusted = ownCertificate ? `your own certificate, ${ownCertificate}`
@@ -179,16 +182,29 @@ function summaryText(
   return `
   endpoint    ${cluster.endpoint}   ${served}${others.join("")}
   console     ${cluster.console}${login}
+  lab         ${cluster.console}/lab/   lessons and challenges
+  metrics     ${cluster.console}/metrics/all   for Prometheus
 ${keys}${encrypted}  for HTTPS   ${trusted}
-${openPorts}
-Try it:
+${openPorts}`;
+}
+
+async function nextSteps(
+  { cluster }: StartedCluster, directory: string, { invocation, now }: CommandContext,
+): Promise<string> {
+  const line = (words: string): string => invocation.line(words, directory);
+  const { nodes } = await collectStatus(fetchJsonOf(directory), { ...cluster, timeoutMs: statusMs }, now());
+  // The loss of a zone without a leader would cause no election.
+  const zone = nodes.toSorted((one, other) => other.leading - one.leading)[0]?.zone ?? "az-1";
+  return `
+Open the console for a tour of the router, the ring, Raft and splits. Or try it here:
 
   ${evaluationLine(invocation.shell, line("env"))}
   aws dynamodb list-tables --endpoint-url ${cluster.endpoint}
+  ${line("explain --last")}
 
-Break it:     ${line("kill az-2")}
+Break it:     ${line(`kill ${zone}`)}     (causes an election)
 Inspect it:   ${line("status")}
-Repair it:    ${line("restart az-2")}
+Repair it:    ${line(`restart ${zone}`)}
 Stop it:      ${line("stop")}
 Delete it:    ${line("reset")}     (stops it first)
 `;

@@ -66,7 +66,8 @@ function programHelp(set: CommandSet, { heading, list, paragraph }: Layout): rea
   return [
     "azimuth: a local DynamoDB-compatible cluster for fault injection and chaos testing\n" +
       `${heading("Usage")} azimuth COMMAND [options]\n` +
-      paragraph("Run `azimuth COMMAND --help` for the options and examples of a command."),
+      paragraph("Run `azimuth COMMAND --help` for the options and examples of a command. A cluster's console has " +
+        "a tour, lessons and challenges at /lab/, and Prometheus metrics at /metrics/all."),
     ...Object.entries(set.groups).map(([title, names]) =>
       list(title, names.map((name) => [name, summaryOf(name)]), width)),
     list("Options", options, width),

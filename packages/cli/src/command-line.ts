@@ -6,8 +6,9 @@ import { CommandError, UsageError } from "./command-error.ts";
 import { commandSet, type CommandInput } from "./commands/all-commands.ts";
 import type { CommandContext } from "./context.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
-import type { CommandDefinition, ParsedWords } from "./parser/definition.ts";
+import { findCommand, type CommandDefinition, type ParsedWords } from "./parser/definition.ts";
 import { helpText } from "./parser/help.ts";
+import { findKeptFlags } from "./parser/npm-flags.ts";
 import { parseInput, parseWords, type ParsedLine } from "./parser/parse-words.ts";
 import { findSettingsFile, readsSettings } from "./settings/settings-flags.ts";
 
@@ -31,6 +32,10 @@ export function parseCommandLine(words: readonly string[]): Command {
 /** Runs a command line, reports any error, and resolves to the exit code. */
 export async function runCommandLine(context: CommandContext, words: readonly string[]): Promise<number> {
   const usageExitCode = context.invocation.isNpmScript ? 1 : 2;
+  const script = context.invocation.isNpmScript ? findCommand(commandSet, words[0] ?? "") : undefined;
+  const kept = script && findKeptFlags(script, context.environment);
+  if (kept !== undefined) context.warn(kept.message);
+  if (kept?.hasStrayValue) return usageExitCode;
   const line = await parseWithSettings(context.invocation.folder, words).catch(invalidLine);
   if (line.kind === "usage-error") {
     context.warn(line.message);

@@ -139,6 +139,17 @@ test("a mistyped command or flag gets a suggestion", () => {
   })) assert.deepEqual(parse(line), { kind: "usage-error", message });
 });
 
+test("a missing flag or subcommand, a flag's other name and a client's request each get a hint", () => {
+  for (const [line, hint] of Object.entries({
+    "add-node az-1": "Did you mean --zone az-1?", "env powershell": "Did you mean --shell powershell?",
+    "status json": "Did you mean --json?", "status x": "Too many arguments. Usage",
+    "drill zone-loses-power": "`azimuth drill run zone-loses-power`", "exercise payment": "`azimuth exercise check payment`",
+    "fault az-1": "fault needs one of: kill",
+    "start --partition-size 1": "Did you mean --partition-mb?", "start --nodes 2": "Did you mean --nodes-per-zone?",
+    "put Music": "aws dynamodb put-item", "GetItem --table-name Music": "aws dynamodb get-item",
+  })) assert.ok(JSON.stringify(parse(line)).includes(hint), `${line}: ${JSON.stringify(parse(line))}`);
+});
+
 test("an invalid value of a fault names its flag", () => {
   assert.match(JSON.stringify(parse("delay az-1 --ms 5 --jitter-ms -1")), /"--jitter-ms of .*delay.* must be a number/);
 });

@@ -10,6 +10,7 @@ import { parseServiceFlags, serviceFlags } from "./service-flags.ts";
 
 export const drill: ParentCommand = {
   name: "drill",
+  usualCommand: "run",
   summary: "Run a chaos experiment that passes or fails",
   details: "A drill is a YAML file with a workload, a schedule of faults and assertions. See docs/guides/drills.md.",
 };

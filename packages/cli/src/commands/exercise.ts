@@ -6,6 +6,7 @@ import { jsonFlag, parseProgram } from "./common.ts";
 
 export const exercise: ParentCommand = {
   name: "exercise",
+  usualCommand: "check",
   summary: "Write a small program, and have it graded under faults",
   details: "Each exercise has a task, a starter that works until something fails, and a solution. " +
     "See docs/guides/exercises.md.",

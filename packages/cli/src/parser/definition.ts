@@ -80,6 +80,8 @@ export interface ParentCommand {
   readonly name: string;
   readonly summary: string;
   readonly details: string;
+  /** The subcommand that is suggested when an argument stands in its place. */
+  readonly usualCommand?: string;
 }
 
 /** All commands of the program, and how the top-level help arranges them. */

@@ -4,6 +4,7 @@ import { Command, CommanderError, Option } from "commander";
 import { UsageError } from "../command-error.ts";
 import { findFlag, subcommandsOf, type CommandDefinition, type CommandSet, type ParsedWords } from "./definition.ts";
 import { usageOf } from "./help.ts";
+import { hintForClientCommand, hintForMissingSubcommand, hintForSurplusArgument, hintForUnknownFlag } from "./hints.ts";
 import { findAnyFlag, splitWords, type SplitWords } from "./split-words.ts";
 
 export type ParsedLine =
@@ -84,22 +85,25 @@ function readFlags(set: CommandSet, definition: CommandDefinition, words: readon
     parser.parse(words, { from: "user" });
     return values;
   } catch (error) {
-    throw error instanceof CommanderError ? new UsageError(explain(set, definition, error)) : error;
+    throw error instanceof CommanderError ? new UsageError(explain(set, definition, error, parser.args)) : error;
   }
 }
 
-function explain(set: CommandSet, command: CommandDefinition, error: CommanderError): string {
+function explain(set: CommandSet, command: CommandDefinition, error: CommanderError, args: readonly string[]): string {
   const [, quoted = ""] = /'([^]*)'/.exec(error.message) ?? [];
   const usage = `Usage: ${usageOf(command)}`;
   if (error.code === "commander.missingArgument") return `${quoted} is missing. ${usage}`;
-  if (error.code === "commander.excessArguments") return `Too many arguments. ${usage}`;
+  if (error.code === "commander.excessArguments") {
+    const meant = hintForSurplusArgument(command, args[command.arguments?.length ?? 0] ?? "");
+    return `Too many arguments. ${meant === undefined ? "" : `${meant} `}${usage}`;
+  }
   if (error.code !== "commander.unknownOption") return error.message.replace(/^error: /, "");
   const flag = nameOf(quoted);
   if (findFlag(command, flag) !== undefined) return `${flag} takes no value`;
   const all = set.commands.filter((each) => findFlag(each, flag) !== undefined).map(({ name }) => name);
   // "fault cut" is the same command as "cut".
   const owners = all.filter((name) => !all.some((other) => name.endsWith(` ${other}`)));
-  const hint = suggestionIn(error) ?? `See \`azimuth ${command.name} --help\``;
+  const hint = suggestionIn(error) ?? hintForUnknownFlag(command, flag) ?? `See \`azimuth ${command.name} --help\``;
   if (owners.length === 0) return `Unknown option ${flag}. ${hint}`;
   if (owners.length > ownersShownMax && ["start", "serve", "run"].every((name) => owners.includes(name))) {
     return `${command.name} has no option ${flag}. It applies when a cluster starts: give it to \`azimuth start\`, ` +
@@ -112,6 +116,8 @@ function explain(set: CommandSet, command: CommandDefinition, error: CommanderEr
 function unknownCommand(set: CommandSet, { path, flags }: SplitWords): UsageError {
   const parent = set.parents.find(({ name }) => name === path[0])?.name;
   const see = `See \`azimuth ${parent === undefined ? "" : `${parent} `}--help\``;
+  const forClient = hintForClientCommand(path[0] ?? "");
+  if (forClient !== undefined) return new UsageError(`Unknown command "${path[0]}". ${forClient}`);
   // The value of a mistyped flag looks like a command, so the flag is reported first.
   const unknownFlag = flags.map(nameOf).find((flag) => findAnyFlag(set, flag) === undefined);
   if (unknownFlag !== undefined) {
@@ -128,7 +134,8 @@ function unknownCommand(set: CommandSet, { path, flags }: SplitWords): UsageErro
   }
   const parser = silentCommand();
   for (const name of names.filter((each) => /^[a-z-]+$/.test(each))) parser.command(name);
-  return new UsageError(`Unknown command "${path.join(" ")}". ${suggest(parser, ["--", typed]) ?? see}`);
+  const hint = parent === undefined ? see : hintForMissingSubcommand(set, parent, typed);
+  return new UsageError(`Unknown command "${path.join(" ")}". ${suggest(parser, ["--", typed]) ?? hint}`);
 }
 
 /** Returns commander's suggestion for words that the parser rejects. */

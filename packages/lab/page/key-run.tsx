@@ -2,7 +2,7 @@
 import { partitionCeiling } from "@azimuth/capacity/partition-meter.ts";
 import { useState } from "preact/hooks";
 import type { KeyRun, PartitionLoad } from "../src/keys/run-workload.ts";
-import { describeKey, formatCount, runMinutes } from "../src/keys/workload.ts";
+import { describeKey, describeValue, formatCount, runMinutes } from "../src/keys/workload.ts";
 import { LoadBar, LoadLegend } from "./loads.tsx";
 
 const capacity = partitionCeiling.writeUnits;
@@ -27,7 +27,7 @@ export function KeyRunCards({ run }: { run: KeyRun | undefined }) {
           </button>)}
       </div>}
     </section>
-    {run && <MinuteLoads minute={selected + 1} loads={run.minutes[selected] ?? []} />}
+    {run && <MinuteLoads run={run} minute={selected + 1} />}
   </>;
 }
 
@@ -39,7 +39,8 @@ function Ranges({ loads }: { loads: readonly PartitionLoad[] }) {
   </span>;
 }
 
-function MinuteLoads({ minute, loads }: { minute: number; loads: readonly PartitionLoad[] }) {
+function MinuteLoads({ run, minute }: { run: KeyRun; minute: number }) {
+  const loads = run.minutes[minute - 1] ?? [];
   const scale = Math.max(1.2 * capacity, ...loads.map(({ offered }) => offered));
   return <section class="card loads key-loads" aria-label="Load" tabIndex={0}>
     <h2>Load <small>per second, in minute {minute}</small></h2>
@@ -51,7 +52,7 @@ function MinuteLoads({ minute, loads }: { minute: number; loads: readonly Partit
         <th>{id}</th>
         <td><LoadBar served={offered - throttled} throttled={throttled} capacity={capacity} scale={scale} /></td>
         <td>{formatCount(offered - throttled)}</td><td>{formatCount(Math.ceil(throttled))}</td>
-        <td><code>{busiest.key}</code></td><td>{formatCount(busiest.offered)}</td>
+        <td>{describeValue(run.key, busiest.key)}</td><td>{formatCount(busiest.offered)}</td>
         <td>{splitAt ? `at ${splitAt.slice(0, 4)}…` : throttled > 0 ? <b>cannot help</b> : "no"}</td>
       </tr>)}</tbody>
     </table>

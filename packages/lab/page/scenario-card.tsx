@@ -57,13 +57,14 @@ function DecisionSummary(props: { decision: Decision; tone: string }) {
 }
 
 function MarkedRule({ parts, holds }: NonNullable<Decision["evaluation"]>) {
-  const reasons = parts.flatMap(({ reason }) => reason ?? []);
+  const reasons = parts.flatMap(({ reason }) => reason ?? [])
+    .map((reason, position) => <>{position > 0 && ", "}<b class="unbroken">{reason}</b></>);
   const marked = parts.map(({ text, reason }) => (reason === undefined ? text : <mark title={reason}>{text}</mark>));
   const hasFraction = parts.some(({ text, reason }) => text.includes("/") && reason?.includes("."));
   return <p>
     With these inputs, the rule <code>{marked}</code> is <b>{String(holds)}</b>.
     {reasons.length > 0
-      && <> The marked {reasons.length === 1 ? "part" : "parts"} decided: <b>{reasons.join(", ")}</b>.</>}
+      && <> The marked {reasons.length === 1 ? "part" : "parts"} decided: {reasons}.</>}
     {hasFraction && !holds && " Division does not round; floor(x) rounds down."}
   </p>;
 }

@@ -91,9 +91,9 @@ function lastOrderShown({ trace, violation, evidence }: Case, decisive: readonly
   return attempt?.order ?? Infinity;
 }
 
-/** Returns why each call waited, in a run in which nothing but the design can have delayed it. */
+/** Returns why each call waited, in a run that measures latency: one with nothing but calls to the leader. */
 function waitsOf({ trace, violation }: Case): readonly Event[] {
-  if (violation !== undefined || trace.run.steps.some(isFault)) return [];
+  if (violation !== undefined || trace.run.steps.some((step) => isFault(step) || "node" in step)) return [];
   return trace.all("responded").flatMap(({ call, node, result }): Event[] => {
     const text = typeof result === "string" ? undefined : describeWait(trace.run, call);
     const at = call.at + timing.inZoneMs;

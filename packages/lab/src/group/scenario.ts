@@ -125,7 +125,7 @@ export function describeStep(step: GroupStep): string {
     case "kill": return `${nodes} ${has} no power${lasting}`;
     case "cut": return `${nodes} ${is} cut off from ${step.from ? namesOf(step.from) : "the others"}${lasting}`;
     case "pause": return `${nodes} ${is} paused${lasting}`;
-    case "slow-disk": return `${nodes} ${has} a slow disk${lasting} (a sync takes ${timing.slowSyncMs} ms)`;
+    case "slow-disk": return `${nodes} ${has} a slow disk${lasting} (a sync begun then takes ${timing.slowSyncMs} ms)`;
     case "slow-clock": return `The clock of ${nodes} runs ${step.percent} % slow${lasting}`;
   }
 }

@@ -3,9 +3,9 @@ import { partitionCeiling } from "@azimuth/capacity/partition-meter.ts";
 import type { Judgement } from "../challenges/goals.ts";
 import { counted } from "../view/words.ts";
 import type { KeyRun, PartitionLoad } from "./run-workload.ts";
-import { formatCount, type KeyChoice, type Workload } from "./workload.ts";
+import { describeValue, formatCount, type KeyChoice, type Workload } from "./workload.ts";
 
-export function judgeWrites({ minutes }: KeyRun): Judgement {
+export function judgeWrites({ key, minutes }: KeyRun): Judgement {
   const last = minutes.at(-1) as readonly PartitionLoad[];
   const worst = last.reduce((one, other) => (other.throttled > one.throttled ? other : one));
   if (worst.throttled === 0) {
@@ -16,12 +16,12 @@ export function judgeWrites({ minutes }: KeyRun): Judgement {
   }
   const total = formatCount(Math.ceil(last.reduce((sum, { throttled }) => sum + throttled, 0)));
   const splits = last.length === 1 ? "The partition never split, and" : `After ${counted(last.length - 1, "split")},`;
-  return { isMet: false, sentence: `${splits} ${total} writes/s are still throttled. ${causeOfThrottling(worst)}` };
+  return { isMet: false, sentence: `${splits} ${total} writes/s are still throttled. ${describeCause(key, worst)}` };
 }
 
-function causeOfThrottling({ id, busiest, splitAt }: PartitionLoad): string {
+function describeCause(key: KeyChoice, { id, busiest, splitAt }: PartitionLoad): string {
   const { writeUnits } = partitionCeiling;
-  const load = `The key "${busiest.key}" alone gets ${formatCount(busiest.offered)} writes/s`;
+  const load = `The key "${describeValue(key, busiest.key)}" alone gets ${formatCount(busiest.offered)} writes/s`;
   if (busiest.offered > writeUnits) {
     return `${load}. A partition serves ${formatCount(writeUnits)}, and no split divides one key.`;
   }

@@ -72,6 +72,11 @@ export function describeKey({ attributes, suffixes }: KeyChoice): string {
   return [...attributes, ...suffixes > 1 ? [`(1 to ${suffixes})`] : []].join("#");
 }
 
+/** Names the parts of a key's value: "17#2" becomes "shop 17, suffix 2". */
+export function describeValue({ attributes }: KeyChoice, value: string): string {
+  return value.split("#").map((part, position) => `${attributes[position] ?? "suffix"} ${part}`).join(", ");
+}
+
 export function keyGoalTitles({ readBy, queriesMax }: Workload): { readonly writes: string; readonly reads: string } {
   return {
     writes: `No write is throttled in minute ${runMinutes}`,

@@ -101,7 +101,10 @@ test("the commands start, extend and stop a cluster in memory, and refuse to enc
   const key = ["--key-file", join(folder, "unused-key")];
   context.after(() => azimuth("stop", ...data));
   await assert.rejects(azimuth("start", "--in-memory", ...key, ...data), /--in-memory stores no data on disk/);
-  assert.match(await azimuth("start", "--in-memory", ...data), /3 storage nodes in 3 zones, in one process, in memory/);
+  const started = await azimuth("start", "--in-memory", ...data);
+  assert.match(started, /3 storage nodes in 3 zones, in one process, in memory[^]*\/lab\/[^]*\/metrics\/all[^]*tour[^]*explain --last/);
+  const { nodes } = JSON.parse(await azimuth("status", "--json", ...data)) as { nodes: { zone: string; leading: number }[] };
+  assert.equal(/kill (\S+)/.exec(started)?.[1], nodes.find(({ leading }) => leading > 0)?.zone);
   await assert.rejects(startCluster({ inMemory: true, directory: data[1]! }), /A cluster is already running in/);
   await assert.rejects(azimuth("encrypt", ...key, ...data), /has no data on disk to encrypt/);
   assert.match(await azimuth("add-node", "--zone", "az-1", ...data), /node-4 is running in az-1/);

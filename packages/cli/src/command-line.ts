@@ -35,7 +35,7 @@ export async function runCommandLine(context: CommandContext, words: readonly st
   const script = context.invocation.isNpmScript ? findCommand(commandSet, words[0] ?? "") : undefined;
   const kept = script && findKeptFlags(script, context.environment);
   if (kept !== undefined) context.warn(kept.message);
-  if (kept?.hasStrayValue) return usageExitCode;
+  if (kept?.isValueAnArgument) return usageExitCode;
   const line = await parseWithSettings(context.invocation.folder, words).catch(invalidLine);
   if (line.kind === "usage-error") {
     context.warn(line.message);

@@ -1,4 +1,4 @@
-// Hints for a command line whose mistake is not one of spelling: a missing flag name or subcommand, a flag under
+// Hints for a command line whose error is not one of spelling: a missing flag name or subcommand, a flag under
 // another name, or a request that belongs to a DynamoDB client.
 import { subcommandsOf, type CommandDefinition, type CommandSet } from "./definition.ts";
 

@@ -6,7 +6,7 @@ import type { CommandDefinition } from "./definition.ts";
 export interface KeptFlags {
   readonly message: string;
   /** Whether the value of a flag has become an argument, so the command would do something else. */
-  readonly hasStrayValue: boolean;
+  readonly isValueAnArgument: boolean;
 }
 
 export function findKeptFlags({ name, flags }: CommandDefinition, environment: Environment): KeptFlags | undefined {
@@ -18,6 +18,6 @@ export function findKeptFlags({ name, flags }: CommandDefinition, environment: E
   return {
     message: `npm did not pass on ${kept.map(([flag]) => `--${flag}`).join(", ")}. Put -- before the options: ` +
       `\`npm ${name === "start" ? name : `run ${name}`} -- ${usage}\`.`,
-    hasStrayValue: kept.some(([flag, { value }]) => value !== undefined && settingOf(flag) === "true"),
+    isValueAnArgument: kept.some(([flag, { value }]) => value !== undefined && settingOf(flag) === "true"),
   };
 }

@@ -48,11 +48,7 @@ const fixBySdk: Readonly<Record<SdkName, (timeouts: Timeouts) => string>> = {
   "boto3": ({ waitMs }) => "In boto3 or botocore, create the client or resource with a timeout and one retry: " +
     `\`config=Config(connect_timeout=${waitMs / 1000}, read_timeout=${waitMs / 1000}, retries=${botocoreRetries})\`. ` +
     "It needs `from botocore.config import Config`.",
-  "JavaScript": ({ waitMs, backoffMs }) =>
-    "In the SDK for JavaScript v3 (3.521 or later), create the DynamoDB client with a timeout and one retry: " +
-    `\`{ requestHandler: { connectionTimeout: ${waitMs}, requestTimeout: ${waitMs}, socketTimeout: ${waitMs}, ` +
-    `throwOnRequestTimeout: true }, retryStrategy: new ConfiguredRetryStrategy(2, ${backoffMs}) }\`. ` +
-    'Install @smithy/util-retry, and add `import { ConfiguredRetryStrategy } from "@smithy/util-retry"`.',
+  "JavaScript": javaScriptFix,
   "JavaScript v2": ({ waitMs, backoffMs }) =>
     "In the SDK for JavaScript v2, create the DynamoDB client or DocumentClient with a timeout and one retry: " +
     `\`{ httpOptions: { connectTimeout: ${waitMs}, timeout: ${waitMs} }, maxRetries: 1, ` +
@@ -80,6 +76,27 @@ const fixBySdk: Readonly<Record<SdkName, (timeouts: Timeouts) => string>> = {
   ".NET": ({ callMs }) => "In the SDK for .NET, pass each asynchronous call the token of a new " +
     `CancellationTokenSource with a timeout of ${callMs} ms.`,
 };
+
+/** The longest pause before the first retry of a throttled call, and the time for the two requests around it. */
+const throttledRetryMs = 1050;
+const attemptMsMin = 400;
+
+/**
+ * Keeps the SDK's backoff if the limit has room for it. ConfiguredRetryStrategy would be shorter than a strategy in
+ * full, but its package must be installed, and a new version of it makes every call of an older SDK throw.
+ */
+function javaScriptFix({ limitMs, waitMs, backoffMs }: Timeouts): string {
+  const roomMs = Math.floor(limitMs - throttledRetryMs);
+  const strategy = "retryStrategy: { recordSuccess() {}, " +
+    "acquireInitialRetryToken: async () => ({ getRetryCount: () => 0, getRetryDelay: () => 0 }), " +
+    "async refreshRetryTokenForRetry(token, { errorType }) { " +
+    'if (token.getRetryCount() > 0 || errorType === "CLIENT_ERROR") throw new Error("No retry"); ' +
+    `return { getRetryCount: () => 1, getRetryDelay: () => ${backoffMs} }; } }`;
+  const [ms, retries] = roomMs >= attemptMsMin ? [Math.min(waitMs, roomMs), "maxAttempts: 2"] : [waitMs, strategy];
+  return "In the SDK for JavaScript v3 (3.521 or later), create the DynamoDB client with a timeout and one retry: " +
+    `\`{ requestHandler: { connectionTimeout: ${ms}, requestTimeout: ${ms}, socketTimeout: ${ms}, ` +
+    `throwOnRequestTimeout: true }, ${retries} }\`. Omit throwOnRequestTimeout if TypeScript rejects it.`;
+}
 
 /** A model's `max_retry_attempts` cannot shorten the backoff, and also limits the retries of unprocessed items. */
 function pynamoDbFix({ waitMs }: Timeouts): string {

@@ -151,7 +151,7 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_REDIRECT_HOSTS: "The regular expression for the hosts whose requests they send there.",
       AZIMUTH_REDIRECT_EXCEPT: "The hosts and ports that they leave alone, because these lead to the cluster.",
       AZIMUTH_TESTS: "The folder through which `explore` selects tests and learns their results.",
-      AZIMUTH_STACKS: "In an instance of a drill: the project's folder. It makes the hooks send the stack of each call.",
+      AZIMUTH_STACKS: "In an instance of a drill: the project's folder. The hooks then send the stack of each call.",
       AZIMUTH_SERVICE_PORTS: "Under `explore --service`: the port of the service, and the one to which it is moved.",
       AZIMUTH_KEEP_GOING: "Under `explore`: makes Go and Maven go on after a failed test.",
       AZIMUTH_GO_TEST: "Under `explore`: keeps a process that a Go test starts from reporting results.",

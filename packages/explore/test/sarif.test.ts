@@ -49,6 +49,9 @@ test("the message links to every frame of the stack", () => {
 test("a finding without a line is placed at a test's file, and never at a folder", () => {
   const inFile = runOf([{ ...withoutLine, tests: ["store::TestPut", "bank.test.js::deposits"] }]);
   assert.equal(inFile.results[0].locations[0].physicalLocation.artifactLocation.uri, "shop/bank.test.js");
+  const faults = withoutLine.faults.map((fault) => ({ ...fault, call: { ...call, site: { id: "s", file: null, line: null } } }));
+  assert.deepEqual(runOf([{ ...withoutLine, faults, tests: ["bank.test.js::deposits"] }]).results[0].locations,
+    inFile.results[0].locations);
   const inFolder = runOf([{ ...withoutLine, tests: [".::deposits"] }]);
   assert.deepEqual(inFolder.results, []);
   assert.match(inFolder.invocations[0].toolExecutionNotifications[0].message.text, /The data differs/);

@@ -21,12 +21,13 @@ export function exploreSarif({ findings, error }: Pick<ExploreReport, "findings"
 function problemOf(finding: ExploreFinding, { replayCommand, isFile }: SarifOptions): SarifProblem {
   const { id, key, level, summary, fix, faults, stack, tests = [], isAccepted } = finding;
   const { kind = "no-fault", description: fault, call } = faults.at(-1) ?? {};
+  const site = call?.site?.file ? { file: call.site.file, line: call.site.line ?? 1 } : undefined;
   return {
     key, kind, fix, isAccepted, check: replayCommand(id), level: level === "violation" ? "error" : "warning",
     title: `${kind}: ${fault ?? "the outcome is wrong without a fault"}`,
     description: fault === undefined ? "The outcome is wrong although no fault was injected."
       : `The outcome is wrong, or differs from that of a run without faults, after this fault: ${fault}.`,
-    summary: `${faultsText(finding)}: ${summary}`, places: [{ site: call?.site, stack }],
+    summary: `${faultsText(finding)}: ${summary}`, places: [{ site, stack }],
     test: tests[0], file: tests.flatMap((test) => /^(.+?)::/.exec(test)?.[1] ?? []).find(isFile),
   };
 }

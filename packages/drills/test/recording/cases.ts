@@ -18,6 +18,7 @@ export interface Case {
 export const root = join(import.meta.dirname, "../../../..");
 
 const read = ["GET /things/{id}"];
+const write = ["PUT /things/{id}"];
 const verified = [{ send: "PUT /things/{id}", verify: "GET /things/{id}" }];
 const basket = program("basket", ["lost-responses"], {
   requests: ["POST /by-path/{id}", { send: "POST /by-cookie", headers: { Cookie: "basket={id}" } }], rate: 20,
@@ -49,6 +50,16 @@ export const caseByName: Readonly<Record<string, Case>> = {
   "shop-unfenced-lease": shop("unfenced-lease", ["az-1-paused"]),
   "shop-dead-worker": shop("dead-worker", ["errors"]),
   "shop-no-cache-timeout": shop("no-cache-timeout", ["az-2-loses-power"], { file: "system" }),
+  "shop-correct": shop("", ["az-1-loses-power", "lost-responses", "silence"]),
+
+  // These use the SDK for JavaScript.
+  "no-timeout": program("no-timeout", ["silence"], { requests: [...read, ...write] }),
+  "retried-add": program("retried-add", ["lost-responses"], { requests: ["PUT /credits/{id}"] }),
+  "own-condition": program("own-condition", ["lost-responses"], { requests: write, headers: { "x-user": "ada" } }),
+  "error-as-absence": program("error-as-absence", ["errors", "access-denied"], { requests: ["GET /account", "GET /product"] }),
+  "no-response": program("no-response", ["access-denied"], { requests: read }),
+  "crash": program("crash", ["access-denied"], { requests: read }),
+  "unprocessed-items": program("unprocessed-items", ["partial-batches"], { requests: write }),
 
   // Record these while other programs keep every CPU busy.
   "busy-before-fault": basket,

@@ -47,12 +47,12 @@ export function problemLines(problem: Shown, { colour, columns }: ProblemStyle):
   const heading = `${String(number).padEnd(numberWidth)}${isAccepted ? "Accepted: " : ""}${visible(title)}`;
   const first = `${isAccepted ? heading : paint(heading, "bold")}   ${visible(placeText(place))}`.trimEnd();
   if (isAccepted) return [first];
-  const { stack = [] } = place;
+  const stack = [...new Set(place.stack?.map(lineText))];
   const wrapped = (text: string): readonly string[] =>
     wrap(text, Math.max(widthMin, (columns ?? Infinity) - numberWidth - labelWidth - 1));
   const parts: readonly (readonly [label: string, lines: readonly string[]])[] = [
     [effect, wrapped(`${summary} ${occurrenceText(problem)}`)],
-    ["Stack", stack.length < 2 ? [] : wrapped(stack.slice(0, framesShown).map(lineText).join(" < "))],
+    ["Stack", stack.length < 2 ? [] : wrapped(stack.slice(0, framesShown).join(" < "))],
     ["Also", wrapped(others.map(placeText).join("; "))],
     ["Output", output?.replaceAll("\t", "  ").split("\n") ?? []],
     ["Fix", wrapped(fix)], ["Check", check ? [check] : []],

@@ -111,8 +111,12 @@ export class RequestCalls {
 
   #findUsual(samples: readonly Served[]): readonly ProgramCall[] {
     const lists = samples.map((served) => this.#candidatesOf(served));
-    return [...Map.groupBy(lists.flat(), ({ origin }) => origin)].flatMap(([origin, own]) => own.slice(0,
-      percentileOf(lists.map((list) => list.filter((call) => call.origin === origin).length), unusualPercentMax)));
+    return [...Map.groupBy(new Set(lists.flat()), ({ origin }) => origin)].flatMap(([origin, own]) => {
+      const counts = lists.map((list) => list.filter((call) => call.origin === origin).length);
+      // Concurrent requests see each other's calls, which the average counts only once.
+      const average = Math.max(1, Math.round(own.length / samples.length));
+      return own.slice(0, Math.min(average, percentileOf(counts, unusualPercentMax) ?? 0));
+    });
   }
 
   #valuesIn(call: ProgramCall): readonly string[] {

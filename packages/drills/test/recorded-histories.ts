@@ -3,10 +3,12 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
+import { rowText, summaryText } from "../src/all/all-text.ts";
 import { verdictText } from "../src/report/report-text.ts";
 import { buildVerdict } from "../src/verdict/build-verdict.ts";
 import type { History } from "../src/verdict/history.ts";
 import { readHistory } from "../src/verdict/history-file.ts";
+import { allOfVerdicts } from "./all-result.ts";
 import { caseByName } from "./recording/cases.ts";
 
 export const historiesFolder = join(import.meta.dirname, "histories");
@@ -22,5 +24,12 @@ export function readCase(name: string): Promise<readonly History[]> {
 }
 
 export function caseText(histories: readonly History[]): string {
-  return histories.map((history) => `==== ${history.drill.name}\n${verdictText(buildVerdict(history), { colour: false })}`).join("\n");
+  const [verdicts, style] = [histories.map(buildVerdict), { colour: false }];
+  const all = allOfVerdicts(verdicts);
+  return [
+    "==== all", ...all.scenarios.map((result) => rowText(result, style)), summaryText(all, style),
+    // Accepted files contain these keys, so a change of one is an incompatibility.
+    ...all.problems.map(({ kind, keys }) => `key of ${kind}: ${keys.join()}`),
+    ...verdicts.map((verdict) => `==== ${verdict.drill.name}\n${verdictText({ ...verdict, problems: [] }, style)}`),
+  ].join("\n");
 }

@@ -8,7 +8,7 @@ import type { CauseGroup } from "../users/find-causes.ts";
 import { timeoutFailures } from "../users/user-assertions.ts";
 import type { Cause } from "../users/users-summary.ts";
 import type { AssertionResult } from "../verdict/assertion-result.ts";
-import { diagnoseDatabaseHang, diagnoseDependencyHang } from "./diagnose-hang.ts";
+import { diagnoseDatabaseHang, diagnoseDependencyHang, lackOfCapacity } from "./diagnose-hang.ts";
 import { diagnoseAbsence, diagnoseCrash, diagnoseEarlyHealth, diagnoseHealthCheck } from "./diagnose-instances.ts";
 import { callerOf, impairedBackendOf, isMost, type ProblemEvidence } from "./problem-evidence.ts";
 import type { Diagnosis } from "./problem-kinds.ts";
@@ -70,9 +70,10 @@ function diagnose(failure: Failure): Diagnosis {
   const { evidence, assertion: { kind }, requests, group } = failure;
   const isAbsence = kind === "userRecovery" && Boolean(evidence.users.absent?.length);
   const mayHaveCrashed = kind === "crashes" || isAbsence || exitCauses.includes(group?.cause);
-  return (mayHaveCrashed ? diagnoseCrash(evidence) : undefined) ??
-    (isAbsence && !connectionCauses.includes(group?.cause) ? diagnoseAbsence(evidence) : undefined) ??
-    diagnoseEarlyHealth(evidence, requests) ?? diagnoseWaiting(failure) ?? diagnoseCause(failure);
+  // An instance with a backlog or without its connection fails its health check as a consequence.
+  const isOwnAbsence = isAbsence && group?.cause !== "retry storm" && !connectionCauses.includes(group?.cause);
+  return (mayHaveCrashed ? diagnoseCrash(evidence) : undefined) ?? diagnoseEarlyHealth(evidence, requests) ??
+    diagnoseWaiting(failure) ?? (isOwnAbsence ? diagnoseAbsence(evidence) : diagnoseCause(failure));
 }
 
 /** A fault on calls takes no capacity away, so a queue then consists of requests that wait behind those calls. */
@@ -101,8 +102,7 @@ function diagnoseCause(failure: Failure): Diagnosis {
       return { ...common, kind: "retry-storm", places: usualPlacesOf(failure), fix: "The service starts work again " +
         "while earlier attempts still wait. Leave retries to the SDK, or cancel an attempt before the next begins." };
     case "queue":
-      return { ...common, kind: "capacity", fix: "Give each instance half as much capacity again, so that two can " +
-        "do the work of three, and respond with 503 at once when its queue is long." };
+      return { ...common, ...lackOfCapacity(service) };
     case "failover":
       return { ...common, kind: "single-instance",
         fix: "Let every instance serve by itself, or shorten the time until another one takes over." };
@@ -123,7 +123,7 @@ function diagnoseCause(failure: Failure): Diagnosis {
 
 const callFixes = {
   "failed calls": "Let the SDK retry these calls with backoff, or serve the request without them.",
-  "slow calls": "The service gives up on calls that are only slow. Retry them within the time that users wait.",
+  "slow calls": "These calls were slow, but none outlasted its user. Make fewer of them in turn, or lower the rate.",
   "rejected calls": "Handle that error. If the retry of an applied write causes it, make the write idempotent.",
   "stale reads": "Set `ConsistentRead` to true for what was just written, or use the result of the write itself.",
 } as const;

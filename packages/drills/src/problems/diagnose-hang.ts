@@ -12,6 +12,25 @@ import { durationOf, type Timed } from "../verdict/raised-latency.ts";
 import { callerOf, isMost, type ProblemEvidence } from "./problem-evidence.ts";
 import type { Diagnosis } from "./problem-kinds.ts";
 
+/** How requests spent their time during the faults. */
+interface Waits {
+  /** The calls for requests, and those among them that outlasted a user. */
+  readonly made: readonly ProgramCall[];
+  readonly long: readonly ProgramCall[];
+  /** The failed calls after which nothing more happened, if most requests had one. */
+  readonly unanswered: readonly ProgramCall[];
+  /** The most calls that one instance had open, and the requests that it got in a millisecond. */
+  readonly openMax: number;
+  readonly ratePerInstance: number;
+  /** Whether requests made more calls than usual. */
+  readonly isRepeating: boolean;
+  /** Whether requests waited before their first call, and whether the calls of others were the reason. */
+  readonly isQueued: boolean;
+  readonly isBlocked: boolean;
+  /** Whether several calls of a request together took most of its time. */
+  readonly addsUp: boolean;
+}
+
 /** The share of the users' timeout that the advice gives to a call. A call that takes nearly all of it is too long. */
 const deadlineShare = 0.75;
 const longShareMin = 0.9;
@@ -28,39 +47,68 @@ export function diagnoseDependencyHang(evidence: ProblemEvidence, dependency: st
   };
 }
 
-/** `hung` are the requests that were slow or got no response. */
-export function diagnoseDatabaseHang(evidence: ProblemEvidence, hung: readonly UserRequest[]): Diagnosis {
+/** `hung` are the requests that were slow or got no response. Returns undefined if they did not wait for calls. */
+export function diagnoseDatabaseHang(evidence: ProblemEvidence, hung: readonly UserRequest[]): Diagnosis | undefined {
+  const waits = measureWaits(evidence, hung);
+  const { made, long, unanswered, isRepeating, isQueued, isBlocked, addsUp } = waits;
+  if (unanswered.length > 0 && !isRepeating && !isQueued) return unansweredError(evidence, unanswered);
+  const timeoutMs = timeoutMsOf(evidence);
+  const limitMs = deadlineShare * timeoutMs;
+  const limit = durationText(limitMs);
+  const fix = [
+    long.length > 0 && sdkDeadlineFix(long[0]?.client ?? "", limitMs),
+    isRepeating && `The service repeats failed calls itself: stop after ${limit} in all, and respond with 503.`,
+    isQueued && isBlocked && concurrencyFix(evidence, waits),
+    addsUp && !isRepeating && long.length === 0 && "No single call was too long, but those of a request add up. " +
+      `End the request with 503 at its first failed call, and give all its calls one timeout of ${limit}.`,
+  ].filter(Boolean).join(" ");
+  if (fix === "") return isQueued ? lackOfCapacity(evidence.drill.service?.name) : undefined;
+  const waited = long.length > 0 ? long : made;
+  const longestMs = percentileOf(waited.map(durationOf), 100) ?? 0;
+  return {
+    kind: "hang", subject: [serviceNameOf(waited[0]?.instance ?? hung[0]?.instance ?? "")], fix,
+    places: waited.slice(0, samplesMax).map((call) => evidence.context.calls.placeOf(call)),
+    detail: `Calls took up to ${durationText(longestMs)} with retries, and users wait ${durationText(timeoutMs)}.`,
+  };
+}
+
+export function lackOfCapacity(service: string | undefined): Diagnosis {
+  return {
+    kind: "capacity", subject: [service], places: [{ service }],
+    fix: "Give each instance half as much capacity again, so that two can do the work of three, and respond with " +
+      "503 at once when its queue is long.",
+  };
+}
+
+function measureWaits(evidence: ProblemEvidence, hung: readonly UserRequest[]): Waits {
   const { calls, times, requests } = evidence.context;
   const timeoutMs = timeoutMsOf(evidence);
   const isInFaults = ({ began }: Timed): boolean => began >= times.faultsBegan && began < times.faultsEnded;
-  const arrivals = requests.filter(isInFaults);
+  const needsCall = (request: UserRequest): boolean => calls.usualCallsOf(request).length > 0;
+  const arrivals = requests.filter(isInFaults).filter(needsCall);
   const origins = new Set(hung.flatMap((each) => calls.usualCallsOf(each)).map(({ origin }) => origin));
   const made = calls.all.filter((call) => isInFaults(call) && (origins.has(call.origin) || !calls.isBackground(call)));
-  const samples = hung.slice(0, samplesMax).map((request) => ({ request, own: calls.callsOf(request) }));
-  const long = made.filter((call) => durationOf(call) >= longShareMin * timeoutMs);
-  const usualCount = arrivals.reduce((sum, each) => sum + calls.usualCallsOf(each).length, 0);
-  const isRepeating = made.length > repeatFactor * usualCount;
-  const isQueued = repeatFactor * made.length < arrivals.filter((each) => calls.usualCallsOf(each).length > 0).length ||
-    isMost(samples, ({ request, own }) =>
-      (own[0]?.began ?? Infinity) - request.began > (1 - deadlineShare) * timeoutMs);
-  const unanswered = samples.flatMap(({ request, own }) => own.slice(-1).filter((call) =>
-    call.hasFailed && request.failure !== null && call.ended < request.ended - (1 - longShareMin) * timeoutMs));
-  if (!isRepeating && !isQueued && 2 * unanswered.length > samples.length) return unansweredError(evidence, unanswered);
-  const waited = long.length > 0 ? long : made;
-  const longestMs = percentileOf(waited.map(durationOf), 100) ?? 0;
-  const limitMs = deadlineShare * timeoutMs;
-  const fixes = [
-    ...(long.length > 0 ? [sdkDeadlineFix(long[0]?.client ?? "", limitMs)] : []),
-    ...(isRepeating ? [`The service repeats failed calls itself: stop after ${durationText(limitMs)} in all, and ` +
-      "respond with 503."] : []),
-    ...(isQueued && made.length > 0 ? [concurrencyFix(evidence, made, arrivals)] : []),
-  ];
+  const samples = hung.filter(needsCall).slice(0, samplesMax).map((each) => ({ ...each, own: calls.callsOf(each) }));
+  const unanswered = samples.flatMap(({ failure, ended, own }) => own.slice(-1).filter((call) =>
+    call.hasFailed && failure !== null && call.ended < ended - (1 - longShareMin) * timeoutMs));
+  const spansByInstance =
+    new Map([...Map.groupBy(made, ({ instance }) => instance)].map(([name, own]) => [name, new Spans(own)]));
+  const openAt = ({ instance, began }: Pick<UserRequest, "instance" | "began">): number =>
+    spansByInstance.get(instance)?.countOverlapping({ began, ended: began }) ?? 0;
+  const openMax = percentileOf(made.map(openAt), 100) ?? 0;
+  const isBehind = (some: readonly UserRequest[]): boolean => repeatFactor * made.length < some.length;
   return {
-    kind: "hang", subject: [serviceNameOf(waited[0]?.instance ?? hung[0]?.instance ?? "")],
-    places: waited.slice(0, samplesMax).map((call) => calls.placeOf(call)),
-    detail: `Calls took up to ${durationText(longestMs)} with retries, and users wait ${durationText(timeoutMs)}.`,
-    fix: fixes.join(" ") || "No single call was too long, but those of a request add up. End the request with 503 " +
-      `at its first failed call, and give all its calls one timeout of ${durationText(limitMs)}.`,
+    made, openMax, long: made.filter((call) => durationOf(call) >= longShareMin * timeoutMs),
+    unanswered: 2 * unanswered.length > samples.length ? unanswered : [],
+    ratePerInstance: arrivals.length / spansByInstance.size / (times.faultsEnded - times.faultsBegan),
+    isRepeating: arrivals.length > 0 &&
+      made.length > repeatFactor * arrivals.flatMap((each) => calls.usualCallsOf(each)).length,
+    isQueued: isBehind(arrivals) ||
+      isMost(samples, ({ began, own }) => (own[0]?.began ?? Infinity) - began > (1 - deadlineShare) * timeoutMs),
+    isBlocked: openMax > 0 && (isBehind(arrivals.filter(({ attempt }) => attempt === 1)) ||
+      isMost(arrivals, (each) => openAt(each) >= openMax)),
+    addsUp: isMost(samples, ({ own }) => own.length > 1 &&
+      own.reduce((sum, call) => sum + durationOf(call), 0) >= deadlineShare * timeoutMs),
   };
 }
 
@@ -74,19 +122,11 @@ function unansweredError({ context: { calls } }: ProblemEvidence, failed: readon
 }
 
 /** By Little's law, an instance has as many open requests as arrive in the time for which each one waits. */
-function concurrencyFix(
-  evidence: ProblemEvidence, made: readonly ProgramCall[], arrivals: readonly UserRequest[],
-): string {
-  const { faultsBegan, faultsEnded } = evidence.context.times;
-  const byInstance = [...Map.groupBy(made, ({ instance }) => instance).values()];
-  const most = percentileOf(byInstance.flatMap((own) => {
-    const spans = new Spans(own);
-    return own.map(({ began }) => spans.countOverlapping({ began, ended: began }));
-  }), 100) ?? 1;
-  const needed = (2 * arrivals.length * timeoutMsOf(evidence)) / byInstance.length / (faultsEnded - faultsBegan);
-  return `Requests queue, because an instance made only ${most === 1 ? "one call" : `${most} calls`} at a time. ` +
-    `Allow ${10 * Math.ceil(Math.max(needed, 2 * most) / 10)} at once, with more threads or connections` +
-    `${most === 1 ? ", and make no blocking call on an event loop" : ""}.`;
+function concurrencyFix(evidence: ProblemEvidence, { openMax, ratePerInstance }: Waits): string {
+  const needed = 2 * Math.max(openMax, ratePerInstance * timeoutMsOf(evidence));
+  return `Requests queue, because an instance made only ${openMax === 1 ? "one call" : `${openMax} calls`} at a ` +
+    `time. Allow ${10 * Math.ceil(needed / 10)} at once, with more threads or connections` +
+    `${openMax === 1 ? ", and make no blocking call on an event loop" : ""}.`;
 }
 
 function timeoutMsOf({ drill: { traffic } }: ProblemEvidence): number {

@@ -53,7 +53,7 @@ export const problemKinds = {
   "early-health": ["outage", "Failed", "An instance is healthy before it can serve"],
   "capacity": ["outage", "Queued", "The instances have no spare capacity"],
   "slow-removal": ["outage", "Failed", "An impaired instance stays in rotation for too long"],
-  "failed-calls": ["outage", "Failed", "Requests fail with their DynamoDB calls"],
+  "failed-calls": ["outage", "Failed", "Requests fail or slow down with their DynamoDB calls"],
   "large-headers": ["outage", "Failed", "Responses exceed the load balancer's limit for headers"],
   "no-back-off": ["outage", "Failed", "A failed call is repeated without a pause"],
   "unexplained": ["outage", "Failed", "The service misses a limit, and the evidence shows no cause"],

@@ -1,0 +1,76 @@
+// Tests the list of problems on recorded histories: their causes and identities, accepting them, and rechecking them.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { placeText } from "@azimuth/problems/problem.ts";
+import { allJson, allJunit } from "../src/all/all-reports.ts";
+import { stateOf } from "../src/all/all-wording.ts";
+import { judgeRecheck } from "../src/all/recheck.ts";
+import type { DrillVerdict } from "../src/drill-verdict.ts";
+import { problemsHeadline } from "../src/problems/problem-text.ts";
+import { buildVerdict } from "../src/verdict/build-verdict.ts";
+import type { History } from "../src/verdict/history.ts";
+import { allOfVerdicts } from "./all-result.ts";
+import { readCase } from "./recorded-histories.ts";
+
+const judge = async (name: string) => (await readCase(name)).map(buildVerdict);
+const histories = await readCase("shop-three-flaws");
+const flawed = histories.map(buildVerdict);
+const { problems } = allOfVerdicts(flawed);
+const keys = problems.map(({ key }) => key);
+
+test("three flaws in four scenarios are three problems, each at its own line with a faulty and a normal request", () => {
+  assert.deepEqual(problems.map(({ kind, places }) => [kind, ...places.map(placeText)]), [
+    ["duplicate", "examples/shop/store.mjs:43, BatchWriteItem on Charges"],
+    ["hidden-error", "examples/shop/server.mjs:56, GetItem on Shop"],
+    ["stale-read", "examples/shop/store.mjs:51, GetItem on Shop"],
+  ]);
+  const { faulty, normal } = problems[0]!;
+  assert.match(faulty!.attempts.join("\n"), /got HTTP 503 with \{"error"[^]*got HTTP 201/);
+  assert.match(faulty!.calls[0]!, /store\.mjs:43: applied, response lost/);
+  assert.equal(normal!.attempts.length, 1);
+});
+
+test("the keys survive an edit that moves every line, and a run without stacks", () => {
+  const keysWith = (stack: (lines: readonly { file: string; line: number }[]) => typeof lines) => {
+    const edit = ({ service, ...rest }: History): History =>
+      ({ ...rest, service: { ...service!, calls: service!.calls.map((call) => ({ ...call, stack: stack(call.stack ?? []) })) } });
+    return allOfVerdicts(histories.map(edit).map(buildVerdict)).problems.map(({ key }) => key);
+  };
+  assert.deepEqual(keysWith((lines) => lines.map(({ file, line }) => ({ file: `src/${file}`, line: line + 7 }))), keys);
+  assert.deepEqual(keysWith(() => []), keys);
+});
+
+test("with two problems accepted the run fails for the third alone, and with all three it passes", () => {
+  const all = allOfVerdicts(flawed, keys.slice(0, 2));
+  assert.deepEqual([all.outcome, problemsHeadline(all.problems), all.problems[0]?.kind],
+    ["failed", "1 problem, and 2 accepted", "stale-read"]);
+  assert.deepEqual(all.scenarios.map(stateOf), ["accepted", "accepted", "accepted", "failed"]);
+  assert.equal(allJunit(all).match(/<skipped message="accepted/g)?.length, 2);
+  assert.equal(allOfVerdicts(flawed, keys).outcome, "passed");
+});
+
+test("accepting a problem does not turn the untested checks of its scenario into a pass", () => {
+  const history = histories[1]!;
+  const verdict = buildVerdict({ ...history, service: { ...history.service!, gaps: ["the traffic ended"] } });
+  assert.deepEqual([allOfVerdicts([verdict]).outcome, allOfVerdicts([verdict], keys).outcome], ["failed", "none"]);
+});
+
+test("a problem that needs no fault fails the run, but heads no scenario", async () => {
+  const all = allOfVerdicts(await judge("race"));
+  assert.deepEqual([all.outcome, all.scenarios.map(stateOf), all.problems.map(({ needsNoFault }) => needsNoFault)],
+    ["failed", ["known", "untested"], [true]]);
+  assert.equal((allJson(all) as { scenarios: { outcome: string }[] }).scenarios[0]?.outcome, "failed");
+});
+
+test("a recheck says fixed only if the problem could have recurred, and did not", async () => {
+  const recheck = (number: number, verdicts: readonly DrillVerdict[]) => {
+    const { outcome, conclusion } = judgeRecheck({ problem: problems[number - 1]!, earlier: problems }, allOfVerdicts(verdicts));
+    return `${outcome}: ${conclusion}`;
+  };
+  assert.equal(recheck(1, [flawed[0]!]), "failed: Problem 1 is still there.");
+  assert.equal(recheck(1, [flawed[1]!]), "passed: Problem 1 is fixed.", "another known problem does not count");
+  assert.equal(recheck(1, [flawed[3]!]), "none: Problem 1 could not be checked: no user had to repeat the request.");
+  assert.equal(recheck(2, await judge("shop-stuck-breaker")), "failed: Problem 2 did not recur, but another one has appeared.");
+  assert.match(recheck(2, await judge("stale-read-fixed")), /^none: .* responses of GET \/products were not compared/);
+  assert.match(recheck(2, await judge("busy-cpus")), /^none: .* has no verdict/);
+});

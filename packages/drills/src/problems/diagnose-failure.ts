@@ -168,6 +168,6 @@ function messageOf({ evidence: { users, context: { times } }, assertion, request
   if (kind === "crashes" || (kind === "userRecovery" && users.absent?.length)) return `${actual}.`;
   if (kind === "userTimeouts") return `${requests.length} requests got no response in time.`;
   if (kind === "noHealthyInstance") return `${requests.length} requests found no healthy instance.`;
-  return kind !== "userRecovery" ? `The limit is that ${name}, and the drill measured: ${actual}.`
+  return kind !== "userRecovery" ? `The service missed the limit "${name}": ${actual}.`
     : `Users had not recovered ${durationText(users.recoveryMs ?? times.ended - times.faultsEnded)} after the fault.`;
 }

@@ -34,6 +34,8 @@ export class RequestCalls {
   /** The instances of the services that others call. */
   readonly #backends: ReadonlySet<string | null>;
   readonly #backgroundOrigins: ReadonlySet<string>;
+  /** The origins that are usual for some route, or have occurred outside all requests. */
+  readonly #knownOrigins: ReadonlySet<string>;
   readonly #usualByRoute: ReadonlyMap<string, readonly ProgramCall[]>;
   /** One call of each origin in the time before the faults. */
   readonly #steady: readonly ProgramCall[];
@@ -43,16 +45,22 @@ export class RequestCalls {
   ) {
     const index = new ValueIndex(new Map(requests.flatMap(valuesOf).map((value) => [value, value])));
     const served = [...requests, ...reads];
-    const steadyByOrigin = Map.groupBy(all.filter(({ ended }) => ended < faultsBegan), ({ origin }) => origin);
+    const isIdle = idleTestOf([...served, ...serviceCalls]);
+    // The calls before the first request are those of the start and of the logins.
+    const inTraffic = all.filter(({ began }) => began >= (requests[0]?.began ?? 0));
+    const steadyByOrigin = Map.groupBy(inTraffic.filter(({ ended }) => ended < faultsBegan), ({ origin }) => origin);
     this.all = all;
     this.#starts = new Times(all.map(({ began }) => began));
     this.#attemptsByArrival = Map.groupBy(requests, ({ arrival }) => arrival);
     this.#valuesByCall = new Map(all.map((call) => [call, index.ownersIn(call.parts.map(({ members }) => members))]));
     this.#backends = new Set(serviceCalls.map(({ instance }) => instance));
     this.#steady = [...steadyByOrigin.values()].flatMap((own) => own.slice(0, 1));
-    this.#backgroundOrigins = findBackground(steadyByOrigin, [...served, ...serviceCalls]);
+    this.#backgroundOrigins = new Set([...steadyByOrigin].filter(([, own]) =>
+      own.filter(isIdle).length > backgroundShareMin * own.length).map(([origin]) => origin));
     this.#usualByRoute = new Map([...Map.groupBy(served.filter(hasSucceeded), routeOf)]
       .map(([route, own]) => [route, this.#findUsual(own.slice(0, samplesMax))]));
+    this.#knownOrigins =
+      new Set([...this.#usualByRoute.values(), inTraffic.filter(isIdle)].flat().map(({ origin }) => origin));
   }
 
   /** Returns all attempts of the request, or of the one that a read verifies. */
@@ -63,12 +71,10 @@ export class RequestCalls {
   /** Returns the calls that were made for it until its response. */
   callsOf(served: Served): readonly ProgramCall[] {
     const expected = this.usualCallsOf(served).map(({ origin }) => origin);
-    const ofRoutes = new Set([...this.#usualByRoute.values()].flat().map(({ origin }) => origin));
     return this.#candidatesOf(served).filter((call) => {
       const position = expected.indexOf(call.origin);
       if (position >= 0) expected.splice(position, 1);
-      return position >= 0 || this.#valuesIn(call).length > 0 ||
-        !(this.isBackground(call) || ofRoutes.has(call.origin));
+      return position >= 0 || this.#valuesIn(call).length > 0 || !this.#knownOrigins.has(call.origin);
     });
   }
 
@@ -124,19 +130,11 @@ export class RequestCalls {
   }
 }
 
-/** The calls before the first request are those of the start and of the logins, which say nothing. */
-function findBackground(
-  callsByOrigin: ReadonlyMap<string, readonly ProgramCall[]>, served: readonly Served[],
-): ReadonlySet<string> {
-  const anywhere = new Spans(served);
+/** Returns a test for whether a call began while its instance served no request. */
+function idleTestOf(served: readonly Served[]): (call: ProgramCall) => boolean {
   const busyByInstance = new Map([...Map.groupBy(served, ({ instance }) => instance)]
-    .map(([instance, own]) => [instance, new Spans(own)])).set(null, anywhere);
-  const isIdle = ({ instance, began }: ProgramCall): boolean =>
-    !busyByInstance.get(instance)?.countOverlapping({ began, ended: began });
-  return new Set([...callsByOrigin].filter(([, all]) => {
-    const own = all.filter(({ began }) => anywhere.starts.countUntil(began) > 0);
-    return own.filter(isIdle).length > backgroundShareMin * own.length;
-  }).map(([origin]) => origin));
+    .map(([instance, own]) => [instance, new Spans(own)])).set(null, new Spans(served));
+  return ({ instance, began }) => !busyByInstance.get(instance)?.countOverlapping({ began, ended: began });
 }
 
 function valuesOf({ sent = [], returned = [] }: UserRequest): readonly string[] {

@@ -103,7 +103,7 @@ test("standbys that refuse their health checks can be drilled, and one that neve
   assert.deepEqual([(await killing("az-2")).failures, (await killing("az-1")).outcome], [[], "failed"]);
 });
 
-test("an instance that crashes when DynamoDB fails fails the scenario, and its problem has its output and that scenario's seed", async () => {
+test("an instance that crashes when DynamoDB fails is a problem, with its output and that scenario's seed", async () => {
   const { results } = await runVirtualScenarios(drill(), serving(({ call, exit }) => async () => {
     if (!await call()) exit(1);
     return 200;

@@ -44,7 +44,8 @@ test("content that is gone from a 200 after a failed read is wrong, whatever for
     assert.deepEqual(found, ["error: 6 wrong"], text);
     assert.ok(finding?.message.startsWith(`6 of 300 GET /products got ${text}`), finding?.message);
     assert.match(finding?.message ?? "", /after a failed GetItem; in the steady state each had /);
-    assert.match(`${finding?.faulty.calls} ${finding?.faulty.faults}`, /instance-1: GetItem on Orders: InternalServerError, in 3 ms a fault/);
+    assert.match(`${finding?.faulty.calls} ${finding?.faulty.faults}`,
+      /instance-1: GetItem on Orders: InternalServerError, in 3 ms a fault/);
   }
 });
 

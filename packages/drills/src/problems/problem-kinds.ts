@@ -33,7 +33,7 @@ export const problemKinds = {
   "partial-request": ["wrong data", "Wrong", "A failed request leaves some of its writes"],
   "own-condition": ["wrong data", "Wrong", "A repeated write fails its own condition"],
   "hidden-error": ["wrong data", "Wrong", "A failure of DEPENDENCY is reported as a success"],
-  "misleading-status": ["wrong data", "Wrong", "A failure of DEPENDENCY is reported as the user's mistake"],
+  "misleading-status": ["wrong data", "Wrong", "A failure of DEPENDENCY is reported as a client error"],
   "repeated-response": ["wrong data", "Wrong", "A repeated request gets another result"],
   "ignored-page": ["wrong data", "Wrong", "The later pages of a result are ignored"],
   "stopped-reader": ["wrong data", "Stale", "A stream reader stops after an error"],

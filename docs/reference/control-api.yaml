@@ -23,6 +23,9 @@ x-internal-routes:
   - POST /api/events
   - POST /api/heat
   - POST /api/locate
+  - GET /api/tour
+  - POST /api/tour/step
+  - POST /api/tour/end
   - POST /api/scrub
   - POST /api/split
   - POST /api/record

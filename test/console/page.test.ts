@@ -89,7 +89,7 @@ test("the console of a cluster with traffic", { ...needsBrowser, timeout: 400_00
     await cluster.fault({ kind: "delay", target: "router-1", ms: 1, forMs: 300_000 });
     const readyByPage = {
       overview: ".link-impaired .wire >> visible=true", partitions: "#heat-map rect", tables: "#table-names a",
-      drills: "#drills-page button", access: "#denials p", locate: "#location .node-ring",
+      drills: "#drills-page button", access: "#denials p", locate: "#location .node-ring", tour: "#tour-next",
     };
     const pages = await page.locator('nav a[href^="#"]').evaluateAll((links) => links.map(({ id }) => id.slice("to-".length)));
     assert.deepEqual(pages.toSorted(), [...Object.keys(readyByPage), "requests"].toSorted());

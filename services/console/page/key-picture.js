@@ -10,9 +10,10 @@ import { bytesText, plural } from "./words.js";
 /** @typedef {import("@azimuth/operator/locate/key-location.ts").KeyLocation} KeyLocation */
 /** @typedef {import("./picture.js").Picture} Picture */
 
-/** The shares of the bar from which a partition has room for its number, and for its name and size. */
+/** The shares of the bar from which a partition has room for its number, its name and its size. */
 const numberedMin = 0.04;
-const describedMin = 0.14;
+const namedMin = 0.11;
+const describedMin = 0.16;
 /** The radii in the ring's view box. */
 const radii = { partitions: 80, ring: 100, labels: 150 };
 /** The turn between two labels around the ring, and the number that fit. */
@@ -51,7 +52,8 @@ function rangeBar({ hash, partition: own, partitions }, { accentOf }, moved) {
   const ranges = partitions.map(({ partition, firstToken, lastToken, leader, items, bytes }) => {
     const width = shareOf(lastToken) - shareOf(firstToken);
     const size = items === null ? "no response" : `${plural(items, "item")}, ${bytesText(bytes)}`;
-    const label = width >= describedMin ? [element("strong", {}, `partition ${partition}`), size]
+    const label = width >= namedMin
+      ? [element("strong", {}, `partition ${partition}`), width >= describedMin ? size : null]
       : [width >= numberedMin ? String(partition) : null];
     return element("span", {
       key: String(partition), accent: accentOf(leader),

@@ -14,6 +14,7 @@ import { drawRequests, openRequests } from "./requests-page.js";
 import { currentRoute } from "./route.js";
 import { get } from "./server.js";
 import { openTable, showTables } from "./tables.js";
+import { drawTour, drawTourBanner, pollTour } from "./tour-page.js";
 
 /** @typedef {ReturnType<typeof pictureOf>} Picture */
 /** @typedef {import("./route.js").Route} Route */
@@ -35,6 +36,7 @@ const pages = {
   tables: { open: ({ name }) => void openTable(name), draw: ({ tableNames }) => showTables(tableNames) },
   drills: { draw: (picture) => showDrills(picture, state.offer) },
   access: { draw: () => void showAccess() },
+  tour: { draw: drawTour },
 };
 
 const state = {
@@ -56,7 +58,7 @@ let nextRefresh;
 async function refresh() {
   try {
     if (state.faultKinds.length === 0) state.faultKinds = (await get("fault-kinds")).kinds;
-    const now = await get("now");
+    const [now] = await Promise.all([get("now"), pollTour()]);
     state.picture = pictureOf(now, state.status);
     state.status = now.status;
     state.pollError = "";
@@ -83,6 +85,7 @@ function draw() {
   patch(byId("cluster"), picture.cluster);
   patch(byId("endpoint"), picture.endpoint === null ? "" : `Endpoint ${picture.endpoint}`);
   patch(byId("problems"), ...picture.problems.map((problem) => element("li", {}, problem)));
+  drawTourBanner(picture);
   pages[currentRoute().page].draw(picture);
 }
 

@@ -23,6 +23,7 @@
 //                      { forMs } makes them record full requests for that long → { problems };
 //                      { arrivalsAfter } → { arrivals } and { backlogs: true } → { reports }, on global tables
 //   POST /api/requests { operation, input } → DynamoDB's response to a request on a table or its items, signed here
+//   GET  /api/tour     a TourView;  POST /api/tour/step { step, isConfirmed? }, /api/tour/end
 // control/control-api.ts has the routes for test suites, and docs/reference/control-api.yaml describes the public ones.
 // Concurrent status requests share one poll of the processes.
 import { collectArrivals, collectBacklogs } from "@azimuth/drills/regions/collect-replication.ts";
@@ -51,6 +52,7 @@ import { DrillManager, type DrillManagerDeps } from "./drill-manager.ts";
 import { HostWatch } from "./host-watch.ts";
 import { createLabRoute, type LabFiles } from "./lab-route.ts";
 import { sendRequest, ServiceAccess } from "./service-access.ts";
+import { Tour } from "./tour/tour.ts";
 
 export interface ConsoleDeps extends DrillManagerDeps, DeclaredTablesDeps {
   /** Returns a file of the page by its name, or undefined if there is none. */
@@ -108,7 +110,7 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
   const watch: ClusterWatch = new ClusterWatch({
     ...deps, drill: () => drills.view, runner: () => drills.orders.runner, outsideFaults: () => hosts.faults,
     // A running drill must not keep a router that is gone.
-    status: () => status().then((current) => (access.follow(current), current)),
+    status: () => status().then((current) => (access.follow(current), tour.sweep(current), current)),
   }, config);
   if (deps.background !== undefined) {
     for (const each of [hosts, watch]) each.start(deps.background.log, deps.background.signal);
@@ -122,6 +124,10 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
   };
 
   const control = createControlApi({ ...deps, access, drills, instances }, config, faultSources);
+  const tour: Tour = new Tour({
+    ...deps, status, access, sources: config, events: (after) => watch.events(after),
+    inject: control.post["/api/faults"]!, heal: control.post["/api/heal"]!,
+  }, deps.background?.log);
   const nodeSources = (): NodeSources =>
     ({ nodes: config.nodes, healthTimeoutMs: config.timeoutMs, timeoutMs: actionTimeoutMs });
   const actions: Readonly<Record<string, (body: unknown) => HttpReply | Promise<HttpReply>>> = {
@@ -144,6 +150,8 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
       return (body as { readonly wantsFaults?: unknown } | null)?.wantsFaults === true
         ? listFaults({ fetchJson }, config) : { status: 200, body: {} };
     },
+    "/api/tour/step": (body) => tour.step(body),
+    "/api/tour/end": () => tour.end(),
     "/api/drills": (body) => drills.start(body),
     "/api/drills/check": () => drills.check(),
     // The former name of /api/drills/check.
@@ -165,6 +173,7 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
       return { status: 200, body: { ...report, sentences: capacityMessages(report) } };
     },
     "/api/nodes": () => listCopies(deps.fetchJson, nodeSources()),
+    "/api/tour": () => tour.view(),
     "/api/drills": () => drills.list(),
     "/api/drills/report": () => drills.report(),
     "/api/drills/runs": () => ({ status: 200, body: { runs: drills.archive.drills } }),

@@ -19,7 +19,10 @@ export function explainWalk(
     if (origin === undefined) {
       return holder === undefined ? "The replicas are in other zones." : `The replica of ${zone} is on ${holder}.`;
     }
-    if (inZone[0] === name) return `It is the first node of ${zone} after the partition.`;
+    if (inZone[0] === name) {
+      const moved = origin === "moved" ? ", and the replica was moved here" : " after the partition";
+      return `It is the first node of ${zone}${moved}.`;
+    }
     if (origin === "moved") return "A repair, a drain or rebalancing moved the replica here.";
     if (origin === "split") return "It had these keys before a split, which moves no data.";
     return holder === name ? `${inZone[0]} had its share of replicas, or was not up, when the table was created.`

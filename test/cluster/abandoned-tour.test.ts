@@ -1,0 +1,84 @@
+// The tour leaves nothing behind in a real cluster when its page or its console disappears, and it never deletes a
+// user's table. A second console runs in this process, so that the test can make its long timers fire.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { DynamoDB } from "@aws-sdk/client-dynamodb";
+import { startCluster } from "@azimuth/cli/start-cluster.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
+import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
+import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
+import { createConsole } from "../../services/console/src/console.ts";
+import { abandonedAfterMs, type TourView } from "../../services/console/src/tour/tour.ts";
+import { tryFor } from "../try-for.ts";
+
+const limitMs = 120_000;
+
+function openConsole(directory: string) {
+  const real = createRealClock();
+  const longTimers = new Set<() => void>();
+  const clock: Clock = {
+    ...real,
+    after(ms, callback) {
+      if (ms !== abandonedAfterMs.unseen) return real.after(ms, callback);
+      longTimers.add(callback);
+      return { cancel: () => void longTimers.delete(callback) };
+    },
+  };
+  const handler = createConsole({
+    clock, random: createSeededRandom("tour"), fetchJson: fetchJsonOf(directory),
+    builtInDrills: () => [], pageFile: () => undefined, metrics: async () => "",
+  }, { ...readLocalCluster(directory)!, timeoutMs: 10_000, actionTimeoutMs: 60_000 });
+  const send = async (path: string, body?: object) =>
+    handler({ method: body === undefined ? "GET" : "POST", path: `/api/${path}`, headers: {}, body });
+  const view = async () => (await send("tour")).body as TourView;
+  const settled = () => tryFor(limitMs, async () => assert.match((await view()).state, /idle|waiting/)).then(view);
+  return {
+    send, settled,
+    step: (step: number) => send("tour/step", { step }).then(settled),
+    faults: async () => ((await send("faults")).body as FaultsReply).faults,
+    abandon: () => [...longTimers].forEach((fire) => fire()),
+  };
+}
+
+test("a tour", { timeout: 600_000 }, async (context) => {
+  await using cluster = await startCluster({ inMemory: true });
+  const client = new DynamoDB(cluster.clientOptions);
+  context.after(() => client.destroy());
+  const tables = async () => (await client.listTables()).TableNames;
+  // The cluster's own console would take the table for that of an earlier tour.
+  await openConsole(cluster.directory).send("stop", { target: "console" });
+
+  await context.test("that is abandoned while a zone is down ends only its own fault, and deletes its table", async () => {
+    const { step, send, faults, abandon, settled } = openConsole(cluster.directory);
+    await send("faults", { kind: "delay", target: "router-1", ms: 1, forMs: 600_000 });
+    const before = (await faults()).map(({ id }) => id);
+    for (const index of [0, 1, 2, 3]) assert.equal((await step(index)).notice, null);
+    assert.equal((await send("tour/step", { step: 3 })).status, 409, "a step does not run twice");
+    assert.equal(typeof (await faults()).find(({ fault }) => fault.kind === "kill")?.until, "number", "it expires without the console");
+    abandon();
+    assert.match(String((await settled()).notice), /abandoned/);
+    assert.deepEqual([await tables(), (await faults()).map(({ id }) => id)], [[], before]);
+  });
+
+  await context.test("whose console has ended is cleaned up by the next console", async () => {
+    await openConsole(cluster.directory).step(0);
+    assert.deepEqual(await tables(), ["AzimuthTour"]);
+    const next = openConsole(cluster.directory);
+    await tryFor(limitMs, () => next.send("now").then(async () => assert.deepEqual(await tables(), [])));
+  });
+
+  await context.test("leaves a user's table of the same name alone", async () => {
+    await client.createTable({
+      TableName: "AzimuthTour", BillingMode: "PAY_PER_REQUEST", KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
+      AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
+    });
+    const { step, send, settled } = openConsole(cluster.directory);
+    await send("now");
+    assert.match(String((await step(0)).notice), /another table has it/);
+    await send("tour/end", {}).then(settled);
+    assert.equal((await client.scan({ TableName: "AzimuthTour" })).Count, 0);
+  });
+});

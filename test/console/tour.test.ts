@@ -1,0 +1,98 @@
+// The console's tour in a real browser on a real cluster, and the pages that it leads to. What the page says is compared
+// with the cluster's status. Skipped where there is no Chromium.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { DynamoDB } from "@aws-sdk/client-dynamodb";
+import { startCluster } from "@azimuth/cli/start-cluster.ts";
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { assertAccessible } from "../../services/console/test/accessibility.ts";
+import { needsBrowser, openBrowser } from "../../services/console/test/browser.ts";
+import { tryFor } from "../try-for.ts";
+
+const limitMs = 120_000;
+
+test("the console of an empty cluster", { ...needsBrowser, timeout: 900_000 }, async (context) => {
+  await using cluster = await startCluster({ singleProcess: true });
+  await using browser = await openBrowser();
+  const client = new DynamoDB(cluster.clientOptions);
+  context.after(() => client.destroy());
+  const page = await browser.newPage({ viewport: { width: 1366, height: 768 }, reducedMotion: "reduce" });
+  const errors: string[] = [];
+  page.on("pageerror", (error) => errors.push(error.message));
+  page.setDefaultTimeout(limitMs);
+  const status = async () => await (await fetch(`${cluster.console}/api/status`)).json() as ClusterStatus;
+  const partitionsOf = async (name: string) => (await status()).partitions.filter(({ table }) => table === name);
+  const killed = async () => (await status()).nodes.filter(({ state }) => state === "killed").map(({ name }) => name);
+  const press = (label: string) => page.click(`#tour-next:has-text("${label}")`);
+  /** Runs a step, and returns the text of its result. */
+  const step = async (label: string): Promise<string> => {
+    const done = await page.locator("#tour-steps a").count() % 8;
+    await press(label);
+    await page.waitForSelector(`#tour-steps li:nth-child(${done + 1})[aria-current] a`);
+    assert.match(await page.innerText("#tour-commands pre"), /aws dynamodb |azimuth /);
+    return page.innerText("#tour-result ul");
+  };
+
+  await context.test("offers a tour that shows the router, the ring, an election, a catch-up and two splits", async () => {
+    await page.goto(cluster.console);
+    await page.click('#tour-banner :text-is("Take the tour")');
+    await step("Write an item");
+    assert.match(await page.innerText("#tour-picture"), /router-1[^]*key hash [^]*follower ack/);
+    assert.match(await step("wrong signature"), /refused .* InvalidSignatureException/);
+
+    const located = await step("Locate");
+    const { group } = (await partitionsOf("AzimuthTour"))[0]!;
+    assert.match(located, new RegExp(`is in partition ${group}, which is stored on node-\\d, node-\\d, and node-\\d`));
+
+    const failover = await step("Kill");
+    const [dead, ...others] = await killed();
+    assert.deepEqual(others, []);
+    assert.match(failover, new RegExp(`the leader ${dead}\\..* a read found[^]*(?!${dead})node-\\d was elected leader of partition ${group} `));
+    assert.match(await page.innerText(`.walk-table [data-key="${dead}"]`), /killed/);
+    await assertAccessible(page, "the tour");
+    await page.reload();
+    await page.waitForSelector("#tour-steps a");
+    assert.match(await step("Restart"), new RegExp(`${dead} caught up with \\d+ entries of partition ${group} `));
+
+    assert.match(await step("by size"), new RegExp(`Partition ${group} .*split because .* size limit of 1 MB`));
+    assert.equal((await partitionsOf("AzimuthTour")).length, 2);
+    assert.match(await step("by throughput"), /split because .* 30 read or 10 write units/);
+    assert.ok(await page.locator("#tour-picture .bar > span").count() >= 3);
+    await step("Clean up");
+    assert.deepEqual([(await client.listTables()).TableNames, await killed()], [[], []]);
+  });
+
+  await context.test("lists the wrong signature under Access", async () => {
+    await page.click("#to-access");
+    await page.waitForSelector("#unauthenticated >> text=InvalidSignatureException");
+    assert.equal(await page.locator("#unauthenticated a").count(), 1);
+  });
+
+  await context.test("creates a table, and leads from an item to its place on the ring", async () => {
+    await page.click("#to-tables");
+    await page.getByLabel("Table name", { exact: true }).fill("Orders");
+    await page.click(':text-is("Create table")');
+    await page.click(':text-is("New item")');
+    await page.fill("#editor textarea", '{"id": "<b>a&b</b>"}');
+    await page.click('#editor :text-is("Save")');
+    await page.click("#table tbody button");
+    await page.click("#editor a");
+    const { group } = (await partitionsOf("Orders"))[0]!;
+    assert.match(await page.innerText("#location h3"), new RegExp(`^The key <b>a&b</b> has the hash \\w{16}, which is in partition ${group},`));
+    await page.selectOption("#locate-join", "az-2");
+    assert.match(await page.innerText("#join"), /^If node-4 joined az-2/);
+  });
+
+  await context.test("asks before it kills a zone under that table, and cleans up when it is ended early", async () => {
+    await page.click("#to-tour");
+    for (const label of ["Start again", "wrong signature", "Locate"]) await step(label);
+    await press("Kill");
+    assert.match(await page.innerText('#tour-controls [role="alert"]'), /other tables: Orders\./);
+    assert.deepEqual(await killed(), []);
+    await step("Yes");
+    assert.equal((await killed()).length, 1);
+    await page.click(':text-is("End tour")');
+    await tryFor(limitMs, async () => assert.deepEqual([(await client.listTables()).TableNames, await killed()], [["Orders"], []]));
+  });
+  assert.deepEqual(errors, []);
+});

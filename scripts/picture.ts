@@ -1,4 +1,4 @@
-// npm run picture: generates docs/images/console.png, the README's screenshot of the console. It opens the console of
+// npm run picture: generates docs/images/console.png, the manual's screenshot of the console. It opens the console of
 // the running experiment (`docker compose --profile shop up`), kills a zone, takes the screenshot when the shop's users
 // have recovered, and heals the zone. It needs Chromium.
 //   npm run picture -- [FILE.png]

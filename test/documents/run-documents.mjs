@@ -10,9 +10,10 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
 const route = [
-  { file: "README.md", until: "## Drill your own service" },
+  { file: "README.md", until: "## Take the tour" },
   { file: "docs/guides/clients.md" },
   { file: "README.md", from: "## Drill your own service", until: "## Stop it" },
+  { file: "docs/guides/keys.md" },
   { file: "docs/guides/import-export.md" },
   { file: "docs/guides/vectors.md" },
   { file: "docs/guides/backups.md" },
@@ -21,6 +22,7 @@ const route = [
   { file: "docs/guides/encryption.md" },
   { file: "docs/guides/lost-disks.md" },
   { file: "docs/guides/faults.md" },
+  { file: "README.md", from: "## Take the tour", until: "## Drill your own service" },
   { file: "README.md", from: "## Stop it" },
   { file: "docs/guides/regions.md", until: "## Stop it" },
   { file: "docs/guides/global-tables.md" },
@@ -29,7 +31,6 @@ const route = [
 
 const leftOut = new Map([
   ["npm test", "it runs this"],
-  ["npm run check", "continuous integration runs it beside this"],
 ]);
 
 /** The expected output: a block that contains the text must print something that matches the pattern. */
@@ -58,7 +59,8 @@ const shown = [
   ["npx azimuth split 3 --at a", /begins at a000000000000000/],
   ["npx azimuth delay us-east-2", /^us-west-2 +cut off/m],
   ["npm run reset", /Deleted .*data/],
-  ["npm run sim", /ok/i],
+  ["npx azimuth locate People", /^hash +[0-9a-f]{16}$[^]*elected leader of partition \d+ of People/m],
+  ["--join az-1", /If node-4 joined az-1/],
 ];
 
 const tools = {

@@ -31,7 +31,7 @@ function locationText(location: Omit<KeyLocation, "ring">): string {
   return [
     printable(`key        ${keyAttribute.name} = ${key}`),
     `hash       ${hash}`,
-    `partition  ${partition}, ${among} in ${table}, with the hashes ${firstToken} to ${lastToken}`,
+    `partition  ${partition}, ${among} in ${table}, with the tokens (hashes) ${firstToken} to ${lastToken}`,
     `leader     ${leader === null ? "none" : `${leader}, in term ${term}`}`,
     "",
     `These nodes follow partition ${partition} on the ring. The lag is in log entries.`,

@@ -47,7 +47,8 @@ test("the console of an empty cluster", { ...needsBrowser, timeout: 900_000 }, a
     const failover = await step("Kill");
     const [dead, ...others] = await killed();
     assert.deepEqual(others, []);
-    assert.match(failover, new RegExp(`the leader ${dead}\\..* a read found[^]*(?!${dead})node-\\d was elected leader of partition ${group} `));
+    assert.match(failover,
+      new RegExp(`the leader ${dead}\\..* a read found[^]*(?!${dead})node-\\d was elected leader of partition ${group} `));
     assert.match(await page.innerText(`.walk-table [data-key="${dead}"]`), /killed/);
     await assertAccessible(page, "the tour");
     await page.reload();
@@ -78,7 +79,8 @@ test("the console of an empty cluster", { ...needsBrowser, timeout: 900_000 }, a
     await page.click("#table tbody button");
     await page.click("#editor a");
     const { group } = (await partitionsOf("Orders"))[0]!;
-    assert.match(await page.innerText("#location h3"), new RegExp(`^The key <b>a&b</b> has the hash \\w{16}, which is in partition ${group},`));
+    assert.match(await page.innerText("#location h3"),
+      new RegExp(`^The key <b>a&b</b> has the hash \\w{16}, which is in partition ${group},`));
     await page.selectOption("#locate-join", "az-2");
     assert.match(await page.innerText("#join"), /^If node-4 joined az-2/);
   });

@@ -9,7 +9,8 @@ import type { KeyLocation, MapPartition } from "../src/locate/key-location.ts";
 import { locateInMap } from "../src/locate/locate-key.ts";
 
 const tableId = 7;
-const nodes = [1, 2, 3, 4, 5, 6].map((number) => ({ number, name: `node-${number}`, zone: `az-${(number - 1) % 3 + 1}`, isDraining: false }));
+const nodes = [1, 2, 3, 4, 5, 6].map((number) =>
+  ({ number, name: `node-${number}`, zone: `az-${(number - 1) % 3 + 1}`, isDraining: false }));
 const ring = createRing(nodes);
 
 function placed(count: number): MapPartition[] {

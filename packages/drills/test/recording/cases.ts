@@ -28,7 +28,6 @@ const dependencyHang = program("dependency-hang", ["prices-silent"], { requests:
   services: { web: { ...serviceOf("dependency-hang"), env: { PRICES: "{services.prices.url}" } }, prices: serviceOf("dependency-hang") },
 });
 const earlyMarker = program("early-marker", ["lost-responses"], { requests: verified, rate: 15 });
-const system = readShopFile("system").services;
 
 export const caseByName: Readonly<Record<string, Case>> = {
   // These programs call DynamoDB without an SDK.

@@ -6,6 +6,7 @@
 //   npm run mutate -- --skip-unmodified    skips the run on unmodified code
 //   npm run mutate -- --list
 //   npm run mutate -- --random 200 --seed 7 [--jobs 2] [--seeds 4]     random mutations; see run-generated.ts
+//   npm run mutate -- --thresholds [--only TEXT]...                    see vary-thresholds.ts
 //
 // The first row is the unmodified code, where every failure is a false alarm. A surviving mutation is a gap in the
 // tests and fails the command. Close the gap with a test or a checker; do not remove the mutation from the catalog. A
@@ -19,6 +20,7 @@ import {
 import { runGenerated } from "./run-generated.ts";
 import type { Mutation } from "./mutation.ts";
 import { mutations } from "./catalog/mutations.ts";
+import { varyThresholds } from "./vary-thresholds.ts";
 
 const detectors = ["tests", "seeds", "both"];
 const numberMax = 2 ** 48;
@@ -37,6 +39,7 @@ const options = {
   list: { type: "boolean", default: false },
   random: { type: "string" },
   seed: { type: "string", default: "1" },
+  thresholds: { type: "boolean", default: false },
 } as const;
 
 interface MutateArguments {
@@ -191,7 +194,10 @@ async function main(words: MutateArguments): Promise<boolean> {
 }
 
 try {
-  process.exitCode = (await main(readArguments(process.argv.slice(2)))) ? 0 : 1;
+  const argv = process.argv.slice(2);
+  const { thresholds, only } = parseWords(options, argv);
+  if (thresholds) await varyThresholds(only);
+  else process.exitCode = (await main(readArguments(argv))) ? 0 : 1;
 } catch (error) {
   if (!(error instanceof FlagError)) throw error;
   process.stderr.write(`npm run mutate: ${error.message}\n`);

@@ -171,6 +171,15 @@ test("a pass outlasts experiments, a reload and another browser, and is handed i
   }
 });
 
+test("a file of an earlier lab is not graded on the challenges that came later", (context) => {
+  const { folder, check } = teacher(context);
+  const totalOf = (edition?: number) => {
+    writeFileSync(join(folder, "ada.json"), JSON.stringify({ format: "azimuth-hand-in-1", edition, student: "Ada", answers: {} }));
+    return /passed 0 of (\d+)/.exec(check("ada.json").stdout)?.[1];
+  };
+  assert.deepEqual([totalOf(), totalOf(2)], ["13", "14"]);
+});
+
 test("a folder gives one CSV and one JUnit report, in which students' text stays text", (context) => {
   const { folder, check, report } = teacher(context);
   const answers = { "fast-writes": { commitQuorum: 2, electionQuorum: 3, acknowledge: "quorum-disk" } };

@@ -20,9 +20,24 @@ export const handInBytesMax = 256 * 1024;
 export const tooLarge = `A hand-in file must have at most ${handInBytesMax / 1024} KB.`;
 export const explanationLengthMax = 1000;
 const depthMax = 20;
+/** The edition rises when the lab gains a challenge. A file without one is of the first. */
+const edition = 2;
+const editionByChallenge = new Map([["choose-a-key", 2]]);
+
+/** Whether the lab that wrote this file had the challenge. */
+export function wasOffered(challenge: string, bytes: Uint8Array): boolean {
+  const since = editionByChallenge.get(challenge);
+  if (since === undefined) return true;
+  try {
+    return Number(objectOf("A hand-in file", parseJson(decodeHandIn(bytes)))["edition"]) >= since;
+  } catch (error) {
+    if (error instanceof ExperimentError) return false;
+    throw error;
+  }
+}
 
 export function formatHandIn({ student, answers, explanations }: HandIn): string {
-  return `${JSON.stringify({ format, student, answers, explanations }, undefined, 2)}\n`;
+  return `${JSON.stringify({ format, edition, student, answers, explanations }, undefined, 2)}\n`;
 }
 
 export function decodeHandIn(bytes: Uint8Array): string {

@@ -10,6 +10,7 @@ import { parseChallenge, type Challenge } from "../challenges/challenge.ts";
 import { challengeFileBytesMax, parseOwnChallenges } from "../challenges/own-challenges.ts";
 import { ExperimentError } from "../run/experiment.ts";
 import { gradeHandIn } from "./grade-hand-in.ts";
+import { wasOffered } from "./hand-in.ts";
 import { createCheckers, serveChecks } from "./real-checkers.ts";
 import { readStart, readSubmitted } from "./real-folder.ts";
 
@@ -33,9 +34,12 @@ async function gradeAll({ path, challenges: wanted, challengeFiles }: GradeReque
     throw new ExperimentError(`There is no challenge "${unknown}"; the challenges are ${names.join(", ")}. `
       + "--challenge-file adds your own.");
   }
-  const graded = known.filter(({ name }) => wanted?.includes(name) ?? true);
+  const submitted = reading(path, () => readSubmitted(path));
+  // A class that used an earlier lab keeps its marks.
+  const graded = known.filter(({ name }) => wanted?.includes(name) ??
+    submitted.some(({ content }) => content instanceof Uint8Array && wasOffered(name, content)));
   const check = createCheckers(new URL(import.meta.url));
-  const grades = reading(path, () => readSubmitted(path)).map(async ({ file, content }): Promise<GradedFile> => {
+  const grades = submitted.map(async ({ file, content }): Promise<GradedFile> => {
     if (!(content instanceof Uint8Array)) return { file, grade: content };
     const grade = await gradeHandIn(content, { known, graded, check })
       .catch((error: Error): HandInGrade => ({ kind: "unreadable", sentence: `The grader failed: ${error.message}` }));

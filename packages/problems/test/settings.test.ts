@@ -9,8 +9,10 @@ import { timeoutsWithin } from "../src/advice/timeouts.ts";
 test("each SDK gets its own option, and only a tested one gets code", () => {
   for (const [userAgent, sdk, option, hasCode] of [
     ["Boto3/1.35.0 md/Botocore#1.35.0 Botocore/1.35.0", "boto3", /^In boto3.+read_timeout=0\.65,/, true],
-    ["Botocore/1.35.0 ua/2.0", "boto3", /^In PynamoDB.+botocore/, true],
+    ["Botocore/1.35.0 ua/2.0", "boto3", /^Only if you use PynamoDB.+botocore/, true],
     ["aws-sdk-js/3.700.0 ua/2.1", "JavaScript", /requestTimeout: 450.+maxAttempts: 2/, true],
+    ["aws-sdk-js/3.363.0", "JavaScript", /new NodeHttpHandler.+"@smithy\/node-http-handler"/, true],
+    ["aws-sdk-js/3.200.0", "JavaScript", /new NodeHttpHandler.+"@aws-sdk\/node-http-handler"/, true],
     ["aws-sdk-nodejs/2.1693.0", "JavaScript v2", /httpOptions/, true],
     ["aws-sdk-java/2.29.0 md/io#sync", "Java", /apiCallTimeout/, true],
     ["aws-sdk-java/1.12.700 Linux/6.1", "Java v1", /withClientExecutionTimeout/, true],

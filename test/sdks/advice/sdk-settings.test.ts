@@ -18,7 +18,8 @@ const javaV2 = (client: string, ending: string): Library => ({
     return () -> client.putItem(request -> request.tableName("Orders"))${ending};`,
 });
 
-const libraries: readonly Library[] = [
+/** `userAgent` selects the advice for another version, whose code the installed one also accepts. */
+const libraries: readonly (Library & { readonly userAgent?: string })[] = [
   javaV2("DynamoDbClient", ""),
   javaV2("DynamoDbAsyncClient", ".join()"),
   {
@@ -29,13 +30,13 @@ const libraries: readonly Library[] = [
       var client = AmazonDynamoDBClientBuilder.standard().withEndpointConfiguration(endpoint)${setting}.build();
       return () -> client.putItem("Orders", Map.of());`,
   },
-  {
-    name: "JavaScript v3", language: javascript,
+  ...[{ name: "JavaScript v3" }, { name: "JavaScript v3 before 3.521", userAgent: "aws-sdk-js/3.363.0" }].map((version) => ({
+    ...version, language: javascript,
     imports: 'import { DynamoDBClient } from "@aws-sdk/client-dynamodb"; import { DynamoDBDocument } from "@aws-sdk/lib-dynamodb";',
     create: (options = "{}") => `
       const client = DynamoDBDocument.from(new DynamoDBClient({ endpoint: url, ...${options} }));
       return () => client.put({ TableName: "Orders", Item: { id: "1" } });`,
-  },
+  })),
   {
     name: "JavaScript v2", language: javascript, imports: 'import DynamoDB from "aws-sdk/clients/dynamodb.js";',
     create: (options = "{}") => `
@@ -93,7 +94,8 @@ describe("a DynamoDB call hangs by default, and with the advice it is retried an
       endpoint.inject("silence");
       await assertHangs(unlimited(endpoint.port));
 
-      const calls = await startCalls(context, library, limitsMs.map((limitMs) => sdkDeadlineFix(endpoint.userAgents[0]!, limitMs)));
+      const { userAgent = endpoint.userAgents[0]! } = library;
+      const calls = await startCalls(context, library, limitsMs.map((limitMs) => sdkDeadlineFix(userAgent, limitMs)));
       for (const [index, limitMs] of limitsMs.entries()) {
         for (const fault of faults) await eventually(() => checkFault(context, { library, call: calls[index]!, fault, limitMs }));
       }

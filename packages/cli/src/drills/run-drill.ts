@@ -163,7 +163,8 @@ export async function runOnce(
     const noRequestText = drill.service?.compose && "The cluster received no DynamoDB request. " +
       `\`docker compose logs ${drill.service.compose}-1\` shows the output of an instance.`;
     const isSystem = drill.service?.backends !== undefined;
-    const advice = { tableFlags, redirect, noRequestText, isSystem, hasFailedStart: hasFailedStart() };
+    const hasStarted = drill.service !== undefined && code === exitCodes.failed && !hasFailedStart();
+    const advice = { tableFlags, redirect, noRequestText, isSystem, hasStarted, hasFailedStart: hasFailedStart() };
     await explainOutcome(context, { ...source, ...advice, since, hasFailed, events: takeEvents() });
     return code;
   });

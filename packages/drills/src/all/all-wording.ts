@@ -5,6 +5,7 @@ import { listText } from "../compare/comparison.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { groupFindings } from "../findings/group-findings.ts";
 import type { ListedProblem } from "../problems/drill-problem.ts";
+import { isTimeoutText } from "../users/absent-instances.ts";
 import { assumptionText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
 import { warningTexts } from "../users/report/users-wording.ts";
 import { overloadAdvice } from "./run-scenarios.ts";
@@ -200,7 +201,9 @@ function describeHealthCheck({ users, drill, times }: DrillVerdict): readonly st
   const failed = own.filter(({ name }) =>
     states.filter(({ instance }) => instance === name).map(({ state }) => state).join() === "unhealthy");
   if (failed.length === 0 || !affectsOnlyCalls(drill) || drill.service?.balancer.failOpen !== true) return [];
-  return [`${failed.length} of ${own.length} instances failed the health check, which seems to depend on DynamoDB. ` +
+  const reason = states.some(({ state, detail }) => state === "unhealthy" && !isTimeoutText(detail))
+    ? "seems to depend on DynamoDB" : "timed out: it calls DynamoDB, or waits behind other requests";
+  return [`${failed.length} of ${own.length} instances failed the health check, which ${reason}. ` +
     "If all fail, this load balancer uses them all, but Kubernetes would use none."];
 }
 

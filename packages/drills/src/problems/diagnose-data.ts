@@ -147,12 +147,12 @@ function hiddenError({ context: { calls, impairments }, wrong }: Case, failed?: 
   const suspects = failed ? [failed] : dependency === undefined ? calls.usualCallsOf(wrong) : [];
   const common =
     { dependency, places: suspects.length > 0 ? suspects.map((each) => calls.placeOf(each)) : [{ service }] };
-  const call = failed ? `this ${failed.operation}` : `a call to ${dependency ?? "DynamoDB"}`;
+  const call = failed ? "a call shown here" : `a call to ${dependency ?? "DynamoDB"}`;
   if (status >= 400) {
     return {
       ...common, kind: "misleading-status", subject: [service, dependency, status],
-      fix: `The code that handles an error of ${call} responds with ${status}, so no client tries again. Respond ` +
-        `with 503 if the call fails, and with ${status} only if it has succeeded or has failed its condition.`,
+      fix: `An error of ${call} ends as a ${status}, so no client tries again. On each route named above, pass ` +
+        `the error on, and respond with 503. Keep ${status} for a call that has succeeded or has failed its condition.`,
     };
   }
   return {

@@ -8,7 +8,7 @@ import type { CauseGroup } from "../users/find-causes.ts";
 import { timeoutFailures } from "../users/user-assertions.ts";
 import type { Cause } from "../users/users-summary.ts";
 import type { AssertionResult } from "../verdict/assertion-result.ts";
-import { diagnoseDatabaseHang, diagnoseDependencyHang, lackOfCapacity } from "./diagnose-hang.ts";
+import { diagnoseDatabaseHang, diagnoseDependencyHang, lackOfCapacity, limitMsOf } from "./diagnose-hang.ts";
 import { diagnoseAbsence, diagnoseCrash, diagnoseEarlyHealth, diagnoseHealthCheck } from "./diagnose-instances.ts";
 import { callerOf, impairedBackendOf, isMost, type ProblemEvidence } from "./problem-evidence.ts";
 import type { Diagnosis } from "./problem-kinds.ts";
@@ -37,7 +37,8 @@ export function diagnoseFailure(evidence: ProblemEvidence, assertion: AssertionR
   // A retry storm is what fills a queue.
   const group = (assertion.kind !== "userTimeouts" && groups.find(({ cause }) => cause === "retry storm")) || largest;
   const failure = { evidence, assertion, requests, group };
-  return { diagnosis: diagnose(failure), message: messageOf(failure), requests };
+  const diagnosis = diagnose(failure);
+  return { diagnosis, message: messageOf(failure, diagnosis), requests };
 }
 
 /** Returns the groups with only those requests that count against the assertion. */
@@ -144,7 +145,7 @@ function diagnoseDependency(evidence: ProblemEvidence, cause: Cause, dependency:
   const common =
     { dependency, subject: [service, dependency], places: [{ service, operation: `calls to ${dependency}` }] };
   if (cause === "dead connection") {
-    return { ...common, kind: "dead-connection", fix: deadConnectionFix({ dependency, client }) };
+    return { ...common, kind: "dead-connection", fix: deadConnectionFix({ dependency, client }, limitMsOf(evidence)) };
   }
   if (cause === "no reconnection") {
     return { ...common, kind: "no-reconnection", fix: `Open a new connection to ${dependency} after a connection ` +
@@ -163,9 +164,10 @@ function usualPlacesOf({ evidence: { context: { calls } }, requests }: Failure):
     .map((call) => calls.placeOf(call));
 }
 
-function messageOf({ evidence: { users, context: { times } }, assertion, requests }: Failure): string {
+function messageOf(failure: Failure, diagnosis: Diagnosis): string {
+  const { evidence: { users, context: { times } }, assertion, requests } = failure;
   const { kind, name, actual } = assertion;
-  if (kind === "crashes" || (kind === "userRecovery" && users.absent?.length)) return `${actual}.`;
+  if (kind === "crashes" || diagnosis.kind === "absent-instance") return `${actual}.`;
   if (kind === "userTimeouts") return `${requests.length} requests got no response in time.`;
   if (kind === "noHealthyInstance") return `${requests.length} requests found no healthy instance.`;
   return kind !== "userRecovery" ? `The service missed the limit "${name}": ${actual}.`

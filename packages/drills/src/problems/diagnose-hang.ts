@@ -43,7 +43,7 @@ export function diagnoseDependencyHang(evidence: ProblemEvidence, dependency: st
   return {
     kind: "hang", subject: [service, dependency], dependency,
     places: [{ service, operation: `calls to ${dependency}` }],
-    fix: clientDeadlineFix({ dependency, client }, deadlineShare * timeoutMsOf(evidence)),
+    fix: clientDeadlineFix({ dependency, client }, limitMsOf(evidence)),
   };
 }
 
@@ -53,7 +53,7 @@ export function diagnoseDatabaseHang(evidence: ProblemEvidence, hung: readonly U
   const { made, long, unanswered, isRepeating, isQueued, isBlocked, addsUp } = waits;
   if (unanswered.length > 0 && !isRepeating && !isQueued) return unansweredError(evidence, unanswered);
   const timeoutMs = timeoutMsOf(evidence);
-  const limitMs = deadlineShare * timeoutMs;
+  const limitMs = limitMsOf(evidence);
   const limit = durationText(limitMs);
   const fix = [
     long.length > 0 && sdkDeadlineFix(long[0]?.client ?? "", limitMs),
@@ -127,6 +127,11 @@ function concurrencyFix(evidence: ProblemEvidence, { openMax, ratePerInstance }:
   return `Requests queue, because an instance made only ${openMax === 1 ? "one call" : `${openMax} calls`} at a ` +
     `time. Allow ${10 * Math.ceil(needed / 10)} at once, with more threads or connections` +
     `${openMax === 1 ? ", and make no blocking call on an event loop" : ""}.`;
+}
+
+/** Returns the time within which the advice makes a call end. */
+export function limitMsOf(evidence: ProblemEvidence): number {
+  return deadlineShare * timeoutMsOf(evidence);
 }
 
 function timeoutMsOf({ drill: { traffic } }: ProblemEvidence): number {

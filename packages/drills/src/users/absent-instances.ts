@@ -22,6 +22,11 @@ export function findAbsentInstances(
   return absent.length > absentAt(faultsBegan - 1).length ? absent : [];
 }
 
+/** Whether the load balancer's reason for a failed health check is its timeout. */
+export function isTimeoutText(detail = ""): boolean {
+  return / got no response( within [^/]+)?$/.test(detail);
+}
+
 /** Returns a clause such as "instance-2 did not return: it exited with code 1". */
 export function describeAbsence(absent: readonly InstancePeriod[], periods: readonly InstancePeriod[]): string {
   const byReason = Map.groupBy(absent.map(({ instance }) => instance), (instance) => {

@@ -14,7 +14,7 @@ import type { DrillTimes } from "../verdict/drill-times.ts";
 import { noVerdict, untestedChecks, type Check } from "../verdict/outcome.ts";
 import { describeUnsent, findUserOverload, type UserOverload } from "../verdict/overload.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
-import { describeAbsence, findAbsentInstances } from "./absent-instances.ts";
+import { describeAbsence, findAbsentInstances, isTimeoutText } from "./absent-instances.ts";
 import { checkRoutes } from "./checks/check-routes.ts";
 import { countedRequests, measureUsers, type ServiceRecord } from "./measure-users.ts";
 import { withOutsidePeriods } from "./outside-periods.ts";
@@ -124,7 +124,12 @@ function judgeAssertion(
   }
   const requests = evidence.requests.map((request) =>
     (overload.explains(request) ? { ...request, failure: null, ended: request.began } : request));
-  const isExcused = checkUserAssertion(assertion, { ...evidence, requests }).result !== "failed";
+  // A running instance whose health check only times out may be waiting for a CPU, as its requests are.
+  const isStarved = evidence.requests.some((each) => each.failure !== null && overload.explains(each)) &&
+    findAbsentInstances(evidence.periods, evidence.times.faultsBegan).every(({ state, detail, lastDetail }) =>
+      state === "unhealthy" && isTimeoutText(lastDetail ?? detail));
+  const absence = isStarved ? undefined : evidence.absence;
+  const isExcused = checkUserAssertion(assertion, { ...evidence, requests, absence }).result !== "failed";
   return {
     isExcused, result: isExcused ? untested(result.name, `${result.actual}, on an overloaded machine`) : result,
   };

@@ -8,6 +8,8 @@ export interface Evidence {
   readonly hasFailed: boolean;
   /** Whether a service did not become ready. That has been reported, and explains the absence of requests. */
   readonly hasFailedStart?: boolean;
+  /** Whether a service has served requests, so that nothing in its start explains the failure. */
+  readonly hasStarted?: boolean;
   /** Whether it is a system of several programs, which need not use DynamoDB. Its verdict says if it did not. */
   readonly isSystem?: boolean;
   readonly events: GuardEvents;
@@ -56,7 +58,7 @@ export function diagnose(evidence: Evidence): string[] {
   }
   const existing = calls?.find(({ operation, tables, error }, index) => operation === "CreateTable" &&
     error === "ResourceInUseException" && !calls.slice(0, index).some((call) => call.tables.includes(tables[0] ?? "")));
-  if (existing !== undefined) {
+  if (existing !== undefined && !evidence.hasStarted) {
     messages.push(`The program tried to create ${listText(existing.tables)}, which existed before it started. ` +
       "If that made it fail, remove the table from --tables.");
   }

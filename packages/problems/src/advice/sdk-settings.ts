@@ -28,6 +28,8 @@ export function sdkOf(client: string): SdkName | undefined {
 
 /** Returns sentences on how to end each call, with its retries, within the limit. `client` contains a user agent. */
 export function sdkDeadlineFix(client: string, limitMs: number): string {
+  const minor = Number(/\baws-sdk-js\/3\.(\d+)/.exec(client)?.[1]);
+  if (minor < plainHandlerMinorMin) return javaScriptFix(timeoutsWithin(limitMs), minor);
   const fix = deadlineFixOf(sdkOf(client), limitMs);
   // PynamoDB does not announce itself. It uses botocore without boto3, and takes no Config.
   const mayBePynamoDb = /\bBotocore\//.test(client) && !/\b(boto3|aiobotocore)\//i.test(client);
@@ -45,7 +47,7 @@ const botocoreRetries = '{"mode": "legacy", "total_max_attempts": 2}';
 const firstJavaCall = "The first call also loads classes, so make one at startup, and repeat it if it times out.";
 
 const fixBySdk: Readonly<Record<SdkName, (timeouts: Timeouts) => string>> = {
-  "boto3": ({ waitMs }) => "In boto3 or botocore, create the client or resource with a timeout and one retry: " +
+  "boto3": ({ waitMs }) => "In boto3, botocore or aiobotocore, create the client with a timeout and one retry: " +
     `\`config=Config(connect_timeout=${waitMs / 1000}, read_timeout=${waitMs / 1000}, retries=${botocoreRetries})\`. ` +
     "It needs `from botocore.config import Config`.",
   "JavaScript": javaScriptFix,
@@ -63,12 +65,12 @@ const fixBySdk: Readonly<Record<SdkName, (timeouts: Timeouts) => string>> = {
     `\`func(o *dynamodb.Options) { o.HTTPClient = &http.Client{Timeout: ${waitMs} * time.Millisecond}; ` +
     "o.Retryer = retry.NewStandard(func(r *retry.StandardOptions) { r.MaxAttempts = 2; " +
     `r.MaxBackoff = ${backoffMs} * time.Millisecond }) }\`. ` +
-    'It needs `import "github.com/aws/aws-sdk-go-v2/aws/retry"`.',
+    'It needs net/http, time and `import "github.com/aws/aws-sdk-go-v2/aws/retry"`.',
   "Go v1": ({ waitMs, backoffMs }) => "In the SDK for Go v1, pass a timeout and one retry to dynamodb.New: " +
     `\`&aws.Config{HTTPClient: &http.Client{Timeout: ${waitMs} * time.Millisecond}, ` +
     `Retryer: client.DefaultRetryer{NumMaxRetries: 1, MaxRetryDelay: ${backoffMs} * time.Millisecond, ` +
     `MaxThrottleDelay: ${backoffMs} * time.Millisecond}}\`. ` +
-    'It needs `import "github.com/aws/aws-sdk-go/aws/client"`.',
+    'It needs net/http, time and `import "github.com/aws/aws-sdk-go/aws/client"`.',
   "Ruby": ({ waitMs }) => "In the SDK for Ruby, set the client's http_open_timeout and http_read_timeout to " +
     `${waitMs / 1000} seconds, its retry_mode to legacy, and its retry_limit to 1.`,
   "Rust": ({ callMs, waitMs }) => "In the SDK for Rust, give the client a TimeoutConfig with an operation_timeout of " +
@@ -80,12 +82,15 @@ const fixBySdk: Readonly<Record<SdkName, (timeouts: Timeouts) => string>> = {
 /** The longest pause before the first retry of a throttled call, and the time for the two requests around it. */
 const throttledRetryMs = 1050;
 const attemptMsMin = 400;
+/** The first minor versions of the SDK for JavaScript v3 that use @smithy's packages, and that take plain options. */
+const smithyMinorMin = 363;
+const plainHandlerMinorMin = 521;
 
 /**
  * Keeps the SDK's backoff if the limit has room for it. ConfiguredRetryStrategy would be shorter than a strategy in
  * full, but its package must be installed, and a new version of it makes every call of an older SDK throw.
  */
-function javaScriptFix({ limitMs, waitMs, backoffMs }: Timeouts): string {
+function javaScriptFix({ limitMs, waitMs, backoffMs }: Timeouts, minor = plainHandlerMinorMin): string {
   const roomMs = Math.floor(limitMs - throttledRetryMs);
   const strategy = "retryStrategy: { recordSuccess() {}, " +
     "acquireInitialRetryToken: async () => ({ getRetryCount: () => 0, getRetryDelay: () => 0 }), " +
@@ -93,13 +98,18 @@ function javaScriptFix({ limitMs, waitMs, backoffMs }: Timeouts): string {
     'if (token.getRetryCount() > 0 || errorType === "CLIENT_ERROR") throw new Error("No retry"); ' +
     `return { getRetryCount: () => 1, getRetryDelay: () => ${backoffMs} }; } }`;
   const [ms, retries] = roomMs >= attemptMsMin ? [Math.min(waitMs, roomMs), "maxAttempts: 2"] : [waitMs, strategy];
-  return "In the SDK for JavaScript v3 (3.521 or later), create the DynamoDB client with a timeout and one retry: " +
-    `\`{ requestHandler: { connectionTimeout: ${ms}, requestTimeout: ${ms}, socketTimeout: ${ms}, ` +
-    `throwOnRequestTimeout: true }, ${retries} }\`. Omit throwOnRequestTimeout if TypeScript rejects it.`;
+  const options =
+    `{ connectionTimeout: ${ms}, requestTimeout: ${ms}, socketTimeout: ${ms}, throwOnRequestTimeout: true }`;
+  const scope = minor < smithyMinorMin ? "@aws-sdk" : "@smithy";
+  const setting = minor >= plainHandlerMinorMin ? `\`{ requestHandler: ${options}, ${retries} }\`.`
+    : `\`{ requestHandler: new NodeHttpHandler(${options}), ${retries} }\`. ` +
+      `It needs \`import { NodeHttpHandler } from "${scope}/node-http-handler"\`, which the SDK has installed.`;
+  return `In the SDK for JavaScript v3, create the DynamoDB client with a timeout and one retry: ${setting} ` +
+    "Omit throwOnRequestTimeout if TypeScript rejects it.";
 }
 
 /** A model's `max_retry_attempts` cannot shorten the backoff, and also limits the retries of unprocessed items. */
 function pynamoDbFix({ waitMs }: Timeouts): string {
-  return "In PynamoDB (6.1 or later), set the variable PYNAMODB_CONFIG to the path of a Python file that contains " +
+  return "Only if you use PynamoDB (6.1 or later), set the variable PYNAMODB_CONFIG to a Python file that contains " +
     `\`connect_timeout_seconds = read_timeout_seconds = ${waitMs / 1000}; retry_configuration = ${botocoreRetries}\`.`;
 }

@@ -26,6 +26,10 @@ export function checkFailedItems(
     (trace.last.attempt > 1 ? "repeated" : "single"));
   // Without a bad call, the service may store what it refuses by design.
   const explained = single.filter((state) => problemOf(state) !== undefined);
+  // Some items are found only by a value of the response, which a failed request lacks.
+  const isOneCall = new Set(normal.trace.writes.map(({ began }) => began)).size === 1;
+  const mayLackWrites = ({ trace }: ItemState): boolean =>
+    !isOneCall || trace.values.length >= normal.trace.values.length;
   const statusOf = (members: readonly ItemState[]) => commonest(members.map(({ trace }) => trace.last.status));
   return [
     ...finding(explained, {
@@ -38,9 +42,9 @@ export function checkFailedItems(
       message: `were refused with ${statusOf(repeated)} when their users repeated them, because an earlier attempt ` +
         "had been stored. Those users were never told of a success.",
     }),
-    ...finding(partial, {
+    ...finding(partial.filter(mayLackWrites), {
       type: "never completed", level: "warning",
-      message: `failed after some of their writes, and left ${commonest(partial.map(lackOf))}, but their other items.`,
+      message: `failed after only some of their writes, and left ${commonest(partial.map(lackOf))}.`,
     }),
   ];
 }

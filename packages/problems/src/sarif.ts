@@ -76,7 +76,8 @@ function resultOf(problem: SarifProblem, { folder, checkWording }: Required<Sari
 }
 
 function locationOf(folder: string, { file, line }: SourceLine) {
-  const uri = posix.join(folder, file).toWellFormed().split("/").map(encodeURIComponent).join("/");
+  const uri = posix.join(folder, file).replaceAll(/\p{Surrogate}/gu, "\uFFFD")
+    .split("/").map(encodeURIComponent).join("/");
   return { physicalLocation: { artifactLocation: { uri, uriBaseId: "%SRCROOT%" }, region: { startLine: line } } };
 }
 

@@ -97,6 +97,8 @@ export function createConsole(given: ConsoleDeps, config: ConsoleConfig): Consol
   return serveCluster({ ...given, fetchJson: hosts.fetchJson, listOutsideFaults }, config, hosts);
 }
 
+type Actions = Readonly<Record<string, (body: unknown) => HttpReply | Promise<HttpReply>>>;
+
 function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch): ConsoleHandler {
   let collecting: Promise<ClusterStatus> | undefined;
   const status = (): Promise<ClusterStatus> => {
@@ -130,7 +132,7 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
   }, deps.background?.log);
   const nodeSources = (): NodeSources =>
     ({ nodes: config.nodes, healthTimeoutMs: config.timeoutMs, timeoutMs: actionTimeoutMs });
-  const actions: Readonly<Record<string, (body: unknown) => HttpReply | Promise<HttpReply>>> = {
+  const actions: Actions = {
     ...control.post,
     "/api/split": (body) => {
       const { partition, at } = (body ?? {}) as { readonly partition?: unknown; readonly at?: unknown };
@@ -152,14 +154,7 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     },
     "/api/tour/step": (body) => tour.step(body),
     "/api/tour/end": () => tour.end(),
-    "/api/drills": (body) => drills.start(body),
-    "/api/drills/check": () => drills.check(),
-    // The former name of /api/drills/check.
-    "/api/drills/judge": () => drills.check(),
-    "/api/drills/stop": () => drills.stop(),
-    "/api/drills/progress": (body) => drills.orders.takeProgress(body) ?? drills.archive.takeProgress(body),
-    "/api/drills/runner": (body) => drills.orders.takePoll(body),
-    "/api/drills/upload": (body) => drills.archive.takeReportPart(body),
+    ...drillActions(drills),
   };
   const getRoutes: Readonly<Record<string, () => HttpReply | Promise<HttpReply>>> = {
     ...control.get,
@@ -200,6 +195,19 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     ...Object.keys(getRoutes).map((path) => `GET ${path}`), ...Object.keys(actions).map((path) => `POST ${path}`),
   ];
   return Object.assign(handler, { routes });
+}
+
+function drillActions(drills: DrillManager): Actions {
+  return {
+    "/api/drills": (body) => drills.start(body),
+    "/api/drills/check": () => drills.check(),
+    // The former name of /api/drills/check.
+    "/api/drills/judge": () => drills.check(),
+    "/api/drills/stop": () => drills.stop(),
+    "/api/drills/progress": (body) => drills.orders.takeProgress(body) ?? drills.archive.takeProgress(body),
+    "/api/drills/runner": (body) => drills.orders.takePoll(body),
+    "/api/drills/upload": (body) => drills.archive.takeReportPart(body),
+  };
 }
 
 async function serveEvents(watch: ClusterWatch, body: unknown): Promise<HttpReply> {

@@ -136,7 +136,7 @@ test("a request that failed or was redirected is not lost, and its partial work 
       step.respond(isHit(step) ? status : 201);
     });
     assert.deepEqual(findings.map(({ level, message }) => [level, message]), status < 400 ? [] :
-      [["warning", "6 of 300 PUT /orders/{id} failed after some of their writes, and left no item in Charges, but their other items."]]);
+      [["warning", "6 of 300 PUT /orders/{id} failed after only some of their writes, and left no item in Charges."]]);
   }
 });
 

@@ -1,5 +1,6 @@
 // Decides whether a problem of an earlier run is fixed, from a repetition of the scenarios that showed it. Its absence
 // counts only if those scenarios could have shown it again.
+import { placeText } from "@azimuth/problems/problem.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { ListedProblem } from "../problems/drill-problem.ts";
 import type { AllResult } from "./all-wording.ts";
@@ -41,7 +42,12 @@ export function judgeRecheck({ problem, earlier }: Recheck, all: AllResult): Rec
       ({ ...each, number: earlier.length + position + 1, check: `${all.command} --only ${each.scenarios[0]?.only}` }));
   const conclude = (outcome: AllResult["outcome"], clause: string): RecheckResult =>
     ({ ...all, outcome, problems: [...again, ...added], conclusion: `Problem ${number} ${clause}.` });
-  if (again.length > 0) return conclude("failed", "is still there");
+  if (again.length > 0) {
+    // The fix of one call may reveal the next.
+    const place = again.flatMap(({ places }) => places.map(placeText))
+      .find((text) => !problem.places.map(placeText).includes(text));
+    return conclude("failed", `is still there${place === undefined ? "" : `, now at ${place}`}`);
+  }
   if (added.length > 0) return conclude("failed", "did not recur, but another one has appeared");
   const lack = findLackOfEvidence(problem, all.scenarios);
   return lack === undefined ? conclude("passed", "is fixed") : conclude("none", `could not be checked: ${lack}`);

@@ -50,6 +50,8 @@ export interface UserRequest {
   /** The values in the request, and those in the response of a write, that may identify it in DynamoDB. */
   readonly sent?: readonly string[];
   readonly returned?: readonly string[];
+  /** Those of `sent` that are older than the request, because `traffic.before` saved them or they are {shared}. */
+  readonly common?: readonly string[];
   /** Present unless the request failed. */
   readonly response?: ResponseSummary;
   /** The start of the response of a failed request, without credentials. */

@@ -18,7 +18,7 @@ export interface RecheckResult extends AllResult {
 }
 
 const scenariosMax = 2;
-/** These kinds show only when a request has failed and is repeated. */
+/** These kinds may show only when a request has failed and is repeated. */
 const repetitionKinds: readonly string[] = ["duplicate", "skipped-repetition"];
 
 /** Returns the scenarios that showed the problem most often. */
@@ -54,7 +54,7 @@ export function judgeRecheck({ problem, earlier }: Recheck, all: AllResult): Rec
 }
 
 function findLackOfEvidence(problem: ListedProblem, results: readonly ScenarioResult[]): string | undefined {
-  const { kind, severity, routes, normal } = problem;
+  const { kind, severity, routes, normal, faulty } = problem;
   const isOfData = severity === "wrong data";
   // A slow machine leaves the checks of data valid.
   const isSound = ({ why, gap }: DrillVerdict): boolean =>
@@ -69,5 +69,6 @@ function findLackOfEvidence(problem: ListedProblem, results: readonly ScenarioRe
   if (unchecked !== undefined) return `the ${subject} of ${unchecked} were not compared`;
   const hasRepetition = users.flatMap(({ byRequest }) => byRequest)
     .some(({ name, failed }) => routes.includes(name) && failed > 0);
-  return repetitionKinds.includes(kind) && !hasRepetition ? "no user had to repeat the request" : undefined;
+  const needsRepetition = repetitionKinds.includes(kind) && (faulty?.attempts.length ?? 0) > 1;
+  return needsRepetition && !hasRepetition ? "no user had to repeat the request" : undefined;
 }

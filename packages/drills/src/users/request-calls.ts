@@ -31,6 +31,8 @@ export class RequestCalls {
   readonly #starts: Times;
   readonly #attemptsByArrival: ReadonlyMap<number, readonly UserRequest[]>;
   readonly #valuesByCall: ReadonlyMap<ProgramCall, readonly string[]>;
+  /** For each value of a request that writes, its arrival; null if there are several. */
+  readonly #writerByValue = new Map<string, number | null>();
   /** The instances of the services that others call. */
   readonly #backends: ReadonlySet<string | null>;
   readonly #backgroundOrigins: ReadonlySet<string>;
@@ -53,6 +55,12 @@ export class RequestCalls {
     this.#starts = new Times(all.map(({ began }) => began));
     this.#attemptsByArrival = Map.groupBy(requests, ({ arrival }) => arrival);
     this.#valuesByCall = new Map(all.map((call) => [call, index.ownersIn(call.parts.map(({ members }) => members))]));
+    for (const request of requests.filter(({ isRead }) => isRead !== true)) {
+      for (const value of valuesOf(request)) {
+        const isShared = this.#writerByValue.has(value) && this.#writerByValue.get(value) !== request.arrival;
+        this.#writerByValue.set(value, isShared ? null : request.arrival);
+      }
+    }
     this.#backends = new Set(serviceCalls.map(({ instance }) => instance));
     this.#steady = [...steadyByOrigin.values()].flatMap((own) => own.slice(0, 1));
     this.#backgroundOrigins = new Set([...steadyByOrigin].filter(([, own]) =>
@@ -78,9 +86,9 @@ export class RequestCalls {
     });
   }
 
-  /** Returns the writes with the values of a request that had not ended when its response did. */
+  /** Returns the writes with values of this request alone that had not ended when its response did. */
   laterWritesOf(request: UserRequest): readonly ProgramCall[] {
-    const values = valuesOf(request);
+    const values = valuesOf(request).filter((value) => this.#writerByValue.get(value) === request.arrival);
     return this.all.slice(this.#starts.countUntil(request.began)).filter((call) =>
       call.isWrite && call.ended > request.ended && this.#valuesIn(call).some((value) => values.includes(value)));
   }

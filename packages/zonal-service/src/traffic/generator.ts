@@ -61,6 +61,8 @@ export class Generator {
   readonly #secretNames: ReadonlySet<string>;
   readonly #pending = new Set<Promise<unknown>>();
   readonly #ending = new Ending();
+  /** The values that the requests of `before` have saved. */
+  #loginValues: ReadonlySet<string> = new Set();
   #count = 0;
   /** No request is repeated meanwhile, because that would multiply the load on a service that is still slow. */
   isWarmingUp = false;
@@ -108,6 +110,7 @@ export class Generator {
           `${result.body ? `: ${result.body}` : "."}`);
       }
     }
+    this.#loginValues = new Set(this.#sessions.flatMap(({ saved }) => [...saved.values()].map(String)));
     return this.#sessions.map(({ saved }) => new Map(saved));
   }
 
@@ -170,7 +173,9 @@ export class Generator {
       ...position, name: this.#nameOf(request), user: session.user, statuses: request.statuses, problem,
       placeholderByValue: new Map(carried), isIdempotent: hasIdempotencyKey(request),
     });
-    return [record, new Map([...values, ...own])];
+    const common = carried.filter(([value, name]) => name === "{shared}" || this.#loginValues.has(value))
+      .map(([value]) => value);
+    return [common.length === 0 ? record : { ...record, common }, new Map([...values, ...own])];
   }
 
   #readResponse(

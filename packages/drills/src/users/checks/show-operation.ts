@@ -24,7 +24,7 @@ export function showOperation(context: CheckContext, parts: OperationParts): Sho
   const own = [...new Set([
     ...[...attempts, ...reads].flatMap((each) => calls.callsOf(each)), ...parts.calls ?? [],
     ...calls.all.filter((call) => call.attempts.some((attempt) => starts.has(attempt.began))),
-    ...(shown === undefined || shown.isRead === true ? [] : calls.laterWritesOf(shown)),
+    ...(shown === undefined ? [] : calls.laterWritesOf(shown)),
   ])].sort((one, other) => one.began - other.began);
   const began = (attempts[0] ?? own[0])?.began ?? 0;
   const ended = Math.max(began, ...[attempts, reads, own].map((list) => list.at(-1)?.ended ?? 0));

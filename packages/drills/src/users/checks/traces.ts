@@ -88,7 +88,7 @@ export function isOwnItem(trace: Trace, { lastWriteByTrace }: TracedItem): boole
 /** A value that several requests of its first route have, such as {shared} or a constant, belongs to none. */
 function assignValues(traces: readonly Trace[]): ReadonlyMap<string, Trace> {
   const ownerByValue = new Map<string, Trace>();
-  const common = new Set<string>();
+  const common = new Set(traces.flatMap(({ last }) => last.common ?? []));
   const sentAtByValue = new Map(traces.toReversed().flatMap((trace) =>
     (trace.last.sent ?? []).map((value) => [value, firstOf(trace).began])));
   for (const trace of traces) {

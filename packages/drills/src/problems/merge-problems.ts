@@ -1,5 +1,5 @@
 // Merges the occurrences of one problem, within a drill or over all scenarios, and puts problems in their order.
-import { placeText } from "@azimuth/problems/problem.ts";
+import { placeText, type Place } from "@azimuth/problems/problem.ts";
 import type { DrillProblem } from "./drill-problem.ts";
 import { problemKinds } from "./problem-kinds.ts";
 
@@ -18,9 +18,16 @@ export function mergeProblems(same: readonly DrillProblem[]): DrillProblem {
   return {
     ...sorted[0] as DrillProblem, needsNoFault: same.some(({ needsNoFault }) => needsNoFault),
     routes: [...new Set(same.flatMap(({ routes }) => routes))].sort(),
-    places: [...Map.groupBy(precise, placeText).values()].sort((one, other) => other.length - one.length)
-      .flatMap((own) => own.slice(0, 1)).slice(0, placesMax),
+    // Two scenarios may choose different lines of one stack.
+    places: distinct(distinct(precise, placeText), (place) => JSON.stringify({ ...place, site: undefined }))
+      .slice(0, placesMax),
   };
+}
+
+/** The most frequent comes first. */
+function distinct(places: readonly Place[], keyOf: (place: Place) => string): readonly Place[] {
+  return [...Map.groupBy(places, keyOf).values()].sort((one, other) => other.length - one.length)
+    .flatMap((own) => own.slice(0, 1));
 }
 
 export function byClarity(one: DrillProblem, other: DrillProblem): number {

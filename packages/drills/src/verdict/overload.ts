@@ -95,7 +95,9 @@ export function findUserOverload(
   if (general !== undefined) return { clause: general, explains: () => true };
   if (record.overloads.length === 0) return undefined;
   const busy = new Spans(record.overloads);
-  const faulty = new Spans(faults.flatMap((fault) => explainedSpansOf(fault, faults)));
+  // The cluster hides the loss of one zone, unless it lacks the CPU time for the failover and the catch-up.
+  const faulty = new Spans(faults.filter((fault) => !keepsQuorum(fault, faults))
+    .flatMap((fault) => explainedSpansOf(fault, faults)));
   const busyMs = record.overloads.reduce((sum, each) => sum + durationOf(each), 0);
   return {
     clause: `its CPUs were fully busy for ${durationText(busyMs)}, in which requests timed out or were slow`,
@@ -145,10 +147,14 @@ function describeSlowDatabase(
 
 /** The loss of one zone or process slows calls only as it begins and ends. Any other fault may do so throughout. */
 function explainedSpansOf(fault: LoggedFault, all: readonly LoggedFault[]): readonly Timed[] {
+  const { began, ended } = fault;
+  return keepsQuorum(fault, all) ? [{ began, ended: began + aftermathMs }, { began: ended, ended: ended + aftermathMs }]
+    : [{ began, ended: ended + aftermathMs }];
+}
+
+function keepsQuorum(fault: LoggedFault, all: readonly LoggedFault[]): boolean {
   const { spec: { kind, target = "" }, began, ended } = fault;
   const isAlone = all.every((other) => other === fault || other.began > ended || other.ended < began);
-  const keepsQuorum = isAlone && /^(kill|stop|pause|cut|shift|terminate)$/.test(kind) &&
+  return isAlone && /^(kill|stop|pause|cut|shift|terminate)$/.test(kind) &&
     /(^(az|node|instance)|@az)-\d+$/.test(target);
-  return keepsQuorum ? [{ began, ended: began + aftermathMs }, { began: ended, ended: ended + aftermathMs }]
-    : [{ began, ended: ended + aftermathMs }];
 }

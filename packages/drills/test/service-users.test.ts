@@ -3,7 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verdictText } from "../src/report/report-text.ts";
+import { traceRequests } from "../src/users/checks/traces.ts";
 import { buildVerdict } from "../src/verdict/build-verdict.ts";
+import type { History } from "../src/verdict/history.ts";
 import { readHistory } from "../src/verdict/history-file.ts";
 import { runVirtual, type Handler, type Model, type Process } from "./virtual-service.ts";
 
@@ -201,4 +203,17 @@ steps: [{ fault: shift, target: az-1, for: 2s }]`, () => async () => 200);
 test("a drill that is stopped while it verifies has no verdict", async () => {
   const { outcome, why } = await runVirtual(drill(outage, { more: "assertions: [command: 'false']" }), correct, { stopOn: "Verifying" });
   assert.deepEqual([outcome, why], ["none", "The drill was stopped early."]);
+});
+
+test("a value that a login has saved identifies no request, even if only one request sends it", async () => {
+  let logins = 0;
+  const { historyLines } = await runVirtual(`name: test
+service: { run: shop, ready: /health }
+traffic: { rate: 10, users: 200, before: [{ send: POST /login, save: { friend: id } }], requests: ["PUT /gifts/{friend}/{id}"] }
+steady: 2s
+recovery: 1s`, () => async () => [200, `{"id":"friend-${100_000 + logins++}"}`]);
+  const { requests } = (await readHistory(historyLines) as History).service!;
+  const [first] = traceRequests(requests, [], []).all;
+  assert.match(first!.last.sent!.join(), /^friend-/);
+  assert.deepEqual(first!.last.sent!.map((value) => first!.values.includes(value)), [false, true]);
 });

@@ -28,6 +28,7 @@ const dependencyHang = program("dependency-hang", ["prices-silent"], { requests:
   services: { web: { ...serviceOf("dependency-hang"), env: { PRICES: "{services.prices.url}" } }, prices: serviceOf("dependency-hang") },
 });
 const earlyMarker = program("early-marker", ["lost-responses"], { requests: verified, rate: 15 });
+const system = readShopFile("system").services;
 
 export const caseByName: Readonly<Record<string, Case>> = {
   // These programs call DynamoDB without an SDK.
@@ -38,6 +39,7 @@ export const caseByName: Readonly<Record<string, Case>> = {
   "basket-in-cookie": basket,
   "dependency-hang": dependencyHang,
   "early-marker": earlyMarker,
+  "retry-loop": program("retry-loop", ["errors"], { requests: write, rate: 5, retries: 0 }),
 
   "shop-three-flaws": shop("double-charge,hidden-error,stale-read", ["lost-responses", "errors", "access-denied", "stale-reads"], {
     rate: 20,
@@ -46,9 +48,16 @@ export const caseByName: Readonly<Record<string, Case>> = {
   "shop-no-spare-capacity": shop("no-spare-capacity", ["az-2-loses-power"], { rate: 30 }),
   "shop-stuck-breaker": shop("stuck-breaker", ["errors"]),
   "shop-deep-health-check": shop("deep-health-check", ["errors"]),
+  "shop-retry-storm": shop("retry-storm", ["slow-database"], { file: "slow-database", rate: 30 }, {
+    steady: "3s", steps: [{ fault: "responses", effect: "late", ms: 500, for: "4s" }], recovery: "5s",
+    assertions: [{ "user recovery": "3s" }],
+  }),
   "shop-unfenced-lease": shop("unfenced-lease", ["az-1-paused"]),
   "shop-dead-worker": shop("dead-worker", ["errors"]),
   "shop-no-cache-timeout": shop("no-cache-timeout", ["az-2-loses-power"], { file: "system" }),
+  "shop-essential-cache": shop("essential-cache", ["az-2-loses-power"], { file: "system", rate: 8 }, {
+    services: { ...system, cache: { ...system.cache, failover: undefined } },
+  }),
   "shop-correct": shop("", ["az-1-loses-power", "lost-responses", "silence"]),
 
   // These use the SDK for JavaScript.
@@ -59,11 +68,33 @@ export const caseByName: Readonly<Record<string, Case>> = {
   "no-response": program("no-response", ["access-denied"], { requests: read }),
   "crash": program("crash", ["access-denied"], { requests: read }),
   "unprocessed-items": program("unprocessed-items", ["partial-batches"], { requests: write }),
+  "healthy-too-early": program("healthy-too-early", ["az-2-loses-power"], { requests: read }),
+
+  // Record it with that release's command, which --azimuth names.
+  "release-0.4.0": shop("double-charge", ["lost-responses"]),
 
   // Record these while other programs keep every CPU busy.
-  "busy-before-fault": basket,
+  "busy-before-fault": wrong("The machine was overloaded, but the service is blamed.", basket),
   "busy-cpus": earlyMarker,
   "busy-during-fault": dependencyHang,
+  "busy-failover": shop("double-charge,hidden-error,stale-read", ["az-3-loses-power"], { rate: 15 }),
+
+  // These pass, and should not. When a rule corrects one, remove its `wrong`.
+  "dropped-writes": wrong("Acknowledged writes were not stored.", program("dropped-writes", ["errors"], { requests: write })),
+  "rare-route-stays-broken": wrong("GET /reports/{id} never recovered.",
+    program("broken-route", ["errors"], { requests: [{ send: read[0], weight: 29 }, "GET /reports/{id}"], rate: 15 })),
+  "rare-route-never-works": wrong("GET /missing/{id} never succeeded, so it was not tested.",
+    program("broken-route", ["throttling"], { requests: [{ send: read[0], weight: 39 }, "GET /missing/{id}"], rate: 15 })),
+  "lasting-default": wrong("A price of 30 became 0 at a failed read, and stayed 0.",
+    program("lasting-default", ["errors"], { requests: ["GET /price"] })),
+  "empty-page": wrong("After failed reads, the page said that there are no orders.",
+    program("empty-page", ["errors"], { requests: ["GET /orders"] })),
+  "patient-users": wrong("The service waits for 30 s, but the fault ended before its users gave up.",
+    program("long-timeout", ["silence"], { requests: read, timeout: "6s" })),
+  "nothing-written": wrong("The traffic has no write, so neither scenario tested anything.",
+    program("stale-read", ["stale-reads", "lost-responses"], { requests: [{ send: read[0], status: 404 }] })),
+  "all-unhealthy": wrong("No instance was healthy, but the assertion against that held.",
+    program("deep-health-check", ["errors"], { requests: read })),
 };
 
 /** Returns the case of a file in programs/. `fields` are further fields of the drill file. */
@@ -80,6 +111,10 @@ function serviceOf(name: string): object {
 
 function fixed(flawed: Case): Case {
   return { ...flawed, flags: [...flawed.flags, "--env", "FIXED=1"] };
+}
+
+function wrong(reason: string, recorded: Case): Case {
+  return { ...recorded, wrong: reason };
 }
 
 /** Returns a case with the programs and the traffic of a drill file in examples/shop. */

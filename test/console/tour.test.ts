@@ -12,7 +12,7 @@ import { tryFor } from "../try-for.ts";
 const limitMs = 120_000;
 
 test("the console of an empty cluster", { ...needsBrowser, timeout: 900_000 }, async (context) => {
-  await using cluster = await startCluster({ singleProcess: true });
+  await using cluster = await startCluster({ singleProcess: true, partitionsPerTable: 2 });
   await using browser = await openBrowser();
   const client = new DynamoDB(cluster.clientOptions);
   context.after(() => client.destroy());
@@ -22,6 +22,12 @@ test("the console of an empty cluster", { ...needsBrowser, timeout: 900_000 }, a
   page.setDefaultTimeout(limitMs);
   const status = async () => await (await fetch(`${cluster.console}/api/status`)).json() as ClusterStatus;
   const partitionsOf = async (name: string) => (await status()).partitions.filter(({ table }) => table === name);
+  const groupWithItem = async (name: string) => {
+    const find = async () => (await partitionsOf(name)).find(({ items }) => items === 1)?.group;
+    let group: number | undefined;
+    await tryFor(limitMs, async () => assert.ok(group = await find()));
+    return group;
+  };
   const killed = async () => (await status()).nodes.filter(({ state }) => state === "killed").map(({ name }) => name);
   const press = (label: string) => page.click(`#tour-next:has-text("${label}")`);
   /** Runs a step, and returns the text of its result. */
@@ -38,10 +44,11 @@ test("the console of an empty cluster", { ...needsBrowser, timeout: 900_000 }, a
     await page.click('#tour-banner :text-is("Take the tour")');
     await step("Write an item");
     assert.match(await page.innerText("#tour-picture"), /router-1[^]*key hash [^]*follower ack/);
+    assert.match((await page.textContent("#tour-commands"))!, /explain --last --operation PutItem/);
     assert.match(await step("wrong signature"), /refused .* InvalidSignatureException/);
 
     const located = await step("Locate");
-    const { group } = (await partitionsOf("AzimuthTour"))[0]!;
+    const group = await groupWithItem("AzimuthTour");
     assert.match(located, new RegExp(`is in partition ${group}, which is stored on node-\\d, node-\\d, and node-\\d`));
 
     const failover = await step("Kill");
@@ -56,9 +63,10 @@ test("the console of an empty cluster", { ...needsBrowser, timeout: 900_000 }, a
     assert.match(await step("Restart"), new RegExp(`${dead} caught up with \\d+ entries of partition ${group} `));
 
     assert.match(await step("by size"), new RegExp(`Partition ${group} .*split because .* size limit of 1 MB`));
-    assert.equal((await partitionsOf("AzimuthTour")).length, 2);
+    assert.equal((await partitionsOf("AzimuthTour")).length, 3);
+    assert.match((await page.textContent("#tour-commands"))!, /seq -f '%g 0' 48/, "the command fills both partitions");
     assert.match(await step("by throughput"), /split because .* 30 read or 10 write units/);
-    assert.ok(await page.locator("#tour-picture .bar > span").count() >= 3);
+    assert.ok(await page.locator("#tour-picture .bar > span").count() >= 4);
     await step("Clean up");
     assert.deepEqual([(await client.listTables()).TableNames, await killed()], [[], []]);
   });
@@ -78,7 +86,7 @@ test("the console of an empty cluster", { ...needsBrowser, timeout: 900_000 }, a
     await page.click('#editor :text-is("Save")');
     await page.click("#table tbody button");
     await page.click("#editor a");
-    const { group } = (await partitionsOf("Orders"))[0]!;
+    const group = await groupWithItem("Orders");
     assert.match(await page.innerText("#location h3"),
       new RegExp(`^The key <b>a&b</b> has the hash \\w{16}, which is in partition ${group},`));
     await page.selectOption("#locate-join", "az-2");

@@ -42,7 +42,8 @@ export function keyPicture(location, picture) {
       element("div", {}, walkTable(location, picture),
         element("p", { class: "quiet" }, `Each node has ${ring[0].points.length} points on the ring, drawn as ticks ` +
           "in its zone's colour. Each partition is a dot, placed by a hash of its table and its range. " +
-          `The labels magnify the ring after partition ${partition}.`))),
+          `The labels magnify the ring after partition ${partition}. ` +
+          "In the bar, a partition has the colour of its leader's zone."))),
   ];
 }
 

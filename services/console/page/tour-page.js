@@ -88,8 +88,8 @@ function commandParts(index) {
   return commands.length === 0 ? [] : [
     element("h2", {}, `Step ${index + 1} in a shell`),
     ...commands.map((command) => element("pre", {}, ...words(command))),
-    element("p", { class: "quiet" }, code("azimuth"), " is ", code("npx azimuth"), ", or with Compose ",
-      code("docker compose run --rm -T azimuth"), ". Run ", code('eval "$(azimuth env)"'), " first."),
+    element("p", { class: "quiet" }, "First run ", code('eval "$(azimuth env)"'), ". For ", code("azimuth"),
+      ", type ", code("npx azimuth"), " or, with Compose, ", code("docker compose run --rm -T azimuth"), "."),
   ];
 }
 

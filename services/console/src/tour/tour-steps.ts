@@ -55,25 +55,29 @@ export const tourSteps: readonly TourStep[] = [{
 }, {
   title: "Kill the leader's zone",
   text: "Every process in the zone ends at once, as in a power failure. The other replicas are still a majority, " +
-    "so Raft lets them elect a leader among themselves. Each election begins a new term.",
+    "so Raft lets them elect a leader among themselves. Each election begins a new term. The tour then writes " +
+    "more keys, which it chooses so that they hash to the same partition.",
   injectsFault: true,
   run: killZone,
 }, {
   title: "Restart the zone",
   text: "The replica in the zone has missed the writes since the failure. It returns as a follower, and the leader " +
-    "sends it the missing entries of the Raft log.",
+    "sends it the missing entries of the Raft log. A leader can also change without a failure: it hands over to " +
+    "another replica when the cluster balances its load.",
   run: restartZone,
 }, {
   title: "Split by size",
   text: `A partition normally splits at 10 GB. A tag lowers that to ${large.limitMb} MB for this table alone, and ` +
-    `the tour writes ${large.items} items of ${large.bytes / 1000} KB. Each half of the data gets its own Raft ` +
-    "group and leader, at first on the same nodes.",
+    `the tour writes ${large.items} items of ${large.bytes / 1000} KB to one partition. The split halves the ` +
+    "data, so the two hash ranges can differ in width. The second half is a new Raft group on the same nodes, with " +
+    "its own leader and terms.",
   run: splitBySize,
 }, {
   title: "Split by throughput",
-  text: "A partition normally splits after 60 s at 80% or more of 3,000 read or 1,000 write units per second. Tags " +
-    `lower that to ${hot.seconds} s and ${hot.readUnits} or ${hot.writeUnits} units for this table alone. The tour ` +
-    `sends ${hot.writesPerSecond} writes of one unit per second to one partition. The split halves the traffic.`,
+  text: "A partition's limit is normally 3,000 read or 1,000 write units per second, and it splits after 60 s at 80% " +
+    `of that or more. For this table alone, tags lower the limit to ${hot.readUnits} read or ${hot.writeUnits} ` +
+    `write units, and the time to ${hot.seconds} s. A write of up to 1 KB is one unit, and the tour sends ` +
+    `${hot.writesPerSecond} per second to one partition. The split halves the traffic.`,
   run: splitByThroughput,
 }, {
   title: "Clean up",
@@ -93,7 +97,7 @@ async function writeItem(cluster: TourCluster): Promise<StepResult> {
     commands: [
       aws(`create-table --table-name ${tourTable} --billing-mode PAY_PER_REQUEST --key-schema ` +
         "AttributeName=id,KeyType=HASH --attribute-definitions AttributeName=id,AttributeType=S"),
-      putCommand(), "azimuth explain --last",
+      putCommand(), "azimuth explain --last --operation PutItem",
     ],
   };
 }
@@ -168,7 +172,9 @@ async function splitBySize(cluster: TourCluster): Promise<StepResult> {
   for (const id of keysIn(before, "large", large.items)) {
     await cluster.call("PutItem", { TableName, Item: { id, text } });
   }
-  const write = `printf '{"id":"large-%s","text":"%0${large.bytes}d"}\\n' $(seq -f '%g 0' ${large.items}) | ` +
+  // The command's keys spread over all partitions.
+  const items = large.items * before.partitions.length;
+  const write = `printf '{"id":"large-%s","text":"%0${large.bytes}d"}\\n' $(seq -f '%g 0' ${items}) | ` +
     `azimuth import - ${tourTable}`;
   return { ...await awaitSplit(cluster, before), commands: [command, write, "azimuth events"] };
 }
@@ -188,7 +194,7 @@ async function splitByThroughput(cluster: TourCluster): Promise<StepResult> {
     await Promise.all(Array.from({ length: batches }, () =>
       cluster.send("BatchWriteItem", { RequestItems: { [tourTable]: puts } })));
   });
-  const write = `for i in $(seq 8); do ${importCommand(100)}; sleep 1; done`;
+  const write = `for i in $(seq 8); do ${importCommand(50 * before.partitions.length)}; sleep 1; done`;
   return { ...result, commands: [command, write, "azimuth events"] };
 }
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { placeText } from "@azimuth/problems/problem.ts";
 import { allJson, allJunit } from "../src/all/all-reports.ts";
-import { stateOf } from "../src/all/all-wording.ts";
+import { limitsOf, stateOf } from "../src/all/all-wording.ts";
 import { judgeRecheck } from "../src/all/recheck.ts";
 import type { DrillVerdict } from "../src/drill-verdict.ts";
 import { problemsHeadline } from "../src/problems/problem-text.ts";
@@ -60,6 +60,13 @@ test("a problem that needs no fault fails the run, but heads no scenario", async
   assert.deepEqual([all.outcome, all.scenarios.map(stateOf), all.problems.map(({ needsNoFault }) => needsNoFault)],
     ["failed", ["known", "untested"], [true]]);
   assert.equal((allJson(all) as { scenarios: { outcome: string }[] }).scenarios[0]?.outcome, "failed");
+});
+
+test("no problem hides that the rest of its scenario was not checked", async () => {
+  const [race] = await judge("race");
+  const all = allOfVerdicts([race!, flawed[1]!].map((verdict) => ({ ...verdict, gap: { message: "It was busy." } })));
+  assert.deepEqual([all.outcome, ...all.scenarios.map(stateOf)], ["failed", "none", "failed"]);
+  assert.ok(limitsOf(all).includes('"DynamoDB fails" may hide further problems. It was busy.'));
 });
 
 test("a recheck says fixed only if the problem could have recurred, and did not", async () => {

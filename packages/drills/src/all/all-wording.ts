@@ -9,7 +9,7 @@ import { isTimeoutText } from "../users/absent-instances.ts";
 import { assumptionText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
 import { warningTexts } from "../users/report/users-wording.ts";
 import { overloadAdvice } from "./run-scenarios.ts";
-import { gapOf, hasFailed, openProblemsOf, type ScenarioResult } from "./scenario-result.ts";
+import { gapOf, hasFailed, hasFailedByFault, openProblemsOf, type ScenarioResult } from "./scenario-result.ts";
 
 /** The result of all scenarios. It is also the JSON report, without the verdicts. */
 export interface AllResult {
@@ -43,12 +43,11 @@ export const columns = ["scenario", "users failed", "outage", "data", "result"] 
 
 /** "accepted" has only accepted problems, and "known" only such as occur without a fault. */
 export function stateOf(result: ScenarioResult): DrillVerdict["outcome"] | "untested" | "accepted" | "known" {
-  const { verdict, untested, faultless = [] } = result;
+  const { verdict, untested } = result;
   if (gapOf(result) !== undefined) return "none";
   if (verdict === undefined || untested !== undefined) return "untested";
   if (!hasFailed(result)) return verdict.outcome === "failed" ? "accepted" : "passed";
-  const open = openProblemsOf(result);
-  return open.length > 0 && open.every(({ key }) => faultless.includes(key)) ? "known" : "failed";
+  return hasFailedByFault(result) ? "failed" : "known";
 }
 
 export function cellsOf(result: ScenarioResult): readonly string[] {
@@ -125,6 +124,8 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
       : `${own.length > 1 ? `${own.length} scenarios were` : `"${own[0]?.title}" was`} not tested: ${reason}.`)),
     ...(verdicts.length > 0 && checks.every(({ subject }) => subject !== "items")
       ? ["No stored item was traced to its request, so a request that is applied twice may go unnoticed."] : []),
+    ...scenarios.filter(hasFailedByFault).flatMap(({ title, verdict }) =>
+      (verdict?.gap === undefined ? [] : `"${title}" may hide further problems. ${verdict.gap.message}`)),
     ...unchecked, ...scenarios.flatMap(describeUnrepeated),
     ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),

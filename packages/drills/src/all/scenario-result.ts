@@ -51,11 +51,17 @@ export function hasFailed(result: ScenarioResult): boolean {
   return result.verdict?.outcome === "failed" && (!result.accepted?.length || openProblemsOf(result).length > 0);
 }
 
-/** Returns the reason if it ran, and has neither failed nor passed. */
+/** Whether it has failed for more than the problems that occur anyway. */
+export function hasFailedByFault(result: ScenarioResult): boolean {
+  const open = openProblemsOf(result);
+  return hasFailed(result) && (open.length === 0 || open.some(({ key }) => !result.faultless?.includes(key)));
+}
+
+/** Returns the reason if it ran, but does not show whether the service withstands its fault. */
 export function gapOf(result: ScenarioResult): NoVerdict | undefined {
   const { why, limitedBy, gap } = result.verdict ?? {};
   if (typeof why === "string") return { message: why, ...(limitedBy && { limitedBy }) };
-  return hasFailed(result) ? undefined : gap;
+  return hasFailedByFault(result) ? undefined : gap;
 }
 
 /** A scenario whose fault concerns nothing that the service does leaves the others' verdict standing. */

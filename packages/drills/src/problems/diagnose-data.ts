@@ -49,18 +49,18 @@ const rulesByType: Readonly<Record<RouteFindingType, readonly [readonly Rule[], 
   "wrong": [[ownCondition, unprocessedItems, failedCall, staleRead, repeatedResponse, emptyAfterRestart], hiddenError],
   "stale": [[earlyAcknowledgement, stoppedReader, staleRead, volatileData], staleCopy],
   "lost": [
-    [earlyAcknowledgement, stoppedReader, unprocessedItems, overwritten, failedCall, skippedRepetition, volatileData],
+    [earlyAcknowledgement, stoppedReader, unprocessedItems, overwritten, skippedRepetition, failedCall, volatileData],
     lostRequest,
   ],
   "never completed": [
     [
-      partialRequest, earlyAcknowledgement, stoppedReader, stoppedWorker, unprocessedItems, failedCall,
-      skippedRepetition,
+      partialRequest, earlyAcknowledgement, stoppedReader, stoppedWorker, unprocessedItems, skippedRepetition,
+      failedCall,
     ],
     unfinishedWork,
   ],
   "duplicated": [[differentKeys, appliedTwice], changedItem],
-  "changed": [[appliedTwice, unprocessedItems, failedCall, skippedRepetition, staleRead], changedItem],
+  "changed": [[appliedTwice, unprocessedItems, skippedRepetition, failedCall, staleRead], changedItem],
 };
 
 /** Returns the cause that most of the symptom's requests have. */
@@ -178,8 +178,8 @@ function staleRead({ context: { calls, impairments }, symptom, wrong, own }: Cas
 }
 
 function repeatedResponse(each: Case): Diagnosis | undefined {
-  const { last, writes } = each;
-  return last.attempt === 1 || last.isRead === true ? undefined : {
+  const { last, wrong, writes } = each;
+  return wrong !== last || last.attempt === 1 || last.isRead === true ? undefined : {
     kind: "repeated-response", subject: [last.name], places: placesOf(each, writes.slice(0, 1)),
     fix: "Store an id of the request in the item. If the item exists and has that id, respond as the first time.",
   };
@@ -227,7 +227,7 @@ function overwritten(each: Case): Diagnosis | undefined {
 function skippedRepetition(each: Case): Diagnosis | undefined {
   const { context: { calls }, last, own } = each;
   const usual = calls.usualCallsOf(last).filter(({ isWrite }) => isWrite);
-  const { length } = own.filter(({ isWrite, attempts }) => isWrite && attempts.some(wasApplied));
+  const { length } = own.filter(({ isWrite }) => isWrite);
   if (length >= usual.length || usual.length < 2) return undefined;
   return last.attempt === 1 ? ownCondition(each) : {
     kind: "skipped-repetition", subject: [last.name], places: placesOf(each, usual),

@@ -22,6 +22,8 @@ export interface ServedRequests {
 
 /** A route usually makes a call if all but this percentage of its first successful requests do. */
 const unusualPercentMax = 20;
+/** The end of a call that an instance has cancelled may be seen this much after its response. */
+const abortMs = 5;
 const samplesMax = 30;
 const backgroundShareMin = 0.3;
 
@@ -120,7 +122,8 @@ export class RequestCalls {
     return this.all.slice(this.#starts.countUntil(served.began - 1), this.#starts.countUntil(served.ended))
       .filter(({ instance }) => instance === null || instance === served.instance || this.#backends.has(instance))
       .filter((call) =>
-        this.#valuesIn(call).length === 0 || this.#valuesIn(call).some((each) => values.includes(each)));
+        (this.#valuesIn(call).length > 0 ? this.#valuesIn(call).some((each) => values.includes(each))
+          : served.status === 0 || call.ended <= served.ended + abortMs));
   }
 
   #findUsual(samples: readonly Served[]): readonly ProgramCall[] {

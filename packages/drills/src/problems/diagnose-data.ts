@@ -162,7 +162,8 @@ function hiddenError({ context: { calls, impairments }, wrong }: Case, failed?: 
   };
 }
 
-function staleRead({ context: { calls, impairments }, symptom, wrong, own }: Case): Diagnosis | undefined {
+function staleRead({ context, symptom, wrong, own }: Case): Diagnosis | undefined {
+  const { calls, impairments, descriptions } = context;
   const reads = own.filter(({ isWrite, operation, parts }) => !isWrite && !/Transact|Describe/.test(operation) &&
     parts.some(({ members }) => members["ConsistentRead"] !== true));
   const values = calls.attemptsOf(wrong).flatMap(({ sent = [], returned = [] }) => [...sent, ...returned]);
@@ -170,10 +171,13 @@ function staleRead({ context: { calls, impairments }, symptom, wrong, own }: Cas
     reads.at(-1);
   if (read === undefined || (symptom.type !== "stale" && !impairments.mayBeStale(wrong))) return undefined;
   const index = read.parts[0]?.members["IndexName"] as string | undefined;
+  const local = descriptions.find(({ TableName }) => TableName === read.tables[0])?.LocalSecondaryIndexes;
+  const isGlobal = index !== undefined && !local?.some(({ IndexName }) => IndexName === index);
   return {
     kind: "stale-read", subject: [read.operation, ...read.tables.toSorted(), index], places: [calls.placeOf(read)],
-    fix: index === undefined ? `This ${read.operation} is eventually consistent. Set \`ConsistentRead\` to true for it.`
-      : `This ${read.operation} reads the index ${index}. If that is local, set \`ConsistentRead\`. ${staleIndexFix}`,
+    fix: !isGlobal ? `This ${read.operation} is eventually consistent. Set \`ConsistentRead\` to true for it.`
+      : `This ${read.operation} reads the index ${index}. ${staleIndexFix} A list that must be current needs a ` +
+        "table with the index's key. If users can bear the delay, accept the problem.",
   };
 }
 

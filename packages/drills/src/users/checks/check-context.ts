@@ -2,6 +2,7 @@
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { UserRequest, VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
 import type { IgnoreRule } from "../../findings/finding.ts";
+import type { TableDescription } from "../../traffic/table-definitions.ts";
 import type { DrillTimes } from "../../verdict/drill-times.ts";
 import type { Tolerate } from "../../verdict/tolerances.ts";
 import type { ProgramCall } from "../program-calls.ts";
@@ -45,6 +46,7 @@ export interface CheckContext {
   readonly times: DrillTimes;
   readonly impairments: Impairments;
   readonly calls: RequestCalls;
+  readonly descriptions: readonly TableDescription[];
   readonly ignore: readonly IgnoreRule[];
   readonly tolerate: Tolerate;
 }

@@ -40,11 +40,13 @@ export interface RoutesResult extends Pick<CheckResult, "checks"> {
   readonly context: CheckContext;
 }
 
-export function contextOf({ drill, record, records, faults, times, tolerate }: RoutesInput): CheckContext {
+export function contextOf(
+  { drill, record, records, faults, times, tolerate }: RoutesInput, descriptions: CheckContext["descriptions"] = [],
+): CheckContext {
   const requests = record.requests.toSorted((one, other) => one.began - other.began);
   let calls: RequestCalls | undefined;
   return {
-    requests, records, times, tolerate, ignore: drill.ignore ?? [],
+    requests, records, times, tolerate, descriptions, ignore: drill.ignore ?? [],
     impairments: new Impairments({ ...record, faults, records }),
     // Only a drill with a finding or a failure needs them.
     get calls() {
@@ -56,7 +58,7 @@ export function contextOf({ drill, record, records, faults, times, tolerate }: R
 
 /** Without a fault there is nothing to compare with the steady state, and `stored` is null. */
 export function checkRoutes(input: RoutesInput, stored: ItemsRecord | null): RoutesResult {
-  const context = contextOf(input);
+  const context = contextOf(input, stored?.descriptions);
   const { calls, reads } = input.record;
   const evidence = stored && { ...stored, calls, reads };
   const items = evidence && checkItems(context, evidence, traceItems(context, evidence, evidence.readAt), evidence);

@@ -101,7 +101,7 @@ test("a circuit breaker that stays open fails the recovery, with errors that no 
   assert.deepEqual([verdict.outcome, verdict.causes?.[0], verdict.users.outage?.isOngoing],
     ["failed", "errors without failed calls", true]);
   assert.match(verdictText(verdict, { colour: false }),
-    /^\nUsers +\d+ requests, \d+ failed.*\nLost .*\nCause +\d+ failed: .*without calling DynamoDB/);
+    /^\n1 problem\n.*Errors continue[^]*\nUsers +\d+ requests, \d+ failed.*\nLost .*\nCause +\d+ failed: .*without calling DynamoDB/);
   assert.ok(reportHtml(verdict).includes("HTTP 500: &lt;b&gt;open&lt;/b&gt;"));
   assert.match(reportJunit(verdict), /name="userFailures" value="\d+"[^]*users recover within[^]*<failure/);
 });

@@ -41,8 +41,8 @@ test("a dependency in one zone is a single point of failure, also behind another
 });
 
 test("a dependency that the failing instance never called is not blamed", () => {
-  assert.match(causesOf([connected("cart@az-3", "cache@az-2"), killed], 15_000).join(),
-    /^errors without failed calls \(undefined\)[^,]*,[^,]*$/);
+  assert.deepEqual(causesOf([connected("cart@az-3", "cache@az-2"), killed], 15_000),
+    ["errors without failed calls (undefined): web@az-1 responded with errors without calling DynamoDB at all."]);
 });
 
 test("a failover that the client notices is no dead connection and no single point of failure", () => {

@@ -87,8 +87,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/control-plane/src/control-plane.ts",
-    from: "if (decision.effects.length > 0 && position < batch.length - 1) {",
-    to: "if (decision.effects.length >= 0 && position < batch.length - 1) {",
+    from: "if (own.length > 0 && position < batch.length - 1) {",
+    to: "if (own.length >= 0 && position < batch.length - 1) {",
     reason: "The state is copied, and no effect changes the copy.",
   },
   {

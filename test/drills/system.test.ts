@@ -68,11 +68,12 @@ test("a failure is followed to its source, and the routes that need it are named
   const { code, output } = await runAll(folder, ["--no-auth", "--service-from", "system.yaml", "--only", "store-silent"]);
   assert.equal(code, 1, output);
   for (const expected of [
-    /store goes silent .* FAILED: mailer@az-1 exited with code 1/, /Exited +mailer exited with code 1 in az-1\./,
-    /web failed because its calls to cart failed\. cart failed because store was cut off in az-2\. store runs only in az-2, so it is a s/,
+    /store goes silent .* FAILED: Instances crash when store fails/, /Exited +mailer@az-1 exited with code 1\./,
     /Without store, GET \/cart failed, and GET \/tables did not\./, /No program called spare /,
     /No fault reached web, cart, mailer and spare/,
   ]) assert.match(output, expected);
+  assert.match(readFileSync(join(folder, "drill-reports/all/store-silent.html"), "utf8"),
+    /web failed because its calls to cart failed\. cart failed because store was cut off in az-2\. store runs only in az-2, so it is a s/);
   assertAllEnded();
 });
 
@@ -90,10 +91,13 @@ traffic: { rate: 20, requests: [GET /cart] }`);
 
 for (const [onReset, expectedCode, expected] of [
   ["reconnect", 0, [/^store resets its connections .* passed$/m]],
-  ["crash", 1, [/^store resets its connections .* FAILED: 4 instances of cart and mailer exited with code 1$/m, /Fix +Handle the error/]],
+  ["crash", 1, [
+    /^store resets its connections .* FAILED: Instances crash when store fails$/m,
+    /4 instances of cart and mailer exited with code 1/, /Error: read ECONNRESET/, /Fix .*Catch every error of the client of store/,
+  ]],
   ["ignore", 1, [
-    /^store resets its connections .* FAILED: no recovery, no reconnection \(store\)$/m,
-    /cart failed because it did not reconnect to store for [\d.]+ s after the reset\./, /Fix +Reconnect after a connection error/,
+    /^store resets its connections .* FAILED: The service does not reconnect to store$/m,
+    /cart failed because it did not reconnect to store for [\d.]+ s after the reset\./, /Fix +Open a new connection to store/,
     /mailer had not reconnected to store when the drill ended/,
   ]],
 ] as const) {

@@ -18,9 +18,10 @@ export interface PartitionLimits {
 
 /** Returns only the limits that the table sets. They also apply to its global indexes. */
 export function limitsOfTable(table: Pick<TableDefinition, "tags"> | undefined): Partial<PartitionLimits> {
-  const [megabytes] = numbersIn(table?.tags[limitTags.megabytes], 1);
-  const [readUnits, writeUnits] = numbersIn(table?.tags[limitTags.units], 2);
-  const [seconds] = numbersIn(table?.tags[limitTags.heatSeconds], 1);
+  const tags = table?.tags ?? {};
+  const [megabytes] = numbersIn(tags[limitTags.megabytes], 1);
+  const [readUnits, writeUnits] = numbersIn(tags[limitTags.units], 2);
+  const [seconds] = numbersIn(tags[limitTags.heatSeconds], 1);
   return {
     ...(megabytes !== undefined && { bytesMax: megabytes * 2 ** 20 }),
     ...(readUnits !== undefined && writeUnits !== undefined && { ceiling: { readUnits, writeUnits } }),

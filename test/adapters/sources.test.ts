@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
-import type { Call } from "@azimuth/explore/calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 import { openTestChannel } from "@azimuth/explore/runners/real-channel.ts";
 import { TestLog } from "@azimuth/explore/runners/test-log.ts";
 import { addBuiltFiles, changesSince } from "@azimuth/explore/search/changed-files.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
-import { shapeOf } from "@azimuth/explore/calls/call-shape.ts";
+import { shapeOf } from "@azimuth/problems/calls/call-shape.ts";
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { root } from "../../scripts/source-files.ts";
 

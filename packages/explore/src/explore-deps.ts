@@ -1,29 +1,12 @@
 // The dependencies of fault search: a clock, child processes, HTTP and temporary clusters. The command line supplies
 // the real ones.
+import type { HttpRequest, HttpResponse, Reply } from "@azimuth/harness/http-messages.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { OpenGuard, ProgramOptions } from "@azimuth/harness/guard/guard.ts";
 import type { Environment, ProgramSpec, StartProgram } from "@azimuth/harness/programs/program.ts";
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import type { ExploreOptions } from "./explore-types.ts";
 import type { AdapterContext, TestChannel } from "./runners/protocol.ts";
-
-export type Headers = Readonly<Record<string, string | string[] | undefined>>;
-
-export interface HttpRequest {
-  readonly method: string;
-  readonly path: string;
-  readonly headers: Headers;
-  readonly body: Buffer;
-}
-
-export interface HttpResponse {
-  readonly status: number;
-  readonly headers: Headers;
-  readonly body: Buffer;
-}
-
-/** "reset" closes the connection without a response. */
-export type Reply = HttpResponse | "reset";
 
 export type SendRequest = (request: HttpRequest) => Promise<HttpResponse>;
 

@@ -20,7 +20,7 @@ import { commandText, type Environment } from "@azimuth/harness/programs/program
 import {
   acceptedFileDefault, acceptedText, parseAccepted, type AcceptedEntry,
 } from "@azimuth/problems/accepted-file.ts";
-import type { Call } from "./calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 import { checkOptions } from "./check-options.ts";
 import type { ExploreDeps } from "./explore-deps.ts";
 import { ExploreError, SearchStopped } from "./explore-error.ts";
@@ -30,7 +30,7 @@ import { bySeverity, outcomeOf, scriptGaps, tolerancesOf } from "./report/build-
 import { sitesOf } from "./report/sites.ts";
 import { coverageText, listText, stopReasons, suspectsOf } from "./report/wording.ts";
 import { Budget } from "./sandbox/budget.ts";
-import { testShapeLength } from "./sandbox/call-log.ts";
+import { testShapeLength } from "@azimuth/problems/calls/call-log.ts";
 import { Sandbox, sdkAttempts } from "./sandbox/sandbox.ts";
 import { addBuiltFiles, changesSince, type Changes } from "./search/changed-files.ts";
 import { countFaults } from "./search/evaluation.ts";

@@ -3,7 +3,8 @@
 import { once } from "node:events";
 import { Agent, createServer, request as httpRequest, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { Headers, HttpRequest, HttpResponse, Proxy, Reply } from "./explore-deps.ts";
+import type { Headers, HttpRequest, HttpResponse, Reply } from "@azimuth/harness/http-messages.ts";
+import type { Proxy } from "./explore-deps.ts";
 
 /** These headers describe one connection or one encoding, or are meant for the proxy. They are not forwarded. */
 const hopByHop =

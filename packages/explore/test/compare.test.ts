@@ -1,11 +1,11 @@
 // What counts as a difference in data and in output, given the reference runs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DataModel } from "../src/compare/data-model.ts";
-import { OutputModel } from "../src/compare/output-model.ts";
+import { DataModel } from "@azimuth/problems/compare/data-model.ts";
+import { OutputModel } from "@azimuth/problems/compare/output-model.ts";
 import { findPartialWork } from "../src/compare/partial-work.ts";
-import { versionTest } from "../src/compare/versions.ts";
-import type { Change } from "../src/data/change-tracker.ts";
+import { versionTest } from "@azimuth/problems/compare/versions.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
 import { parsePlanId, planId } from "../src/faults/fault-catalog.ts";
 
 type Plain = Readonly<Record<string, string | number>>;

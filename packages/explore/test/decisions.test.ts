@@ -1,7 +1,7 @@
 // The decisions about one run, as tables.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sameOutput, type OutputComparison } from "../src/compare/output-model.ts";
+import { sameOutput, type OutputComparison } from "@azimuth/problems/compare/output-model.ts";
 import type { ExploreFaultKind } from "../src/explore-types.ts";
 import { judge } from "../src/judge/judge.ts";
 import type { Observation } from "../src/judge/observation.ts";

@@ -1,7 +1,8 @@
 // A test suite on virtual time whose files, stacks and results are given as data.
 import assert from "node:assert/strict";
 import type { ExploreOptions, ExploreReport } from "../src/explore-types.ts";
-import { originHeader, type Frame } from "../src/runners/protocol.ts";
+import { originHeader } from "../src/runners/protocol.ts";
+import type { Frame } from "@azimuth/problems/calls/call.ts";
 import { shopOf, type Shop } from "./samples.ts";
 import { simulatedSearch, type Process } from "./simulated-search.ts";
 

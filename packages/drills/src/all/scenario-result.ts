@@ -1,4 +1,5 @@
 // The result of one scenario of `azimuth drill all`, and what it means once the accepted problems are set aside.
+import type { CallsResult } from "../calls/calls-result.ts";
 import type { DrillVerdict, NoVerdict } from "../drill-verdict.ts";
 import type { DrillProblem } from "../problems/drill-problem.ts";
 
@@ -10,6 +11,8 @@ export interface ScenarioResult {
   readonly silenced?: string | undefined;
   /** Absent if it did not run. */
   readonly verdict?: DrillVerdict | undefined;
+  /** The scenario `calls` has this instead of a verdict. */
+  readonly calls?: CallsResult | undefined;
   /** A clause if it did not run, or if its fault reached nothing. */
   readonly untested?: string | undefined;
   /** The keys of its problems that are accepted, and of those that occur without a fault. */

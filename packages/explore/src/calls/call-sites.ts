@@ -1,8 +1,7 @@
 // Finds the call site of each call: the line of the application that stands for it in plans and reports. It is the
 // innermost frame that is no wrapper. A wrapper is a line through which different callers send different requests.
 // Without frames, the shape of the call takes the place of the line.
-import type { Frame } from "../runners/protocol.ts";
-import { isItemCall, type Call, type TableNaming } from "./call.ts";
+import { isItemCall, type Call, type Frame, type TableNaming } from "@azimuth/problems/calls/call.ts";
 import { findTestCode, type TestCode } from "./test-code.ts";
 
 export interface CallSite {

@@ -6,7 +6,7 @@ import {
 import { withoutLegacy } from "@azimuth/operations/request/legacy-parameters.ts";
 import type { ExploreCall } from "../explore-types.ts";
 import type { CallSites } from "./call-sites.ts";
-import type { Call } from "./call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 
 const partsShown = 4;
 const detailLengthMax = 300;

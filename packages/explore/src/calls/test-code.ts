@@ -2,7 +2,7 @@
 // direction would hide bugs: a file counts as the application unless there is evidence to the contrary, and the stacks
 // overrule the names of files. The user's patterns overrule both.
 import { posix } from "node:path";
-import type { Call } from "./call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 
 export interface TestCode {
   has(file: string): boolean;

@@ -1,10 +1,10 @@
 // Finds a failed write that the program ignored, where masks hide the result because the old and the new value are both
 // random. The evidence is the request: its values are not in the item, and no later write replaced them.
 import { canonical, isEqualValue, itemText } from "@azimuth/harness/data/item.ts";
-import { isApplied, mayShareItem, type Call } from "../calls/call.ts";
-import { writeTerms } from "../calls/write-terms.ts";
-import type { Change } from "../data/change-tracker.ts";
-import type { ItemDifference } from "./data-model.ts";
+import { isApplied, mayShareItem, type Call } from "@azimuth/problems/calls/call.ts";
+import { writeTerms } from "@azimuth/problems/calls/write-terms.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
+import type { ItemDifference } from "@azimuth/problems/compare/data-model.ts";
 
 /** `call` is a write that the clean runs apply. `calls` and `changes` are those of its own run. */
 export function lostWrite(call: Call, calls: readonly Call[], changes: readonly Change[]): readonly ItemDifference[] {

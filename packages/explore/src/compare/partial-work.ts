@@ -3,9 +3,9 @@
 //
 // - Items that share a generated id, such as an order and its shipment, exist together or not at all.
 // - A numeric attribute whose total never changes, such as the balances in a transfer, keeps its total.
-import type { Change } from "../data/change-tracker.ts";
-import type { DataModel } from "./data-model.ts";
-import { getOrAdd, type Masks } from "./masks.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
+import type { DataModel } from "@azimuth/problems/compare/data-model.ts";
+import { getOrAdd, type Masks } from "@azimuth/problems/compare/masks.ts";
 
 /** A word of six or more characters with a digit in it. */
 const generatedId = /(?=[A-Za-z]{0,40}\d)[\dA-Za-z]{6,}/g;

@@ -1,16 +1,9 @@
 // Tracks what the runs since the last reset wrote, so that a snapshot and a reset cost as much as those writes and not
 // as much as the whole data set. The outcome of a run is its list of changes against the data after the user's setup
 // command.
-import type { Call } from "../calls/call.ts";
-import { writesBetween, type Database, type Items, type Table } from "@azimuth/harness/data/database.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
+import { writesBetween, type Change, type Database, type Items, type Table } from "@azimuth/harness/data/database.ts";
 import { canonical, type Item } from "@azimuth/harness/data/item.ts";
-
-export interface Change {
-  readonly table: Table;
-  readonly key: Item;
-  readonly before: Item | undefined;
-  readonly after: Item | undefined;
-}
 
 /** The data after the setup, by table name. */
 export type InitialData = ReadonlyMap<string, { readonly table: Table; readonly items: Items }>;

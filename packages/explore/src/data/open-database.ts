@@ -2,7 +2,8 @@
 // needs no signatures.
 import { Database } from "@azimuth/harness/data/database.ts";
 import type { Json } from "@azimuth/harness/data/item.ts";
-import type { HttpRequest, SendRequest } from "../explore-deps.ts";
+import type { HttpRequest } from "@azimuth/harness/http-messages.ts";
+import type { SendRequest } from "../explore-deps.ts";
 import { ExploreError } from "../explore-error.ts";
 
 /** The cluster repeats a request for five seconds itself, so a few attempts outlast any failover. */

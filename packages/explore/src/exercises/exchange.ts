@@ -4,10 +4,12 @@ import { ChangeTracker } from "../data/change-tracker.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Database } from "@azimuth/harness/data/database.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
-import { isRetryable } from "../calls/responses.ts";
-import type { HttpRequest, HttpResponse, SendRequest } from "../explore-deps.ts";
+import { isRetryable } from "@azimuth/problems/calls/responses.ts";
+import type { HttpRequest, HttpResponse } from "@azimuth/harness/http-messages.ts";
+import type { SendRequest } from "../explore-deps.ts";
 import { TestLog } from "../runners/test-log.ts";
-import { Session, type Interceptor } from "../sandbox/session.ts";
+import { Session } from "../sandbox/session.ts";
+import type { Interceptor } from "@azimuth/problems/faults/call-fault.ts";
 import type { Station } from "./testbed.ts";
 import type { Response } from "./worker.ts";
 

@@ -1,8 +1,8 @@
 // A fault that a scenario itself injects at the calls of one request, and the parts from which scenarios build one.
 import type { Ending } from "@azimuth/harness/sleep.ts";
-import type { Call } from "../calls/call.ts";
-import type { Reply } from "../explore-deps.ts";
-import type { Next } from "../sandbox/session.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
+import type { Reply } from "@azimuth/harness/http-messages.ts";
+import type { Next } from "@azimuth/problems/faults/call-fault.ts";
 
 export interface Outage {
   readonly description: string;

@@ -1,5 +1,5 @@
 // Chooses the faults for the plays of a scenario, from the calls that the program made in an earlier play.
-import type { Call } from "../calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { faultCatalog } from "../faults/fault-catalog.ts";
 import { secondFaults } from "../faults/pairs.ts";

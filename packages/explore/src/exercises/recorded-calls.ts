@@ -2,8 +2,9 @@
 // response that it had, the worker would have done the same then, because DynamoDB is all that it may depend on. No
 // file, lock or socket of this machine takes part in that second execution.
 import { canonical, type Item } from "@azimuth/harness/data/item.ts";
-import { parseJson } from "../calls/responses.ts";
-import type { HttpRequest, HttpResponse, SendRequest } from "../explore-deps.ts";
+import { parseJson } from "@azimuth/problems/calls/responses.ts";
+import type { HttpRequest, HttpResponse } from "@azimuth/harness/http-messages.ts";
+import type { SendRequest } from "../explore-deps.ts";
 import { requestBody } from "../sandbox/session.ts";
 
 /** Streams and descriptions are left out: no worker changes them, and their responses contain times. */

@@ -2,7 +2,7 @@
 // replies, in the order in which they happened.
 import { shortened, visible } from "@azimuth/harness/data/item.ts";
 import { CallSites } from "../calls/call-sites.ts";
-import type { Call } from "../calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 import { describeCall } from "../calls/describe-call.ts";
 
 interface CallEntry {

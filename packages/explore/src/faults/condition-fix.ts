@@ -4,10 +4,10 @@ import type { Table } from "@azimuth/harness/data/database.ts";
 import { isEqualValue, keyOf, valuesIn, type Item } from "@azimuth/harness/data/item.ts";
 import { itemOf, partsOf, type RequestPart } from "@azimuth/harness/data/request-parts.ts";
 import { lostUpdateFix } from "@azimuth/problems/advice/fixes.ts";
-import { mayShareItem, type Call } from "../calls/call.ts";
+import { mayShareItem, type Call } from "@azimuth/problems/calls/call.ts";
 import { callTitle } from "../calls/describe-call.ts";
-import { itemReadBy, itemsIn } from "../calls/responses.ts";
-import { writeTerms } from "../calls/write-terms.ts";
+import { itemReadBy, itemsIn } from "@azimuth/problems/calls/responses.ts";
+import { writeTerms } from "@azimuth/problems/calls/write-terms.ts";
 
 interface Guarded {
   readonly call: Call;

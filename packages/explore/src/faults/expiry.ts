@@ -1,11 +1,11 @@
 // Faults about time to live. DynamoDB removes an expired item within a few days, and returns it to reads until then. A
 // correct program behaves the same whether the item is still there or not, so both faults compare those two cases.
-import { mayShareItem, type Call } from "../calls/call.ts";
-import { itemsIn, resultOf } from "../calls/responses.ts";
+import { mayShareItem, type Call } from "@azimuth/problems/calls/call.ts";
+import { itemsIn, resultOf } from "@azimuth/problems/calls/responses.ts";
 import { expiryOf, type Database, type Table } from "@azimuth/harness/data/database.ts";
 import { canonical, keyOf, type Item, type Json } from "@azimuth/harness/data/item.ts";
-import { agedItem } from "../data/timestamps.ts";
-import type { Interceptor } from "../sandbox/session.ts";
+import { agedItem } from "@azimuth/problems/compare/timestamps.ts";
+import type { Interceptor } from "@azimuth/problems/faults/call-fault.ts";
 import type { FaultContext, FaultDefinition } from "./fault.ts";
 
 /** A longer time to live is a retention period, and programs may rightly use such items until they are removed. */

@@ -1,11 +1,12 @@
 // All kinds of fault that the search injects, and the ids that name a run by its faults.
-import { nameText, type CallName } from "../calls/call.ts";
+import { nameText, type CallName } from "@azimuth/problems/calls/call.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { earlyExpiry, expiredItem } from "./expiry.ts";
-import { conflict, errors, failover, kill, lostResponse, lostResponses, throttling } from "./failed-calls.ts";
+import { conflict, errors, lostResponse, lostResponses, throttling } from "@azimuth/problems/faults/failed-calls.ts";
+import { failover, kill } from "./kills.ts";
 import type { FaultDefinition } from "./fault.ts";
-import { duplicateRecords, emptyPage, shortPage } from "./pages.ts";
-import { partialBatch, partialBatches } from "./partial-batches.ts";
+import { duplicateRecords, emptyPage, shortPage } from "@azimuth/problems/faults/pages.ts";
+import { partialBatch, partialBatches } from "@azimuth/problems/faults/partial-batches.ts";
 import { persistent } from "./persistent.ts";
 import { concurrentWrite, hold, interleave, race } from "./scheduling.ts";
 import { staleRead } from "./stale-read.ts";

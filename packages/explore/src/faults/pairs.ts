@@ -1,6 +1,6 @@
 // Plans pairs of faults, for the search of a script and for the grader of the exercises. The first fault makes a
 // program run its error handling, whose calls then receive the second.
-import type { Call } from "../calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { faultCatalog } from "./fault-catalog.ts";
 

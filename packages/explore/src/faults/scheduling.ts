@@ -8,9 +8,10 @@
 // - `serialSchedule` runs the workers one after the other. Its outcomes are the legal ones for a concurrent program.
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { isApplied, isItemCall, type Call, type TableNaming } from "../calls/call.ts";
-import { timestampsIn } from "../data/timestamps.ts";
-import type { Interceptor, Session } from "../sandbox/session.ts";
+import { isApplied, isItemCall, type Call, type TableNaming } from "@azimuth/problems/calls/call.ts";
+import { timestampsIn } from "@azimuth/problems/compare/timestamps.ts";
+import type { Interceptor } from "@azimuth/problems/faults/call-fault.ts";
+import type { Session } from "../sandbox/session.ts";
 import { conditionFix } from "./condition-fix.ts";
 import type { FaultContext, FaultDefinition } from "./fault.ts";
 

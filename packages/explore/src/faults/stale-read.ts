@@ -3,12 +3,12 @@
 // fills a scratch table with an earlier state and sends the read there, so the cluster itself evaluates keys, filters
 // and indexes.
 import { staleIndexFix, staleReadFix, uniqueValueFix } from "@azimuth/problems/advice/fixes.ts";
-import { mayShareItem, type Call } from "../calls/call.ts";
-import { partsOf, statementTable } from "@azimuth/harness/data/request-parts.ts";
-import { jsonResponse, resultOf } from "../calls/responses.ts";
+import { isEventual, mayShareItem, type Call } from "@azimuth/problems/calls/call.ts";
+import { statementTable } from "@azimuth/harness/data/request-parts.ts";
+import { jsonResponse, resultOf } from "@azimuth/problems/calls/responses.ts";
 import { writesBetween, type Database, type Items, type Table } from "@azimuth/harness/data/database.ts";
 import { canonical, type Item, type Json } from "@azimuth/harness/data/item.ts";
-import type { Next } from "../sandbox/session.ts";
+import type { Next } from "@azimuth/problems/faults/call-fault.ts";
 import type { FaultDefinition } from "./fault.ts";
 
 /** The items of one table before one write. Without `keys`, `items` is the whole table. */
@@ -55,13 +55,6 @@ export const staleRead: FaultDefinition = {
     };
   },
 };
-
-export function isEventual({ operation, access, request }: Call): boolean {
-  return access === "read" && /^(GetItem|Query|Scan|BatchGetItem|ExecuteStatement)$/.test(operation) &&
-    partsOf(operation, request).every(({ members }) => members["ConsistentRead"] !== true) &&
-    // A cursor of PartiQL is valid for one table only.
-    request["NextToken"] === undefined;
-}
 
 function readUndos(database: Database, call: Call): Promise<readonly Undo[]> {
   return Promise.all(call.tables.map(async (table): Promise<Undo> => {

@@ -1,9 +1,9 @@
 // The fault that keeps a new table in the status CREATING. On DynamoDB that takes seconds, whereas the temporary
 // cluster's tables are usable when CreateTable responds.
 import type { Json } from "@azimuth/harness/data/item.ts";
-import { createsTable } from "../calls/call.ts";
-import { errorResponse, jsonResponse, resultOf } from "../calls/responses.ts";
-import type { Reply } from "../explore-deps.ts";
+import { createsTable } from "@azimuth/problems/calls/call.ts";
+import { errorResponse, jsonResponse, resultOf } from "@azimuth/problems/calls/responses.ts";
+import type { Reply } from "@azimuth/harness/http-messages.ts";
 import type { FaultDefinition } from "./fault.ts";
 
 const creationMs = 5_000;

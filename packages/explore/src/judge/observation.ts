@@ -1,7 +1,7 @@
 // What the judge knows about one run with faults. A script counts as a suite of one test, so both searches fill in the
 // same record; a member is absent if a search cannot observe it. Names, source text and test messages are not in it.
-import { requestIdentity, type Call } from "../calls/call.ts";
-import type { OutputComparison } from "../compare/output-model.ts";
+import { requestIdentity, type Call } from "@azimuth/problems/calls/call.ts";
+import type { OutputComparison } from "@azimuth/problems/compare/output-model.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { causeOf, faultCatalog } from "../faults/fault-catalog.ts";
 import type { TestResult } from "../runners/test-log.ts";

@@ -1,6 +1,6 @@
 // The rules of fault search, in the order in which the judge tries them. A run to which none applies has passed.
 // docs/reference/tolerances.md is generated from this table.
-import { differOnlyInNumbers, sameOutput } from "../compare/output-model.ts";
+import { differOnlyInNumbers, sameOutput } from "@azimuth/problems/compare/output-model.ts";
 import type { ToleranceName } from "../compare/tolerances.ts";
 import type { ExploreFaultKind, ExploreSymptom } from "../explore-types.ts";
 import { faultCatalog } from "../faults/fault-catalog.ts";

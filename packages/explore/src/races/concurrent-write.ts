@@ -7,10 +7,10 @@
 import type { Table } from "@azimuth/harness/data/database.ts";
 import { isEqualValue, keyOf, type Item, type Json, type Value } from "@azimuth/harness/data/item.ts";
 import { itemOf, partsOf } from "@azimuth/harness/data/request-parts.ts";
-import { isApplied, mayShareItem, type Call } from "../calls/call.ts";
-import { itemReadBy } from "../calls/responses.ts";
-import { writeTerms } from "../calls/write-terms.ts";
-import { timestampsIn } from "../data/timestamps.ts";
+import { isApplied, mayShareItem, type Call } from "@azimuth/problems/calls/call.ts";
+import { itemReadBy } from "@azimuth/problems/calls/responses.ts";
+import { writeTerms } from "@azimuth/problems/calls/write-terms.ts";
+import { timestampsIn } from "@azimuth/problems/compare/timestamps.ts";
 import type { Invocation } from "./invocations.ts";
 
 /** What a recorded write did to an existing item. */

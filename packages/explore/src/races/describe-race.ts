@@ -2,13 +2,12 @@
 import { digest, shortened, visible } from "@azimuth/harness/data/item.ts";
 import { lastLines } from "@azimuth/harness/programs/program.ts";
 import { anchorOf, lineOf, type CallSites } from "../calls/call-sites.ts";
-import { mayShareItem, type Call, type CallName } from "../calls/call.ts";
+import { mayShareItem, type Call, type CallName, type Frame } from "@azimuth/problems/calls/call.ts";
 import { callTitle, describeCall } from "../calls/describe-call.ts";
 import type { ExploreFinding, ExploreSchedule } from "../explore-types.ts";
 import { conditionFix } from "../faults/condition-fix.ts";
 import { faultCatalog, planId } from "../faults/fault-catalog.ts";
 import type { RaceRule } from "../judge/race-rules.ts";
-import type { Frame } from "../runners/protocol.ts";
 import { isRead } from "./invocations.ts";
 import { differingReads, ownReply, replyText, type ScheduleRun } from "./race-facts.ts";
 import { callsBy } from "./schedule.ts";

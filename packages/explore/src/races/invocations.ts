@@ -2,9 +2,8 @@
 // second, identical request would repeat. The evidence is, in this order, the request to the user's service, the line
 // of the test, and the function in which two stacks diverge.
 import { lineOf, stackText, type CallSites } from "../calls/call-sites.ts";
-import { isApplied, isItemCall, mayShareItem, type Call } from "../calls/call.ts";
-import { firstCondition } from "../faults/failed-calls.ts";
-import type { Frame } from "../runners/protocol.ts";
+import { isApplied, isItemCall, mayShareItem, type Call, type Frame } from "@azimuth/problems/calls/call.ts";
+import { firstCondition } from "@azimuth/problems/faults/failed-calls.ts";
 
 export interface Invocation {
   readonly calls: readonly Call[];

@@ -3,9 +3,9 @@
 // because a test can try only one schedule in a run.
 import { valuesIn } from "@azimuth/harness/data/item.ts";
 import type { CallSites } from "../calls/call-sites.ts";
-import { isApplied, mayShareItem, type Call } from "../calls/call.ts";
+import { isApplied, mayShareItem, type Call } from "@azimuth/problems/calls/call.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
-import { firstCondition } from "../faults/failed-calls.ts";
+import { firstCondition } from "@azimuth/problems/faults/failed-calls.ts";
 import {
   concurrentWriteFor, findChanges, laterWritesFor, type ConcurrentWrite, type ItemChange,
 } from "./concurrent-write.ts";

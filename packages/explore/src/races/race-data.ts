@@ -5,12 +5,12 @@ import {
   canonical, isEqualValue, isJson, itemText, keyOf, valuesIn, visible, type Item, type Json,
 } from "@azimuth/harness/data/item.ts";
 import { itemOf, partsOf } from "@azimuth/harness/data/request-parts.ts";
-import type { Call } from "../calls/call.ts";
-import { itemsIn } from "../calls/responses.ts";
-import { writeTerms } from "../calls/write-terms.ts";
-import { isGenerated } from "../compare/value-forms.ts";
-import type { Change } from "../data/change-tracker.ts";
-import { timeMask, withoutTimes } from "../data/timestamps.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
+import { itemsIn } from "@azimuth/problems/calls/responses.ts";
+import { writeTerms } from "@azimuth/problems/calls/write-terms.ts";
+import { isGenerated } from "@azimuth/problems/compare/value-forms.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
+import { timeMask, withoutTimes } from "@azimuth/problems/compare/timestamps.ts";
 import { callsBy, type RaceRecording, type ScheduleLog } from "./schedule.ts";
 
 export interface DataView {

@@ -1,11 +1,11 @@
 // Reduces the runs of a race to the facts that the judge needs (judge/race-rules.ts).
 import { canonical, isEqualValue, valuesIn } from "@azimuth/harness/data/item.ts";
-import { isApplied, nameText, type Call } from "../calls/call.ts";
-import { withoutGenerated } from "../compare/value-forms.ts";
-import { findVersions, versionTest, type AttributeRoles } from "../compare/versions.ts";
-import type { Change } from "../data/change-tracker.ts";
-import { timeMask, withoutTimes } from "../data/timestamps.ts";
-import type { Reply } from "../explore-deps.ts";
+import { isApplied, nameText, type Call } from "@azimuth/problems/calls/call.ts";
+import { withoutGenerated } from "@azimuth/problems/compare/value-forms.ts";
+import { findVersions, versionTest, type AttributeRoles } from "@azimuth/problems/compare/versions.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
+import { timeMask, withoutTimes } from "@azimuth/problems/compare/timestamps.ts";
+import type { Reply } from "@azimuth/harness/http-messages.ts";
 import type { InterleavedFacts, SerialFacts } from "../judge/race-rules.ts";
 import { isRead, isRejected, isSameLine } from "./invocations.ts";
 import type { RaceData } from "./race-data.ts";

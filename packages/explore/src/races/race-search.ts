@@ -2,7 +2,7 @@
 // interleaved run comes first, and the serial run only if the judge needs it. A suspect must recur in new runs with the
 // same data. A target without a verdict in a run that it shares with other tests is retried alone.
 import { valuesIn } from "@azimuth/harness/data/item.ts";
-import type { Call } from "../calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 import type { ExploreFinding } from "../explore-types.ts";
 import type { FaultDefinition } from "../faults/fault.ts";
 import { judgeRace, type RaceRule } from "../judge/race-rules.ts";

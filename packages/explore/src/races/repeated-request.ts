@@ -1,7 +1,7 @@
 // Runs a schedule whose other request is real: the relay sends the test's HTTP request to the user's service twice. The
 // calls do not say which request they serve, so only one request may advance at a time; the other is either not yet
 // sent, or waits for a call that the proxy holds.
-import { isItemCall, type Call } from "../calls/call.ts";
+import { isItemCall, type Call } from "@azimuth/problems/calls/call.ts";
 import type { FaultDefinition } from "../faults/fault.ts";
 import { waitUntil } from "../faults/scheduling.ts";
 import { observeWrite } from "../suite/written-items.ts";

@@ -4,9 +4,9 @@
 import { canonical, valuesIn, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
 import { stackText } from "../calls/call-sites.ts";
-import { isItemCall, mayShareItem, nameText, type Call } from "../calls/call.ts";
-import { withoutTimes } from "../data/timestamps.ts";
-import { firstCondition } from "../faults/failed-calls.ts";
+import { isItemCall, mayShareItem, nameText, type Call } from "@azimuth/problems/calls/call.ts";
+import { withoutTimes } from "@azimuth/problems/compare/timestamps.ts";
+import { firstCondition } from "@azimuth/problems/faults/failed-calls.ts";
 import type { FaultContext, FaultDefinition } from "../faults/fault.ts";
 import { observeWrite } from "../suite/written-items.ts";
 import { belongsTo, isRejected } from "./invocations.ts";

@@ -1,8 +1,8 @@
 // A schedule is one order of the calls of two requests: the application's own, and the other one that the search adds.
 import type { CallSites } from "../calls/call-sites.ts";
-import type { Call } from "../calls/call.ts";
-import type { Change } from "../data/change-tracker.ts";
-import type { Reply } from "../explore-deps.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
+import type { Reply } from "@azimuth/harness/http-messages.ts";
 import type { Invocation } from "./invocations.ts";
 import type { RaceTarget } from "./plan-races.ts";
 

@@ -2,7 +2,7 @@
 // time are different. It learns pairs of values from calls that both runs have made. A value that it has not learnt
 // stays as recorded, so an id that the application generates differs between the two requests, as it would in reality.
 import { isJson, valuesIn, type Json, type Value } from "@azimuth/harness/data/item.ts";
-import { agedItem } from "../data/timestamps.ts";
+import { agedItem } from "@azimuth/problems/compare/timestamps.ts";
 
 /** A shorter value is replaced only as a whole, because it may occur inside another by chance. */
 const partLengthMin = 6;

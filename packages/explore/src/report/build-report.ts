@@ -1,12 +1,12 @@
 // Assembles the report of a search: its outcome, which calls were tried with which faults, and which random values were
 // left out of the comparison (masked).
-import { isItemCall, type Call } from "../calls/call.ts";
+import { isItemCall, type Call } from "@azimuth/problems/calls/call.ts";
 import { describeCall } from "../calls/describe-call.ts";
 import { tolerances, type AppliedTolerance, type ToleranceName } from "../compare/tolerances.ts";
 import type { ExploreAttempt, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { causeOf, planId } from "../faults/fault-catalog.ts";
 import { hasOrigin } from "../races/invocations.ts";
-import { callsMax } from "../sandbox/call-log.ts";
+import { callsMax } from "@azimuth/problems/calls/call-log.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { Baseline } from "../search/baseline.ts";
 import type { PlannedRun } from "../search/plan-runs.ts";

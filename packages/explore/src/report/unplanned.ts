@@ -1,8 +1,7 @@
 // Says which faults can occur at a call site but were not planned for it, and what each of them needs.
-import { isItemCall, type Call } from "../calls/call.ts";
+import { isEventual, isItemCall, type Call } from "@azimuth/problems/calls/call.ts";
 import type { ExploreFaultKind, ExploreSite } from "../explore-types.ts";
-import { isRangeRead } from "../faults/pages.ts";
-import { isEventual } from "../faults/stale-read.ts";
+import { isRangeRead } from "@azimuth/problems/faults/pages.ts";
 
 const isWrite = (call: Call): boolean => isItemCall(call) && call.access === "write";
 const mayExpire = ({ access, tables }: Call): boolean => access === "read" && tables.some((each) => each.ttlAttribute);

@@ -1,7 +1,8 @@
 // Reads what adapters send (protocol.ts). A process may be killed in the middle of a line, so what is not valid is
 // ignored.
 import { isJson, type Json } from "@azimuth/harness/data/item.ts";
-import type { Frame, RequestOrigin, TestEvent, TestRef } from "./protocol.ts";
+import type { Frame } from "@azimuth/problems/calls/call.ts";
+import type { RequestOrigin, TestEvent, TestRef } from "./protocol.ts";
 
 export function parseEvent(line: string): TestEvent | undefined {
   const document = parseObject(() => line);

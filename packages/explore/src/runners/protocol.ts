@@ -3,6 +3,7 @@
 // AZIMUTH_TESTS names a folder. An adapter reads the run's `Selection` from selection.json, if that file exists, and
 // appends each `TestEvent` to events.jsonl before the test goes on. An adapter for an SDK sends a `RequestOrigin` with
 // each request. project.txt names the project's folder. All paths are absolute.
+import type { Frame } from "@azimuth/problems/calls/call.ts";
 import type { CommandLine, Environment } from "@azimuth/harness/programs/program.ts";
 
 export const folderVariable = "AZIMUTH_TESTS";
@@ -45,12 +46,6 @@ export type TestEvent =
 
 /** The names of the tests to run in each file, or null for all. Other files do not run. An adapter may run more. */
 export type Selection = Readonly<Record<string, readonly string[] | null>>;
-
-export interface Frame {
-  readonly file: string;
-  readonly line: number;
-  readonly function?: string;
-}
 
 export interface RequestOrigin {
   /** Null outside a test's own code. If the member is absent, the call belongs to the one test that is running. */

@@ -1,7 +1,7 @@
 // Follows the tests of one execution by the events of their runner, and finds the test that a request belongs to.
 import { relative } from "node:path";
-import type { CallOrigin } from "../calls/call.ts";
-import type { Frame, RequestOrigin, TestEvent, TestRef, TestStatus } from "./protocol.ts";
+import type { CallOrigin, Frame } from "@azimuth/problems/calls/call.ts";
+import type { RequestOrigin, TestEvent, TestRef, TestStatus } from "./protocol.ts";
 
 export interface TestResult extends TestRef {
   /** The file, relative to the project, and the name. */

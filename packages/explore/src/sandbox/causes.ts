@@ -2,7 +2,7 @@
 import { diagnose, type SeenCall } from "@azimuth/harness/guard/diagnosis.ts";
 import type { GuardEvents } from "@azimuth/harness/guard/guard.ts";
 import { correctDefinition } from "@azimuth/operations/tables/lenient-definitions.ts";
-import type { Call } from "../calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 
 interface Observed {
   readonly code: number | null;

@@ -9,7 +9,8 @@ import { buffer } from "node:stream/consumers";
 import {
   joinSockets, listen, listenOnLoopback, portOf, socketOptions, type Listener,
 } from "@azimuth/harness/guard/real-listeners.ts";
-import type { HttpRequest, RelayHandler, Reply, ServiceRelay } from "../explore-deps.ts";
+import type { HttpRequest, Reply } from "@azimuth/harness/http-messages.ts";
+import type { RelayHandler, ServiceRelay } from "../explore-deps.ts";
 
 interface Address {
   readonly host: string;

@@ -1,7 +1,7 @@
 // Restores the data that the user's setup command left. Most tables only get their changed items written back. That
 // would add records to a stream, so a table with a stream, or one whose definition changed, is deleted and rebuilt by
 // repeating the requests of the setup.
-import type { Call } from "../calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 import type { ChangeTracker, InitialData } from "../data/change-tracker.ts";
 import type { Database } from "@azimuth/harness/data/database.ts";
 import type { Json } from "@azimuth/harness/data/item.ts";

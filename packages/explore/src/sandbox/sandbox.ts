@@ -8,11 +8,12 @@ import {
 } from "@azimuth/harness/programs/program.ts";
 import { createTables } from "@azimuth/harness/tables/create-tables.ts";
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
-import type { Call } from "../calls/call.ts";
-import { ChangeTracker, type Change } from "../data/change-tracker.ts";
-import type { Database } from "@azimuth/harness/data/database.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
+import { ChangeTracker } from "../data/change-tracker.ts";
+import type { Change, Database } from "@azimuth/harness/data/database.ts";
 import { openDatabase } from "../data/open-database.ts";
-import type { ExploreDeps, HttpResponse, Proxy, ServiceRelay, TemporaryCluster } from "../explore-deps.ts";
+import type { ExploreDeps, Proxy, ServiceRelay, TemporaryCluster } from "../explore-deps.ts";
+import type { HttpResponse } from "@azimuth/harness/http-messages.ts";
 import { ExploreError, SearchStopped } from "../explore-error.ts";
 import { folderVariable, type Selection, type TestChannel } from "../runners/protocol.ts";
 import { TestLog } from "../runners/test-log.ts";

@@ -1,8 +1,9 @@
 // Follows the HTTP requests that the tests send to the user's service in one execution, so that each call of the
 // service belongs to a request and its response. That is possible only while a single request is open.
-import { withoutGenerated } from "../compare/value-forms.ts";
-import type { ServiceRequest } from "../calls/call.ts";
-import type { HttpRequest, RelayActions } from "../explore-deps.ts";
+import { withoutGenerated } from "@azimuth/problems/compare/value-forms.ts";
+import type { ServiceRequest } from "@azimuth/problems/calls/call.ts";
+import type { HttpRequest } from "@azimuth/harness/http-messages.ts";
+import type { RelayActions } from "../explore-deps.ts";
 
 export class ServiceRequests {
   readonly #open = new Set<ServiceRequest>();

@@ -3,27 +3,23 @@
 //
 // It also simulates the earliest possible deletion by time to live: an expired item is removed before the next call on
 // its table. The fault "expired-item" switches that off, which is what DynamoDB does for up to a few days.
+import type { Interceptor, Next } from "@azimuth/problems/faults/call-fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { isItemCall, type Call, type CallAttempt, type CallOrigin } from "../calls/call.ts";
+import { isItemCall, type Call, type CallAttempt, type CallOrigin } from "@azimuth/problems/calls/call.ts";
 import {
   errorResponse, isRetryable, outcomeOf, parseJson, responseText, serverErrorMessage,
-} from "../calls/responses.ts";
+} from "@azimuth/problems/calls/responses.ts";
 import type { ChangeTracker } from "../data/change-tracker.ts";
 import { unsignedRequest } from "../data/open-database.ts";
 import { expiryOf, type Database } from "@azimuth/harness/data/database.ts";
 import { digest, type Item, type Json } from "@azimuth/harness/data/item.ts";
-import type { HttpRequest, HttpResponse, RelayActions, Reply, SendRequest } from "../explore-deps.ts";
+import type { HttpRequest, HttpResponse, Reply } from "@azimuth/harness/http-messages.ts";
+import type { RelayActions, SendRequest } from "../explore-deps.ts";
 import { parseOrigin } from "../runners/messages.ts";
 import { originHeader } from "../runners/protocol.ts";
 import type { TestLog } from "../runners/test-log.ts";
-import { CallLog } from "./call-log.ts";
+import { CallLog } from "@azimuth/problems/calls/call-log.ts";
 import { ServiceRequests } from "./service-requests.ts";
-
-/** Passes the call on, with another request document if one is given. */
-export type Next = (request?: Json) => Promise<Reply>;
-
-/** Handles one attempt of a call; `attempt` counts from 1. */
-export type Interceptor = (call: Call, next: Next, attempt: number) => Promise<Reply>;
 
 export interface SessionDeps {
   readonly clock: Clock;

@@ -1,12 +1,11 @@
 // The baseline is what the reference runs (runs without faults) say about a command: its calls, its legal outcomes, and
 // whether it can be run twice. Runs with faults are compared with it. measure-baseline.ts makes the reference runs.
 import type { CallSites } from "../calls/call-sites.ts";
-import { nameText, type Call, type TableNaming } from "../calls/call.ts";
-import { DataModel } from "../compare/data-model.ts";
-import { OutputModel, sameOutput, type OutputComparison } from "../compare/output-model.ts";
-import { findVersions, versionTest, type AttributeRoles } from "../compare/versions.ts";
-import type { Change } from "../data/change-tracker.ts";
-import { expiryOf } from "@azimuth/harness/data/database.ts";
+import { nameText, type Call, type TableNaming } from "@azimuth/problems/calls/call.ts";
+import { DataModel } from "@azimuth/problems/compare/data-model.ts";
+import { OutputModel, sameOutput, type OutputComparison } from "@azimuth/problems/compare/output-model.ts";
+import { findVersions, versionTest, type AttributeRoles } from "@azimuth/problems/compare/versions.ts";
+import { expiryOf, type Change } from "@azimuth/harness/data/database.ts";
 import type { Pace } from "../faults/fault.ts";
 import type { SerialOrder } from "../faults/scheduling.ts";
 import type { Concurrency } from "./concurrency.ts";

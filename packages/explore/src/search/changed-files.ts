@@ -1,7 +1,7 @@
 // Asks git which files differ from the point at which the working tree left a commit or branch, for `--since`.
 import { posix } from "node:path";
 import { lastLines, type ProgramSpec, type StartProgram } from "@azimuth/harness/programs/program.ts";
-import type { Call } from "../calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 import { ExploreError } from "../explore-error.ts";
 
 /** The files of the whole repository, relative to the project's folder. */

@@ -1,5 +1,5 @@
 // Measures, from runs without faults, how fast a program makes its calls and whether it has concurrent workers.
-import { isItemCall, type Call, type TableNaming } from "../calls/call.ts";
+import { isItemCall, type Call, type TableNaming } from "@azimuth/problems/calls/call.ts";
 import type { Pace } from "../faults/fault.ts";
 
 export interface Concurrency {

@@ -1,5 +1,5 @@
 // The result of one run with faults.
-import type { ItemDifference } from "../compare/data-model.ts";
+import type { ItemDifference } from "@azimuth/problems/compare/data-model.ts";
 import { toleranceText, type AppliedTolerance } from "../compare/tolerances.ts";
 import type { ExploreAttempt, ExploreFinding, ExploreReport, ExploreSymptom } from "../explore-types.ts";
 import { planId, type RunPlan } from "../faults/fault-catalog.ts";

@@ -1,6 +1,6 @@
 // Turns a run with a problem into a finding for the report: its faults, calls, changed items and a suggested fix.
 import { lastLines } from "@azimuth/harness/programs/program.ts";
-import { isItemCall, type TableNaming } from "../calls/call.ts";
+import { isItemCall, type TableNaming } from "@azimuth/problems/calls/call.ts";
 import { describeCall } from "../calls/describe-call.ts";
 import { digest } from "@azimuth/harness/data/item.ts";
 import type { ExploreFinding } from "../explore-types.ts";

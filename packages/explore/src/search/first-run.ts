@@ -1,7 +1,7 @@
 // The first run of the command, without faults. It shows whether there is anything to search, and whether the command
 // is a script or a test suite.
 import { commandText, exitText, lastLines } from "@azimuth/harness/programs/program.ts";
-import { isItemCall } from "../calls/call.ts";
+import { isItemCall } from "@azimuth/problems/calls/call.ts";
 import { ExploreError, SearchStopped } from "../explore-error.ts";
 import { outputExcerpt } from "../report/output-excerpt.ts";
 import { wholeFile } from "../runners/protocol.ts";

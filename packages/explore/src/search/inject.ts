@@ -1,7 +1,7 @@
 // Executes the command once with the faults of a plan, and reports which of them took effect. It also decides when the
 // command counts as hung: the limit runs from the last effect of a fault, and is extended while a lease that the
 // command has written is about to expire.
-import { describeAttempt, nameText, type Call } from "../calls/call.ts";
+import { describeAttempt, nameText, type Call } from "@azimuth/problems/calls/call.ts";
 import type { AppliedTolerance, ToleranceName } from "../compare/tolerances.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { faultCatalog, type RunPlan } from "../faults/fault-catalog.ts";
@@ -9,7 +9,8 @@ import type { FaultContext } from "../faults/fault.ts";
 import { msUntilDeadline, serialSchedule } from "../faults/scheduling.ts";
 import type { Selection } from "../runners/protocol.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
-import type { Interceptor, Session } from "../sandbox/session.ts";
+import type { Interceptor } from "@azimuth/problems/faults/call-fault.ts";
+import type { Session } from "../sandbox/session.ts";
 import { serialOrder, type Profile } from "./baseline.ts";
 import type { Runner } from "./runner.ts";
 

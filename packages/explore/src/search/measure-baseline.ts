@@ -3,7 +3,7 @@
 // ordinary runs may already contain the race that is being sought.
 import { sleep } from "@azimuth/harness/sleep.ts";
 import { CallSites } from "../calls/call-sites.ts";
-import { isItemCall, type TableNaming } from "../calls/call.ts";
+import { isItemCall, type TableNaming } from "@azimuth/problems/calls/call.ts";
 import { overlapProbe, serialSchedule } from "../faults/scheduling.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import { Baseline, serialOrder, type Profile } from "./baseline.ts";

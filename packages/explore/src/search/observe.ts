@@ -1,11 +1,11 @@
 // Holds one run of a script against the reference runs (those without faults), and returns the facts for the judge.
-import { isItemCall, mayShareItem, nameText, type Call } from "../calls/call.ts";
-import { writeTerms } from "../calls/write-terms.ts";
-import type { DataModel, ItemDifference } from "../compare/data-model.ts";
+import { isItemCall, mayShareItem, nameText, type Call } from "@azimuth/problems/calls/call.ts";
+import { writeTerms } from "@azimuth/problems/calls/write-terms.ts";
+import type { DataModel, ItemDifference } from "@azimuth/problems/compare/data-model.ts";
 import { lostWrite } from "../compare/lost-write.ts";
-import type { OutputComparison } from "../compare/output-model.ts";
-import type { Change } from "../data/change-tracker.ts";
-import { timestampsIn } from "../data/timestamps.ts";
+import type { OutputComparison } from "@azimuth/problems/compare/output-model.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
+import { timestampsIn } from "@azimuth/problems/compare/timestamps.ts";
 import { errorFacts, faultFacts, type Observation } from "../judge/observation.ts";
 import type { Baseline } from "./baseline.ts";
 import { leaseWaitMs } from "./recovery.ts";

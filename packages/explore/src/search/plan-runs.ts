@@ -1,7 +1,7 @@
 // Decides which faults are tried at which calls, and in which order. A loop makes many calls of one shape (the same
 // request with other values); its first, second and last call come early, and at most `occurrencesMax` of them are
 // tried.
-import { isItemCall, nameText, requestIdentity, type Call } from "../calls/call.ts";
+import { isItemCall, nameText, requestIdentity, type Call } from "@azimuth/problems/calls/call.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { faultCatalog, faultKinds, persistentForms, type PlannedFault } from "../faults/fault-catalog.ts";
 import { handlerCallsMax, secondFaults } from "../faults/pairs.ts";

@@ -1,9 +1,9 @@
 // Answers the probes about time to live. An item can be valid, expired or removed, and a program ignores the expiry
 // if it treats the expired item like the valid one and unlike the removed one. The clean runs show only one of the two
 // other states, so further runs supply the last.
-import { DataModel } from "../compare/data-model.ts";
-import { differOnlyInNumbers, OutputModel, type OutputComparison } from "../compare/output-model.ts";
-import type { Change } from "../data/change-tracker.ts";
+import { DataModel } from "@azimuth/problems/compare/data-model.ts";
+import { differOnlyInNumbers, OutputModel, type OutputComparison } from "@azimuth/problems/compare/output-model.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
 import { expiringItems, renewedItems } from "../faults/expiry.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
 import type { FaultDefinition } from "../faults/fault.ts";

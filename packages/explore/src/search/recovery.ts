@@ -2,9 +2,9 @@
 // second run must lead to the data of a clean run (one without faults). Otherwise no work may be half done.
 import { findPartialWork } from "../compare/partial-work.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
-import type { Change } from "../data/change-tracker.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
 import { canonical } from "@azimuth/harness/data/item.ts";
-import { agedItem, timestampsIn } from "../data/timestamps.ts";
+import { agedItem, timestampsIn } from "@azimuth/problems/compare/timestamps.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { Baseline } from "./baseline.ts";

@@ -1,7 +1,7 @@
 // Runs the user's command and check in one sandbox (a temporary cluster and its proxy), with or without faults.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
-import type { Change } from "../data/change-tracker.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
 import type { ExploreOptions } from "../explore-types.ts";
 import { keepGoingVariable } from "../runners/protocol.ts";
 import type { Execution, ExecutionSpec, Sandbox } from "../sandbox/sandbox.ts";

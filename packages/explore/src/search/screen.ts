@@ -2,7 +2,7 @@
 // a failure is reduced to its faults. The result only orders the search. Two clean runs are too few for a finding, and
 // two faults may cancel each other, so each fault still gets a run of its own.
 import { CallSites } from "../calls/call-sites.ts";
-import { isItemCall, mayComeFrom } from "../calls/call.ts";
+import { isItemCall, mayComeFrom } from "@azimuth/problems/calls/call.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import { faultCatalog, type PlannedFault } from "../faults/fault-catalog.ts";
 import { judge } from "../judge/judge.ts";

@@ -1,5 +1,5 @@
 // Plans and runs the races of a script, or of a test suite that is searched with one fault in each run.
-import type { Call } from "../calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 import { planRaces, type RacePlan, type RaceScope } from "../races/plan-races.ts";
 import type { RunResult } from "../races/race-facts.ts";
 import { raceHangMs, RaceSearch, type RaceRunner } from "../races/race-search.ts";

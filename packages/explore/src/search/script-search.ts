@@ -2,7 +2,7 @@
 // searches or replays. It starts again with the setup before every run if the baseline becomes outdated.
 import { sleep } from "@azimuth/harness/sleep.ts";
 import { CallSites } from "../calls/call-sites.ts";
-import { nameText, type Call } from "../calls/call.ts";
+import { nameText, type Call } from "@azimuth/problems/calls/call.ts";
 import { describeCall } from "../calls/describe-call.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import { ExploreError } from "../explore-error.ts";

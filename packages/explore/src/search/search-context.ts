@@ -1,6 +1,6 @@
 // What explore.ts gives to the search of a script or of a test suite, and what it gets back.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { Call } from "../calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import type { ExploreOptions, ExploreProgress, ExploreReport } from "../explore-types.ts";
 import type { Findings } from "./findings.ts";

@@ -2,10 +2,10 @@
 // The control run of a confirmation must still agree with the baseline (the earlier runs without faults), because the
 // clock or chance may have changed the outcome.
 import { sleep } from "@azimuth/harness/sleep.ts";
-import { mayComeFrom, nameText, type Call } from "../calls/call.ts";
+import { mayComeFrom, nameText, type Call } from "@azimuth/problems/calls/call.ts";
 import { callTitle } from "../calls/describe-call.ts";
 import { isInShard } from "../calls/shards.ts";
-import { differOnlyInNumbers } from "../compare/output-model.ts";
+import { differOnlyInNumbers } from "@azimuth/problems/compare/output-model.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import type { ExploreAttempt, ExploreFaultKind } from "../explore-types.ts";
 import { faultKinds, type RunPlan } from "../faults/fault-catalog.ts";

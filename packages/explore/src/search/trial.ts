@@ -2,11 +2,11 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import { exitText } from "@azimuth/harness/programs/program.ts";
 import { lineOf } from "../calls/call-sites.ts";
-import type { Call } from "../calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 import { callTitle } from "../calls/describe-call.ts";
-import { sameOutput } from "../compare/output-model.ts";
+import { sameOutput } from "@azimuth/problems/compare/output-model.ts";
 import { reviewed } from "../compare/tolerances.ts";
-import type { Change } from "../data/change-tracker.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
 import { judge } from "../judge/judge.ts";
 import type { Answers, Observation, Probe } from "../judge/observation.ts";

@@ -2,7 +2,7 @@
 // call is searched if its test takes part and its call site has received a fault. The gaps are what forbids a pass.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { lineOf, type CallSites } from "../calls/call-sites.ts";
-import { isItemCall, mayComeFrom, type Call } from "../calls/call.ts";
+import { isItemCall, mayComeFrom, type Call } from "@azimuth/problems/calls/call.ts";
 import { callTitle } from "../calls/describe-call.ts";
 import { isInShard } from "../calls/shards.ts";
 import type { ExploreAccount, ExploreAttempt } from "../explore-types.ts";

@@ -1,8 +1,8 @@
 // Recognises a write whose condition or old item is an option of the caller, as in a client library. The test has then
 // chosen a request that a retry affects, and the code under test has only passed it on.
 import type { CallSites } from "../calls/call-sites.ts";
-import type { Call } from "../calls/call.ts";
-import { writeTerms } from "../calls/write-terms.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
+import { writeTerms } from "@azimuth/problems/calls/write-terms.ts";
 
 /** Returns the writes that depend on the old item although others with the same stack do not. */
 export function writesWithCallerOptions(calls: readonly Call[], sites: CallSites): ReadonlySet<Call> {

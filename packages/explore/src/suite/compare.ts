@@ -2,11 +2,11 @@
 import { canonical, type Item } from "@azimuth/harness/data/item.ts";
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { stackText, type CallSites } from "../calls/call-sites.ts";
-import { isItemCall, nameText, type Call } from "../calls/call.ts";
-import { DataModel, type ItemDifference } from "../compare/data-model.ts";
+import { isItemCall, nameText, type Call } from "@azimuth/problems/calls/call.ts";
+import { DataModel, type ItemDifference } from "@azimuth/problems/compare/data-model.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
-import { findVersions, versionTest, type AttributeRoles } from "../compare/versions.ts";
-import type { Change } from "../data/change-tracker.ts";
+import { findVersions, versionTest, type AttributeRoles } from "@azimuth/problems/compare/versions.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
 import { judge, type Verdict } from "../judge/judge.ts";
 import { faultFacts, type Answers } from "../judge/observation.ts";
 import { halfDoneItems } from "./half-done.ts";

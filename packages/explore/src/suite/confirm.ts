@@ -1,7 +1,7 @@
 // Stage 5, confirm: turns a suspect test into a finding, or clears it. Its control run has the same tests, and only the
 // delay that the faults caused.
 import { sleep } from "@azimuth/harness/sleep.ts";
-import { lastOutcome } from "../calls/call.ts";
+import { lastOutcome } from "@azimuth/problems/calls/call.ts";
 import type { ToleranceName } from "../compare/tolerances.ts";
 import type { FaultDefinition } from "../faults/fault.ts";
 import type { Answers } from "../judge/observation.ts";

@@ -1,10 +1,9 @@
 // Stage 6, report: describes a confirmed failure of a test as a finding at its call site.
 import { digest } from "@azimuth/harness/data/item.ts";
 import { anchorOf, type CallSites } from "../calls/call-sites.ts";
-import { lastOutcome } from "../calls/call.ts";
+import { lastOutcome, type Frame } from "@azimuth/problems/calls/call.ts";
 import type { ExploreFinding, ExploreSymptom } from "../explore-types.ts";
 import { causeOf, faultCatalog } from "../faults/fault-catalog.ts";
-import type { Frame } from "../runners/protocol.ts";
 import type { Problem } from "../search/evaluation.ts";
 import { describeFinding, effectKey } from "../search/finding.ts";
 import type { TestComparison } from "./compare.ts";

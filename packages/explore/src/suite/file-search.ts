@@ -2,7 +2,7 @@
 // goes on. A fault behind a failure has shown nothing, so it waits for another run. Every run settles a fault, widens
 // the file's scope or uses up one of a fault's tries, so the search ends.
 import type { CallSites } from "../calls/call-sites.ts";
-import { requestIdentity } from "../calls/call.ts";
+import { requestIdentity } from "@azimuth/problems/calls/call.ts";
 import { faultCatalog, persistentForms } from "../faults/fault-catalog.ts";
 import { setAside } from "../search/evaluation.ts";
 import { callNotMade } from "../search/inject.ts";

@@ -1,8 +1,8 @@
 // Recognises work that a kill or an error left half done: in the clean runs one function of the application makes two
 // writes that keep a total or share a generated id (partial-work.ts), and this run has only the first.
 import type { CallSites } from "../calls/call-sites.ts";
-import { mayShareItem, type Call } from "../calls/call.ts";
-import { DataModel, type ItemDifference } from "../compare/data-model.ts";
+import { mayShareItem, type Call } from "@azimuth/problems/calls/call.ts";
+import { DataModel, type ItemDifference } from "@azimuth/problems/compare/data-model.ts";
 import { findPartialWork } from "../compare/partial-work.ts";
 import type { ExploreFaultKind } from "../explore-types.ts";
 import type { RecordedTest } from "./record.ts";

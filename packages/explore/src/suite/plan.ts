@@ -3,13 +3,13 @@
 // different callers and from the cheapest tests, so the plan does not grow with the suite.
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import type { CallSite, CallSites } from "../calls/call-sites.ts";
-import { isItemCall, mayComeFrom, mayShareItem, type Call } from "../calls/call.ts";
+import { isItemCall, mayComeFrom, mayShareItem, type Call } from "@azimuth/problems/calls/call.ts";
 import { isInShard } from "../calls/shards.ts";
-import { writeTerms } from "../calls/write-terms.ts";
+import { writeTerms } from "@azimuth/problems/calls/write-terms.ts";
 import type { ExploreFaultKind, ExploreOptions } from "../explore-types.ts";
-import { firstCondition } from "../faults/failed-calls.ts";
+import { firstCondition } from "@azimuth/problems/faults/failed-calls.ts";
 import { causeOf, faultCatalog, persistentForms } from "../faults/fault-catalog.ts";
-import { hasOneItem, isUnbounded } from "../faults/pages.ts";
+import { hasOneItem, isUnbounded } from "@azimuth/problems/faults/pages.ts";
 import { raceKinds } from "../races/plan-races.ts";
 import { beginsPair } from "./half-done.ts";
 import { readsPreparedData } from "./prepared-data.ts";

@@ -1,9 +1,8 @@
 // Recognises a read of data that the test's own code, a fixture or an earlier test has written. Such a read is made
 // stale only if its result decides a write, because a test that merely expects to see its data shows no bug.
 import type { CallSites } from "../calls/call-sites.ts";
-import { mayShareItem, type Call } from "../calls/call.ts";
-import { itemsIn } from "../calls/responses.ts";
-import { isEventual } from "../faults/stale-read.ts";
+import { isEventual, mayShareItem, type Call } from "@azimuth/problems/calls/call.ts";
+import { itemsIn } from "@azimuth/problems/calls/responses.ts";
 
 /** `calls` are those of the read's test. */
 export function readsPreparedData(read: Call, calls: readonly Call[], sites: CallSites): boolean {

@@ -1,9 +1,9 @@
 // Answers the judge's probes about one test, with runs in which its faulty call receives another response.
-import { isGenerated } from "../compare/value-forms.ts";
+import { isGenerated } from "@azimuth/problems/compare/value-forms.ts";
 import { expiringItems } from "../faults/expiry.ts";
-import { errors, falseCondition } from "../faults/failed-calls.ts";
+import { errors, falseCondition } from "@azimuth/problems/faults/failed-calls.ts";
 import type { FaultDefinition } from "../faults/fault.ts";
-import { shortLastPage } from "../faults/pages.ts";
+import { shortLastPage } from "@azimuth/problems/faults/pages.ts";
 import type { Probe } from "../judge/observation.ts";
 import type { TestComparison } from "./compare.ts";
 import type { Scope } from "./record.ts";

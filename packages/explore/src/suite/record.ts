@@ -2,8 +2,8 @@
 // depend on each other. The second run has only the files that use DynamoDB.
 import { canonical, keyOf, shortened, visible } from "@azimuth/harness/data/item.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
-import { isItemCall, type Call } from "../calls/call.ts";
-import { itemsIn } from "../calls/responses.ts";
+import { isItemCall, type Call } from "@azimuth/problems/calls/call.ts";
+import { itemsIn } from "@azimuth/problems/calls/responses.ts";
 import type { ExploreReport } from "../explore-types.ts";
 import type { Selection } from "../runners/protocol.ts";
 import { cleanRunError, spreadMs, type FirstRun } from "../search/first-run.ts";

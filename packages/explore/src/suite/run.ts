@@ -1,6 +1,6 @@
 // Stage 3, run: executes selected tests once, with the faults of several requests. A fault sees only the calls of its
 // own test, unless it is a stale read of what a fixture or an earlier test has written.
-import type { Call } from "../calls/call.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
 import type { AppliedTolerance } from "../compare/tolerances.ts";
 import type { FaultDefinition } from "../faults/fault.ts";
 import { raceKinds } from "../races/plan-races.ts";

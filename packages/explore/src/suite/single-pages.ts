@@ -2,9 +2,9 @@
 // to its caller, or that it needs every page and does not ask for them. A test that expects a single page to be full
 // says nothing against the application. The only evidence is the calls.
 import { stackText, type CallSites } from "../calls/call-sites.ts";
-import { requestIdentity, type Call } from "../calls/call.ts";
+import { requestIdentity, type Call } from "@azimuth/problems/calls/call.ts";
 import { causeOf } from "../faults/fault-catalog.ts";
-import { hasOneItem, isFiltered, isUnbounded, startsAtCursor } from "../faults/pages.ts";
+import { hasOneItem, isFiltered, isUnbounded, startsAtCursor } from "@azimuth/problems/faults/pages.ts";
 import type { Injected } from "./run.ts";
 import type { TestRun } from "./test-runs.ts";
 

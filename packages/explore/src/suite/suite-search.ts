@@ -6,7 +6,7 @@
 //
 // file-search.ts takes one file through the stages, suite-races.ts tries races, and scheduler.ts lets them share runs.
 import { CallSites } from "../calls/call-sites.ts";
-import { isItemCall, nameText, type Call } from "../calls/call.ts";
+import { isItemCall, nameText, type Call } from "@azimuth/problems/calls/call.ts";
 import { describeCall } from "../calls/describe-call.ts";
 import { ExploreError } from "../explore-error.ts";
 import type { ExploreAttempt } from "../explore-types.ts";
@@ -14,7 +14,7 @@ import type { RunPlan } from "../faults/fault-catalog.ts";
 import { noRaceText, planRaces, raceKinds, type RacePlan } from "../races/plan-races.ts";
 import { runNotes } from "../report/build-report.ts";
 import { listText, plural, unconfirmedReasons } from "../report/wording.ts";
-import { callWithoutTests } from "../sandbox/call-log.ts";
+import { callWithoutTests } from "@azimuth/problems/calls/call-log.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import { countFaults } from "../search/evaluation.ts";
 import { RunOrder } from "../search/run-order.ts";

@@ -1,8 +1,8 @@
 // Collects the evidence of whether the application passed an error on to its test, or hid it.
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import type { CallSites } from "../calls/call-sites.ts";
-import { isItemCall, lastOutcome, mayShareItem, type Call } from "../calls/call.ts";
-import { firstCondition } from "../faults/failed-calls.ts";
+import { isItemCall, lastOutcome, mayShareItem, type Call } from "@azimuth/problems/calls/call.ts";
+import { firstCondition } from "@azimuth/problems/faults/failed-calls.ts";
 import { errorFacts, type Observation } from "../judge/observation.ts";
 import type { Injected } from "./run.ts";
 import { wholeSuite, type TestRun } from "./test-runs.ts";

@@ -1,8 +1,8 @@
 // Divides one execution of a test suite into its tests, each with its result, its calls and its data. If the runner
 // does not say which test makes a call, the whole suite counts as one test.
 import { lastLines } from "@azimuth/harness/programs/program.ts";
-import type { Call } from "../calls/call.ts";
-import type { Change } from "../data/change-tracker.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
 import type { TestResult } from "../runners/test-log.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { WrittenItems } from "./written-items.ts";

@@ -1,10 +1,9 @@
 // Reads the items of each write of a test as soon as the write has ended. The data of a test is then known at every
 // point of it, whatever its teardown deletes and whatever other workers do to other items.
-import { writesBetween, type Database, type Table } from "@azimuth/harness/data/database.ts";
+import { writesBetween, type Change, type Database, type Table } from "@azimuth/harness/data/database.ts";
 import { canonical, type Item } from "@azimuth/harness/data/item.ts";
-import type { Call } from "../calls/call.ts";
-import type { Change } from "../data/change-tracker.ts";
-import type { Interceptor, Next } from "../sandbox/session.ts";
+import type { Call } from "@azimuth/problems/calls/call.ts";
+import type { Interceptor, Next } from "@azimuth/problems/faults/call-fault.ts";
 import type { Runner } from "../search/runner.ts";
 
 /** The items after each write, in the order in which the writes ended. */

@@ -17,6 +17,13 @@ export interface Table {
 /** The items of one table by their canonical keys. */
 export type Items = Map<string, Item>;
 
+export interface Change {
+  readonly table: Table;
+  readonly key: Item;
+  readonly before: Item | undefined;
+  readonly after: Item | undefined;
+}
+
 export interface ItemWrite {
   readonly key: Item;
   /** Undefined deletes the item. */

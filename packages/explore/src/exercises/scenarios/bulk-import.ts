@@ -1,7 +1,7 @@
 // The scenarios of exercises/tasks/bulk-import.md.
 import type { Table } from "@azimuth/harness/data/database.ts";
 import type { Json } from "@azimuth/harness/data/item.ts";
-import { jsonResponse, resultOf } from "../../calls/responses.ts";
+import { jsonResponse, resultOf } from "@azimuth/problems/calls/responses.ts";
 import { tableOf, type Exercise } from "../exercise.ts";
 import { outageMsMax, type Outage } from "../outage.ts";
 import type { Trial } from "../trial.ts";

@@ -1,6 +1,6 @@
 // The scenarios of exercises/tasks/paged-report.md.
 import type { Item } from "@azimuth/harness/data/item.ts";
-import { isEventual } from "../../faults/stale-read.ts";
+import { isEventual } from "@azimuth/problems/calls/call.ts";
 import { sharesNothing, tableOf, type Exercise } from "../exercise.ts";
 import { outageMsMax, serially, type Outage } from "../outage.ts";
 import type { RequestOptions, Trial } from "../trial.ts";

@@ -1,6 +1,6 @@
 // The scenarios of exercises/tasks/seat.md. Replication is paused throughout, so each region's item shows what was
 // written there.
-import { errorResponse } from "../../calls/responses.ts";
+import { errorResponse } from "@azimuth/problems/calls/responses.ts";
 import { sharesNothing, tableOf, type Exercise } from "../exercise.ts";
 import type { RequestOptions, Trial, WorkerNumber } from "../trial.ts";
 import { demand, expectReply } from "../violation.ts";

@@ -1,7 +1,7 @@
 // Reads and builds HTTP responses in DynamoDB's form, for the faults that the proxy injects.
 import type { Table } from "@azimuth/harness/data/database.ts";
 import { canonical, isJson, keyOf, type Item, type Json } from "@azimuth/harness/data/item.ts";
-import type { HttpResponse, Reply } from "../explore-deps.ts";
+import type { HttpResponse, Reply } from "@azimuth/harness/http-messages.ts";
 import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
 import type { Call, CallAttempt } from "./call.ts";
 

@@ -1,10 +1,8 @@
 // A call of the program under test: one SDK invocation with all its attempts, as the proxy saw it.
 import type { Table } from "@azimuth/harness/data/database.ts";
 import { canonical, type Item, type Json } from "@azimuth/harness/data/item.ts";
-import type { Access } from "@azimuth/harness/data/request-parts.ts";
-import type { Reply } from "../explore-deps.ts";
-import type { ExploreCallOutcome } from "../explore-types.ts";
-import type { Frame } from "../runners/protocol.ts";
+import { partsOf, type Access } from "@azimuth/harness/data/request-parts.ts";
+import type { Reply } from "@azimuth/harness/http-messages.ts";
 
 /**
  * Identifies a call across runs. The shape is a digest of the operation, the tables and the expressions, without any
@@ -18,6 +16,14 @@ export interface CallName {
 
 /** Whether a shape identifies tables by name, or by key schema because their names are random. */
 export type TableNaming = "name" | "schema";
+
+export interface Frame {
+  readonly file: string;
+  readonly line: number;
+  readonly function?: string;
+}
+
+export type CallOutcome = "ok" | "rejected" | "error" | "lost";
 
 /** Where a call comes from, as far as the adapters for test runners and SDKs can tell. */
 export interface CallOrigin {
@@ -74,7 +80,7 @@ export interface Call {
 
 /** What the program received for one request of a call. */
 export interface CallAttempt {
-  outcome: ExploreCallOutcome;
+  outcome: CallOutcome;
   /** The exception's name, such as "ResourceNotFoundException". */
   error?: string | undefined;
   /** The words for a report, which no rule may read. Undefined until a fault or the response has supplied them. */
@@ -96,7 +102,7 @@ export function isApplied({ access, response }: Call): boolean {
 }
 
 /** Returns what the program received for the call's last attempt. */
-export function lastOutcome({ attempts }: Call): ExploreCallOutcome {
+export function lastOutcome({ attempts }: Call): CallOutcome {
   return attempts.at(-1)?.outcome ?? "lost";
 }
 
@@ -128,4 +134,11 @@ export function mayShareItem(one: Call, other: Call): boolean {
   }
   const own = new Set(one.items.map(({ table, key }) => `${table} ${canonical(key)}`));
   return other.items.some(({ table, key }) => own.has(`${table} ${canonical(key)}`));
+}
+
+export function isEventual({ operation, access, request }: Call): boolean {
+  return access === "read" && /^(GetItem|Query|Scan|BatchGetItem|ExecuteStatement)$/.test(operation) &&
+    partsOf(operation, request).every(({ members }) => members["ConsistentRead"] !== true) &&
+    // A cursor of PartiQL is valid for one table only.
+    request["NextToken"] === undefined;
 }

@@ -10,7 +10,7 @@ import { itemOf, partsOf } from "@azimuth/harness/data/request-parts.ts";
 import type { Call, TableNaming } from "../calls/call.ts";
 import { itemsIn } from "../calls/responses.ts";
 import { writeTerms, type Assignment, type WriteTerms } from "../calls/write-terms.ts";
-import { timestampsIn } from "../data/timestamps.ts";
+import { timestampsIn } from "./timestamps.ts";
 
 /** What the user says about attributes, each as "name" or "Table.name". */
 export interface AttributeRoles {

@@ -5,9 +5,8 @@
 // changed in total. A feature that has the same value in all reference runs must have that value in every run. For a
 // deterministic program this is plain equality. For a concurrent one it accepts any winner, but not two winners or a
 // lost increment.
-import type { Change } from "../data/change-tracker.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
 import { canonical, itemText, keyOf, type Item } from "@azimuth/harness/data/item.ts";
-import type { ExploreItemChange } from "../explore-types.ts";
 import { Masks, wildcard, type MaskOptions } from "./masks.ts";
 
 export interface DataComparison {
@@ -17,7 +16,11 @@ export interface DataComparison {
   readonly higherCounters: readonly string[];
 }
 
-export interface ItemDifference extends ExploreItemChange {
+export interface ItemDifference {
+  readonly table: string;
+  /** The item after a reference run and after this run, as text; null if there is none. */
+  readonly expected: string | null;
+  readonly found: string | null;
   /**
    * The top-level attributes that differ, as "Table.attribute", or "Table" for a whole item. The keys of accepted
    * findings depend on them, so for items with random keys they come from the pairs in the order of the writes.

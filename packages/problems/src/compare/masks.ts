@@ -2,7 +2,7 @@
 // workers, and masks them. Masks apply to values and not to whole attributes: a value that every reference run has
 // stays, so that seeded and random keys can share a table.
 import type { TableNaming } from "../calls/call.ts";
-import type { Change } from "../data/change-tracker.ts";
+import type { Change } from "@azimuth/harness/data/database.ts";
 import { canonical, type Item, type Value } from "@azimuth/harness/data/item.ts";
 import { resemblance } from "./value-forms.ts";
 import type { IsVersion } from "./versions.ts";

@@ -1,19 +1,18 @@
 // Faults that change how a read is divided into pages: a page that ends early, an empty page that is not the last, and
 // a batch of stream records that is delivered twice.
 import { parseStatement } from "@azimuth/partiql/statement-parser.ts";
-import { ignoredPageFix } from "@azimuth/problems/advice/fixes.ts";
+import { ignoredPageFix } from "../advice/fixes.ts";
 import { mayShareItem, type Call } from "../calls/call.ts";
 import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
 import { canonical, type Item, type Json } from "@azimuth/harness/data/item.ts";
-import type { Next } from "../sandbox/session.ts";
-import type { FaultDefinition } from "./fault.ts";
+import type { CallFault, Next } from "./call-fault.ts";
 
 /** A program that reads a fixed number of pages is wrong too, so the following pages are also short. */
 const shortPagesMax = 3;
 const filterMembers = ["FilterExpression", "QueryFilter", "ScanFilter"];
 
-export const shortPage: FaultDefinition = {
+export const shortPage: CallFault = {
   description: "the page ends early, as it does when the items reach 1 MB",
   visibility: "response",
   appliesTo: (call, calls) => isRangeRead(call) && scannedCount(call.response) > 1 && !isTopN(call, calls),
@@ -39,7 +38,7 @@ export const shortPage: FaultDefinition = {
 };
 
 /** Returns the page of `shortPage` without its cursor, as if the other items did not exist yet. */
-export const shortLastPage: FaultDefinition["inject"] = (context) => {
+export const shortLastPage: CallFault["inject"] = (context) => {
   const shorten = shortPage.inject(context);
   return async (call, next, attempt) => {
     const reply = await shorten(call, next, attempt);
@@ -48,7 +47,7 @@ export const shortLastPage: FaultDefinition["inject"] = (context) => {
   };
 };
 
-export const emptyPage: FaultDefinition = {
+export const emptyPage: CallFault = {
   description: "the page is empty but is not the last, as when the filter rejects the first 1 MB",
   visibility: "response",
   appliesTo: (call) => isRangeRead(call) && isFiltered(call) && Number(matchCount(call.response)) > 0,
@@ -80,7 +79,7 @@ export const emptyPage: FaultDefinition = {
   },
 };
 
-export const duplicateRecords: FaultDefinition = {
+export const duplicateRecords: CallFault = {
   description: "the next read of the shard delivers this batch of stream records again",
   visibility: "response",
   appliesTo: ({ operation, response }) => operation === "GetRecords" && objectsIn(response?.["Records"]).length > 0,

@@ -3,8 +3,8 @@
 //
 // A test that fixes its random numbers gives all calls one id, so a retry must also have the same request.
 // Older SDKs send no invocation id. There, a request that equals one that has just failed is that call's next attempt.
-import type { Call, CallName, CallOrigin } from "../calls/call.ts";
-import { shapeOf } from "../calls/call-shape.ts";
+import type { Call, CallName, CallOrigin } from "./call.ts";
+import { shapeOf } from "./call-shape.ts";
 import { attemptsMax } from "@azimuth/faults/unmarked-retries.ts";
 import { accessOf, itemOf, partsOf } from "@azimuth/harness/data/request-parts.ts";
 import type { Database, Table } from "@azimuth/harness/data/database.ts";

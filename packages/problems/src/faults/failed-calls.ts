@@ -1,20 +1,16 @@
-// Faults that make one call fail or end the process: lost responses, server errors, throttling, a transaction conflict,
-// a kill after a write, and a leader failover.
-import { sleep } from "@azimuth/harness/sleep.ts";
+// Faults that make one call fail: lost responses, server errors, throttling and a transaction conflict.
 import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
 import { conflictError } from "@azimuth/operations/transact-plan.ts";
 import { transactionCancelled } from "@azimuth/operations/transactions/transact-reply.ts";
-import {
-  ownConditionFix, repeatedTransactionFix, retriedDeleteFix, retriedUpdateFix,
-} from "@azimuth/problems/advice/fixes.ts";
+import { ownConditionFix, repeatedTransactionFix, retriedDeleteFix, retriedUpdateFix } from "../advice/fixes.ts";
 import { createsTable, isItemCall, type Call } from "../calls/call.ts";
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { errorResponse, parseJson, responseText, serverErrorMessage } from "../calls/responses.ts";
 import { writeTerms } from "../calls/write-terms.ts";
-import type { HttpResponse, Reply } from "../explore-deps.ts";
-import type { FaultDefinition } from "./fault.ts";
+import type { HttpResponse, Reply } from "@azimuth/harness/http-messages.ts";
+import type { CallFault } from "./call-fault.ts";
 
-const isWrite = ({ access }: Call): boolean => access === "write";
+export const isWrite = ({ access }: Call): boolean => access === "write";
 const isTransaction = ({ operation }: Call): boolean => /^(Transact|ExecuteTransaction)/.test(operation);
 /** A broken connection has no message, so these are the words of Node, botocore, Go and the SDKs for Java. */
 const brokenConnection = new RegExp([
@@ -22,7 +18,7 @@ const brokenConnection = new RegExp([
   "Unable to execute HTTP request", serverErrorMessage,
 ].join("|"));
 
-export const lostResponse: FaultDefinition = {
+export const lostResponse: CallFault = {
   description: "the write is applied, its response is lost, and the SDK retries it",
   visibility: "retry", errorText: brokenConnection,
   appliesTo: (call) => isWrite(call) || createsTable(call),
@@ -34,7 +30,7 @@ export const lostResponse: FaultDefinition = {
   },
 };
 
-export const lostResponses: FaultDefinition = {
+export const lostResponses: CallFault = {
   description: "the write is applied once, and the connection breaks on every attempt until the SDK gives up",
   visibility: "error", errorText: brokenConnection,
   appliesTo: isWrite,
@@ -63,23 +59,7 @@ export const throttling = failingEveryAttempt("ProvisionedThroughputExceededExce
   return errorResponse(400, type, { message });
 });
 
-export const kill: FaultDefinition = {
-  description: "the write is applied, and the process is killed before it sees the response",
-  visibility: "error",
-  appliesTo: isWrite,
-  fix: () => "Put writes that belong together into one TransactWriteItems, including the marker or checkpoint that " +
-    "records them as done. If that is impossible, make each step idempotent so that the next run completes the " +
-    "rest. Give every lock an expiry.",
-  inject: (context) => async (call, next) => {
-    if (!context.isTarget(call)) return next();
-    const reply = await next();
-    context.kill();
-    context.injected(call, `${outcomeText(call, reply)}, then the process was killed`);
-    return "reset";
-  },
-};
-
-export const conflict: FaultDefinition = {
+export const conflict: CallFault = {
   description: "the call is rejected once, because another transaction holds one of its items",
   visibility: "error", errorText: /TransactionConflict|Transaction is ongoing for the item/,
   appliesTo: (call, calls) => isTransaction(call) || (/^(Put|Update|Delete)Item$/.test(call.operation) &&
@@ -95,7 +75,7 @@ export const conflict: FaultDefinition = {
 };
 
 /** Rejects the call as if its first condition were false. A program must tell that from a `conflict`. */
-export const falseCondition: FaultDefinition["inject"] = ({ isTarget, injected }) => (call, next) => {
+export const falseCondition: CallFault["inject"] = ({ isTarget, injected }) => (call, next) => {
   if (!isTarget(call)) return next();
   injected(call);
   const error = { type: "ConditionalCheckFailedException", message: "The conditional request failed" } as const;
@@ -107,28 +87,7 @@ export function firstCondition({ operation, request }: Call): number {
   return partsOf(operation, request).findIndex(({ members }) => writeTerms(members).isConditional);
 }
 
-/** Every message of the leader takes this long, so the kill comes while the write is being replicated. */
-const leaderDelayMs = 40;
-const killAfterMs = 70;
-
-export const failover: FaultDefinition = {
-  description: "the node that leads the table loses power while it replicates the write",
-  visibility: "retry",
-  appliesTo: (call) => isWrite(call) && call.tables.length > 0,
-  fix: (call) => "A failover delays a call by up to a second, and can make the SDK retry it. Allow for that in " +
-    `timeouts and leases. ${retriedWriteFix(call)}`,
-  inject: ({ isTarget, injected, cluster, clock }) => async (call, next, attempt) => {
-    if (!isTarget(call) || attempt > 1) return next();
-    const leader = `leader of ${call.tables[0]?.name}`;
-    await cluster.delay(leader, leaderDelayMs);
-    injected(call);
-    const [reply] = await Promise.all([next(), sleep(clock, killAfterMs).then(() => cluster.kill(leader))]);
-    injected(call);
-    return reply;
-  },
-};
-
-function failingEveryAttempt(error: string, errorText: RegExp, respond: () => HttpResponse): FaultDefinition {
+function failingEveryAttempt(error: string, errorText: RegExp, respond: () => HttpResponse): CallFault {
   return {
     description: `every attempt fails with ${error} until the SDK gives up; nothing is applied`,
     visibility: "error", errorText,
@@ -155,7 +114,7 @@ function rejection(call: Call, position: number, error: ActionError): HttpRespon
   return errorResponse(400, type, { ...members, Message: message });
 }
 
-function outcomeText({ operation }: Call, reply: Reply): string {
+export function outcomeText({ operation }: Call, reply: Reply): string {
   if (reply === "reset") return "not sent";
   return reply.status === 200 ? "applied" : responseText(operation, reply.status, parseJson(reply.body));
 }
@@ -164,7 +123,7 @@ function isDelete({ operation, request }: Call): boolean {
   return operation === "DeleteItem" || /^\s*delete\b/i.test(String(request["Statement"]));
 }
 
-function retriedWriteFix(call: Call): string {
+export function retriedWriteFix(call: Call): string {
   const { operation, request, attempts } = call;
   if (isDelete(call)) {
     return `The retry finds no item, because the first attempt deleted it. ${retriedDeleteFix}`;

@@ -2,14 +2,13 @@
 // 200. BatchExecuteStatement reports the rest as errors of single statements.
 // As on DynamoDB, at least one item of each request is processed.
 import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
-import { unprocessedFix } from "@azimuth/problems/advice/fixes.ts";
+import { unprocessedFix } from "../advice/fixes.ts";
 import type { Call } from "../calls/call.ts";
 import { objectsIn, partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
 import { isJson, type Json } from "@azimuth/harness/data/item.ts";
-import type { Reply } from "../explore-deps.ts";
-import type { Interceptor, Next } from "../sandbox/session.ts";
-import type { FaultContext, FaultDefinition } from "./fault.ts";
+import type { Reply } from "@azimuth/harness/http-messages.ts";
+import type { CallFault, CallFaultContext, Interceptor, Next } from "./call-fault.ts";
 
 /** More rounds would make a correct exponential back-off look like a hang. */
 const roundsMax = 6;
@@ -20,7 +19,7 @@ const common = {
   fix: (call: Call) => unprocessedFix(unprocessedName(call)),
 };
 
-export const partialBatch: FaultDefinition = {
+export const partialBatch: CallFault = {
   description: "half of the batch is not processed, although the call succeeds",
   visibility: "response",
   appliesTo: (call) => common.appliesTo(call) || statementsOf(call).length > 1,
@@ -34,7 +33,7 @@ export const partialBatch: FaultDefinition = {
   },
 };
 
-export const partialBatches: FaultDefinition = {
+export const partialBatches: CallFault = {
   ...common,
   description: `only one item of the batch is processed, and only one of each resend, up to ${roundsMax} times`,
   visibility: "error",
@@ -43,7 +42,7 @@ export const partialBatches: FaultDefinition = {
 
 type Entry = readonly [table: string, entry: Json];
 
-function splitting(context: FaultContext, rounds: number, processed: (count: number) => number): Interceptor {
+function splitting(context: CallFaultContext, rounds: number, processed: (count: number) => number): Interceptor {
   const { isTarget, injected, clock } = context;
   let last: { readonly operation: string; readonly at: number } | undefined;
   let left = rounds;
@@ -62,7 +61,7 @@ function splitting(context: FaultContext, rounds: number, processed: (count: num
   };
 }
 
-async function throttleStatements({ injected }: FaultContext, call: Call, next: Next): Promise<Reply> {
+async function throttleStatements({ injected }: CallFaultContext, call: Call, next: Next): Promise<Reply> {
   const statements = statementsOf(call);
   const count = Math.ceil(statements.length / 2);
   const reply = await next({ ...call.request, Statements: statements.slice(0, count) });

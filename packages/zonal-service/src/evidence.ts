@@ -33,6 +33,8 @@ export interface UserRequest {
   readonly attempt: number;
   /** The number of the user; absent for the request of a program. */
   readonly user?: number | undefined;
+  /** For a step of a journey, the `arrival` of that user's first step. */
+  readonly journey?: number;
   readonly began: number;
   readonly ended: number;
   /** The instance to which the load balancer sent it; null if there was none. */

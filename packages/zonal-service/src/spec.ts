@@ -103,6 +103,26 @@ export interface GeneratedTraffic extends AnyTraffic {
   /** The requests that each user sends once, in order, before all others. */
   readonly before: readonly RequestSpec[];
   readonly requests: readonly RequestSpec[];
+  /** With journeys, `requests` may be empty, and all users keep cookies. */
+  readonly journeys?: readonly JourneySpec[] | undefined;
+}
+
+/** The requests that one user sends in order, until one fails. */
+export interface JourneySpec {
+  readonly name: string;
+  /** How often it begins, relative to the other journeys and the requests. */
+  readonly weight: number;
+  /** The placeholders for which each user invents a value. */
+  readonly fresh: Readonly<Record<string, FreshSpec>>;
+  /** The shortest time between a response and the next step. */
+  readonly pauseMs: number;
+  readonly steps: readonly RequestSpec[];
+}
+
+export interface FreshSpec {
+  readonly form: "uuid" | "email" | "number" | "text" | "hex" | "digits" | "password";
+  /** The number of characters, for the last four forms. */
+  readonly length?: number | undefined;
 }
 
 /** A program of the user's that sends requests to the load balancer. */
@@ -128,12 +148,29 @@ export interface MessageSpec {
   /** The headers by their names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
   readonly json?: unknown;
-  readonly form?: Readonly<Record<string, string>> | undefined;
+  readonly form?: Readonly<Record<string, string | readonly string[]>> | undefined;
+  readonly multipart?: readonly PartSpec[] | undefined;
+  readonly graphql?: { readonly query: string; readonly variables?: unknown } | undefined;
   readonly body?: string | undefined;
+  /** A binary body. */
+  readonly base64?: string | undefined;
+  /** The service of `services` that gets it; by default the one that gets the traffic. */
+  readonly to?: string | undefined;
+  /** The path to which the response must redirect. A * stands for one segment or value. */
+  readonly redirect?: string | undefined;
   /** The statuses that count as success; by default 200 to 399, and 200 to 299 for a verification. */
   readonly statuses?: readonly number[] | undefined;
   /** Text that the response must contain, or members that some object in its JSON must have. */
   readonly contains?: unknown;
+}
+
+/** A field or a file of a multipart body. It has `text` or `base64`. */
+export interface PartSpec {
+  readonly name: string;
+  readonly filename?: string | undefined;
+  readonly type?: string | undefined;
+  readonly text?: string | undefined;
+  readonly base64?: string | undefined;
 }
 
 export interface RequestSpec extends MessageSpec {
@@ -144,6 +181,10 @@ export interface RequestSpec extends MessageSpec {
   readonly save: Readonly<Record<string, string>>;
   /** The request that shows whether an acknowledged one has had its effect. */
   readonly verify?: MessageSpec | undefined;
+  /** Whether a user whose login has expired sends it again (traffic/login.ts). */
+  readonly isLogin?: boolean | undefined;
+  /** For a step, the pause before it, instead of its journey's. */
+  readonly pauseMs?: number | undefined;
 }
 
 /** The service or its traffic cannot be run. The message is one or more sentences for the user. */
@@ -169,6 +210,11 @@ export function requestName({ method, path }: Pick<MessageSpec, "method" | "path
   return `${method} ${path.replace(/\?.*/s, "")}`;
 }
 
+/** Returns the plain requests, and then the steps of all journeys. */
+export function allRequestsOf({ requests, journeys = [] }: GeneratedTraffic): readonly RequestSpec[] {
+  return [...requests, ...journeys.flatMap(({ steps }) => steps)];
+}
+
 /** Returns the route of each request. Those with equal names, as in GraphQL, are numbered from the second on. */
 export function routeNamesOf(requests: readonly RequestSpec[]): ReadonlyMap<RequestSpec, string> {
   return new Map([...Map.groupBy(requests, (request) => request.name ?? requestName(request))].flatMap(([name, own]) =>
@@ -177,4 +223,9 @@ export function routeNamesOf(requests: readonly RequestSpec[]): ReadonlyMap<Requ
 
 export function isReadingMethod(method: string | undefined): boolean {
   return method === "GET" || method === "HEAD" || method === "OPTIONS";
+}
+
+/** Whether it has a method that only reads, or is a GraphQL document without a mutation. */
+export function isReadingRequest({ method, graphql }: MessageSpec): boolean {
+  return graphql === undefined ? isReadingMethod(method) : !/(^|\})\s*mutation\b/m.test(graphql.query);
 }

@@ -4,7 +4,8 @@ import { test } from "node:test";
 import type { RequestSpec } from "../src/spec.ts";
 import { Arrivals } from "../src/traffic/arrivals.ts";
 import { parseExactly } from "../src/traffic/json.ts";
-import { fillMessage, placeholdersIn } from "../src/traffic/placeholders.ts";
+import { fillMessage } from "../src/traffic/messages.ts";
+import { placeholdersIn } from "../src/traffic/placeholders.ts";
 import { bodyContains, readValue } from "../src/traffic/responses.ts";
 import { Secrets } from "../src/traffic/secrets.ts";
 import { credentialsOf, withoutCredentials } from "../src/traffic/traffic-credentials.ts";
@@ -46,7 +47,7 @@ test("the seed determines the arrivals, whose ids and numbers are unique and who
   assert.deepEqual(take(7), all);
   for (const name of ["id", "number"]) assert.equal(new Set([...all, ...take(8)].map(({ values }) => values.get(name))).size, 4_000);
   assert.match(String(all[0]?.values.get("id")), /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
-  const [first = 0, , third] = requests.map((each) => all.filter((arrival) => arrival.request === each).length);
+  const [first = 0, , third] = requests.map((_, each) => all.filter(({ position }) => position === each).length);
   assert.ok(Math.abs(first - 1_500) < 80 && third === 0, `${first} ${third}`);
 });
 

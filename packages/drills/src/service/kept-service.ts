@@ -3,7 +3,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Deployment, DeploymentRequest, OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
-import type { Values } from "@azimuth/zonal-service/traffic/placeholders.ts";
+import type { Login } from "@azimuth/zonal-service/traffic/login.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 
 interface KeptDeps {
@@ -16,7 +16,7 @@ export class KeptService {
   readonly secrets = new Secrets();
   evidence: ServiceEvidence;
   /** The values that each user has from `traffic.before`. */
-  logins: readonly Values[] | undefined;
+  logins: readonly Login[] | undefined;
   #deployment: Deployment | undefined;
   #request: DeploymentRequest | undefined;
   #hasStarted = false;

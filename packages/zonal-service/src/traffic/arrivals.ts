@@ -1,12 +1,21 @@
-// Chooses the request of each arrival and its placeholders. The seed determines both, and the ids of one request do not
-// depend on the other requests, so its first id is known before any traffic is sent.
+// Chooses the request or the journey of each arrival, and its placeholders. The seed determines both, and the ids of
+// one request do not depend on the other requests, so its first id is known before any traffic is sent.
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
-import { userRequestsMax, type GeneratedTraffic, type RequestSpec } from "../spec.ts";
-import { builtInNames, placeholdersIn, placeholdersOf, type Value, type Values } from "./placeholders.ts";
+import { userRequestsMax, type GeneratedTraffic } from "../spec.ts";
+import { uuidOf } from "./fresh-values.ts";
+import { builtInNames, environmentPrefix, placeholdersNeededBy, type Value, type Values } from "./placeholders.ts";
 
 export interface Arrival {
-  readonly request: RequestSpec;
+  /** The position among the requests, which the journeys follow. */
+  readonly position: number;
   readonly values: Values;
+}
+
+interface Choice {
+  readonly weight: number;
+  readonly needs: readonly string[];
+  readonly saves: readonly string[];
+  count: number;
 }
 
 /** Every {number} fits a signed 32-bit integer. */
@@ -17,18 +26,21 @@ const sharedCount = 5;
 export class Arrivals {
   readonly #seed: number;
   readonly #random: Random;
-  readonly #choices: readonly { readonly request: RequestSpec; readonly needs: readonly string[]; count: number }[];
+  readonly #choices: readonly Choice[];
   readonly #sharedIds: readonly string[];
 
-  constructor({ requests }: Pick<GeneratedTraffic, "requests">, seed: number) {
+  constructor({ requests, journeys = [] }: Pick<GeneratedTraffic, "requests" | "journeys">, seed: number) {
     this.#seed = seed;
     this.#random = createSeededRandom(`${seed} arrivals`);
     const given = builtInNames.filter((name) => requests.every(({ save }) => !Object.hasOwn(save, name)));
-    this.#choices = requests.map((request) => ({
-      request, count: 0,
-      needs: [...placeholdersOf({ ...request, contains: undefined }), ...expectedBy(request)]
-        .filter((name) => !given.includes(name)),
-    }));
+    this.#choices = [
+      ...requests.map((request) => ({
+        weight: request.weight, count: 0, saves: Object.keys(request.save),
+        needs: placeholdersNeededBy(request)
+          .filter((name) => !given.includes(name) && !name.startsWith(environmentPrefix)),
+      })),
+      ...journeys.map(({ weight }) => ({ weight, count: 0, saves: [], needs: [] })),
+    ];
     this.#sharedIds =
       Array.from({ length: sharedCount }, (_, nth) => uuidOf(createSeededRandom(`${seed} shared ${nth}`)));
   }
@@ -36,10 +48,29 @@ export class Arrivals {
   /** Chooses by weight among the requests whose placeholders have values. Returns undefined if there is none. */
   next(saved: Values): Arrival | undefined {
     const possible = this.#choices.filter(({ needs }) => needs.every((name) => saved.has(name)));
-    let rest = this.#random.next() * possible.reduce((sum, { request }) => sum + request.weight, 0);
-    const choice = possible.find(({ request }) => (rest -= request.weight) < 0);
+    let rest = this.#random.next() * possible.reduce((sum, { weight }) => sum + weight, 0);
+    const choice = possible.find(({ weight }) => (rest -= weight) < 0);
     if (choice === undefined) return undefined;
-    return { request: choice.request, values: this.valuesOf(this.#choices.indexOf(choice), choice.count++, saved) };
+    const position = this.#choices.indexOf(choice);
+    return { position, values: this.take(position, saved) };
+  }
+
+  /** Returns the values of the next arrival at this position. */
+  take(position: number, saved: Values): Values {
+    return this.valuesOf(position, (this.#choices[position] as Choice).count++, saved);
+  }
+
+  /** Returns the positions of the requests that save what this one needs besides `given`, each after its own. */
+  providersOf(position: number, given: Values): readonly number[] {
+    const chainByName = new Map<string, readonly number[]>([...given.keys()].map((name) => [name, []]));
+    const chainOf = ({ needs }: Choice) => [...new Set(needs.flatMap((name) => chainByName.get(name) ?? []))];
+    for (const _round of this.#choices) {
+      for (const [own, choice] of this.#choices.entries()) {
+        if (!choice.needs.every((name) => chainByName.has(name))) continue;
+        for (const name of choice.saves) chainByName.set(name, chainByName.get(name) ?? [...chainOf(choice), own]);
+      }
+    }
+    return chainOf(this.#choices[position] as Choice);
   }
 
   /** Returns the values of a request's nth arrival, from 0. The position -1 is that of `before`. */
@@ -52,16 +83,4 @@ export class Arrivals {
     const number = first + nth * (length + 1) + position + 1;
     return new Map<string, Value>([["shared", shared], ["lbrace", "{"], ...saved, ["id", id], ["number", number]]);
   }
-}
-
-/** Returns the placeholders of `contains` that the request's own response does not set. */
-function expectedBy({ contains, save }: RequestSpec): readonly string[] {
-  return placeholdersIn(contains).filter((name) => !Object.hasOwn(save, name));
-}
-
-/** Returns a UUID of version 4. */
-function uuidOf(random: Random): string {
-  const hex = [...random.bytes(16)].map((byte) => byte.toString(16).padStart(2, "0")).join("");
-  const variant = "89ab".charAt(random.integer(4));
-  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`;
 }

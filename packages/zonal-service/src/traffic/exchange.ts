@@ -7,6 +7,10 @@ export interface HttpMessage {
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | undefined;
+  /** A body that is not text, instead of `body`. */
+  readonly bytes?: Uint8Array | undefined;
+  /** The service of `services` that gets the request; by default the one that gets the traffic. */
+  readonly service?: string | undefined;
   /** The instance that should get the request, if it is in rotation. */
   readonly instance?: string | undefined;
 }

@@ -9,10 +9,12 @@ import { parseJson } from "./json.ts";
 import { isCredentialName, type Secrets } from "./secrets.ts";
 
 /** What the sender knows about a request besides its exchange. */
-export interface Intent extends Pick<UserRequest, "name" | "arrival" | "attempt" | "user" | "isIdempotent"> {
+export interface Intent extends Pick<UserRequest, "name" | "arrival" | "attempt" | "user" | "isRead" | "isIdempotent"> {
   readonly statuses?: readonly number[] | undefined;
   /** The placeholder for each value that it carries. Absent for the request of a program. */
   readonly placeholderByValue?: ReadonlyMap<string, string>;
+  /** Those, and the other values of its user that the response may contain. */
+  readonly knownByValue?: ReadonlyMap<string, string> | undefined;
   /** What is wrong with a response that has an expected status. */
   readonly problem?: { readonly failure: UserFailure; readonly text: string } | undefined;
 }
@@ -41,7 +43,7 @@ export class OperationRecorder {
     const { instance, status } = outcome;
     const own = failureOf(outcome, statuses);
     const failure = own ?? problem?.failure ?? null;
-    const isRead = isReadingMethod(message.method);
+    const isRead = intent.isRead ?? isReadingMethod(message.method);
     const sent = intent.placeholderByValue === undefined
       ? identifiersIn(`${message.path} ${message.body ?? ""}`, began) : [...intent.placeholderByValue.keys()];
     const request = {
@@ -52,7 +54,7 @@ export class OperationRecorder {
       return { ...request, body: own === null ? problem?.text : sampleOf(outcome.body, this.#secrets) };
     }
     const placeholderByValue = intent.placeholderByValue ?? new Map(sent.map((value) => [value, "{id}"]));
-    const response = this.#summarize(name, outcome, placeholderByValue, ended);
+    const response = this.#summarize(name, outcome, intent.knownByValue ?? placeholderByValue, ended);
     if (isRead) return { ...request, response };
     const returned = identifiersIn(`${String(outcome.headers["location"] ?? "")} ${outcome.body}`, ended);
     return { ...request, response, returned: returned.filter((value) => !sent.includes(value)) };

@@ -1,8 +1,7 @@
 // Fills the placeholders of a request, such as {id}.
 import type { LosslessNumber } from "lossless-json";
-import type { MessageSpec } from "../spec.ts";
-import type { HttpMessage } from "./exchange.ts";
-import { jsonText, mapStrings, stringsIn } from "./json.ts";
+import type { MessageSpec, RequestSpec } from "../spec.ts";
+import { mapStrings, stringsIn } from "./json.ts";
 
 export type Value = string | number | boolean | LosslessNumber;
 export type Values = ReadonlyMap<string, Value>;
@@ -13,9 +12,9 @@ export const arrivalNames: readonly string[] = ["id", "number"];
 export const builtInNames: readonly string[] = [...arrivalNames, "shared", "lbrace"];
 /** The prefix of a placeholder that stands for an environment variable. */
 export const environmentPrefix = "env.";
-export const formType = "application/x-www-form-urlencoded";
 
 const placeholderOrSyntax = /\{((?:env\.)?[A-Za-z_]\w*)\}|\\["\\]|["{}]/g;
+const placeholderOrGraphql = /\{((?:env\.)?[A-Za-z_]\w*)\}|\\"""|\\["\\]|"""|["()#\n]/g;
 
 /** Returns the names of the placeholders in all strings of a value. */
 export function placeholdersIn(value: unknown): readonly string[] {
@@ -25,21 +24,19 @@ export function placeholdersIn(value: unknown): readonly string[] {
 }
 
 export function placeholdersOf(spec: MessageSpec): readonly string[] {
-  return [...new Set(placeholdersIn([spec.path, spec.headers, spec.json, spec.form, spec.body, spec.contains]))];
+  const { path, headers, json, form, multipart, graphql, body, contains, redirect } = spec;
+  const parts = multipart?.map(({ filename, text }) => [filename, text]);
+  const names =
+    new Set(placeholdersIn([path, headers, json, form, parts, graphql?.variables, body, contains, redirect]));
+  replaceInGraphql(graphql?.query ?? "", (name) => (names.add(name), ""));
+  return [...names];
 }
 
-export function fillMessage({ method, path, headers, json, form, body }: MessageSpec, values: Values): HttpMessage {
-  const type = json !== undefined ? "application/json" : form === undefined ? undefined : formType;
-  const filled: HttpMessage["headers"] =
-    { ...(type && { "content-type": type }), ...fillJson(headers, values) as object };
-  const message = { method, path: fillPath(path, values), headers: filled };
-  if (json !== undefined) return { ...message, body: jsonText(fillJson(json, values)) };
-  if (form !== undefined) {
-    const fields = Object.entries(form).map(([name, text]): [string, string] => [name, fillText(text, values)]);
-    return { ...message, body: new URLSearchParams(fields).toString() };
-  }
-  const isForm = String(filled["content-type"]).toLowerCase().startsWith(formType);
-  return { ...message, body: body && fillText(body, values, isForm ? encode : undefined) };
+/** Returns the placeholders that must have values before the request is sent. */
+export function placeholdersNeededBy(request: RequestSpec): readonly string[] {
+  const { contains, redirect, ...sent } = request;
+  return [...placeholdersOf(sent),
+    ...placeholdersIn([contains, redirect]).filter((name) => !Object.hasOwn(request.save, name))];
 }
 
 /** A string that is only a placeholder takes the type of its value. */
@@ -47,35 +44,39 @@ export function fillJson(json: unknown, values: Values): unknown {
   return mapStrings(json, (text) => values.get(/^\{(.+)\}$/.exec(text)?.[1] ?? "") ?? fillText(text, values));
 }
 
-export function fillText(text: string, values: Values, escape = (value: string): string => value): string {
-  return replacePlaceholders(text, (name) => escape(String(values.get(name) ?? `{${name}}`)));
+export function fillText(
+  text: string, values: Values, escape: (value: string, isQuoted: boolean) => string = (value) => value,
+): string {
+  return replacePlaceholders(text, (name, _, isQuoted) => escape(String(values.get(name) ?? `{${name}}`), isQuoted));
 }
 
 /**
  * In GraphQL, a name in braces that follows a field or its arguments is a selection, as in `{orders{id}}`. It stays as
  * it is. A value follows a colon or stands in quotes, so it is never taken for one.
  */
-export function replacePlaceholders(text: string, replace: (name: string, offset: number) => string): string {
+export function replacePlaceholders(
+  text: string, replace: (name: string, offset: number, isQuoted: boolean) => string,
+): string {
   let [depth, isQuoted] = [0, false];
   return text.replaceAll(placeholderOrSyntax, (whole, name: string | undefined, offset: number) => {
     if (whole === '"') isQuoted = !isQuoted;
     if (!isQuoted && whole.length === 1) depth += whole === "{" ? 1 : whole === "}" ? -1 : 0;
     if (name === undefined) return whole;
     const isSelection = depth > 0 && !isQuoted && /[\w)]\s*$/.test(text.slice(Math.max(0, offset - 40), offset));
-    return isSelection ? whole : replace(name, offset);
+    return isSelection ? whole : replace(name, offset, isQuoted);
   });
 }
 
-/** A path that begins with a placeholder takes its value as a URL, such as that of a Location header. */
-function fillPath(path: string, values: Values): string {
-  const filled = replacePlaceholders(path, (name, offset) => {
-    const value = String(values.get(name) ?? `{${name}}`);
-    return offset === 0 ? value.replace(/^(https?:)?\/\/[^/]*/, "").replace(/^\/?/, "/") : encode(value);
+/** In a GraphQL document, only arguments have placeholders. `quote` is that of the surrounding string, or empty. */
+export function replaceInGraphql(query: string, replace: (name: string, quote: string) => string): string {
+  let [depth, quote, isComment] = [0, "", false];
+  return query.replaceAll(placeholderOrGraphql, (whole, name: string | undefined) => {
+    if (isComment) isComment = whole !== "\n";
+    else if (name !== undefined) return depth > 0 ? replace(name, quote) : whole;
+    else if (quote !== "") quote = whole === quote ? "" : quote;
+    else if (whole.startsWith('"')) quote = whole;
+    else if (whole === "#") isComment = true;
+    else depth += whole === "(" ? 1 : whole === ")" ? -1 : 0;
+    return whole;
   });
-  return filled.replaceAll(/[^!-~]+/gu, encode);
-}
-
-/** The detour through bytes replaces half of a surrogate pair, which has no encoding. */
-function encode(text: string): string {
-  return encodeURIComponent(Buffer.from(text).toString());
 }

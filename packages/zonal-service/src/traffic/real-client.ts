@@ -24,7 +24,8 @@ const exhaustion = ["EMFILE", "ENFILE", "EADDRNOTAVAIL", "ENOBUFS"];
 export function sendHttp(
   base: URL, message: HttpMessage, { agent, timeoutMs, isHeadEnough = false }: ClientOptions,
 ): Promise<Omit<HttpOutcome, "instance">> {
-  const { method, headers, body } = message;
+  const { method, headers } = message;
+  const body = message.bytes ?? message.body;
   const path = `${base.pathname.replace(/\/$/, "")}${message.path}`;
   return new Promise((resolve) => {
     let request: ClientRequest | undefined;

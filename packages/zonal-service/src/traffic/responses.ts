@@ -1,18 +1,25 @@
-// Reads from a response the values that `save` names, and checks the content that `contains` expects.
+// Reads from a response the values that `save` names, and checks what `contains` and `redirect` expect.
+import { unescape } from "node:querystring";
 import { isLosslessNumber } from "lossless-json";
 import { parse as parseHtml } from "node-html-parser";
-import type { HttpOutcome } from "./exchange.ts";
+import type { Exchange, HttpOutcome } from "./exchange.ts";
 import { isObject, parseJson } from "./json.ts";
-import type { Value } from "./placeholders.ts";
+import { fillText, type Value, type Values } from "./placeholders.ts";
 
 type Response = Pick<HttpOutcome, "headers" | "body">;
 
 /**
- * `source` is "header NAME", "cookie NAME", "html SELECTOR", or a path in the JSON body such as "items.0.id". Returns
- * undefined if the value is absent.
+ * `source` is "header NAME", "cookie NAME", "field NAME", "html SELECTOR", "redirect PATTERN", "body PATTERN", or a
+ * path in the JSON body such as "items.0.id". Returns undefined if the value is absent.
  */
 export function readValue(source: string, response: Response): Value | undefined {
-  const [, kind, name = ""] = /^(header|cookie|html) (.+)$/.exec(source) ?? [];
+  const [, kind, name = ""] = /^(header|cookie|html|field|redirect|body) (.+)$/.exec(source) ?? [];
+  if (kind === "body") return readBetween(name, response.body);
+  if (kind === "redirect") return readRedirect(name, response);
+  if (kind === "field") {
+    return parseHtml(response.body).querySelectorAll("input").find((each) => each.getAttribute("name") === name)
+      ?.getAttribute("value");
+  }
   if (kind === "cookie") return cookiesOf(response).findLast(([own]) => own === name)?.[1] || undefined;
   if (kind === "html") return readElement(name, response.body);
   if (kind === "header") return readHeader(name.toLowerCase(), response);
@@ -22,8 +29,9 @@ export function readValue(source: string, response: Response): Value | undefined
   return ["string", "number", "boolean"].includes(typeof value) || isLosslessNumber(value) ? value as Value : undefined;
 }
 
-/** Whether a source has a valid form. Only a CSS selector can be invalid. */
+/** Whether a source has a valid form. A CSS selector can be invalid, and a pattern needs a *. */
 export function isValidSource(source: string): boolean {
+  if (/^(redirect|body) [^*]*$/.test(source)) return false;
   try {
     readValue(source, { headers: {}, body: "<p></p>" });
     return true;
@@ -45,6 +53,66 @@ function readHeader(name: string, response: Response): string | undefined {
   const text = name === "set-cookie" ? cookiesOf(response).map((cookie) => cookie.join("=")).join("; ")
     : [response.headers[name] ?? []].flat().join(", ");
   return text || undefined;
+}
+
+/** Returns the text in place of the pattern's last *. At the end of the pattern, that is the rest of the line. */
+function readBetween(pattern: string, body: string): string | undefined {
+  const parts = pattern.split("*");
+  const after = parts.pop() as string;
+  let rest = body.trim();
+  for (const part of parts) {
+    if (!rest.includes(part)) return undefined;
+    rest = rest.slice(rest.indexOf(part) + part.length);
+  }
+  const end = `${rest}\n`.indexOf(after || "\n");
+  // The copy lets go of the rest of the body.
+  return end < 0 ? undefined : structuredClone(rest.slice(0, end).trim()) || undefined;
+}
+
+/** Returns the segment or the value in place of the pattern's last *. */
+function readRedirect(pattern: string, response: Response): string | undefined {
+  const target = (readHeader("location", response) ?? "").replace(/^(https?:)?\/\/[^/]*/, "");
+  const match = new RegExp(pattern.split("*").map(escapePattern).join("([^/?&#]+)")).exec(target);
+  if (match === null) return undefined;
+  const value = match.at(-1) as string;
+  return unescape(target.lastIndexOf("?", match.index + match[0].lastIndexOf(value)) < 0 ? value
+    : value.replaceAll("+", " "));
+}
+
+/** Returns the target of a redirect. Nothing is ever sent to it. */
+export function redirectOf({ message, outcome }: Exchange): URL | undefined {
+  const location = outcome.status >= 300 && outcome.status < 400 ? readHeader("location", outcome) : undefined;
+  return location === undefined ? undefined : URL.parse(location, `http://localhost${message.path}`) ?? undefined;
+}
+
+/** Compares the path, and those parameters that `expected` has. The host does not count. */
+export function isRedirectTo(exchange: Exchange, expected: string, values: Values): boolean {
+  const target = redirectOf(exchange);
+  if (target === undefined) return false;
+  const matches = (pattern: string, text: string, any: string): boolean =>
+    new RegExp(`^${pattern.split("*").map((part) => escapePattern(fillText(part, values))).join(any)}$`).test(text);
+  const [path = "", query] = expected.replace(/#.*/s, "").split(/\?(.*)/s);
+  const [segments, found] = [path.split("/"), target.pathname.split("/")];
+  return segments.length === found.length &&
+    segments.every((segment, position) => matches(unescape(segment), unescape(found[position] as string), ".+")) &&
+    [...new URLSearchParams(query)].every(([name, pattern]) =>
+      target.searchParams.getAll(name).some((value) => matches(pattern, value, ".*")));
+}
+
+function escapePattern(text: string): string {
+  return text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
+}
+
+/** Returns the time that `Retry-After` asks for, as seconds or as a date (RFC 9110, 10.2.3); 0 without one. */
+export function retryAfterMsOf({ outcome, ended }: Exchange): number {
+  const text = readHeader("retry-after", outcome) ?? "";
+  if (/^\d+(\.\d+)?$/.test(text)) return 1_000 * Number(text);
+  return Math.max(0, Date.parse(text.replace(/( GMT)?$/, " GMT")) - ended) || 0;
+}
+
+export function hasGraphqlErrors(body: string): boolean {
+  const json = parseJson(body);
+  return isObject(json) && Array.isArray(json["errors"]) && json["errors"].length > 0;
 }
 
 /** The selector may end with " @ATTRIBUTE". By default the value is that of a field or a meta tag, or else the text. */

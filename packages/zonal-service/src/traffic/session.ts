@@ -1,9 +1,12 @@
-// One user of a service: the values that their responses have set, and the load balancer's cookie if sessions are
-// sticky. A session fills and sends the user's requests.
+// One user of a service: their login, the values and cookies that their responses have set, and the load balancer's
+// cookie if sessions are sticky. A session fills and sends the user's requests.
 import type { ServiceEvidence } from "../evidence.ts";
 import { stickyCookie, type MessageSpec } from "../spec.ts";
-import type { Exchange, SendRequest } from "./exchange.ts";
-import { fillMessage, type Value, type Values } from "./placeholders.ts";
+import { cookiesFor, cookiesSetBy, mergeCookies, type Cookie } from "./cookies.ts";
+import type { Exchange, HttpMessage, SendRequest } from "./exchange.ts";
+import { Login } from "./login.ts";
+import { fillMessage } from "./messages.ts";
+import type { Value, Values } from "./placeholders.ts";
 import { cookiesOf } from "./responses.ts";
 
 export interface SessionDeps {
@@ -24,7 +27,14 @@ export class Session {
   readonly user: number;
   /** The latest value of each placeholder that a response or the environment has set. */
   readonly saved = new Map<string, Value>();
-  #cookie: string | undefined;
+  /** For the user of a journey, what `before` has saved. */
+  inherited: Values = new Map();
+  /** Undefined if the user keeps no cookies. */
+  cookies: readonly Cookie[] | undefined;
+  login = new Login();
+  /** The generation of the login whose values and cookies the session has. */
+  #generation = 0;
+  #stickyByService = new Map<string | undefined, string>();
 
   constructor(deps: SessionDeps, user: number, isSticky: boolean) {
     this.#deps = deps;
@@ -32,17 +42,59 @@ export class Session {
     this.#isSticky = isSticky;
   }
 
-  async send(spec: MessageSpec, values: Values, { timeoutMs, instance }: SendOptions): Promise<Exchange> {
-    const { evidence, send } = this.#deps;
+  /** Takes over the values and the cookies of a login. */
+  adopt(login: Login): void {
+    [this.login, this.#generation] = [login, login.generation];
+    for (const [name, value] of login.saved) this.saved.set(name, value);
+    this.cookies &&= mergeCookies(this.cookies, login.cookies);
+  }
+
+  /** Returns the session of a journey, whose values and cookies do not reach this one. */
+  fork(login: Login): Session {
+    const session = new Session(this.#deps, this.user, this.#isSticky);
+    [session.cookies, session.inherited] = [[], this.login.saved];
+    if (login.requests.length > 0) session.#stickyByService = new Map(this.#stickyByService);
+    session.adopt(login);
+    return session;
+  }
+
+  /** Returns a session in which this user can log in again. */
+  loggedOut(): Session {
+    const session = new Session(this.#deps, this.user, this.#isSticky);
+    [session.cookies, session.#stickyByService] = [this.cookies && [], this.#stickyByService];
+    return session;
+  }
+
+  /** Returns the values, in which those of an earlier login are replaced. */
+  withLogin(values: Values): Values {
+    const { generation, renewedNames } = this.login;
+    if (generation !== this.#generation) this.adopt(this.login);
+    return generation === 0 ? values
+      : new Map([...values, ...[...this.saved].filter(([name]) => renewedNames.has(name))]);
+  }
+
+  send(spec: MessageSpec, values: Values, { timeoutMs, instance }: SendOptions): Promise<Exchange> {
     const filled = fillMessage(spec, values);
+    const [own, sticky] = [filled.headers["cookie"], this.#stickyByService.get(filled.service)];
+    const ownNames = String(own ?? "").split(";").map((pair) => pair.split("=")[0]?.trim());
+    const kept = cookiesFor(this.cookies ?? [], filled.path, this.#deps.evidence.now())
+      .filter(({ name }) => !ownNames.includes(name)).map(({ name, value }) => `${name}=${value}`);
     // The load balancer reads the last cookie of its name.
-    const cookie = this.#cookie &&
-      [filled.headers["cookie"] ?? [], `${stickyCookie}=${this.#cookie}`].flat().join("; ");
-    const message = { ...filled, headers: { ...filled.headers, ...(cookie && { cookie }) }, instance };
-    const began = evidence.now();
+    const cookie = [own ?? [], kept, sticky ? `${stickyCookie}=${sticky}` : []].flat().join("; ");
+    const headers = { ...filled.headers, ...(cookie && { cookie }) };
+    return this.sendFilled({ ...filled, headers, instance }, timeoutMs);
+  }
+
+  async sendFilled(message: HttpMessage, timeoutMs: number): Promise<Exchange> {
+    const { evidence, send } = this.#deps;
+    const [began, generation] = [evidence.now(), this.#generation];
     const outcome = await send(message, timeoutMs);
-    const given = this.#isSticky ? cookiesOf(outcome).findLast(([name]) => name === stickyCookie) : undefined;
-    this.#cookie = given?.[1] ?? this.#cookie;
-    return { message, outcome, began, ended: evidence.now() };
+    const exchange = { message, outcome, began, ended: evidence.now() };
+    const isSticky = this.#isSticky || message.service !== undefined;
+    const given = isSticky ? cookiesOf(outcome).findLast(([name]) => name === stickyCookie) : undefined;
+    if (given !== undefined) this.#stickyByService.set(message.service, given[1]);
+    // A late response to the old login must not delete the cookie of the new one.
+    if (generation === this.#generation) this.cookies &&= mergeCookies(this.cookies, cookiesSetBy(exchange));
+    return exchange;
   }
 }

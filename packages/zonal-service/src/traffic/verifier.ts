@@ -9,11 +9,12 @@ import { isDenial, type ServiceEvidence, type VerifyingRead } from "../evidence.
 import { requestName, ServiceError, type MessageSpec } from "../spec.ts";
 import { outcomeText, type HttpOutcome } from "./exchange.ts";
 import { withPlaceholders } from "./facts.ts";
-import type { Acknowledged, Verifiable } from "./generator.ts";
+import type { Acknowledged } from "./generator.ts";
 import { sampleOf } from "./operations.ts";
 import { arrivalNames, fillJson, placeholdersIn, placeholdersOf, type Values } from "./placeholders.ts";
 import { bodyContains } from "./responses.ts";
 import type { Secrets } from "./secrets.ts";
+import type { Verifiable } from "./sender.ts";
 
 export interface VerifierDeps {
   readonly clock: Clock;
@@ -172,10 +173,11 @@ export class Verifier {
     const { secrets, timeoutMs } = this.#deps;
     const { request, session } = given;
     const values = new Map([...session.saved, ...given.values]);
-    const { message, outcome, began, ended } =
-      await session.send(request.verify as MessageSpec, values, { timeoutMs, instance: target });
+    const exchange = await given.verify(values, { timeoutMs, instance: target });
+    const { message, outcome, began, ended } = exchange;
     const { instance, status, failure } = outcome;
-    const answer = this.#answerOf(given, values, outcome);
+    const isLoggedOut = session.login.isAskedFor(exchange) && request.verify?.statuses?.includes(status) !== true;
+    const answer = isLoggedOut ? "no response" : this.#answerOf(given, values, outcome);
     const got = failure === null && status < 300
       ? `a response without the expected content (${sampleOf(outcome.body, secrets) ?? "empty"})`
       : outcomeText(outcome);

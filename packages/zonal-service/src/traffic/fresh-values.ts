@@ -1,0 +1,28 @@
+// Makes the values that the user of a journey invents, such as an email address. Each has the form that the drill file
+// names, so that the service's validation accepts it.
+import type { Random } from "@azimuth/foundation/random.ts";
+import type { FreshSpec } from "../spec.ts";
+
+const [letters, digits] = ["abcdefghijklmnopqrstuvwxyz", "0123456789"];
+
+export function freshValueOf({ form, length = 16 }: FreshSpec, random: Random): string | number {
+  const draw = (alphabet: string, count: number): string =>
+    Array.from({ length: count }, () => alphabet.charAt(random.integer(alphabet.length))).join("");
+  switch (form) {
+    case "uuid": return uuidOf(random);
+    case "email": return `${draw(letters, 12)}@example.com`;
+    // It has ten digits, and fits a signed 32-bit integer.
+    case "number": return 1e9 + random.integer(1e9);
+    case "text": return draw(letters, length);
+    case "hex": return draw(`${digits}abcdef`, length);
+    case "digits": return draw(digits.slice(1), 1) + draw(digits, length - 1);
+    case "password": return `${draw(letters.toUpperCase(), 1)}${draw(letters, length - 3)}${draw(digits, 1)}!`;
+  }
+}
+
+/** Returns a UUID of version 4. */
+export function uuidOf(random: Random): string {
+  const hex = [...random.bytes(16)].map((byte) => byte.toString(16).padStart(2, "0")).join("");
+  const variant = "89ab".charAt(random.integer(4));
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`;
+}

@@ -68,3 +68,8 @@ export function rejectCrossSite(
   if (type !== "application/json") return failure(415, "The content type must be application/json.");
   return undefined;
 }
+
+/** Returns a client for a caller that polls. Its GETs reuse connections, because they are safe to repeat. */
+export function withKeptConnections(fetchJson: FetchJson): FetchJson {
+  return (url, options) => fetchJson(url, { keepAlive: (options.method ?? "GET") === "GET", ...options });
+}

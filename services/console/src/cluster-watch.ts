@@ -104,9 +104,8 @@ export class ClusterWatch {
   #isStopped = false;
 
   constructor(deps: WatchDeps, sources: FaultSources) {
-    // The polled routes need mutual TLS, whose handshake costs several times as much as a poll.
-    const fetchJson: FetchJson = (url, options) => deps.fetchJson(url, { ...options, keepAlive: true });
-    this.#deps = { ...deps, fetchJson };
+    const { fetchJson } = deps;
+    this.#deps = deps;
     this.#sources = sources;
     this.service = new ServiceWatch(deps.clock);
     this.#eventReader = new EventReader(fetchJson, sources);

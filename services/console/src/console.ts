@@ -148,9 +148,8 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     "/api/record": (body) => serveRecords(deps.fetchJson, { routers, timeoutMs: actionTimeoutMs }, body),
     "/api/service": (body) => {
       watch.service.take(body);
-      const fetchJson: FetchJson = (url, options) => deps.fetchJson(url, { ...options, keepAlive: true });
       return (body as { readonly wantsFaults?: unknown } | null)?.wantsFaults === true
-        ? listFaults({ fetchJson }, config) : { status: 200, body: {} };
+        ? listFaults(deps, config) : { status: 200, body: {} };
     },
     "/api/tour/step": (body) => tour.step(body),
     "/api/tour/end": () => tour.end(),

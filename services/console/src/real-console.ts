@@ -14,7 +14,7 @@ import { declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import { createLazyMetrics } from "@azimuth/operator/hosting/agent-metrics.ts";
 import type { ProcessHost } from "@azimuth/operator/hosting/process-host.ts";
-import { loginHeaders, type FetchJson } from "@azimuth/operator/http.ts";
+import { loginHeaders, withKeptConnections, type FetchJson } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts";
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
@@ -95,7 +95,7 @@ async function start(host: ConsoleHost): Promise<void> {
  */
 function openFetchJson(host: ConsoleHost, flags: ConsoleArguments, log: Logger): FetchJson {
   const { tls, login: { given }, sources: { agents } } = flags;
-  const fetchJson = host.fetchJson ?? createFetchJson(tls, log, createAddressBook());
+  const fetchJson = host.fetchJson ?? withKeptConnections(createFetchJson(tls, log, createAddressBook()));
   if (given === undefined || tls.folder !== undefined) return fetchJson;
   const headers = loginHeaders(given);
   return (url, options) =>

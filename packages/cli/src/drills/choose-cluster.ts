@@ -7,7 +7,7 @@ import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { withRegionsFor } from "../launcher/drill-regions.ts";
-import { launchCluster } from "../launcher/launch-cluster.ts";
+import { launchCluster, type LaunchedCluster } from "../launcher/launch-cluster.ts";
 import type { ClusterFacts } from "../library/keeper.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { consoleOf, type Where } from "../where.ts";
@@ -16,7 +16,7 @@ import { exitCodes } from "./report-files.ts";
 export interface ClusterChoice {
   readonly where: Where;
   /** The cluster that was started for this drill. */
-  readonly temporary?: ClusterFacts;
+  readonly temporary?: ClusterFacts & Pick<LaunchedCluster, "fetchJson">;
   /** The start options for a temporary cluster. If they were typed, they ask for one although another is running. */
   readonly start?: { readonly options: ClusterOptions; readonly isTyped: boolean };
 }

@@ -102,7 +102,7 @@ export class Publisher {
 
   async #post(path: string, body: object): Promise<boolean> {
     const { url, login } = this.#address;
-    const options = { method: "POST", body, headers: loginHeaders(login), timeoutMs } as const;
+    const options = { method: "POST", body, headers: loginHeaders(login), timeoutMs, keepAlive: true } as const;
     const reply = await this.#deps.fetchJson(`${url}/api/${path}`, options);
     return reply.kind === "reply" && reply.status === 200;
   }

@@ -32,6 +32,7 @@ import { findComposeService, withComposeService } from "../compose/compose-servi
 import { findService, remoteService } from "../find-service.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
+import { withKeptConnections } from "@azimuth/operator/http.ts";
 import { CommandError } from "../command-error.ts";
 import type { ServiceOptions } from "../commands/service-flags.ts";
 import { dataDirectory } from "../invocation.ts";
@@ -221,12 +222,12 @@ export interface OpenedCluster {
   readonly console: ConsoleAddress;
 }
 
-async function openDeps(context: CommandContext, { where }: Pick<RunDrill, "where">): Promise<OpenedCluster> {
+async function openDeps(context: CommandContext, { where, temporary }: ClusterChoice): Promise<OpenedCluster> {
   const { invocation, environment } = context;
   const directory = dataDirectory(invocation, where.data);
   const own: OutsideDeps = {
-    clock: createRealClock(), random: createRealRandom(), fetchJson: fetchJsonOf(directory),
-    runCommand: undefined,
+    clock: createRealClock(), random: createRealRandom(), runCommand: undefined,
+    fetchJson: temporary?.fetchJson ?? withKeptConnections(fetchJsonOf(directory)),
   };
   const url = consoleOf(where, environment);
   if (url !== undefined) {

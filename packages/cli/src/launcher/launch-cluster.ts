@@ -4,6 +4,7 @@
 import { resolve } from "node:path";
 import { isSingleProcess } from "@azimuth/local-cluster/local-plan.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
+import type { FetchJson } from "@azimuth/operator/http.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -18,6 +19,8 @@ export interface LaunchRequest {
 }
 
 export interface LaunchedCluster extends ClusterFacts {
+  /** The client of a cluster in this process, which calls its admin routes without a connection. */
+  readonly fetchJson?: FetchJson;
   /** Resolves when the cluster has ended, also if that was not requested here. */
   readonly ended: Promise<void>;
   /** Stops the cluster and deletes a temporary directory. */
@@ -31,7 +34,8 @@ export async function launchCluster(context: CommandContext, request: LaunchRequ
   if (isSingleProcess(options)) {
     const { startSingleProcess } = await import("@azimuth/local-cluster/single-process/start-single-process.ts");
     const started = await startSingleProcess({ ...options, notify: context.warn });
-    return { ...clusterFacts(started, context.environment), ended: started.stopped, stop: started.stop };
+    const { fetchJson, stopped: ended, stop } = started;
+    return { ...clusterFacts(started, context.environment), fetchJson, ended, stop };
   }
   // The keeper would default to the library's `reads: "latest"`, not to that of the command line.
   const { keeper, facts } = await startKeptCluster({ reads: "real", ...options }).catch((error: Error) => {

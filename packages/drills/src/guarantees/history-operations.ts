@@ -25,13 +25,13 @@ export interface HistoryOperation {
 /** `slackMs` is the largest difference between the routers' clocks. */
 export function historyOperationsOf(requests: readonly ParsedRequest[], slackMs: number): readonly HistoryOperation[] {
   const history: HistoryOperation[] = [];
-  const add = (parsed: ParsedRequest, parts: readonly ItemPart[]): void => {
-    const entry = historyOperationOf(parsed, parts, { id: history.length, slackMs });
-    if (entry !== undefined) history.push(entry);
-  };
-  for (const parsed of requests) {
-    if (parsed.plan.kind === "batch") for (const part of parsed.parts) add(parsed, [part]);
-    else if (parsed.parts.length > 0) add(parsed, parsed.parts);
+  for (const parsed of requests.filter(({ parts }) => parts.length > 0)) {
+    const { output, status } = parsed.request;
+    const response = output && status === 200 ? JSON.parse(output) as ResponseBody : undefined;
+    for (const parts of parsed.plan.kind === "batch" ? parsed.parts.map((part) => [part]) : [parsed.parts]) {
+      const entry = historyOperationOf(parsed, parts, { id: history.length, slackMs, response });
+      if (entry !== undefined) history.push(entry);
+    }
   }
   return history;
 }
@@ -46,10 +46,12 @@ export function withoutUnseen(history: readonly HistoryOperation[]): readonly Hi
 interface Context {
   readonly id: number;
   readonly slackMs: number;
+  /** The body of a success, which the parts of a batch share. */
+  readonly response: ResponseBody | undefined;
 }
 
 function historyOperationOf(
-  parsed: ParsedRequest, parts: readonly ItemPart[], { id, slackMs }: Context,
+  parsed: ParsedRequest, parts: readonly ItemPart[], { id, slackMs, response }: Context,
 ): HistoryOperation | undefined {
   const { request, plan } = parsed;
   const isRead = parts.every(({ command }) => command.kind === "point-read");
@@ -59,7 +61,7 @@ function historyOperationOf(
   }
   const failedConditions = failedConditionsIn(parsed, parts.length);
   const outcome = isRead ? "ok" : outcomeOf(request, parts, failedConditions);
-  const returned = outcome === "ok" ? returnedIn(parsed, parts)
+  const returned = outcome === "ok" ? returnedIn(parsed, parts, response)
     : outcome === "refused" ? returnedOnFailure(request, parts) : [];
   if (outcome === "failed" || (isRead && returned.some((text) => text === undefined))) return undefined;
   const returns = outcome !== "unknown";
@@ -100,9 +102,10 @@ interface ResponseBody {
   readonly Responses?: readonly { readonly Item?: JsonObject }[] | Readonly<Record<string, readonly JsonObject[]>>;
 }
 
-function returnedIn({ request, plan }: ParsedRequest, parts: readonly ItemPart[]): readonly (ItemText | undefined)[] {
-  if (!request.output || request.status !== 200) return [];
-  const response = JSON.parse(request.output) as ResponseBody;
+function returnedIn(
+  { request, plan }: ParsedRequest, parts: readonly ItemPart[], response: ResponseBody | undefined,
+): readonly (ItemText | undefined)[] {
+  if (response === undefined) return [];
   if (plan.kind === "point-read") return [itemText(response.Item)];
   if (plan.kind === "transact-get") {
     return (response.Responses as readonly { readonly Item?: JsonObject }[]).map(({ Item }) => itemText(Item));
@@ -117,10 +120,10 @@ function returnedIn({ request, plan }: ParsedRequest, parts: readonly ItemPart[]
 /** Returns undefined if the request has a projection, which may omit the key that identifies the item. */
 function foundInBatch({ command, key, table }: ItemPart, { Responses }: ResponseBody): ItemText | undefined {
   if (command.kind !== "point-read" || command["projection"] !== undefined || key === "") return undefined;
-  const members = Object.entries(JSON.parse(key) as JsonObject);
+  const members = Object.entries(JSON.parse(key) as JsonObject)
+    .map(([name, value]) => [name, JSON.stringify(value)] as const);
   const items = (Responses as Readonly<Record<string, readonly JsonObject[]>> | undefined)?.[table.name] ?? [];
-  return itemText(items.find((item) =>
-    members.every(([name, value]) => JSON.stringify(item[name]) === JSON.stringify(value))));
+  return itemText(items.find((item) => members.every(([name, text]) => JSON.stringify(item[name]) === text)));
 }
 
 function returnedOnFailure({ output, operation }: RequestRecord, parts: readonly ItemPart[]): readonly ItemText[] {

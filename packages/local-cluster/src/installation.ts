@@ -2,6 +2,7 @@
 // TypeScript and run on the pinned version of Node.js. The npm package has the same code compiled for older versions
 // (scripts/package/build.mjs).
 import { join } from "node:path";
+import { setFlagsFromString } from "node:v8";
 
 export const isCheckout = import.meta.url.endsWith(".ts");
 
@@ -29,6 +30,14 @@ const heapFlags = [
     ? ["--no-parallel-scavenge", "--no-allocation-site-pretenuring", "--heap-growing-percent=50"] : []),
   ...(isCheckout || nodeVersion === heapFlagsKnownThrough ? ["--external-memory-accounted-in-global-limit"] : []),
 ];
+
+/**
+ * Lets V8's slowest compiler start later in this process. At tens of requests per second it would spend more CPU time
+ * on thousands of functions than their code saves. The flag needs the middle compiler, which older versions lack.
+ */
+export function optimizeOnlyHotCode(): void {
+  if (nodeVersion === heapFlagsKnownThrough) setFlagsFromString("--invocation-count-for-turbofan=60000");
+}
 
 /** The sources of the programs that are not services. */
 const sourceByProgram: Readonly<Record<string, string>> = {

@@ -1,5 +1,6 @@
 // Chooses the cluster of a drill: the one that is named or running, or else a temporary one.
 import type { Drill } from "@azimuth/drills/drill.ts";
+import { optimizeOnlyHotCode } from "@azimuth/local-cluster/installation.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
@@ -40,6 +41,7 @@ export async function onSomeCluster<Command extends ClusterChoice>(
   if (isNamed && isTyped) {
     throw new CommandError("A start option such as --tables needs a temporary cluster, but another one is named.");
   }
+  if (drill.service !== undefined) optimizeOnlyHotCode();
   // Without traffic of its own, a drill watches an application that already has a cluster.
   const hasTraffic = (drill.load ?? drill.run ?? drill.service?.run) !== undefined;
   if (isNamed || !hasTraffic || (!isTyped && await isRunning(context.invocation.defaultData))) return work(command);

@@ -5,6 +5,7 @@ import { createServer } from "@azimuth/foundation/real-http.ts";
 import { listen, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import type { ServiceEvidence, UserFailure } from "../evidence.ts";
 import { headerBytesMax, requestHeadBytesMax, requestLineBytesMax } from "../network/header-limits.ts";
+import { ConnectionQueue } from "../network/real-connection-queue.ts";
 import { forward, type Forwarded } from "../network/real-proxy.ts";
 import { ServiceError, stickyCookie, type BalancerSpec } from "../spec.ts";
 import type { Exchange } from "../traffic/exchange.ts";
@@ -47,14 +48,16 @@ const stickyPattern = new RegExp(`^.*(?:^|;) *${stickyCookie}=([^;]*)`);
 /** Throws a ServiceError if the port is taken. */
 export async function openBalancerServer(deps: BalancerServerDeps, spec: BalancerSpec): Promise<Listener> {
   const options = { keepAliveTimeout: 0, requestTimeout: 0, noDelay: true, maxHeaderSize: requestHeadBytesMax };
-  const server = createServer(options, (request, response) => serve(deps, spec, request, response));
+  const own = { ...spec, queue: new ConnectionQueue() };
+  const server = createServer(options, (request, response) => serve(deps, own, request, response));
   return listen(server, deps.listenHost ?? "127.0.0.1", spec.port).catch(({ code }: NodeJS.ErrnoException) => {
     throw new ServiceError(`The load balancer cannot listen on port ${spec.port} (${code}).`);
   });
 }
 
 function serve(
-  deps: BalancerServerDeps, { idleTimeoutMs, sticky }: BalancerSpec, request: IncomingMessage, response: ServerResponse,
+  deps: BalancerServerDeps, { idleTimeoutMs, sticky, queue }: BalancerSpec & { readonly queue: ConnectionQueue },
+  request: IncomingMessage, response: ServerResponse,
 ): void {
   const { method = "", url: path = "", rawHeaders } = request;
   const { [tagHeader]: tag, [targetHeader]: asked, ...headers } = request.headers as Record<string, string>;
@@ -89,7 +92,7 @@ function serve(
   request.headers = headers;
   const hasTimedOut = (): boolean => deps.evidence.now() - began >= idleTimeoutMs - timerSlackMs;
   forward(request, response, {
-    ...deps.upstreamOf(route.target), xfwd: true, proxyTimeout: idleTimeoutMs, onEnd,
+    ...deps.upstreamOf(route.target), xfwd: true, proxyTimeout: idleTimeoutMs, queue, onEnd,
     // A target that is a proxy passes on the responses of another load balancer, which are not this one's own.
     removedHeader: failureHeader,
     cookie: sticky === true ? `${stickyCookie}=${route.target}; Path=/` : undefined,

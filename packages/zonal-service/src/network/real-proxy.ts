@@ -3,10 +3,12 @@ import type { Agent, ClientRequest, IncomingHttpHeaders, IncomingMessage, Server
 import { createProxyServer } from "httpxy";
 import { responseHeadBytesMax } from "./header-limits.ts";
 import { collectBody, type Body } from "./real-bodies.ts";
+import type { ConnectionQueue } from "./real-connection-queue.ts";
 
 export interface Forwarding {
   readonly target: URL;
   readonly agent: Agent;
+  readonly queue: ConnectionQueue;
   /** Whether the Host header becomes the target's. */
   readonly changeOrigin?: boolean;
   /** Whether the X-Forwarded headers are added. */
@@ -62,7 +64,7 @@ const proxy = createProxyServer().on("proxyRes", (incoming, _request, response) 
 
 export function forward(request: IncomingMessage, response: ServerResponse, forwarding: Forwarding): void {
   const {
-    onError, onEnd, requestBytes, cookie: _cookie, removedHeader: _header, responseBytes: _responseBytes, ...options
+    onError, onEnd, queue, requestBytes, cookie: _cookie, removedHeader: _header, responseBytes: _bytes, ...options
   } = forwarding;
   const progress: Progress = { forwarding, isBroken: false, readBody: noBody };
   progressByResponse.set(response, progress);
@@ -80,13 +82,14 @@ export function forward(request: IncomingMessage, response: ServerResponse, forw
     const { statusCode: status = 0, headers = {} } = progress.incoming ?? {};
     onEnd({ status, end, headers, request: readRequest(), response: progress.readBody() });
   });
-  proxy.web(request, response, options).catch(({ code }: NodeJS.ErrnoException) => {
+  const fail = ({ code }: NodeJS.ErrnoException): void => {
     // A target may respond before it has read the whole request, as with 413, and then close the connection.
     if (response.destroyed || request.socket.destroyed || progress.incoming?.complete === true) return;
     progress.isBroken = true;
     if (progress.incoming === undefined) onError(code === "HPE_HEADER_OVERFLOW");
     else response.destroy();
-  });
+  };
+  queue.admit(request.socket, () => void proxy.web(request, response, options).catch(fail));
 }
 
 /** Lets the agent's requests receive headers up to the load balancer's limit. The proxy has no option for that. */

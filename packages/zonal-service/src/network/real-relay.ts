@@ -9,6 +9,7 @@ import { joinSockets, listen, type Listener } from "@azimuth/harness/guard/real-
 import type { ServiceEvidence } from "../evidence.ts";
 import type { Placement } from "../instances/placement.ts";
 import { originHeader, type CallStacks } from "./call-stacks.ts";
+import { ConnectionQueue } from "./real-connection-queue.ts";
 import { forward } from "./real-proxy.ts";
 
 const signedRegion = /\/\d{8}\/([\w-]+)\/[\w-]+\/aws4_request/;
@@ -18,6 +19,8 @@ const writeBytesMax = 64 << 10;
 const errorBytesMax = 1_000;
 const invocationId = /^[!-~]{1,64}$/;
 const http2Preface = "PRI ";
+/** The queue of all relays, because their connections lead to one endpoint. */
+const queue = new ConnectionQueue();
 
 /** `linkPortByRegion` has the port of the instance's link to each region. */
 export function openRelay(
@@ -37,7 +40,7 @@ export function openRelay(
     if (!headers.authorization?.includes(originHeader)) delete headers[originHeader];
     const invocation = invocationId.exec(String(headers["amz-sdk-invocation-id"] ?? ""))?.[0];
     forward(request, response, {
-      target: new URL(`http://127.0.0.1:${port}`), agent: agentBySocket.get(socket) as HttpAgent,
+      target: new URL(`http://127.0.0.1:${port}`), agent: agentBySocket.get(socket) as HttpAgent, queue,
       requestBytes: writes.test(operation) ? writeBytesMax : 0,
       responseBytes: (status) => (status < 400 ? 0 : errorBytesMax),
       onError: () => response.destroy(),

@@ -76,7 +76,6 @@ x-client: &client
   AZIMUTH_COMPOSE_SERVICE: |
     service: { compose: shop, port: 3000, ready: /health, balancer: { failOpen: false } }
     traffic:
-      rate: 30
       requests:
         - { send: GET /products, weight: 5 }
         - { send: "PUT /orders/{id}", json: { item: tea }, verify: "GET /orders/{id}" }

@@ -33,7 +33,9 @@ const breaker = createBreaker({ failuresMax: 8, retryAfterMs: flaws.has("stuck-b
 const store = createStore(breaker, flaws);
 if (SHOP_WORKER === "inside") startShipping(store, flaws);
 
-let products = await store.listProducts();
+// The first call of a new process may miss its deadline, as on a busy machine.
+const loadProducts = () => store.listProducts().catch(() => sleep(500).then(loadProducts));
+let products = await loadProducts();
 // While DynamoDB fails, the shop keeps showing the last catalog.
 setInterval(() => store.listProducts().then((latest) => (products = latest), () => {}), 1000).unref();
 const readCatalog = SHOP_CACHE === undefined ? async () => products

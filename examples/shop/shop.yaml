@@ -7,7 +7,6 @@ service:
   ready: /health
   balancer: { failOpen: false } # as in Kubernetes, users get a 503 while no instance is healthy
 traffic:
-  rate: 30
   timeout: 2s
   retries: 2
   readAfterWrite: 10%

@@ -199,7 +199,7 @@ class DrillRun {
     await Promise.all([followed, this.#faults.poll()]);
     const capacity = consumedBetween(await usageBefore, await usageAfter);
     const now = clock.wallNow();
-    const { traffic } = this.#drill;
+    const { traffic } = this.#service ?? this.#drill;
     this.history = await collectHistory(this.#deps, {
       drill: { ...this.#drill, ...(traffic && { traffic: withoutCredentials(traffic) }) },
       service, limitedBy: this.#limitedBy, scope: this.#drill.service === undefined ? "calls" : "users",

@@ -91,6 +91,16 @@ export const stallMsMax = 1_500;
 export const unsentPercentMax = 1;
 /** Fewer unsent requests do not change the load. */
 export const unsentMin = 10;
+/** A shorter delay in Azimuth explains no failed or slow request. */
+export const delayedMsMin = 100;
+/** Nor does a smaller share of the request's time, because a service must leave its users that much of a margin. */
+export const delayedShareMin = 0.1;
+/** The cluster is slow while this share of the calls in progress is. */
+export const delayedCallsShareMin = 0.4;
+/** This much delay within `aftermathMs` fails calls and health checks, whose effects outlast it. */
+export const lingeringDelayMsMin = 1_000;
+/** A start that has failed after so many seconds of fully busy CPUs may have lacked only time. */
+export const starvedStartSecondsMin = 10;
 
 // Responses and stored items
 

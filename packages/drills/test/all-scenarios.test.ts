@@ -183,5 +183,5 @@ test("a service that has worked is started again if one of its later starts fail
     return async ({ path }) => (await process.sleep(5), path === "/health" || !(isOpen ||= !await process.call()) ? 200 : 500);
   }, ["errors", "instances-restart"]);
   assert.deepEqual(results.map(({ verdict }) => verdict?.outcome), ["failed", "passed"]);
-  assert.match(messages.at(-1) ?? "", /^The service fails without a fault, so/);
+  assert.match(messages.at(-1) ?? "", /^The service fails or is slow without a fault, so/);
 });

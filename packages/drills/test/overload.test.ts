@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callsOf } from "../src/verdict/calls.ts";
 import { describeOverload } from "../src/verdict/overload.ts";
+import { OwnDelay } from "../src/verdict/own-delay.ts";
 import { key, request, start } from "./fixtures.ts";
 
 type Overrides = Parameters<typeof request>[3];
@@ -31,4 +32,12 @@ test("a machine is overloaded when calls fail or are slow before the first fault
   const slow = (number: number) => ({ began: start + number, ended: start + number + 600 });
   assert.match(overload((number) => (number < 10 ? slow(number) : {})) ?? "", /a quarter of the calls took 600 ms or more/);
   assert.equal(overload((number) => (number < 10 ? {} : slow(1_000 + number))), undefined);
+});
+
+test("overlapping delays count once, and explain a request by their share of it or by their aftermath", () => {
+  const span = (began: number, ended: number) => ({ began, ended });
+  const delay = new OwnDelay([span(10_000, 11_000), span(100, 300), span(0, 200), span(150, 160)]);
+  assert.deepEqual([span(-5, 20_000), span(250, 10_100), span(400, 500)].map((each) => delay.msIn(each)), [1_300, 150, 0]);
+  assert.deepEqual([span(100, 2_100), span(150, 2_150), span(0, 50), span(12_900, 12_910), span(13_100, 13_110)]
+    .map((request) => delay.explains(request)), [true, false, false, true, false]);
 });

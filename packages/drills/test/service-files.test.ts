@@ -79,7 +79,9 @@ test("every built-in drill can run with a service", () => {
 
 test("a variant changes single fields of the service and the traffic", () => {
   const { variants = [] } = parse(`${reading}variants: [{ name: a, traffic: { rate: 5 } }, { name: b, service: { ready: /up } }]`);
-  assert.deepEqual(variants[0]?.traffic, { ...parse(reading).traffic, rate: 5 });
+  const { isRateDefault, ...traffic } = parse(reading).traffic as { isRateDefault?: true };
+  assert.deepEqual(variants[0]?.traffic, { ...traffic, rate: 5 });
+  assert.equal(isRateDefault, true);
   assert.deepEqual(variants[1]?.service, { ...parse(reading).service, ready: "/up" });
 });
 

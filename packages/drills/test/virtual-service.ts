@@ -95,8 +95,8 @@ function createWorld(model: Model, { callMsAt = () => 5, isBusyAt = () => false,
 }
 
 /** Runs scenarios of `drill all` on the service of a drill file. */
-export async function runVirtualScenarios(text: string, model: Model, names: readonly string[]) {
-  const { deps, untilEnded } = createWorld(model, {});
+export async function runVirtualScenarios(text: string, model: Model, names: readonly string[], options: Options = {}) {
+  const { deps, untilEnded } = createWorld(model, options);
   const messages: string[] = [];
   const startApplication = (command: unknown): RunningProgram => ({
     exit: Promise.resolve({ code: 0, signal: null, stdout: "", output: "" }),

@@ -2,6 +2,7 @@
 // of its instances. All of it is recorded outside the zones, so no fault loses any. Times are in fractional
 // milliseconds since 1970.
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Overload } from "./machine-load.ts";
 import { betterClientName } from "./network/client-name.ts";
 import { userRequestsMax } from "./spec.ts";
 import type { Facts } from "./traffic/facts.ts";
@@ -153,6 +154,8 @@ export interface InstancePeriod {
 export const bodyCharactersMax = 200;
 const callsMax = 1_000_000;
 const readsMax = 2 * userRequestsMax;
+/** A timer of Windows is up to 16 ms late on an idle machine. */
+const delayMsMin = 25;
 const inputCharactersMax = 64 << 20;
 
 export class ServiceEvidence {
@@ -165,6 +168,8 @@ export class ServiceEvidence {
   calls: RelayedCall[] = [];
   serviceCalls: ServiceCall[] = [];
   periods: InstancePeriod[] = [];
+  /** The times in which this process kept requests or calls waiting. They may overlap. */
+  delays: Overload[] = [];
   readonly #openByKey = new Map<string, InstancePeriod>();
   /** The number of requests and calls that exceeded the limits. */
   missed = 0;
@@ -200,9 +205,14 @@ export class ServiceEvidence {
     else this.missed++;
   }
 
+  addDelay({ began, ended }: Overload): void {
+    if (ended - began >= delayMsMin && this.delays.length < callsMax) this.delays.push({ began, ended });
+  }
+
   /** Discards what ended before this time, for a service that runs without end. */
   forget(before: number): void {
-    for (const list of [this.requests, this.calls, this.serviceCalls, this.periods] as { ended: number }[][]) {
+    const lists: { ended: number }[][] = [this.requests, this.calls, this.serviceCalls, this.periods, this.delays];
+    for (const list of lists) {
       list.splice(0, list.length, ...list.filter(({ ended }) => ended >= before));
     }
   }
@@ -210,7 +220,7 @@ export class ServiceEvidence {
   /** Starts new lists, for the next drill on the same service. The states that still last are carried over. */
   beginAnew(): void {
     [this.requests, this.reads, this.calls, this.missed, this.#inputCharacters] = [[], [], [], 0, 0];
-    this.serviceCalls = [];
+    [this.serviceCalls, this.delays] = [[], []];
     for (const [key, period] of this.#openByKey) this.#openByKey.set(key, { ...period });
     this.periods = [...this.#openByKey.values()];
   }

@@ -40,7 +40,8 @@ export class MachineWatch {
   /** The seconds in which the CPUs were busy. */
   readonly overloads: Overload[] = [];
 
-  constructor(clock: Clock, readCpu: () => CpuTimes) {
+  /** `onLate` is told by how much each tick was late. */
+  constructor(clock: Clock, readCpu: () => CpuTimes, onLate: (ms: number) => void) {
     this.#clock = clock;
     this.#readCpu = readCpu;
     this.#cpuBefore = readCpu();
@@ -55,6 +56,7 @@ export class MachineWatch {
       }
       const lateMs = clock.now() - last - tickMs;
       last = clock.now();
+      onLate(lateMs);
       if (lateMs < stallMsMin) return;
       this.#stalledMs += lateMs;
       this.#longestStallMs = Math.max(this.#longestStallMs, lateMs);
@@ -75,7 +77,7 @@ export class MachineWatch {
   }
 }
 
-function busyPercentOf(before: CpuTimes, after: CpuTimes): number | null {
+export function busyPercentOf(before: CpuTimes, after: CpuTimes): number | null {
   const elapsedMs = after.totalMs - before.totalMs;
   return elapsedMs > 0 ? (100 * (after.busyMs - before.busyMs)) / elapsedMs : null;
 }

@@ -92,6 +92,8 @@ interface AnyTraffic {
 export interface GeneratedTraffic extends AnyTraffic {
   /** The arrivals per second. They do not wait for earlier responses. */
   readonly rate: number;
+  /** Present if the user gave no rate, so that `drill all` may choose one. */
+  readonly isRateDefault?: true | undefined;
   /** How long a user waits for the whole response. */
   readonly timeoutMs: number;
   /** How often a user repeats a failed request with the same values; 0 by default. */

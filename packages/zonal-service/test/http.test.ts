@@ -9,6 +9,7 @@ import { listen } from "@azimuth/harness/guard/real-listeners.ts";
 import { connect } from "node:net";
 import { Balancer } from "../src/balancer/balancer.ts";
 import { failureHeader, openBalancerServer } from "../src/balancer/real-balancer.ts";
+import { ServiceEvidence } from "../src/evidence.ts";
 import { openLink } from "../src/network/real-link.ts";
 import { withHeaderLimit } from "../src/network/real-proxy.ts";
 import { balancerDefaults } from "../src/spec.ts";
@@ -28,7 +29,7 @@ async function balance(context: TestContext, serve: RequestListener, sticky = fa
   for (const name of "abc") balancer.noteCheck(name, undefined);
   const [agent, seen] = [withHeaderLimit(new Agent({ keepAlive: true })), [] as Exchange[]];
   const server = await openBalancerServer({
-    evidence: clock, route: (preferred) => balancer.route(preferred), onTagged() {}, onRequest: () => (exchange) =>
+    evidence: new ServiceEvidence(clock), route: (preferred) => balancer.route(preferred), onTagged() {}, onRequest: () => (exchange) =>
       void seen.push(exchange),
     upstreamOf: () => ({ target: new URL(`http://127.0.0.1:${link.port}`), agent }),
   }, spec);

@@ -18,7 +18,7 @@ export const serviceFlags = {
     ...own, value: "REQUEST",
     description: "A request that shows that a write was not lost, such as 'GET /orders/{id}'",
   },
-  rate: { ...own, value: "RATE", description: "The requests per second (default: 30)" },
+  rate: { ...own, value: "RATE", description: "The requests per second (default: 30, which `drill all` may lower)" },
   traffic: { ...own, value: "COMMAND", description: "A program that sends the traffic to AZIMUTH_SERVICE_URL" },
   "allow-remote": { ...own, description: "Allow a service URL on another machine" },
 } as const;

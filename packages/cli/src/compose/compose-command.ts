@@ -115,7 +115,7 @@ function trafficOf({ requests = [], verify, rate }: ComposeCommand): string {
   const entries = requests.map((send) =>
     (verify === undefined || isReading(parseMessage(send)) ? send : { send, verify }));
   return requests.length === 0 ? ""
-    : asLiteral(stringify({ traffic: { rate: Number(rate ?? 30), requests: entries } }, { lineWidth: 0 }));
+    : asLiteral(stringify({ traffic: { rate: rate && Number(rate), requests: entries } }, { lineWidth: 0 }));
 }
 
 /** Reads the files now, so that an error does not wait for `up`. The endpoint has the project's folder at /work. */

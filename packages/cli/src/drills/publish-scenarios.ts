@@ -6,6 +6,7 @@ import type { DrillView } from "@azimuth/console/drill-view.ts";
 import { allHtml } from "@azimuth/drills/all/all-html.ts";
 import { headlineOf, rowOf } from "@azimuth/drills/all/all-overview.ts";
 import { cellsOf, stateOf, tallyOf, type AllResult } from "@azimuth/drills/all/all-wording.ts";
+import { rateText } from "@azimuth/drills/all/attempts-wording.ts";
 import type { ScenarioRow } from "@azimuth/drills/all/scenario-row.ts";
 import type { Scenario } from "@azimuth/drills/all/scenarios.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
@@ -76,12 +77,13 @@ export class ScenarioPublisher {
     const { position = 0, running } = this.#current ?? {};
     const messages = running?.events.flatMap(({ event }) => (event.kind === "second" ? [] : event.message));
     const message = messages?.at(-1) ?? this.#stages[position]?.title ?? "";
+    const rate = all && rateText(all);
     const left = this.#stages.filter(({ ended }) => ended === undefined).length;
     return {
       ...identity, name: "all", description: "Every scenario runs in turn on the service.", isByHand: false, load: null,
       phase: isDone ? "done" : "faults", began: this.#began, until: (all?.ended ?? this.#began) + left * scenarioMs,
       outcome: isDone ? all?.outcome ?? null : null,
-      sentence: isDone && all ? `Scenarios: ${tallyOf(all)}.`
+      sentence: isDone && all ? `Scenarios: ${tallyOf(all)}.${rate ? ` They ran at ${rate}.` : ""}`
         : `${position + 1} of ${this.#stages.length}: ${firstLine(message)}`,
       stages: this.#stages.map(({ title, began, ended }) => ({
         title, state: ended !== undefined ? "done" : began === undefined ? "waiting" : "running",

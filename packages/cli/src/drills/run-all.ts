@@ -6,12 +6,14 @@ import { allHtml } from "@azimuth/drills/all/all-html.ts";
 import { allJson, allJunit, allSarif } from "@azimuth/drills/all/all-reports.ts";
 import { headingText, recheckText, rowText, summaryText } from "@azimuth/drills/all/all-text.ts";
 import type { AllResult } from "@azimuth/drills/all/all-wording.ts";
+import { attemptFileOf } from "@azimuth/drills/all/attempts-wording.ts";
 import { listProblems } from "@azimuth/drills/all/list-problems.ts";
 import { hasRecurred, judgeRecheck, scenariosToRecheck, type Recheck } from "@azimuth/drills/all/recheck.ts";
 import { runScenarios } from "@azimuth/drills/all/run-scenarios.ts";
 import { outcomeOfAll, type ScenarioResult } from "@azimuth/drills/all/scenario-result.ts";
 import { findScenario, scenariosOf, type Scenario } from "@azimuth/drills/all/scenarios.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
+import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { serviceTitleOf } from "@azimuth/drills/problems/shown-problem.ts";
 import { visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { startDrill, type RunningDrill } from "@azimuth/drills/run-drill.ts";
@@ -94,6 +96,11 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
     version: 1, outcome: outcomeOfAll(done, isComplete), seed, began, ended: deps.clock.wallNow(),
     ...describeRun(context, plan, { done, secrets }), scenarios: [...done],
   });
+  const save = (name: string, verdict: DrillVerdict, running: RunningDrill | undefined): void => {
+    writeReports(join(path, name), verdict);
+    // A large history takes long to write, and no signal is handled meanwhile.
+    if (!isInterrupted) writeHistory(join(path, name), running?.historyLines?.() ?? []);
+  };
   const publisher = new ScenarioPublisher(deps, console, chosen, drill);
   const erase = context.columns === undefined ? "" : "\r\u001b[K";
   const removeHandlers = onInterrupt(() => {
@@ -109,6 +116,7 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
     await runScenarios({
       drillDeps: deps, readFile: readScenario, isAccepted, report: (message) => print(`${erase}  ${message}\n`),
       isInterrupted: () => isInterrupted || done.some((result) => recheck && hasRecurred(recheck.problem, result)),
+      isKnown: (key) => isAccepted(key) || recheck?.earlier.some(({ keys }) => keys.includes(key)) === true,
       start(own, each, position) {
         current = startDrill(own, each, {
           watch({ event }) {
@@ -120,15 +128,13 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
         publisher.begin(position, each, current);
         return current;
       },
+      onRepeat: (attempt, position, running) => save(attemptFileOf(attempt, position), attempt.verdict, running),
       onResult(result, running, kept) {
         ({ secrets } = kept);
         done.push(result);
         print(`${erase}${rowText(result, context)}\n`);
         publisher.update(resultOf(false));
-        if (result.verdict === undefined) return;
-        writeReports(join(path, result.verdict.drill.name), result.verdict);
-        // A large history takes long to write, and no signal is handled meanwhile.
-        if (!isInterrupted) writeHistory(join(path, result.verdict.drill.name), running?.historyLines?.() ?? []);
+        if (result.verdict !== undefined) save(result.verdict.drill.name, result.verdict, running);
       },
     }, { ...drill, seed }, chosen);
     const all = report(context, plan, resultOf(!isInterrupted));
@@ -145,8 +151,9 @@ function describeRun(
   context: CommandContext, { command: { options }, drill }: Plan,
   { done, secrets }: { done: readonly ScenarioResult[]; secrets: Secrets },
 ): Pick<AllResult, "command" | "options" | "service" | "problems"> {
-  const command = secrets.removeFrom(lineOf(context, options));
-  const isStored = command === lineOf(context, options);
+  const line = lineOf(context, options);
+  const command = secrets.removeFrom(line);
+  const isStored = command === line;
   const start = isStored ? shortLineOf(context, options) : command;
   return {
     command, options: isStored ? options : undefined,

@@ -48,12 +48,13 @@ function trafficOf(own: TrafficSpec | undefined, options: ServiceOptions): Traff
   if (options.traffic !== undefined) return { run: options.traffic };
   const rate = checked("--rate", options.rate, `a number above 0, up to ${rateMax}`, (text) => readRate(Number(text)));
   const generated = own !== undefined && isGenerated(own) ? own : undefined;
+  const given = rate !== undefined && { rate, isRateDefault: undefined };
   if (options.requests === undefined) {
     if (rate !== undefined && generated === undefined) throw new CommandError("--rate needs requests: give --request.");
-    return rate === undefined ? own : generated && { ...generated, rate };
+    return rate === undefined ? own : generated && { ...generated, ...given };
   }
-  const kept = { rate: rateDefault, timeoutMs: timeoutMsDefault, ...generated };
-  return { ...kept, rate: rate ?? kept.rate, before: [], requests: requestsOf(options) };
+  const kept = generated ?? { rate: rateDefault, isRateDefault: true, timeoutMs: timeoutMsDefault };
+  return { ...kept, ...given, before: [], requests: requestsOf(options) };
 }
 
 /** --verify applies to each request that writes. */

@@ -12,6 +12,7 @@ import { headlineOf, rowOf } from "./all-overview.ts";
 import {
   cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, warningsOfAll, type AllResult,
 } from "./all-wording.ts";
+import { describeAttempts, rateText } from "./attempts-wording.ts";
 import type { ScenarioResult } from "./scenario-result.ts";
 import { wordsByState, type ScenarioRow } from "./scenario-row.ts";
 
@@ -41,7 +42,7 @@ export function allHtml(all: AllResult, options: AllHtmlOptions = { hasCommands:
   return htmlPage({ title: `${service}: ${headline}`, style }, `<header>
 <h1>Drill of ${escaped(service)}</h1>
 <p class="quiet">${new Date(began).toISOString().slice(0, 19).replace("T", " ")} UTC, ${durationText(ended - began)},
-seed ${seed}</p>
+${[rateText(all) ?? [], `seed ${seed}`].flat().join(", ")}</p>
 </header>
 <main>
 ${leadHtml(waiting.length > 0 ? null : outcome, headline, `<a href="#scenarios">${tally}</a>`)}
@@ -49,6 +50,7 @@ ${problemListHtml(problems)}
 <h2 id="scenarios">Scenarios</h2>
 ${tableHtml(all, waiting)}
 ${part("Which routes need which service", listHtml(needsOf(all).map(needText)))}
+${part("Repeated attempts", listHtml(describeAttempts(all)))}
 ${part("Warnings", listHtml(warningsOfAll(all)))}
 ${part("Not tested, and assumed", listHtml(limitsOf(all)))}
 ${part("Evidence", problems.map((problem) => evidenceHtml(problem, chartHtml(all, problem))).join("\n"))}

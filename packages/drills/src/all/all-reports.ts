@@ -7,6 +7,7 @@ import { problemLines } from "../problems/problem-text.ts";
 import {
   cellsOf, detailsOf, limitsOf, needsOf, stateOf, tallyOf, warningsOfAll, type AllResult,
 } from "./all-wording.ts";
+import { attemptFileOf, attemptText, describeAttempts, rateOf } from "./attempts-wording.ts";
 import type { ScenarioResult } from "./scenario-result.ts";
 
 const outcomeByState =
@@ -15,7 +16,8 @@ const outcomeByState =
 export function allJunit(all: AllResult): string {
   return junitXml({
     title: "azimuth drills", name: "all", began: all.began, durationMs: all.ended - all.began,
-    properties: { seed: all.seed }, output: [...warningsOfAll(all), ...limitsOf(all)].join("\n"),
+    properties: { seed: all.seed },
+    output: [...describeAttempts(all), ...warningsOfAll(all), ...limitsOf(all)].join("\n"),
     cases: [...all.problems.map(problemCase), ...all.scenarios.map((result) => scenarioCase(all, result))],
   });
 }
@@ -48,7 +50,14 @@ export function allJson(all: AllResult, reports = "all"): object {
       const [title, usersFailed, outage, data, text] = cellsOf(result);
       const report = result.verdict && `${reports}/${result.verdict.drill.name}.json`;
       const outcome = outcomeByState[stateOf(result)];
-      return { only: result.only, title, outcome, usersFailed, outage, data, result: text, report };
+      const earlierAttempts = result.attempts?.slice(0, -1).map((attempt, position) => ({
+        reason: attempt.reason, rate: rateOf(attempt.verdict.drill), result: attemptText(attempt, all.problems),
+        report: `${reports}/${attemptFileOf(attempt, position)}.json`,
+      }));
+      const rate = rateOf(result.verdict?.drill);
+      return {
+        only: result.only, title, outcome, usersFailed, outage, data, result: text, report, rate, earlierAttempts,
+      };
     }),
   };
 }

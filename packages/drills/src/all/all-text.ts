@@ -7,6 +7,7 @@ import { visibleLines } from "../report/report-text.ts";
 import {
   cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, warningsOfAll, type AllResult,
 } from "./all-wording.ts";
+import { describeAttempts } from "./attempts-wording.ts";
 import type { RecheckResult } from "./recheck.ts";
 import type { ScenarioResult } from "./scenario-result.ts";
 
@@ -27,6 +28,7 @@ export function summaryText(all: AllResult, style: ProblemStyle): string {
   const paint = painter(style.colour);
   return [
     ...section("Which routes need which service", needsOf(all).map(needText), style),
+    ...section("Repeated attempts", describeAttempts(all), style),
     ...section("Warnings", warningsOfAll(all), style), ...section("Not tested, and assumed", limitsOf(all), style),
     ...gapLines(all, style),
     ...(problems.length === 0 && outcome !== "passed" ? [] : ["", paint(problemsHeadline(problems), "bold")]),

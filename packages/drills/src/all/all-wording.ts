@@ -8,7 +8,7 @@ import type { ListedProblem } from "../problems/drill-problem.ts";
 import { isTimeoutText } from "../users/absent-instances.ts";
 import { assumptionText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
 import { warningTexts } from "../users/report/users-wording.ts";
-import { overloadAdvice } from "./run-scenarios.ts";
+import { countFlaky, describeLowRate, overloadAdvice } from "./attempts-wording.ts";
 import { gapOf, hasFailed, hasFailedByFault, openProblemsOf, type ScenarioResult } from "./scenario-result.ts";
 
 /** The result of all scenarios. It is also the JSON report, without the verdicts. */
@@ -101,7 +101,8 @@ function affectsOnlyCalls({ steps }: DrillVerdict["drill"]): boolean {
 export function detailsOf({ command }: AllResult, result: ScenarioResult): readonly (readonly [string, string])[] {
   const gap = gapOf(result);
   return gap === undefined ? [] : [
-    ["Reason", gap.message], ...(gap.limitedBy === "machine" ? [["Fix", overloadAdvice] as const] : []),
+    ["Reason", gap.message],
+    ...(gap.limitedBy === "machine" ? [["Fix", overloadAdvice(result.verdict?.drill)] as const] : []),
     ["Repeat", `${command} --seed ${result.verdict?.seed} --only ${result.only}`],
   ];
 }
@@ -124,6 +125,7 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
       : `${own.length > 1 ? `${own.length} scenarios were` : `"${own[0]?.title}" was`} not tested: ${reason}.`)),
     ...(verdicts.length > 0 && checks.every(({ subject }) => subject !== "items")
       ? ["No stored item was traced to its request, so a request that is applied twice may go unnoticed."] : []),
+    ...describeLowRate({ scenarios }),
     ...scenarios.filter(hasFailedByFault).flatMap(({ title, verdict }) =>
       (verdict?.gap === undefined ? [] : `"${title}" may hide further problems. ${verdict.gap.message}`)),
     ...unchecked, ...scenarios.flatMap(describeUnrepeated),
@@ -209,12 +211,14 @@ function describeHealthCheck({ users, drill, times }: DrillVerdict): readonly st
 }
 
 /** For example "11 passed, 2 failed, 1 not tested". */
-export function tallyOf({ scenarios }: AllResult): string {
+export function tallyOf({ scenarios, problems }: AllResult): string {
+  const flaky = countFlaky({ scenarios, problems });
   const names = {
     passed: "passed", accepted: "with accepted problems", failed: "failed", known: "with problems that need no fault",
     none: "without a verdict", untested: "not tested",
   } as const;
   return Object.entries(names)
     .map(([state, name]) => [scenarios.filter((each) => stateOf(each) === state).length, name])
-    .filter(([count]) => count !== 0).map((pair) => pair.join(" ")).join(", ");
+    .filter(([count]) => count !== 0).map((pair) => pair.join(" ")).join(", ") +
+    (flaky === 0 ? "" : ` (${flaky} flaky)`);
 }

@@ -2,6 +2,7 @@
 import { lineText } from "@azimuth/problems/problem.ts";
 import type { DrillProblem, ListedProblem } from "../problems/drill-problem.ts";
 import { byClarity, bySeverity, mergeByKey, mergeProblems } from "../problems/merge-problems.ts";
+import { rateOf } from "./attempts-wording.ts";
 import type { ScenarioResult } from "./scenario-result.ts";
 
 /** The accepted problems come last. `checkOf` returns the command that rechecks the problem with a number. */
@@ -18,7 +19,11 @@ export function listProblems(
     const keys = same.map(({ key }) => key);
     const own = seen.filter(({ problem }) => keys.includes(problem.key));
     const scenarios = [...new Map(own.map(({ scenario }) => [scenario.title, scenario])).values()];
-    return { ...mergeProblems(same), key: keys[0] as string, keys, scenarios, isAccepted: same.every(isAccepted) };
+    const [rate] = results.filter(({ title }) => scenarios.some((each) => each.title === title))
+      .flatMap(({ verdict }) => rateOf(verdict?.drill) ?? []).sort((one, other) => one - other);
+    return {
+      ...mergeProblems(same), key: keys[0] as string, keys, scenarios, rate, isAccepted: same.every(isAccepted),
+    };
   }).sort((one, other) => Number(one.isAccepted) - Number(other.isAccepted) || bySeverity(one, other))
     .map((problem, position) => ({ ...problem, number: position + 1, check: checkOf(position + 1) }));
 }

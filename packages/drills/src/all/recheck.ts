@@ -4,6 +4,7 @@ import { placeText } from "@azimuth/problems/problem.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { ListedProblem } from "../problems/drill-problem.ts";
 import type { AllResult } from "./all-wording.ts";
+import { hasChosenRate, rateOf } from "./attempts-wording.ts";
 import type { ScenarioResult } from "./scenario-result.ts";
 
 export interface Recheck {
@@ -20,6 +21,8 @@ export interface RecheckResult extends AllResult {
 const scenariosMax = 2;
 /** These kinds may show only when a request has failed and is repeated. */
 const repetitionKinds: readonly string[] = ["duplicate", "skipped-repetition"];
+/** These kinds may vanish at a lower rate. */
+const loadKinds: readonly string[] = ["capacity", "retry-storm"];
 
 /** Returns the scenarios that showed the problem most often. */
 export function scenariosToRecheck({ scenarios }: ListedProblem): ListedProblem["scenarios"] {
@@ -61,6 +64,11 @@ function findLackOfEvidence(problem: ListedProblem, results: readonly ScenarioRe
     why === null && (gap === undefined || (isOfData && gap.limitedBy === "machine"));
   const open = results.find(({ verdict }) => verdict === undefined || !isSound(verdict));
   if (open !== undefined) return `"${open.title}" has no verdict on it`;
+  const rate = Math.max(...results.map(({ verdict }) =>
+    (hasChosenRate(verdict?.drill) ? rateOf(verdict?.drill) as number : Infinity)));
+  if (loadKinds.includes(kind) && rate < (problem.rate ?? 0)) {
+    return `it showed at ${problem.rate} requests/s, and the machine now had room for only ${rate}`;
+  }
   const users = results.flatMap(({ verdict }) => verdict?.users ?? []);
   const checks = users.flatMap((each) => each.checks);
   const subject = normal?.items.length ? "items" : "responses";

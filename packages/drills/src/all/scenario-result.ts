@@ -2,6 +2,7 @@
 import type { CallsResult } from "../calls/calls-result.ts";
 import type { DrillVerdict, NoVerdict } from "../drill-verdict.ts";
 import type { DrillProblem } from "../problems/drill-problem.ts";
+import type { Attempt } from "./attempts.ts";
 
 export interface ScenarioResult {
   /** The name for --only that repeats it. */
@@ -13,6 +14,8 @@ export interface ScenarioResult {
   readonly verdict?: DrillVerdict | undefined;
   /** The scenario `calls` has this instead of a verdict. */
   readonly calls?: CallsResult | undefined;
+  /** Each time that it ran. `verdict` is their conclusion. */
+  readonly attempts?: readonly Attempt[];
   /** A clause if it did not run, or if its fault reached nothing. */
   readonly untested?: string | undefined;
   /** The keys of its problems that are accepted, and of those that occur without a fault. */
@@ -26,7 +29,7 @@ export interface ResultContext {
 }
 
 export function resultOf(
-  named: Pick<ScenarioResult, "only" | "title" | "silenced">, verdict: DrillVerdict,
+  named: Pick<ScenarioResult, "only" | "title" | "silenced" | "attempts">, verdict: DrillVerdict,
   { earlier, isAccepted }: ResultContext,
 ): ScenarioResult {
   const { outcome, faults, problems = [] } = verdict;

@@ -39,8 +39,9 @@ export function readTraffic(fields: Fields): TrafficSpec {
   const before = fields.list("before")
     .map((node) => requireValues(fields, node, readRequest(fields, node, headers), known));
   const requests = fields.list("requests").map((node) => readRequest(fields, node, headers));
+  const rate = fields.read("rate", `a number of requests per second, up to ${rateMax}`, readRate);
   const traffic = {
-    rate: fields.read("rate", `a number of requests per second, up to ${rateMax}`, readRate) ?? rateDefault,
+    rate: rate ?? rateDefault, ...(rate === undefined && { isRateDefault: true as const }),
     timeoutMs: fields.read("timeout", "a duration of up to 60s", (value) =>
       ((readPositiveDuration(value) ?? Infinity) <= timeoutMsMax ? readPositiveDuration(value) : undefined)) ??
       timeoutMsDefault,

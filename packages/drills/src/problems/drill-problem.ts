@@ -25,4 +25,6 @@ export interface ListedProblem extends DrillProblem, Problem {
   readonly keys: readonly string[];
   /** The scenarios that showed it. The summary and the requests are those of the first. */
   readonly scenarios: readonly { readonly only: string; readonly title: string; readonly seed: number }[];
+  /** The lowest rate at which it showed, in requests per second. */
+  readonly rate?: number | undefined;
 }

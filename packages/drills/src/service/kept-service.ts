@@ -5,6 +5,7 @@ import type { Deployment, DeploymentRequest, OpenDeployment } from "@azimuth/zon
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import type { Login } from "@azimuth/zonal-service/traffic/login.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { RateChoice } from "./rate-choice.ts";
 
 interface KeptDeps {
   readonly clock: Clock;
@@ -14,6 +15,9 @@ interface KeptDeps {
 export class KeptService {
   readonly #deps: KeptDeps;
   readonly secrets = new Secrets();
+  readonly rateChoice = new RateChoice();
+  /** The latency at which its last warm-up has settled. */
+  usualLatencyMs: number | undefined;
   evidence: ServiceEvidence;
   /** The values that each user has from `traffic.before`. */
   logins: readonly Login[] | undefined;

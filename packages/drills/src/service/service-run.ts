@@ -29,7 +29,9 @@ import type { KeptService } from "./kept-service.ts";
 import { liveReportOf, type LiveReport } from "./live-report.ts";
 import { withRoutes } from "./program-routes.ts";
 import { TrafficProgram } from "./program-traffic.ts";
+import type { RateChoice } from "./rate-choice.ts";
 import { callsInGaps, readItems, type ItemReaderDeps } from "./read-items.ts";
+import { warmUp } from "./warm-up.ts";
 
 export interface ServiceRunSpec {
   readonly clock: Clock;
@@ -103,11 +105,11 @@ export class ServiceRun {
     evidence: ServiceEvidence; secrets: Secrets; deployment: Deployment; program: TrafficProgram | undefined;
   }) {
     const { clock, traffic, seed, ending } = spec;
-    const { evidence, secrets, deployment: { send, environment, readCpu } } = parts;
+    const { evidence, secrets, deployment: { send, environment } } = parts;
     ({ evidence: this.evidence, secrets: this.secrets, deployment: this.deployment, program: this.#program } = parts);
     this.#spec = spec;
     this.#followed = new FollowedFaults(this.deployment, spec.placements);
-    this.#machine = new MachineWatch(clock, readCpu);
+    this.#machine = this.#watchMachine();
     if (!isGenerated(traffic)) return;
     const isSticky = spec.service.balancer.sticky;
     const onAcknowledged = (request: Acknowledged) => this.#noteAcknowledged(request, traffic.readAfterWritePercent);
@@ -117,6 +119,16 @@ export class ServiceRun {
     // A user with a sticky session never meets the other instances.
     const instances = isSticky === true ? [] : this.#serving.map(({ name }) => name);
     this.#verifier = new Verifier({ clock, evidence, secrets, instances, timeoutMs: traffic.timeoutMs, ending });
+  }
+
+  /** The traffic, with the rate that was chosen for it. */
+  get traffic(): TrafficSpec {
+    return { ...this.#spec.traffic, ...(this.#choice && { rate: this.#choice.rate }) };
+  }
+
+  get #choice(): RateChoice | undefined {
+    const { traffic, kept } = this.#spec;
+    return isGenerated(traffic) && traffic.isRateDefault ? kept?.rateChoice : undefined;
   }
 
   /** The instances that get requests while there is no fault. */
@@ -142,13 +154,20 @@ export class ServiceRun {
       if (kept !== undefined) kept.logins = logins;
       await this.#verifier?.requireFailure(this.#generator.firstArrivals());
       this.#generator.isWarmingUp = true;
+      if (this.#choice !== undefined) this.#generator.setRate(this.#choice.rate);
       this.#generator.start();
     } else if (!isGenerated(traffic)) {
       this.#program?.start(this.deployment.startProgram(traffic.run));
       await this.#untilFirstArrival();
     }
     const began = clock.now();
-    await sleep(clock, warmUpMsMin, ending);
+    if (kept === undefined) await sleep(clock, warmUpMsMin, ending);
+    else {
+      kept.usualLatencyMs = await warmUp({
+        clock, ending, evidence: this.evidence, choice: this.#choice, readCpu: this.deployment.readCpu,
+        setRate: (rate) => this.#generator?.setRate(rate),
+      }, kept.usualLatencyMs);
+    }
     while (!isWarm(this.evidence.requests, this.#activeCount) && clock.now() - began < warmUpMsMax &&
       !ending.isOver) {
       await sleep(clock, pollMs, ending);
@@ -271,6 +290,7 @@ export class ServiceRun {
       ...result, instances, reads: this.evidence.reads, calls: callsInGaps(this.evidence.calls, this.#logGaps),
       isVerified: this.#isVerified, stored: this.#stored, skipped: this.#generator?.skipped ?? 0,
       deploymentNotes: this.deployment.notes?.(), serviceCalls: this.evidence.serviceCalls,
+      delays: [...this.evidence.delays],
     };
   }
 
@@ -325,6 +345,12 @@ export class ServiceRun {
 
   #restartMachineWatch(): void {
     this.#machine.stop();
-    this.#machine = new MachineWatch(this.#spec.clock, this.deployment.readCpu);
+    this.#machine = this.#watchMachine();
+  }
+
+  #watchMachine(): MachineWatch {
+    const { evidence, deployment } = this;
+    return new MachineWatch(this.#spec.clock, deployment.readCpu, (ms) =>
+      evidence.addDelay({ began: evidence.now() - ms, ended: evidence.now() }));
   }
 }

@@ -1,25 +1,27 @@
 // The part of a drill's verdict that concerns the users of its service: the measurements, the assertions, and what the
 // records cannot show. verdict/build-verdict.ts joins it with the part about DynamoDB calls.
+import { durationText } from "@azimuth/harness/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { isOwnError } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { busyPercentMax } from "@azimuth/zonal-service/machine-load.ts";
 import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
-import type { Drill, UserAssertion } from "../drill.ts";
+import type { Drill } from "../drill.ts";
 import type { LoggedFault } from "../fault-log.ts";
-import { beforeFaultMs } from "../thresholds.ts";
+import { beforeFaultMs, slowMs } from "../thresholds.ts";
 import type { ProblemEvidence } from "../problems/problem-evidence.ts";
-import { resultOf, untested, type AssertionResult } from "../verdict/assertion-result.ts";
+import { resultOf, type AssertionResult } from "../verdict/assertion-result.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { noVerdict, untestedChecks, type Check } from "../verdict/outcome.ts";
-import { describeUnsent, findUserOverload, type UserOverload } from "../verdict/overload.ts";
+import { describeUnsent, measureOverload, type UserOverload } from "../verdict/overload.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
-import { describeAbsence, findAbsentInstances, isTimeoutText } from "./absent-instances.ts";
+import { describeAbsence, findAbsentInstances } from "./absent-instances.ts";
 import { checkRoutes } from "./checks/check-routes.ts";
+import { describeDropped, judgeAssertion } from "./excuse-overload.ts";
 import { countedRequests, measureUsers, type ServiceRecord } from "./measure-users.ts";
 import { withOutsidePeriods } from "./outside-periods.ts";
 import { findReach } from "./reached-programs.ts";
-import { checkRouteFindings, checkUserAssertion, isUserAssertion, type UserEvidence } from "./user-assertions.ts";
+import { checkRouteFindings, isUserAssertion } from "./user-assertions.ts";
 import { unusedText } from "./report/assumptions.ts";
 import type { UsersSummary } from "./users-summary.ts";
 
@@ -48,6 +50,9 @@ export interface UsersJudgment {
   /** Whether the programs of `services` called each other, so that faults could act without a DynamoDB call. */
   readonly hasCallsBetweenPrograms: boolean;
   readonly evidence: ProblemEvidence;
+  /** The requests that count. */
+  readonly requests: ServiceRecord["requests"];
+  readonly overload: UserOverload;
 }
 
 export function judgeUsers(given: UsersInput): UsersJudgment {
@@ -70,10 +75,9 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   const own = isComplete ? drill.assertions.filter(isUserAssertion)
     // Nothing is known about the processes of a service that was already running.
     .filter(({ kind }) => kind !== "crashes" || !drill.isScenario || record.instances.length > 0) : [];
-  const overload = findUserOverload(record, { requests, causeByRequest, faults, times });
+  const overload = measureOverload(record, { requests, causeByRequest, faults, times });
   const judged = own.map((assertion) => judgeAssertion(assertion, evidence, overload));
   const hasFailed = judged.some(({ result }) => result.result === "failed");
-  const isExcused = judged.some((each) => each.isExcused);
   const assertsRecovery = own.some(({ kind, route }) => kind === "userRecovery" && route === undefined);
   const { busyPercent } = users.machine;
   const bypass = findBypass(input);
@@ -83,11 +87,11 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   const hasCallsBetweenPrograms = reach?.hasCalls === true;
   const summary = {
     ...users, deploymentNotes: record.deploymentNotes, ...(reach && { spared: reach.spared, unused: reach.unused }),
-    absent: isExpected ? absent.map(({ instance }) => instance) : [],
+    absent: isExpected ? absent.map(({ instance }) => instance) : [], ownDelayMs: overload.delay.msIn(times),
   };
   const { context, symptoms } = routes;
   return {
-    hasCallsBetweenPrograms, summary,
+    hasCallsBetweenPrograms, summary, requests, overload,
     evidence: { drill, record, faults, users: summary, context, symptoms, groups, describe },
     assertions: [
       ...judged.map(({ result }) => result), ...checkRouteFindings(users, drill.assertions),
@@ -98,40 +102,17 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
       ((ended >= fault.began && concernsAll(fault)) ||
         (fault.instances?.includes(instance ?? "") === true && ended >= fault.began - beforeFaultMs))).length),
     checks: [
-      ...noVerdict(isExcused ? `Users failed, but the machine was overloaded: ${overload?.clause}.`
-        : undefined, "machine"),
+      ...noVerdict(describeDropped(judged, overload), "machine"),
       ...untestedChecks([...record.gaps, ...bypass.untested, ...[describeUnsent(requests) ?? []].flat()]),
     ],
     notes: [
       ...reach?.unused.map(unusedText) ?? [], ...bypass.notes,
       ...(hasCallsBetweenPrograms && input.routedCalls === 0 ? ["No program made a DynamoDB call."] : []),
-      ...describeLimits(drill, users), ...record.deploymentNotes ?? [],
+      ...describeLimits(drill, summary), ...record.deploymentNotes ?? [],
       ...(isExpected ? [] : absent.map(({ instance }) => `${instance} was not ready again when the drill ended.`)),
       ...(hasFailed && busyPercent !== null && busyPercent >= busyPercentMax
         ? [`The machine's CPUs were ${Math.round(busyPercent)}% busy, so the figures may be too high.`] : []),
     ],
-  };
-}
-
-/** A failed assertion is untested if it would not fail without the requests that the machine's load explains. */
-function judgeAssertion(
-  assertion: UserAssertion, evidence: UserEvidence, overload: UserOverload | undefined,
-): { readonly result: AssertionResult; readonly isExcused: boolean } {
-  const result = { ...checkUserAssertion(assertion, evidence), kind: assertion.kind };
-  // A slow machine loses no data.
-  if (result.result !== "failed" || assertion.kind === "lost" || overload === undefined) {
-    return { result, isExcused: false };
-  }
-  const requests = evidence.requests.map((request) =>
-    (overload.explains(request) ? { ...request, failure: null, ended: request.began } : request));
-  // A running instance whose health check only times out may be waiting for a CPU, as its requests are.
-  const isStarved = evidence.requests.some((each) => each.failure !== null && overload.explains(each)) &&
-    findAbsentInstances(evidence.periods, evidence.times.faultsBegan).every(({ state, detail, lastDetail }) =>
-      state === "unhealthy" && isTimeoutText(lastDetail ?? detail));
-  const absence = isStarved ? undefined : evidence.absence;
-  const isExcused = checkUserAssertion(assertion, { ...evidence, requests, absence }).result !== "failed";
-  return {
-    isExcused, result: isExcused ? untested(result.name, `${result.actual}, on an overloaded machine`) : result,
   };
 }
 
@@ -153,7 +134,8 @@ function findBypass(
   };
 }
 
-function describeLimits({ service }: Drill, { uncounted, zones, skipped }: UsersSummary): readonly string[] {
+function describeLimits({ service }: Drill, users: UsersSummary): readonly string[] {
+  const { uncounted, zones, skipped, ownDelayMs = 0 } = users;
   return [
     ...(service?.url === undefined ? []
       : ["The service was already running, so no fault of a zone reached its instances."]),
@@ -162,5 +144,6 @@ function describeLimits({ service }: Drill, { uncounted, zones, skipped }: Users
     ...zones.filter(({ crashes }) => crashes > 0).map(({ name, crashes }) =>
       `${name} exited unasked ${crashes === 1 ? "once" : `${crashes} times`}.`),
     ...(skipped === 0 ? [] : [`${skipped} arrivals were not sent, because the machine was stalled.`]),
+    ...(ownDelayMs < slowMs ? [] : [`Requests and calls waited in Azimuth for ${durationText(ownDelayMs)} in all.`]),
   ];
 }

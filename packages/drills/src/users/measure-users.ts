@@ -43,6 +43,8 @@ export interface ServiceRecord extends Pick<UsersSummary, "machine" | "trafficOu
   readonly stored: ItemsRecord | null;
   readonly deploymentNotes?: readonly string[] | undefined;
   readonly overloads: readonly Overload[];
+  /** The times in which the drill's process kept requests or calls waiting. Histories of 0.4 lack them. */
+  readonly delays?: readonly Overload[];
   /** A clause for each reason why the traffic does not cover the whole drill. */
   readonly gaps: readonly string[];
 }

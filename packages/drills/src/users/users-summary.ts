@@ -41,6 +41,8 @@ export interface UsersSummary extends UserCounts, UserRecovery {
   /** The number of arrivals that were not sent, because the machine was stalled. */
   readonly skipped: number;
   readonly machine: MachineLoad;
+  /** The time in which Azimuth itself kept some request or call waiting. */
+  readonly ownDelayMs?: number;
   /** The last output of the program that sent the traffic; null without one. */
   readonly trafficOutput: string | null;
 }

@@ -19,6 +19,7 @@ import { segmentsOf, tableReplacements, type Silence } from "../traffic/segments
 import { defineTables } from "../traffic/table-definitions.ts";
 import { readTraffic, writing, type Traffic } from "../traffic/traffic.ts";
 import { describeWrongChecksums } from "../traffic/wrong-checksums.ts";
+import { blameMachine } from "../users/excuse-overload.ts";
 import { judgeUsers, type UsersJudgment } from "../users/judge-users.ts";
 import { isUserAssertion, totalOf } from "../users/user-assertions.ts";
 import { callsOf, type Call } from "./calls.ts";
@@ -99,12 +100,11 @@ export function buildVerdict(history: History): DrillVerdict {
     ...guarantees.map(({ result }): Check => ({ result: result === "violated" ? "failed" : "passed" })),
   ], drill.template === undefined ? "" : " --skip NAME leaves out an action or an alarm.");
   const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
+  const problems = users && decision.outcome === "failed"
+    ? findProblems(users.evidence, { assertions, findings, guarantees }) : [];
   return {
-    version: 1, drill, seed, ...decision, ...(run.scope && { scope: run.scope }),
-    ...(users && {
-      users: users.summary,
-      problems: decision.outcome === "failed" ? findProblems(users.evidence, { assertions, findings, guarantees }) : [],
-    }),
+    version: 1, drill, seed, ...(run.scope && { scope: run.scope }), ...(users && { users: users.summary, problems }),
+    ...(users ? blameMachine(decision, users.overload, { requests: users.requests, problems }) : decision),
     times, faults, stats, resilience, findings, warnings, guarantees, assertions, application, events,
     // A router that restarts counts from zero again.
     ...(run.capacity && traffic.gaps.length === 0 && { capacity: run.capacity }),

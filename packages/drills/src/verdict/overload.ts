@@ -4,20 +4,21 @@
 // limits do not count.
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
-import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
-import type { MachineLoad } from "@azimuth/zonal-service/machine-load.ts";
+import type { RelayedCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { busyPercentMax, type MachineLoad } from "@azimuth/zonal-service/machine-load.ts";
 import type { NoVerdict } from "../drill-verdict.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import { injectedEffect } from "../legacy-names.ts";
 import {
   aftermathMs, overloadCallsMin, overloadPercentMin, overloadPercentile, overloadSlowCallsMin, overloadSlowShareMax,
-  slowFactor, slowMs, stallMsMax, stalledPercentMax, unsentMin, unsentPercentMax,
+  slowFactor, slowMs, stallMsMax, stalledPercentMax, starvedStartSecondsMin, unsentMin, unsentPercentMax,
 } from "../thresholds.ts";
 import { Spans, unreachableStates } from "../users/instance-activity.ts";
 import type { ServiceRecord } from "../users/measure-users.ts";
 import type { Cause } from "../users/users-summary.ts";
 import { isFailure, isThrottled, type Call } from "./calls.ts";
 import type { DrillTimes } from "./drill-times.ts";
+import { findSlowCalls, OwnDelay } from "./own-delay.ts";
 import { percentileOf } from "./percentile.ts";
 import { durationOf, type Timed } from "./raised-latency.ts";
 
@@ -79,34 +80,51 @@ function wasShed(request: RequestRecord): boolean {
 export interface UserOverload {
   /** For example "the load balancer was stalled for 2 s". */
   readonly clause: string;
+  readonly delay: OwnDelay;
+  /** Whether the machine was so far behind that nothing which takes time can be judged. */
+  readonly isSevere: boolean;
   /** Whether the machine may be why this request failed or was slow. */
   explains(request: UserRequest): boolean;
 }
 
 /** `causeByRequest` has the failed and the slow requests. */
-export function findUserOverload(
+export function measureOverload(
   record: ServiceRecord,
   { requests, causeByRequest, faults, times }: {
     requests: readonly UserRequest[]; causeByRequest: ReadonlyMap<UserRequest, Cause>; faults: readonly LoggedFault[];
     times: DrillTimes;
   },
-): UserOverload | undefined {
-  const general = describeStalls(record.machine, requests) ?? describeSlowDatabase(record, faults, times);
-  if (general !== undefined) return { clause: general, explains: () => true };
-  if (record.overloads.length === 0) return undefined;
+): UserOverload {
   const busy = new Spans(record.overloads);
+  const calls = unaffectedCalls(record, faults, times);
+  // On an idle machine, a call without a response has used a connection that an earlier fault has left silent.
+  const slowCalls = findSlowCalls(calls.filter((call) =>
+    call.status > 0 || faults.length === 0 || busy.countOverlapping(call) > 0));
+  const delay = new OwnDelay([...record.delays ?? [], ...slowCalls, ...requests.filter(isUnaccepted)]);
+  const general = describeStalls(record.machine, requests) ?? describeSlowDatabase(calls, times);
+  if (general !== undefined) return { clause: general, delay, isSevere: true, explains: () => true };
   // The cluster hides the loss of one zone, unless it lacks the CPU time for the failover and the catch-up.
   const faulty = new Spans(faults.filter((fault) => !keepsQuorum(fault, faults))
     .flatMap((fault) => explainedSpansOf(fault, faults)));
-  const busyMs = record.overloads.reduce((sum, each) => sum + durationOf(each), 0);
+  const [busyMs, delayMs] = [record.overloads.reduce((sum, each) => sum + durationOf(each), 0), delay.msIn(times)];
+  const isStartStarved = record.requests.length === 0 && record.overloads.length >= starvedStartSecondsMin &&
+    (record.machine.busyPercent ?? 0) >= busyPercentMax;
   return {
-    clause: `its CPUs were fully busy for ${durationText(busyMs)}, in which requests timed out or were slow`,
+    delay, isSevere: isStartStarved || (requests.length > 0 && delay.percentIn(times) > stalledPercentMax),
+    clause: [
+      ...(busyMs > 0 ? [`its CPUs were fully busy for ${durationText(busyMs)}`] : []),
+      ...(delayMs > 0 || busyMs === 0 ? [`requests and calls waited in Azimuth for ${durationText(delayMs)}`] : []),
+    ].join(", and "),
     explains(request) {
       const cause = causeByRequest.get(request) ?? "unknown";
-      return busy.countOverlapping(request) > 0 &&
-        (waitingCauses.includes(cause) || (callCauses.includes(cause) && faulty.countOverlapping(request) === 0));
+      return delay.explains(request) || (busy.countOverlapping(request) > 0 &&
+        (waitingCauses.includes(cause) || (callCauses.includes(cause) && faulty.countOverlapping(request) === 0)));
     },
   };
+}
+
+function isUnaccepted({ instance, failure }: UserRequest): boolean {
+  return instance === null && failure === "timeout";
 }
 
 /** Returns a clause if this process could not send and measure the requests on time. */
@@ -123,21 +141,25 @@ export function describeStalls(
 
 /** Returns a clause if many requests timed out before the load balancer had time to accept them. */
 export function describeUnsent(requests: readonly UserRequest[]): string | undefined {
-  const { length } = requests.filter(({ instance, failure }) => instance === null && failure === "timeout");
+  const { length } = requests.filter(isUnaccepted);
   return length >= unsentMin && 100 * length > unsentPercentMax * requests.length
     ? `the load balancer was too busy to accept ${length} of ${requests.length} requests` : undefined;
 }
 
-/** Returns a clause if more than a tenth of the calls were slow although they had a healthy quorum and network. */
-function describeSlowDatabase(
+/** Returns the calls that had a healthy quorum and network, so that all their time is Azimuth's own. */
+function unaffectedCalls(
   { calls, periods }: ServiceRecord, faults: readonly LoggedFault[], times: DrillTimes,
-): string | undefined {
+): readonly RelayedCall[] {
   const explained = new Spans(faults.flatMap((fault) => explainedSpansOf(fault, faults)));
   const impaired = periods.filter(({ state }) => state === "killed" || unreachableStates.includes(state));
-  const others = calls.filter((call) => call.began >= times.began && call.began <= times.ended &&
+  return calls.filter((call) => call.began >= times.began && call.began <= times.ended &&
     explained.countOverlapping(call) === 0 &&
     !impaired.some(({ instance, began, ended }) =>
       instance === call.instance && call.began <= ended && call.ended >= began));
+}
+
+/** Returns a clause if more than a tenth of those calls were slow. */
+function describeSlowDatabase(others: readonly RelayedCall[], times: DrillTimes): string | undefined {
   const steady = others.filter(({ ended }) => ended < times.faultsBegan).map(durationOf);
   const limitMs = Math.max(slowMs, slowFactor * (percentileOf(steady, 90) ?? 0));
   const { length } = others.filter((call) => durationOf(call) > limitMs);

@@ -74,7 +74,7 @@ export const caseByName: Readonly<Record<string, Case>> = {
   "release-0.4.0": shop("double-charge", ["lost-responses"]),
 
   // Record these while other programs keep every CPU busy.
-  "busy-before-fault": wrong("The machine was overloaded, but the service is blamed.", basket),
+  "busy-before-fault": basket,
   "busy-cpus": earlyMarker,
   "busy-during-fault": dependencyHang,
   "busy-failover": shop("double-charge,hidden-error,stale-read", ["az-3-loses-power"], { rate: 15 }),

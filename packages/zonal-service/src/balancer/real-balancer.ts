@@ -6,6 +6,7 @@ import { listen, type Listener } from "@azimuth/harness/guard/real-listeners.ts"
 import type { ServiceEvidence, UserFailure } from "../evidence.ts";
 import { headerBytesMax, requestHeadBytesMax, requestLineBytesMax } from "../network/header-limits.ts";
 import { ConnectionQueue } from "../network/real-connection-queue.ts";
+import { watchAcceptQueue } from "../network/real-accept-queue.ts";
 import { forward, type Forwarded } from "../network/real-proxy.ts";
 import { ServiceError, stickyCookie, type BalancerSpec } from "../spec.ts";
 import type { Exchange } from "../traffic/exchange.ts";
@@ -18,7 +19,7 @@ export interface Upstream {
 }
 
 export interface BalancerServerDeps {
-  readonly evidence: Pick<ServiceEvidence, "now">;
+  readonly evidence: Pick<ServiceEvidence, "now" | "addDelay">;
   /** The address on which the server listens; 127.0.0.1 by default. */
   readonly listenHost?: string;
   route(preferred?: string): Route | undefined;
@@ -50,6 +51,7 @@ export async function openBalancerServer(deps: BalancerServerDeps, spec: Balance
   const options = { keepAliveTimeout: 0, requestTimeout: 0, noDelay: true, maxHeaderSize: requestHeadBytesMax };
   const own = { ...spec, queue: new ConnectionQueue() };
   const server = createServer(options, (request, response) => serve(deps, own, request, response));
+  watchAcceptQueue(server, deps.evidence);
   return listen(server, deps.listenHost ?? "127.0.0.1", spec.port).catch(({ code }: NodeJS.ErrnoException) => {
     throw new ServiceError(`The load balancer cannot listen on port ${spec.port} (${code}).`);
   });

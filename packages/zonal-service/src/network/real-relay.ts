@@ -10,6 +10,7 @@ import type { ServiceEvidence } from "../evidence.ts";
 import type { Placement } from "../instances/placement.ts";
 import { originHeader, type CallStacks } from "./call-stacks.ts";
 import { ConnectionQueue } from "./real-connection-queue.ts";
+import { watchAcceptQueue } from "./real-accept-queue.ts";
 import { forward } from "./real-proxy.ts";
 
 const signedRegion = /\/\d{8}\/([\w-]+)\/[\w-]+\/aws4_request/;
@@ -55,7 +56,7 @@ export function openRelay(
     });
   };
   const http = createServer({ keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 }, relay);
-  return listen(createTcpServer({ noDelay: true }, (socket) => socket.once("data", (first: Buffer) => {
+  const server = createTcpServer({ noDelay: true }, (socket) => socket.once("data", (first: Buffer) => {
     socket.pause().unshift(first);
     // The clients of Kinesis use HTTP/2, and are passed on unread.
     if (first.toString("latin1", 0, http2Preface.length) === http2Preface) {
@@ -66,5 +67,6 @@ export function openRelay(
     socket.once("close", () => agent.destroy());
     http.emit("connection", socket);
     socket.resume();
-  })), listenHost, 0);
+  }));
+  return listen(watchAcceptQueue(server, evidence), listenHost, 0);
 }

@@ -75,6 +75,10 @@ export class Generator {
     });
   }
 
+  setRate(perSecond: number): void {
+    this.#schedule.setRate(perSecond);
+  }
+
   /** Resolves when the last request has ended. */
   async stop(): Promise<void> {
     this.#schedule.stop();

@@ -7,7 +7,8 @@ const latenessMsMax = 250;
 
 export class Schedule {
   readonly #clock: Clock;
-  readonly #periodMs: number;
+  #periodMs: number;
+  #arrive: (() => void) | undefined;
   #timer: Timer | undefined;
   /** The number of arrivals that were skipped. */
   skipped = 0;
@@ -20,6 +21,7 @@ export class Schedule {
   start(arrive: () => void): void {
     const [clock, periodMs] = [this.#clock, this.#periodMs];
     const began = clock.now();
+    this.#arrive = arrive;
     let count = 0;
     const tick = (): void => {
       const elapsedMs = clock.now() - began;
@@ -31,7 +33,14 @@ export class Schedule {
     tick();
   }
 
+  setRate(perSecond: number): void {
+    this.#periodMs = 1_000 / perSecond;
+    this.#timer?.cancel();
+    if (this.#arrive !== undefined) this.start(this.#arrive);
+  }
+
   stop(): void {
+    this.#arrive = undefined;
     this.#timer?.cancel();
   }
 }

@@ -1,0 +1,66 @@
+// Decides whether a scenario runs again, and what its attempts show together. Wrong data counts in any attempt, because
+// no delay excuses it. A problem that rests on timing counts only if two attempts of the run have shown it, and nothing
+// else counts in an attempt on an overloaded machine.
+import type { DrillVerdict } from "../drill-verdict.ts";
+import type { DrillProblem } from "../problems/drill-problem.ts";
+import { mergeByKey } from "../problems/merge-problems.ts";
+import type { Diagnosis } from "../problems/problem-kinds.ts";
+
+export type RepeatReason = "overload" | "start" | "timing" | "relapse";
+
+export interface Attempt {
+  readonly verdict: DrillVerdict;
+  /** Why it does not settle its scenario. */
+  readonly reason: RepeatReason | undefined;
+}
+
+export interface AttemptContext {
+  /** The verdicts of all attempts of the run so far. */
+  readonly all: readonly DrillVerdict[];
+  /** Whether a problem is accepted, or was listed by the run that is being checked again. */
+  isKnown(key: string): boolean;
+}
+
+/** A service shows these kinds only by being late. */
+const timingKinds: readonly string[] = [
+  "unfinished-work", "absent-instance", "retry-storm", "single-instance", "early-health", "capacity", "slow-removal",
+  "failed-calls", "unexplained", "hang",
+] satisfies Diagnosis["kind"][];
+
+export function findRepeatReason(verdict: DrillVerdict, context: AttemptContext): RepeatReason | undefined {
+  if (wasOverloaded(verdict)) return "overload";
+  if (verdict.faults.length === 0) return "start";
+  if (verdict.problems?.some((problem) => !counts(problem, verdict, context))) return "timing";
+  return hasRelapsed(verdict) ? "relapse" : undefined;
+}
+
+/** Returns the verdict of the last attempt, with exactly those problems of all attempts that count. */
+export function concludeAttempts(attempts: readonly Attempt[], context: AttemptContext): DrillVerdict {
+  const last = (attempts.at(-1) as Attempt).verdict;
+  const problems = mergeByKey(attempts.flatMap(({ verdict }) =>
+    verdict.problems?.filter((problem) => counts(problem, verdict, context)) ?? []));
+  const { limitedBy, gap: ownGap, ...rest } = last;
+  const gap = last.why === null ? ownGap : { message: last.why, ...(limitedBy && { limitedBy }) };
+  if (problems.length > 0) return { ...rest, outcome: "failed", why: null, problems, ...(gap && { gap }) };
+  const [doubtful] = last.problems ?? [];
+  if (doubtful === undefined) return last;
+  const why = gap?.message ?? `Only the last attempt showed this, which may be chance: ${doubtful.title}.`;
+  return { ...rest, outcome: "none", why, problems, ...(gap?.limitedBy && { limitedBy: gap.limitedBy }) };
+}
+
+export function wasOverloaded({ limitedBy, gap }: DrillVerdict): boolean {
+  return (limitedBy ?? gap?.limitedBy) === "machine";
+}
+
+function counts({ key, kind, severity }: DrillProblem, verdict: DrillVerdict, context: AttemptContext): boolean {
+  if (severity === "wrong data") return true;
+  if (wasOverloaded(verdict)) return false;
+  return !timingKinds.includes(kind) || context.isKnown(key) || context.all.some((other) =>
+    other !== verdict && !wasOverloaded(other) && other.problems?.some((each) => each.key === key));
+}
+
+/** A scenario ends as soon as users seem to have recovered, and the requests then in progress may contradict that. */
+function hasRelapsed({ assertions, users }: DrillVerdict): boolean {
+  return users?.recoveryMs === null &&
+    assertions.some(({ kind, result }) => kind === "userRecovery" && result === "untested");
+}

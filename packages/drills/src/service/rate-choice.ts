@@ -1,0 +1,46 @@
+// The rate of `azimuth drill all` if the user gave none. It carries over from one scenario to the next: a warm-up
+// (warm-up.ts) raises or lowers it by what it measures, and an attempt on an overloaded machine lowers it.
+import { rateDefault } from "@azimuth/zonal-service/spec.ts";
+
+/** Below the lowest rate, a fault of a few seconds meets too few requests. */
+const rates = [4, 8, 15, rateDefault] as const;
+/** A cold service is slow, so it gets a low rate first. */
+const firstStep = 1;
+/** A rate that had to be left this often is not tried again. */
+const failuresMax = 3;
+
+export class RateChoice {
+  #step = firstStep;
+  readonly #failuresByStep = rates.map(() => 0);
+  #isHeld = false;
+
+  get rate(): number {
+    return rates[this.#step] as number;
+  }
+
+  /** Whether the rate needs idle CPU time. Without that, a queue in the service proves nothing. */
+  get isHigh(): boolean {
+    return this.#step > firstStep;
+  }
+
+  /** Returns whether the rate has changed. */
+  raise({ hasIdleCpu }: { readonly hasIdleCpu: boolean }): boolean {
+    const isAllowed = !this.#isHeld && (hasIdleCpu || this.#step < firstStep) &&
+      (this.#failuresByStep[this.#step + 1] ?? Infinity) < failuresMax;
+    if (isAllowed) this.#step++;
+    return isAllowed;
+  }
+
+  /** Returns whether the rate has changed. It does not rise again before `release`, and with `isFinal` never. */
+  lower({ isFinal = false } = {}): boolean {
+    this.#isHeld = true;
+    if (this.#step === 0) return false;
+    this.#failuresByStep[this.#step] = isFinal ? failuresMax : (this.#failuresByStep[this.#step] as number) + 1;
+    this.#step--;
+    return true;
+  }
+
+  release(): void {
+    this.#isHeld = false;
+  }
+}

@@ -152,14 +152,14 @@ function unaffectedCalls(
 ): readonly RelayedCall[] {
   const explained = new Spans(faults.flatMap((fault) => explainedSpansOf(fault, faults)));
   const impaired = periods.filter(({ state }) => state === "killed" || unreachableStates.includes(state));
-  return calls.filter((call) => call.began >= times.began && call.began <= times.ended &&
-    explained.countOverlapping(call) === 0 &&
+  return calls.filter((call) => call.began >= times.began && explained.countOverlapping(call) === 0 &&
     !impaired.some(({ instance, began, ended }) =>
       instance === call.instance && call.began <= ended && call.ended >= began));
 }
 
 /** Returns a clause if more than a tenth of those calls were slow. */
-function describeSlowDatabase(others: readonly RelayedCall[], times: DrillTimes): string | undefined {
+function describeSlowDatabase(calls: readonly RelayedCall[], times: DrillTimes): string | undefined {
+  const others = calls.filter(({ began }) => began <= times.ended);
   const steady = others.filter(({ ended }) => ended < times.faultsBegan).map(durationOf);
   const limitMs = Math.max(slowMs, slowFactor * (percentileOf(steady, 90) ?? 0));
   const { length } = others.filter((call) => durationOf(call) > limitMs);

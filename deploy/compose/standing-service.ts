@@ -11,7 +11,7 @@ import { listAt } from "@azimuth/operator/json-fields.ts";
 import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import { placePrograms } from "@azimuth/zonal-service/programs.ts";
-import { isGenerated, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
+import { isGenerated, mapRequests, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import type { Exchange } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { Generator } from "@azimuth/zonal-service/traffic/generator.ts";
 import { OperationRecorder } from "@azimuth/zonal-service/traffic/operations.ts";
@@ -54,7 +54,7 @@ export async function runStandingService(
   });
   const generator = traffic === undefined || !isGenerated(traffic) ? undefined
     : new Generator({ ...deployment, clock, evidence, secrets: new Secrets(), isSticky: service.balancer.sticky },
-      { ...traffic, requests: traffic.requests.map((request) => ({ ...request, verify: undefined })) }, seed);
+      mapRequests(traffic, (request) => ({ ...request, verify: undefined })), seed);
   let followed: FollowedFaults | undefined;
   const reporting = (async () => {
     for (; !ending.isOver; await sleep(clock, reportEveryMs, ending)) {

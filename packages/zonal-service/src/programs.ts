@@ -78,3 +78,11 @@ function parseReference(path: string) {
   const [name = "", rest] = path.split(/\.(?=[^.]*$)/);
   return { name, part: addressParts.find((each) => each === rest) };
 }
+
+/** Returns a clause if a request cannot go to the service of this name. */
+export function findTargetProblem(service: ServiceSpec, to: string | undefined): string | undefined {
+  const names = programsOf(service).flatMap(({ name, protocol }) => (protocol === undefined ? name ?? [] : []));
+  if (to === undefined || names.includes(to)) return undefined;
+  return names.length === 0 ? '"to" needs "services"'
+    : `to must be one of the HTTP services ${names.join(", ")}, not ${to}`;
+}

@@ -5,6 +5,7 @@ import { Agent as TlsAgent } from "node:https";
 import { cpus, networkInterfaces } from "node:os";
 import { Agent } from "@azimuth/foundation/real-http.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
+import type { Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import type { Environment } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
@@ -60,11 +61,26 @@ async function deploy(deps: CommandDeps, targets: Targets, request: DeploymentRe
   const instanceByTag = new Map<string, string | null>();
   const onTagged = (tag: string, target: string): void =>
     void (instanceByTag.has(tag) && instanceByTag.set(tag, target));
-  const server = await openBalancerServer({ ...targets, evidence, onRequest, onTagged }, service.balancer)
-    .catch(async (error: unknown) => {
-      await targets.close();
-      throw error;
-    });
+  // The users of a journey reach each other HTTP service through a load balancer of its own, on loopback.
+  const serverByName = new Map<string | undefined, Listener>();
+  const close = async () => {
+    await Promise.all([...serverByName.values()].map((each) => each.close()));
+    return targets.close();
+  };
+  try {
+    const common = { ...targets, evidence, onRequest, onTagged };
+    serverByName.set(undefined, await openBalancerServer(common, service.balancer));
+    for (const backend of service.backends?.filter(({ protocol }) => protocol === undefined) ?? []) {
+      const route = (preferred?: string) => targets.route(preferred, backend);
+      serverByName.set(backend.name,
+        await openBalancerServer({ ...common, route, listenHost: "127.0.0.1" }, { ...backend.balancer, port: 0 }));
+    }
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  const server = serverByName.get(undefined) as Listener;
+  const baseByName = new Map([...serverByName].map(([name, { port }]) => [name, new URL(`http://127.0.0.1:${port}`)]));
   const url = `http://127.0.0.1:${server.port}`;
   const [base, agent] = [new URL(url), new Agent({ keepAlive: true })];
   let count = 0;
@@ -84,7 +100,8 @@ async function deploy(deps: CommandDeps, targets: Targets, request: DeploymentRe
         "user-agent": "azimuth-drill", "accept": "*/*", ...message.headers, [tagHeader]: tag,
         ...(message.instance && { [targetHeader]: message.instance }),
       };
-      const outcome = await sendHttp(base, { ...message, headers }, { agent, timeoutMs });
+      const outcome =
+        await sendHttp(baseByName.get(message.service) ?? base, { ...message, headers }, { agent, timeoutMs });
       const instance = instanceByTag.get(tag) ?? null;
       instanceByTag.delete(tag);
       const idle = /timeout=(\d+)/.exec(String(outcome.headers["keep-alive"]))?.[1];
@@ -96,8 +113,7 @@ async function deploy(deps: CommandDeps, targets: Targets, request: DeploymentRe
     }),
     async close() {
       agent.destroy();
-      await server.close();
-      return targets.close();
+      return close();
     },
   };
 }

@@ -217,6 +217,14 @@ export function allRequestsOf({ requests, journeys = [] }: GeneratedTraffic): re
   return [...requests, ...journeys.flatMap(({ steps }) => steps)];
 }
 
+/** Returns a copy in which `change` has replaced each of those. */
+export function mapRequests(
+  traffic: GeneratedTraffic, change: (request: RequestSpec) => RequestSpec,
+): GeneratedTraffic {
+  const journeys = traffic.journeys?.map((journey) => ({ ...journey, steps: journey.steps.map(change) }));
+  return { ...traffic, requests: traffic.requests.map(change), ...(journeys && { journeys }) };
+}
+
 /** Returns the route of each request. Those with equal names, as in GraphQL, are numbered from the second on. */
 export function routeNamesOf(requests: readonly RequestSpec[]): ReadonlyMap<RequestSpec, string> {
   return new Map([...Map.groupBy(requests, (request) => request.name ?? requestName(request))].flatMap(([name, own]) =>

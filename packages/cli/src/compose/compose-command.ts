@@ -2,7 +2,7 @@
 // and says what it has chosen and what to run next.
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { parseMessage } from "@azimuth/drills/file/traffic-fields.ts";
+import { parseMessage } from "@azimuth/drills/file/request-fields.ts";
 import { shellWord } from "@azimuth/harness/programs/program.ts";
 import { readTableFiles } from "@azimuth/harness/tables/real-table-files.ts";
 import { TemplateError } from "@azimuth/harness/templates/template-error.ts";

@@ -2,7 +2,8 @@
 // drill file has.
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { readPath, readServiceUrl } from "@azimuth/drills/file/service-fields.ts";
-import { findUnknownPlaceholder, parseMessage, readRate, requestExample } from "@azimuth/drills/file/traffic-fields.ts";
+import { findUnknownPlaceholder, parseMessage, requestExample } from "@azimuth/drills/file/request-fields.ts";
+import { readRate } from "@azimuth/drills/file/traffic-fields.ts";
 import { findServiceProblem, withServiceAssertions } from "@azimuth/drills/service/service-drill.ts";
 import {
   balancerDefaults, isGenerated, isReadingMethod, rateDefault, rateMax, startupMsDefault, timeoutMsDefault,
@@ -54,7 +55,7 @@ function trafficOf(own: TrafficSpec | undefined, options: ServiceOptions): Traff
     return rate === undefined ? own : generated && { ...generated, ...given };
   }
   const kept = generated ?? { rate: rateDefault, isRateDefault: true, timeoutMs: timeoutMsDefault };
-  return { ...kept, ...given, before: [], requests: requestsOf(options) };
+  return { ...kept, ...given, before: [], journeys: undefined, requests: requestsOf(options) };
 }
 
 /** --verify applies to each request that writes. */

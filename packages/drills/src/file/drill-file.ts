@@ -84,12 +84,12 @@ function readDrill(fields: Fields, lines: LineCounter): Drill {
 }
 
 function readApplication(fields: Fields): Pick<Drill, "setup" | "run" | "service" | "traffic" | "mayExit"> {
-  const traffic = fields.nested("traffic");
+  const [traffic, service] = [fields.nested("traffic"), readServices(fields)];
   return withoutUndefined({
     setup: fields.read("setup", "a shell command", readText),
     run: readCommandLine(fields, "run"),
-    service: readServices(fields),
-    traffic: traffic && readTraffic(traffic),
+    service,
+    traffic: traffic && readTraffic(traffic, service),
     mayExit: fields.read("mayExit", "true or false", readBoolean),
   });
 }

@@ -7,9 +7,9 @@ import {
 import {
   instancesIn, isInstanceName, namesProgram, serviceNameOf,
 } from "@azimuth/zonal-service/instances/placement.ts";
-import { backendNamesOf, placePrograms, programOf, programsOf } from "@azimuth/zonal-service/programs.ts";
+import { findTargetProblem, backendNamesOf, placePrograms, programOf, programsOf } from "@azimuth/zonal-service/programs.ts";
 import {
-  hasInstances, isGenerated, isReadingMethod, routeNamesOf, userRequestsMax, type ServiceSpec,
+  allRequestsOf, hasInstances, isGenerated, isReadingRequest, routeNamesOf, userRequestsMax, type ServiceSpec,
 } from "@azimuth/zonal-service/spec.ts";
 import { lastEndMs, type Assertion, type Drill, type DrillStep } from "../drill.ts";
 import { isClusterName } from "../file/services-fields.ts";
@@ -93,7 +93,7 @@ function losesOneZoneAtATime(steps: readonly DrillStep[]): boolean {
 }
 
 export function hasVerification({ traffic }: Pick<Drill, "traffic">): boolean {
-  return traffic !== undefined && isGenerated(traffic) && traffic.requests.some(({ verify }) => verify !== undefined);
+  return traffic !== undefined && isGenerated(traffic) && allRequestsOf(traffic).some(({ verify }) => verify);
 }
 
 /** Returns a sentence if the drill cannot run as it is. Call it after `withServiceAssertions`. */
@@ -107,12 +107,15 @@ export function findServiceProblem(drill: Drill): string | undefined {
       : undefined;
   }
   if (traffic === undefined) return `The service has no traffic: give "traffic", or --request 'GET /path'.`;
-  const routes = isGenerated(traffic) ? [...routeNamesOf(traffic.requests).values()] : undefined;
+  const target = (isGenerated(traffic) ? [...traffic.before, ...allRequestsOf(traffic)] : [])
+    .flatMap(({ to, verify }) => [to, verify?.to]).map((to) => findTargetProblem(service, to)).find(Boolean);
+  if (target !== undefined) return `In a request of the traffic, ${target}.`;
+  const routes = isGenerated(traffic) ? [...routeNamesOf(allRequestsOf(traffic)).values()] : undefined;
   const unknown = [...assertions.filter(isUserAssertion), ...drill.ignore ?? []]
     .find(({ route }) => route !== undefined && routes?.includes(route) === false);
   if (unknown !== undefined) return `The traffic has no route ${unknown.route}; there are ${routes?.join(", ")}.`;
   if (assertions.some(({ kind }) => kind === "lost") && !hasVerification(drill) && isGenerated(traffic) &&
-    traffic.requests.every(({ method }) => isReadingMethod(method))) {
+    allRequestsOf(traffic).every(isReadingRequest)) {
     return 'The assertion "lost" needs a request that writes.';
   }
   const totalMs = drill.steadyMs + lastEndMs(steps) + drill.recoveryMs;

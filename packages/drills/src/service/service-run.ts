@@ -31,6 +31,7 @@ import { withRoutes } from "./program-routes.ts";
 import { TrafficProgram } from "./program-traffic.ts";
 import type { RateChoice } from "./rate-choice.ts";
 import { callsInGaps, readItems, type ItemReaderDeps } from "./read-items.ts";
+import { hasVerification } from "./service-drill.ts";
 import { warmUp } from "./warm-up.ts";
 
 export interface ServiceRunSpec {
@@ -115,7 +116,7 @@ export class ServiceRun {
     const onAcknowledged = (request: Acknowledged) => this.#noteAcknowledged(request, traffic.readAfterWritePercent);
     this.#generator =
       new Generator({ clock, evidence, send, secrets, environment, isSticky, onAcknowledged }, traffic, seed);
-    if (traffic.requests.every(({ verify }) => verify === undefined)) return;
+    if (!hasVerification({ traffic })) return;
     // A user with a sticky session never meets the other instances.
     const instances = isSticky === true ? [] : this.#serving.map(({ name }) => name);
     this.#verifier = new Verifier({ clock, evidence, secrets, instances, timeoutMs: traffic.timeoutMs, ending });

@@ -58,8 +58,10 @@ export interface HostedInstance extends Closable {
 
 /** The targets of the load balancer. */
 export interface Targets
-  extends Pick<BalancerServerDeps, "route" | "upstreamOf" | "listenHost">,
+  extends Pick<BalancerServerDeps, "upstreamOf" | "listenHost">,
   Pick<Deployment, "inject" | "close" | "findGap" | "instances" | "notes"> {
+  /** Chooses an instance of `program`, which is by default the service that gets the traffic. */
+  route(preferred?: string, program?: ServiceSpec): ReturnType<BalancerServerDeps["route"]>;
   start(ending: Ending, balancerPort: number): Promise<void>;
 }
 
@@ -108,7 +110,7 @@ export async function openInstances(
     throw error;
   }
   return {
-    route: (preferred) => fleet.balancerOf().route(preferred),
+    route: (preferred, program) => fleet.balancerOf(program).route(preferred),
     start: (ending) => fleet.start(ending, host.awaitsBackends),
     inject: (fault) => fleet.inject(fault), instances: () => fleet.results,
     notes: () => [...gateways.notes(), ...(otherStatus === undefined ? [] : [

@@ -72,7 +72,7 @@ export class Journey {
     if (step?.request.verify === undefined) return undefined;
     const needed = placeholdersOf(step.request.verify);
     return this.#sender.verifiable(this.#session, step,
-      new Map([...this.values].filter(([name]) => needed.includes(name))));
+      { fresh: this.fresh, values: new Map([...this.values].filter(([name]) => needed.includes(name))) });
   }
 
   /** Goes on to the next step, if an attempt of this one has succeeded. Returns whether one has. */

@@ -12,7 +12,6 @@ import { freshValueOf } from "./fresh-values.ts";
 import { Journey, type JourneyPlan } from "./journey.ts";
 import { Login } from "./login.ts";
 import { arrivalNames, environmentPrefix, placeholdersOf, type Values } from "./placeholders.ts";
-import { isCredentialName } from "./secrets.ts";
 import { Sender, type Attempt, type SenderDeps, type Verifiable } from "./sender.ts";
 import { Session } from "./session.ts";
 
@@ -99,8 +98,9 @@ export class Player {
   firstArrivals(): readonly Verifiable[] {
     return this.journeys.flatMap((plan, position) => plan.steps.filter(({ request }) => request.verify).map((step) => {
       const given = this.#arrivals.valuesOf(position, 0, new Map());
-      const values = new Map([...given, ...this.#freshOf(plan, given)]);
-      return this.#sender.verifiable(this.#sessions[0] as Session, step, values);
+      const fresh = this.#freshOf(plan, given);
+      const values = new Map([...given, ...fresh]);
+      return this.#sender.verifiable(this.#sessions[0] as Session, step, { values, fresh });
     }));
   }
 
@@ -115,7 +115,7 @@ export class Player {
     const fresh = new Map([...given].filter(([name]) => arrivalNames.includes(name)));
     for (const [name, spec] of Object.entries(plan.fresh)) {
       const value = freshValueOf(spec, createSeededRandom(`${String(given.get("id"))} ${name}`));
-      if (spec.form === "password" || isCredentialName(name)) this.#deps.secrets.add(String(value));
+      if (this.#sender.secretNames.has(name)) this.#deps.secrets.add(String(value));
       fresh.set(name, value);
     }
     return fresh;

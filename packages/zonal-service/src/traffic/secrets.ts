@@ -88,9 +88,14 @@ export class Secrets {
     this.#latest[position] = secret;
     if (oldest === undefined) return;
     this.#secretByText.delete(oldest.text);
-    this.#secretsByKey.get(keyOf(oldest.anchor))?.delete(oldest);
-    this.#secretsByStart.get(oldest.text.slice(0, lengthMin))?.delete(oldest);
+    forget(this.#secretsByKey, keyOf(oldest.anchor), oldest);
+    forget(this.#secretsByStart, oldest.text.slice(0, lengthMin), oldest);
   }
+}
+
+function forget<Key>(index: Map<Key, Set<Secret>>, key: Key, secret: Secret): void {
+  index.get(key)?.delete(secret);
+  if (index.get(key)?.size === 0) index.delete(key);
 }
 
 export function isPublicHeader(name: string): boolean {

@@ -43,6 +43,8 @@ export interface StepOptions {
 export interface Verifiable extends Step {
   readonly values: Values;
   readonly session: Session;
+  /** The placeholders whose values are unique to this user. */
+  readonly freshNames: readonly string[];
   /** Sends the verification, and logs in again if necessary. */
   verify(values: Values, options: Pick<StepOptions, "timeoutMs" | "instance">): Promise<Exchange>;
 }
@@ -99,19 +101,22 @@ export class Sender {
     return exchanges.map((exchange) => {
       const attempt = this.#judge(session, { ...sending, values: session.withLogin(values) }, exchange);
       const record: UserRequest = isVerified ? { ...attempt.record, hasVerification: true } : attempt.record;
-      for (const [name, value] of attempt.saved) session.saved.set(name, value);
+      for (const [name, value] of attempt.saved) session.save(name, value);
       if (attempt.isOk && !session.login.isAskedFor(exchange)) this.#served.add(request);
       session.login.note(record, this.#isRefused(session, request, values, exchange));
-      if (isRecorded) this.#deps.evidence.addRequest(record);
+      // A service rightly refuses the CSRF token of a session that has expired.
+      const isOutdated = record.status >= 400 && record.status < 500 &&
+        placeholdersOf(request).some((name) => this.secretNames.has(name) && session.isOutdated(name));
+      if (isRecorded && !isOutdated) this.#deps.evidence.addRequest(record);
       return { ...attempt, record };
     }).at(-1) as Attempt;
   }
 
-  verifiable(session: Session, step: Step, values: Values): Verifiable {
+  verifiable(session: Session, step: Step, { values, fresh }: { values: Values; fresh: Values }): Verifiable {
     const spec = step.request.verify as MessageSpec;
     this.#served.add(spec);
     return {
-      ...step, session, values,
+      ...step, session, values, freshNames: [...fresh.keys()],
       verify: async (all, { timeoutMs = this.#timeoutMs, instance }) =>
         (await this.#exchange(session, spec, all, { timeoutMs, instance })).at(-1) as Exchange,
     };
@@ -172,7 +177,9 @@ export class Sender {
       .filter((each) => !each.startsWith(environmentPrefix) && values.has(each))
       .map((each) => [String(values.get(each)), `{${each}}`] as const)
       .filter(([value]) => value.length >= identifierLengthMin));
-    const carried = identifiersOf(placeholdersOf(request));
+    const names = placeholdersOf(request);
+    // The token of a journey was stored before the step, and says nothing about the step's items.
+    const carried = identifiersOf(journey ? names.filter((each) => !this.secretNames.has(each)) : names);
     const older = [...session.login.saved.values(), ...session.inherited.values()].map(String);
     const common = [...carried].filter(([value, each]) => each === "{shared}" || older.includes(value))
       .map(([value]) => value);
@@ -182,7 +189,7 @@ export class Sender {
         placeholderByValue: carried, isRead: isReadingRequest(request),
         isIdempotent: hasIdempotencyKey(request, journey ? [...journey.fresh.keys()] : arrivalNames),
         // A response may show what an earlier step has sent.
-        knownByValue: journey && new Map([...identifiersOf([...journey.fresh.keys()]), ...carried]),
+        knownByValue: journey && identifiersOf([...journey.fresh.keys(), ...names]),
       }),
       ...(common.length > 0 && { common }), ...(journey && { journey: journey.number }),
     };

@@ -34,12 +34,23 @@ export class Session {
   login = new Login();
   /** The generation of the login whose values and cookies the session has. */
   #generation = 0;
+  readonly #generationByName = new Map<string, number>();
   #stickyByService = new Map<string | undefined, string>();
 
   constructor(deps: SessionDeps, user: number, isSticky: boolean) {
     this.#deps = deps;
     this.user = user;
     this.#isSticky = isSticky;
+  }
+
+  save(name: string, value: Value): void {
+    this.saved.set(name, value);
+    this.#generationByName.set(name, this.#generation);
+  }
+
+  /** Whether a request other than the login's has saved the value, under an earlier login. */
+  isOutdated(name: string): boolean {
+    return !this.login.saved.has(name) && (this.#generationByName.get(name) ?? Infinity) < this.#generation;
   }
 
   /** Takes over the values and the cookies of a login. */

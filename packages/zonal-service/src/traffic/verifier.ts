@@ -11,7 +11,7 @@ import { outcomeText, type HttpOutcome } from "./exchange.ts";
 import { withPlaceholders } from "./facts.ts";
 import type { Acknowledged } from "./generator.ts";
 import { sampleOf } from "./operations.ts";
-import { arrivalNames, fillJson, placeholdersIn, placeholdersOf, type Values } from "./placeholders.ts";
+import { fillJson, placeholdersIn, placeholdersOf, type Values } from "./placeholders.ts";
 import { bodyContains } from "./responses.ts";
 import type { Secrets } from "./secrets.ts";
 import type { Verifiable } from "./sender.ts";
@@ -113,9 +113,11 @@ export class Verifier {
   }
 
   /** The instance that has acknowledged a request comes last, because it may have it only in memory. */
-  #orderFor({ instance, arrival }: Acknowledged): readonly (string | undefined)[] {
+  #orderFor({ request, instance, arrival }: Acknowledged): readonly (string | undefined)[] {
     const { instances } = this.#deps;
-    if (instances.length === 0) return [undefined];
+    const isOtherService = request.verify?.to !== request.to ||
+      (request.to !== undefined && !instances.includes(instance ?? ""));
+    if (instances.length === 0 || isOtherService) return [undefined];
     const others = instances.filter((name) => name !== instance);
     const first = Math.floor(arrival / instances.length) % Math.max(1, others.length);
     return [...others.slice(first), ...others.slice(0, first), ...instances.filter((name) => name === instance)];
@@ -185,7 +187,9 @@ export class Verifier {
     return [{ began, ended, instance, status, answer, text }, outcome];
   }
 
-  #answerOf({ request, name, values: own }: Verifiable, values: Values, outcome: HttpOutcome): VerifyingRead["answer"] {
+  #answerOf(
+    { request, name, freshNames, values: own }: Verifiable, values: Values, outcome: HttpOutcome,
+  ): VerifyingRead["answer"] {
     const { statuses, contains } = request.verify as MessageSpec;
     const { status, failure, body } = outcome;
     if (failure !== null) return "no response";
@@ -193,7 +197,7 @@ export class Verifier {
       return inconclusive.includes(status) ? "no response" : status < 500 ? "missing" : "error";
     }
     if (contains === undefined || bodyContains(body, fillJson(contains, values))) return "kept";
-    const lacksOwnValue = placeholdersIn(contains).filter((each) => arrivalNames.includes(each) || each in request.save)
+    const lacksOwnValue = placeholdersIn(contains).filter((each) => each in request.save || freshNames.includes(each))
       .some((each) => !body.includes(String(values.get(each))));
     return lacksOwnValue || generalBody(body, own) === this.#absenceByName.get(name) ? "missing" : "different";
   }

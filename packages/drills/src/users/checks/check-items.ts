@@ -79,7 +79,8 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
       ? "no item contains a value of the requests or their responses"
       : "the requests have no unique value, such as {id}"]);
   }
-  const lagMs = lagOf(acknowledged.filter(({ last }) => last.ended < context.times.faultsBegan));
+  const lagMs = lagOf(acknowledged.filter((trace) => trace.last.ended < context.times.faultsBegan &&
+    (trace.last.journey === undefined || !traced.isOvertaken(trace))));
   const { states, unchecked } = usableStates(input, acknowledged, lagMs);
   const isSteady = ({ trace: { last, writes } }: ItemState): boolean =>
     Math.max(last.ended + lagMs, writes.at(-1)?.ended ?? 0) < context.times.faultsBegan && last.attempt === 1;
@@ -120,13 +121,16 @@ function usableStates(
 ): { readonly states: readonly ItemState[]; readonly unchecked: readonly string[] } {
   const expiring =
     new Set(evidence.descriptions.filter(({ timeToLive }) => timeToLive).map(({ TableName }) => TableName));
+  // A later step of the journey may have changed the items unseen.
+  const lastByJourney = new Map(traced.all.filter(({ last }) => last.journey).map(({ last }) => [last.journey, last]));
   const sorted = traces.map((trace) => {
     if (trace.values.length === 0) return "have no unique value";
     // Only the last attempt's response names its item, so a duplicate of an earlier one cannot be found.
     const isNamed = trace.values.some((value) => trace.last.sent?.includes(value));
     if (trace.attempts.length > 1 && !isNamed) return "were repeated, and sent no unique value such as {id}";
     if (traced.isOvertaken(trace)) return "were changed by later requests";
-    const span = { began: firstOf(trace).began, ended: trace.last.ended + lagMs };
+    const { ended } = lastByJourney.get(trace.last.journey) ?? trace.last;
+    const span = { began: firstOf(trace).began, ended: ended + lagMs };
     if (evidence.blindSpans.some((blind) => overlaps(blind, span))) return "came while writes were not recorded";
     const state = readState(trace);
     if (state === undefined) return "have an item that could not be read";

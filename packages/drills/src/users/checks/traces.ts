@@ -118,6 +118,16 @@ function overtakingOf(traces: readonly Trace[]): Traces["isOvertaken"] {
   const writingNames = new Set([...Map.groupBy(reads, ({ name }) => name)]
     .filter(([, own]) => own.filter(({ hasWritten }) => hasWritten).length >= writingShareMin * own.length)
     .map(([name]) => name));
-  return ({ uses, writes }) => uses.some(({ name, isRead, began }) =>
-    (isRead !== true || writingNames.has(name)) && (writes.at(-1)?.began ?? -Infinity) >= began);
+  const changed = changedByLaterSteps(traces);
+  return (trace) => changed.has(trace) || trace.uses.some(({ name, isRead, began }) =>
+    (isRead !== true || writingNames.has(name)) && (trace.writes.at(-1)?.began ?? -Infinity) >= began);
+}
+
+/** A later step of a journey needs none of a request's values to change its items, because a cookie names the user. */
+function changedByLaterSteps(traces: readonly Trace[]): ReadonlySet<Trace> {
+  const journeys = Map.groupBy(traces.filter(({ last }) => last.journey !== undefined), ({ last }) => last.journey);
+  return new Set([...journeys.values()].flatMap((steps) => steps.slice(0, -1).filter(({ items, last }, position) => {
+    const since = Math.max(last.ended, firstOf(steps[position + 1] as Trace).began - clockErrorMs);
+    return [...items.values()].some(({ writes }) => (writes.at(-1)?.began ?? -Infinity) >= since);
+  })));
 }

@@ -1,7 +1,7 @@
 // The sentences about a service's users that the text, HTML and JUnit reports and the console share.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
-import { isGenerated, isReadingMethod } from "@azimuth/zonal-service/spec.ts";
+import { allRequestsOf, isGenerated, isReadingRequest } from "@azimuth/zonal-service/spec.ts";
 import { listText } from "../../compare/comparison.ts";
 import type { DrillVerdict } from "../../drill-verdict.ts";
 import { assumptionText, sparedText } from "./assumptions.ts";
@@ -145,8 +145,8 @@ function lostLines({ drill }: DrillVerdict, users: UsersSummary): readonly Summa
     const traced = checks.reduce((sum, { subject, checked }) => sum + (subject === "items" ? checked : 0), 0);
     const text = `None of ${traced} acknowledged requests whose items were traced.${redirects}`;
     if (traced > 0) return [{ label: "Lost", text, tone: "good" }];
-    const requests = drill.traffic !== undefined && isGenerated(drill.traffic) ? drill.traffic.requests : undefined;
-    const reason = requests?.every(({ method }) => isReadingMethod(method)) ? "the traffic only reads"
+    const requests = drill.traffic && isGenerated(drill.traffic) ? allRequestsOf(drill.traffic) : undefined;
+    const reason = requests?.every(isReadingRequest) ? "the traffic only reads"
       : `no item was traced${requests === undefined ? "" : ", and no request has `verify`"}`;
     return hasVerification(drill) ? []
       : [{ label: "Lost", text: `Not checked, because ${reason}.${redirects}`, tone: "open" }];

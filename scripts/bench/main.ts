@@ -19,6 +19,7 @@
 //   npm run bench -- --suite [--rounds 6] [--only in-memory,dyn]   a test suite's costs: start, memory, a test, reset
 //   npm run bench -- --search                                a fault search as a multiple of its test suite
 //   npm run bench -- --service [--rounds 6] [--seconds 3]    a drill's load balancer beside HAProxy
+//   npm run bench -- --drill [--against COMMIT] [--rounds 3]   the CPU time of a drill of the example shop
 //   npm run bench -- --long-drill                            the cost of judging 10,000 and 100,000 requests
 //
 // The systems run side by side and take turns, operation by operation and round by round, so that other load on the
@@ -82,6 +83,7 @@ const flagTypes = {
   search: { type: "boolean", default: false },
   suite: { type: "boolean", default: false },
   service: { type: "boolean", default: false },
+  drill: { type: "boolean", default: false },
   "long-drill": { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text, repair: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
@@ -194,6 +196,7 @@ async function bench(): Promise<void> {
   say(`on Node ${process.versions.node}`);
   if (flags.start) return reportStart();
   if (flags.failover !== undefined) return reportFailover();
+  if (flags.drill) return reportDrill();
   if (flags.suite) return reportSuite();
   if (flags.search) return (await import("./suite/search-cost.ts")).measureSearchCost(directory);
   if (flags["long-drill"]) return (await import("./service/long-drill.ts")).measureLongDrill(directory, say);
@@ -323,6 +326,14 @@ async function reportStart(): Promise<void> {
   const checkouts = [workingTree, ...await installedCommits()];
   const withEtcd = chosenSystems.includes("etcd");
   await measureStart({ checkouts, withEtcd, rounds, directory, say, isInterrupted: () => interrupted });
+}
+
+async function reportDrill(): Promise<void> {
+  const { measureDrillCost } = await import("./service/drill-cost.ts");
+  await measureDrillCost({
+    checkouts: [workingTree, ...await installedCommits()], rounds: numberOf("rounds", flags.quick ? 1 : 3),
+    directory, say, isInterrupted: () => interrupted,
+  });
 }
 
 async function installedCommits(): Promise<{ label: string; root: string }[]> {

@@ -48,8 +48,8 @@ export interface Child {
   stop(): Promise<void>;
 }
 
-export function startChild(command: string, words: readonly string[]): Child {
-  const child = spawn(command, [...words], { stdio: ["ignore", "pipe", "pipe"], detached: true });
+export function startChild(command: string, words: readonly string[], cwd?: string): Child {
+  const child = spawn(command, [...words], { cwd, stdio: ["ignore", "pipe", "pipe"], detached: true });
   let output = "";
   const keep = (chunk: Buffer): void => {
     output = (output + chunk.toString()).slice(-4000);

@@ -4,8 +4,9 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { gunzipSync } from "node:zlib";
 import { root } from "../../scripts/source-files.ts";
-import { runAll } from "./drill-command.ts";
+import { runAll, runCommand } from "./drill-command.ts";
 
 const reports = mkdtempSync(join(tmpdir(), "azimuth-all-"));
 after(() => rmSync(reports, { recursive: true, force: true }));
@@ -35,6 +36,20 @@ test("a problem is listed at its line, rechecked by its number, and accepted", {
   const again = await runAll(root, [...flawed, "--only", "errors"]);
   assert.equal(again.code, 0, again.output);
   assert.deepEqual(readReport().problems.map(({ key, isAccepted }) => [key, isAccepted]), [[problem?.key, true]]);
+});
+
+test("a route that lists a growing table gets a verdict, which `drill judge` repeats", { timeout: 400_000 }, async () => {
+  const { code, output } = await runAll(join(root, "packages/drills/test/recording/programs"), [
+    "--no-auth", "--tables", "table.json", "--setup", "node growing-list.mjs fill", "--service", "node growing-list.mjs",
+    "--ready", "/health", "--request", "GET /things", "--request", "PUT /things/{id}", "--verify", "GET /things/{id}",
+    "--only", "lost-responses", "--reports", reports,
+  ]);
+  assert.equal(code, 0, output);
+  const history = join(reports, "all", "lost-responses.history.gz");
+  assert.ok(gunzipSync(readFileSync(history)).length < 5e6, "the history has none of the lists");
+  const judged = await runCommand(["drill", "judge"], history, { folder: reports, where: [] });
+  assert.equal(judged.code, 0, judged.output);
+  assert.match(judged.output, /^lost-responses: passed/m);
 });
 
 test("a recheck without a report is refused", async () => {

@@ -53,7 +53,7 @@ export function runAll(folder: string, words: readonly string[]): Promise<Omit<D
   return runCommand(["drill"], "all", { folder, where: ["--in-memory", ...words] });
 }
 
-async function runCommand(command: readonly string[], drill: string, { folder, where, environment }: DrillPlace): Promise<DrillRun> {
+export async function runCommand(command: readonly string[], drill: string, { folder, where, environment }: DrillPlace): Promise<DrillRun> {
   const program = join(root, "packages", "cli", "bin", "azimuth.js");
   const child = spawn(process.execPath, [program, ...command, drill, ...where], {
     // eslint-disable-next-line node/no-process-env

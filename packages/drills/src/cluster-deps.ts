@@ -4,7 +4,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import type { CapacityReport } from "@azimuth/operator/capacity-report.ts";
-import { collectRequests, keepRequests } from "@azimuth/operator/collect-requests.ts";
+import { collectRequests, keepRequests, type RecordSources } from "@azimuth/operator/collect-requests.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
@@ -28,7 +28,7 @@ export interface OutsideDeps {
   readonly listOutsideFaults?: DrillDeps["listOutsideFaults"];
 }
 
-export type ReachableCluster = Omit<Sources, "timeoutMs">;
+export type ReachableCluster = Omit<Sources, "timeoutMs"> & Pick<RecordSources, "omitsLongPages">;
 
 const actionTimeoutMs = 30_000;
 const readTimeoutMs = 10_000;
@@ -94,7 +94,8 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
     faults: () => callApi("faults"),
     heal: () => callApi("heal", {}),
     keepRequests: async (forMs) => injectedIn(await callApi("record", { forMs })).problems,
-    readRequests: async (after) => listAt((await callApi("record", { after })).body, "records") as RecordedRequests[],
+    readRequests: async (after) =>
+      listAt((await callApi("record", { after, pages: "short" })).body, "records") as RecordedRequests[],
     async readUsage() {
       const [capacity, { body: status }] = await Promise.all([callApi("capacity"), callApi("status")]);
       // The console reports only the first region.

@@ -1,6 +1,7 @@
 // Determines where this code is installed and how each program is started there. In a checkout the sources are
 // TypeScript and run on the pinned version of Node.js. The npm package has the same code compiled for older versions
 // (scripts/package/build.mjs).
+import nodeModule from "node:module";
 import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 
@@ -36,7 +37,10 @@ const heapFlags = [
  * on thousands of functions than their code saves. The flag needs the middle compiler, which older versions lack.
  */
 export function optimizeOnlyHotCode(): void {
-  if (nodeVersion === heapFlagsKnownThrough) setFlagsFromString("--invocation-count-for-turbofan=60000");
+  if (nodeVersion !== heapFlagsKnownThrough) return;
+  // Code that is cached after a change of flags would be rejected at the next start.
+  (nodeModule as { flushCompileCache?(): void }).flushCompileCache?.();
+  setFlagsFromString("--invocation-count-for-turbofan=60000");
 }
 
 /** The sources of the programs that are not services. */

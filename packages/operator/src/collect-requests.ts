@@ -8,6 +8,8 @@ import type { BriefRequests, RecordDetail, RecordedRequests } from "./request-re
 export interface RecordSources {
   readonly routers: readonly Pick<Member, "name" | "http">[];
   readonly timeoutMs: number;
+  /** Whether long responses to queries and scans of tables are left out. No verdict depends on their items. */
+  readonly omitsLongPages?: boolean;
 }
 
 /** The page size. A router may return fewer records, and the rest on the next call. */
@@ -17,7 +19,7 @@ export const requestsMax = 10_000;
 export function collectRequests(
   fetchJson: FetchJson, sources: RecordSources, after: Readonly<Record<string, number>>, limit = requestsMax,
 ): Promise<readonly RecordedRequests[]> {
-  return collect(fetchJson, sources, after, `limit=${limit}`);
+  return collect(fetchJson, sources, after, `limit=${limit}${sources.omitsLongPages ? "&pages=short" : ""}`);
 }
 
 /** Like `collectRequests`, in the brief form. */

@@ -4,6 +4,7 @@
 //
 //   GET  /requests?after=17&limit=1000        → RecordedRequests: the records after number 17, in order. There may be
 //                                               more: repeat the call with the last number
+//   GET  /requests?after=17&pages=short       → the same without the long responses to queries and scans of tables
 //   GET  /requests?after=17&brief=true        → BriefRequests: the same without keys and bodies, for statistics
 //   POST /requests?detail=full&forMs=60000    records whole requests and responses for that long (a minute by default,
 //                                               an hour at most), then returns to the router's configured detail

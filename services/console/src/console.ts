@@ -229,7 +229,7 @@ async function serveHeat(
 
 /** Serves request records to a drill that runs on another host and can reach only this console. */
 async function serveRecords(fetchJson: FetchJson, sources: RecordSources, body: unknown): Promise<HttpReply> {
-  const { after, forMs, arrivalsAfter, backlogs } = (body ?? {}) as Readonly<Record<string, unknown>>;
+  const { after, forMs, arrivalsAfter, backlogs, pages } = (body ?? {}) as Readonly<Record<string, unknown>>;
   if (backlogs === true) return { status: 200, body: { reports: await collectBacklogs(fetchJson, sources) } };
   if (typeof arrivalsAfter === "object" && arrivalsAfter !== null) {
     const arrivals = await collectArrivals(fetchJson, sources, arrivalsAfter as Readonly<Record<string, number>>);
@@ -239,7 +239,8 @@ async function serveRecords(fetchJson: FetchJson, sources: RecordSources, body: 
     return { status: 200, body: { problems: await keepRequests(fetchJson, sources, "full", forMs) } };
   }
   if (typeof after !== "object" || after === null) return failure(400, 'Expected { "after": { "router-1": 17 } }.');
-  const records = await collectRequests(fetchJson, sources, after as Readonly<Record<string, number>>);
+  const chosen = { ...sources, omitsLongPages: pages === "short" };
+  const records = await collectRequests(fetchJson, chosen, after as Readonly<Record<string, number>>);
   return { status: 200, body: { records: records.map((page) => limitPage(page, records.length)) } };
 }
 

@@ -7,6 +7,7 @@ import type { RecordDetail, RecordedRequests } from "@azimuth/operator/request-r
 import { keysOf, keyText } from "../src/record/item-keys.ts";
 import { createRequestState, type RequestState } from "../src/record/request-state.ts";
 import { recordRoutes } from "../src/record/record-routes.ts";
+import { withoutLongPage } from "../src/record/recorded-request.ts";
 import { Recorder, type RecordLimits } from "../src/record/recorder.ts";
 import { definitions } from "./scripted-nodes.ts";
 
@@ -192,4 +193,17 @@ test("a request of more than 400 KB is recorded, and one of more than 2 MB is ma
   for (const ids of ["ab", "abcdef"]) note("BatchWriteItem", { RequestItems: { users: [...ids].map(large) } });
   assert.deepEqual(recorder.read(0, 2).requests.map(({ input, isOversized }) => [typeof input, isOversized]),
     [["string", undefined], ["undefined", true]]);
+});
+
+test("a reader can do without the long pages of tables, and still learns whether another follows", () => {
+  const { recorder, note } = startRecorder("full");
+  note("Scan", { TableName: "users" });
+  const scan = recorder.read(0, 1).requests[0]!;
+  const end = { LastEvaluatedKey: put.Item, Count: 1_000 };
+  const long = { ...scan, output: JSON.stringify({ Items: Array(1_000).fill(put.Item), ...end }) };
+  const { output, pageEnd } = withoutLongPage(long);
+  assert.deepEqual([output, pageEnd], [undefined, JSON.stringify(end)]);
+  for (const kept of [scan, { ...long, input: '{"IndexName":"byName"}' }, { ...long, operation: "BatchGetItem" }]) {
+    assert.equal(withoutLongPage(kept), kept);
+  }
 });

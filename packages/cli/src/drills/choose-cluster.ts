@@ -1,6 +1,5 @@
 // Chooses the cluster of a drill: the one that is named or running, or else a temporary one.
 import type { Drill } from "@azimuth/drills/drill.ts";
-import { optimizeOnlyHotCode } from "@azimuth/local-cluster/installation.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
@@ -32,6 +31,12 @@ export async function isRunning(directory: string): Promise<boolean> {
   return reply.kind !== "unreachable" && stringAt(reply.body, "run") === cluster.run;
 }
 
+/** Keeps the data of a temporary cluster in memory, which saves CPU time and waits for disks. */
+export function inMemory<Command extends ClusterChoice>(command: Command): Command {
+  const { options = {}, isTyped = false } = command.start ?? {};
+  return { ...command, start: { options: { inMemory: true, ...options }, isTyped } };
+}
+
 /** Calls `work` with the command for the chosen cluster, and returns its exit code. */
 export async function onSomeCluster<Command extends ClusterChoice>(
   context: CommandContext, drill: Drill, command: Command, work: (command: Command) => Promise<number>,
@@ -41,7 +46,6 @@ export async function onSomeCluster<Command extends ClusterChoice>(
   if (isNamed && isTyped) {
     throw new CommandError("A start option such as --tables needs a temporary cluster, but another one is named.");
   }
-  if (drill.service !== undefined) optimizeOnlyHotCode();
   // Without traffic of its own, a drill watches an application that already has a cluster.
   const hasTraffic = (drill.load ?? drill.run ?? drill.service?.run) !== undefined;
   if (isNamed || !hasTraffic || (!isTyped && await isRunning(context.invocation.defaultData))) return work(command);

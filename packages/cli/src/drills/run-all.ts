@@ -24,7 +24,7 @@ import type { CommandContext } from "../context.ts";
 import { pathInRepository } from "../real-repository.ts";
 import { quoteWord } from "../shell.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
-import { onSomeCluster } from "./choose-cluster.ts";
+import { onSomeCluster, inMemory } from "./choose-cluster.ts";
 import { findServiceDrill, readScenario } from "./drill-files.ts";
 import { accept, findEarlier, readAccepted } from "./earlier-problems.ts";
 import { ScenarioPublisher } from "./publish-scenarios.ts";
@@ -59,7 +59,7 @@ export async function runAll(context: CommandContext, given: RunAll): Promise<nu
     accept(context, given.accept.map((name) => findEarlier(context, name, given.reports).problem), given.acceptedFile);
     return 0;
   }
-  const plan = planAll(context, await inComposeProject(context, given));
+  const plan = planAll(context, inMemory(await inComposeProject(context, given)));
   const replacement = (cluster: OpenedCluster) => runAndReport(context, cluster, plan);
   return onSomeCluster(context, plan.drill, plan.command, (own) => runOnce(context, plan.drill, own, { replacement }));
 }

@@ -30,6 +30,7 @@ import { hostService, type ContainerOptions } from "./host-service.ts";
 import { connect } from "../cluster/cluster-client.ts";
 import { findComposeService, withComposeService } from "../compose/compose-service.ts";
 import { findService, remoteService } from "../find-service.ts";
+import { optimizeOnlyHotCode } from "@azimuth/local-cluster/installation.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
 import { withKeptConnections } from "@azimuth/operator/http.ts";
@@ -125,6 +126,7 @@ export async function runOnce(
   }
   for (const program of programs) checkProgram(context, program, allowAws);
   const opened = await openDeps(context, command);
+  if (drill.service !== undefined) optimizeOnlyHotCode();
   // No data directory in this folder leads `azimuth status` to a temporary cluster.
   if (command.temporary !== undefined) {
     const { controlUrl: url } = command.temporary;
@@ -247,7 +249,7 @@ async function openDeps(context: CommandContext, { where, temporary }: ClusterCh
   }
   const login = cluster.inherited?.hasLogin ? environment["AZIMUTH_LOGIN"]
     : cluster.tls?.isStrict ? makeLogin(tlsFolder(directory)) : undefined;
-  const deps = depsOfCluster(own, cluster, findService(invocation, environment, where));
+  const deps = depsOfCluster(own, { ...cluster, omitsLongPages: true }, findService(invocation, environment, where));
   return { deps, console: { url: cluster.console, login } };
 }
 

@@ -35,7 +35,7 @@ export function findStaleReads(traffic: Traffic): readonly Finding[] {
 
 function isEventual({ request, range, parts }: ParsedRequest): boolean {
   if (request.status !== 200 || request.output === undefined) return false;
-  if (range !== undefined) return !range.consistent;
+  if (range !== undefined) return !range.consistent && range.indexId !== undefined;
   return request.operation === "GetItem" && parts[0]?.command["consistent"] === false;
 }
 
@@ -43,10 +43,11 @@ function detect(read: ParsedRequest, own: ReadonlySet<string>, traffic: Traffic)
   const { items } = traffic;
   const { range, parts } = read;
   const candidates = range === undefined ? parts.map(({ item }) => item).filter((item) => own.has(item)) : own;
+  const seen = readSeen(read);
   for (const item of candidates) {
     const history = items.get(item) as ItemHistory;
     if (range !== undefined && !isInIndex(history, range)) continue;
-    const write = missedWrite(read, history);
+    const write = missedWrite(read, history, seen);
     if (write !== undefined) return findDuplicate(read, write, traffic) ?? describe(read, write);
   }
   return undefined;
@@ -57,7 +58,7 @@ function isInIndex({ writes: [write] }: ItemHistory, { indexId }: RangeReadComma
 }
 
 /** Returns the client's last write before the read, if the read shows neither it nor a later one. */
-function missedWrite(read: ParsedRequest, { writes }: ItemHistory): ItemWrite | undefined {
+function missedWrite(read: ParsedRequest, { writes }: ItemHistory, seenOf: SeenOf): ItemWrite | undefined {
   const { began, ended, client } = read.request;
   const earlier = writes.filter(({ request }) => request.began < ended);
   const at = earlier.findLastIndex(({ request, isCertain }) =>
@@ -67,7 +68,7 @@ function missedWrite(read: ParsedRequest, { writes }: ItemHistory): ItemWrite | 
   const since = earlier.slice(at);
   const wanted = since.map(({ after, part }) => after === undefined ? undefined : expectedOf(read, after, part.table));
   if (wanted.some((shown) => shown === undefined)) return undefined;
-  const seen = seenIn(read, write);
+  const seen = seenOf(write);
   return seen === undefined || wanted.includes(seen) ? undefined : write;
 }
 
@@ -102,20 +103,25 @@ function entryIn(
 }
 
 /** Returns the written item as the response has it, or undefined if it may be on a later page. */
-function seenIn({ plan, request, range }: ParsedRequest, { part }: ItemWrite): ItemText | undefined {
+type SeenOf = (write: ItemWrite) => ItemText | undefined;
+
+/** Parses a response once, because a page is searched for every item that its client has written. */
+function readSeen({ plan, request }: ParsedRequest): SeenOf {
   const response = JSON.parse(request.output as string) as {
     readonly Item?: JsonObject; readonly Items?: readonly JsonObject[]; readonly LastEvaluatedKey?: object;
     readonly NextToken?: string;
   };
-  if (plan.kind === "point-read") return itemText(response.Item);
-  const isOfIndex = part.table.indexes?.some(({ indexId }) => indexId === range?.indexId) ?? false;
-  if (!isOfIndex || response.Items === undefined) return undefined;
-  const key = JSON.parse(part.key === "" ? "{}" : part.key) as JsonObject;
-  const names = keyNames(part.table.key);
-  const found = response.Items.find((item) =>
-    names.every((name) => JSON.stringify(item[name]) === JSON.stringify(key[name])));
-  if (found !== undefined) return itemText(found);
-  return response.LastEvaluatedKey === undefined && response.NextToken === undefined ? itemText(null) : undefined;
+  if (plan.kind === "point-read") return () => itemText(response.Item);
+  const { Items, LastEvaluatedKey, NextToken } = response;
+  let itemByKey: ReadonlyMap<string, JsonObject> | undefined;
+  return ({ part }) => {
+    if (Items === undefined) return undefined;
+    const keyOf = (item: JsonObject): string => JSON.stringify(keyNames(part.table.key).map((name) => item[name]));
+    itemByKey ??= new Map(Items.map((item) => [keyOf(item), item]));
+    const found = itemByKey.get(keyOf(JSON.parse(part.key === "" ? "{}" : part.key) as JsonObject));
+    if (found !== undefined) return itemText(found);
+    return LastEvaluatedKey === undefined && NextToken === undefined ? itemText(null) : undefined;
+  };
 }
 
 function describe({ request, range }: ParsedRequest, write: ItemWrite): Finding {

@@ -266,7 +266,7 @@ function describeUntracked(segments: readonly Traffic[]): readonly string[] {
 
 function describeOmittedPages(segments: readonly Traffic[]): readonly string[] {
   const { length } = segments.flatMap(({ requests }) => requests)
-    .filter(({ range, request }) => range?.consistent === false && request.output === undefined);
+    .filter(({ range, request }) => range?.indexId !== undefined && !range.consistent && request.output === undefined);
   return length === 0 ? [] : [`Pages of more than 400 KB were not checked for stale reads (${length} in all).`];
 }
 

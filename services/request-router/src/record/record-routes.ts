@@ -5,6 +5,7 @@ import type { AdminResponse, AdminRoutes } from "@azimuth/foundation/admin-serve
 import type { ReplicationReport } from "@azimuth/operator/replication-report.ts";
 import { limitPage, recordDetails } from "@azimuth/operator/request-record.ts";
 import type { ArrivalLog } from "./arrival-log.ts";
+import { withoutLongPage } from "./recorded-request.ts";
 import type { Recorder } from "./recorder.ts";
 import { traceRoutes } from "./trace-routes.ts";
 
@@ -23,8 +24,10 @@ export function recordRoutes(recorder: Recorder): AdminRoutes {
         return badRequest(`Give a request number and a limit of at most ${limitMax}: GET ` +
           `/requests?after=17&limit=1000`);
       }
-      const isBrief = query.get("brief") === "true";
-      return { status: 200, json: isBrief ? recorder.readBrief(after, limit) : limitPage(recorder.read(after, limit)) };
+      if (query.get("brief") === "true") return { status: 200, json: recorder.readBrief(after, limit) };
+      const page = recorder.read(after, limit);
+      const requests = query.get("pages") === "short" ? page.requests.map(withoutLongPage) : page.requests;
+      return { status: 200, json: limitPage({ ...page, requests }) };
     },
     "POST /requests": ({ query }) => {
       const detail = recordDetails.find((each) => each === query.get("detail"));

@@ -68,6 +68,8 @@ interface Documents {
 const documentBytesMax = 2 * 1024 * 1024;
 /** The same for the response to a query or scan, whose items no finding depends on. */
 const pageBytesMax = 400 * 1024;
+/** The size from which a reader may do without the page of a table. */
+const shortPageBytesMax = 8 * 1024;
 /** The approximate size of a recorded request without its keys and bodies. */
 const outlineBytes = 700;
 /** The same for the versions of one write. */
@@ -123,6 +125,15 @@ function documentsOf(input: Buffer, inputEncoding: OptionalText, output: string 
     isOversized: input.length > documentBytesMax || (omitsOutput && !isPage),
     pageEnd: omitsOutput ? pageEndOf(String(output)) : undefined,
   };
+}
+
+/** Omits a long page of a table, because a service may list all items for each user. Drills check those of indexes. */
+export function withoutLongPage(record: RequestRecord): RequestRecord {
+  if ((record.output?.length ?? 0) <= shortPageBytesMax) return record;
+  const { output = "", ...rest } = record;
+  if (!/^(Query|Scan)$/.test(rest.operation) || rest.input?.includes('"IndexName"') !== false) return record;
+  const pageEnd = pageEndOf(output);
+  return pageEnd === undefined ? rest : { ...rest, pageEnd };
 }
 
 /**

@@ -8,6 +8,7 @@ import type { InjectedFault } from "./instances/fleet.ts";
 import type { InstanceResult } from "./instances/instance.ts";
 import type { Placement } from "./instances/placement.ts";
 import type { CpuTimes } from "./machine-load.ts";
+import type { Interception } from "./network/interception.ts";
 import type { ServiceSpec } from "./spec.ts";
 import type { Exchange, SendRequest } from "./traffic/exchange.ts";
 
@@ -26,6 +27,8 @@ export interface DeploymentRequest {
    * ended.
    */
   onRequest(headers: Readonly<Record<string, string>>): (exchange: Exchange) => void;
+  /** While it returns an interception, that gets the instances' DynamoDB calls, and the evidence does not. */
+  readonly currentInterception?: (() => Interception | undefined) | undefined;
   /** Whether instances that are already running start anew. */
   readonly isRestart?: boolean;
   /** Is told if another process has taken over the instances' containers. */

@@ -42,6 +42,7 @@ export class KeptService {
     const deployment = (this.#deployment ??= await (this.#deps.openDeployment as OpenDeployment)({
       ...request, isRestart: this.#isRestart, report: (message) => this.#request?.report(message),
       onRequest: (headers) => this.#request?.onRequest(headers) ?? (() => {}),
+      currentInterception: () => this.#request?.currentInterception?.(),
     }));
     const before = this.#hasStarted ? deployment.instances() : [];
     return {

@@ -123,7 +123,7 @@ export async function openInstances(
 
 /** Adds all that must be closed to `opened`. */
 async function wire(
-  { clock, random, target: cluster }: NetworkDeps, { evidence }: DeploymentRequest,
+  { clock, random, target: cluster }: NetworkDeps, { evidence, currentInterception }: DeploymentRequest,
   { host, fleet, gateways, instance, opened }: {
     host: InstanceHost; fleet: Fleet; gateways: Gateways; instance: Placement; opened: Closable[];
   },
@@ -134,7 +134,7 @@ async function wire(
     const back = { clock, random, link: fleet.linkOf(instance, { kind: "database", region }) };
     linkPortByRegion.set(region, keep(await openLink(back, () => connectTo(new URL(cluster.endpoint)))).port);
   }
-  const relay = keep(await openRelay(evidence, instance, linkPortByRegion, host));
+  const relay = keep(await openRelay(evidence, instance, linkPortByRegion, { ...host, currentInterception }));
   const hosted = keep(await host.open(instance, relay.port, await gateways.openFor(instance)));
   const front =
     keep(await openLink({ clock, random, link: fleet.linkOf(instance, { kind: "users" }) }, hosted.connect));

@@ -6,12 +6,19 @@ import { connect, createServer as createTcpServer, type Socket } from "node:net"
 import { instanceHeader } from "@azimuth/faults/instance-header.ts";
 import { Agent, createServer } from "@azimuth/foundation/real-http.ts";
 import { joinSockets, listen, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
+import type { DeploymentRequest } from "../deployment.ts";
 import type { ServiceEvidence } from "../evidence.ts";
 import type { Placement } from "../instances/placement.ts";
 import { originHeader, type CallStacks } from "./call-stacks.ts";
 import { ConnectionQueue } from "./real-connection-queue.ts";
 import { watchAcceptQueue } from "./real-accept-queue.ts";
+import { intercept } from "./real-interception.ts";
 import { forward } from "./real-proxy.ts";
+
+interface RelayOptions extends Pick<DeploymentRequest, "currentInterception"> {
+  readonly listenHost: string;
+  readonly stacks?: CallStacks;
+}
 
 const signedRegion = /\/\d{8}\/([\w-]+)\/[\w-]+\/aws4_request/;
 const errorType = /"__type"\s*:\s*"(?:[^"#]*#)?(\w+)/;
@@ -26,7 +33,7 @@ const queue = new ConnectionQueue();
 /** `linkPortByRegion` has the port of the instance's link to each region. */
 export function openRelay(
   evidence: ServiceEvidence, instance: Placement, linkPortByRegion: ReadonlyMap<string, number>,
-  { listenHost, stacks }: { readonly listenHost: string; readonly stacks?: CallStacks },
+  { listenHost, stacks, currentInterception }: RelayOptions,
 ): Promise<Listener> {
   const ownPort = linkPortByRegion.get(instance.region) as number;
   const agentBySocket = new WeakMap<Socket, HttpAgent>();
@@ -39,6 +46,11 @@ export function openRelay(
     const origin = headers[originHeader];
     const stack = typeof origin === "string" ? stacks?.read(origin) : undefined;
     if (!headers.authorization?.includes(originHeader)) delete headers[originHeader];
+    const interception = service.startsWith("DynamoDB_") ? currentInterception?.() : undefined;
+    if (interception !== undefined) {
+      const upstream = { port, agent: agentBySocket.get(socket) };
+      return void intercept(request, response, { interception, upstream, instance: instance.name, operation, stack });
+    }
     const invocation = invocationId.exec(String(headers["amz-sdk-invocation-id"] ?? ""))?.[0];
     forward(request, response, {
       target: new URL(`http://127.0.0.1:${port}`), agent: agentBySocket.get(socket) as HttpAgent, queue,

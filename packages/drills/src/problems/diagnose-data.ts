@@ -1,10 +1,8 @@
 // Finds the cause of a wrong response or of wrong items in the calls of the requests that had them. Each type of
 // symptom has its rules, and the first that applies to a request decides. A rule names only what it has seen, and the
 // last one says what is known.
-import { canonical, keyOf, type Item } from "@azimuth/harness/data/item.ts";
-import {
-  lostUpdateFix, ownConditionFix, retriedDeleteFix, retriedUpdateFix, staleIndexFix, unprocessedFix,
-} from "@azimuth/problems/advice/fixes.ts";
+import type { Item } from "@azimuth/harness/data/item.ts";
+import { lostUpdateFix } from "@azimuth/problems/advice/fixes.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { RouteFindingType } from "../findings/finding.ts";
@@ -14,6 +12,7 @@ import type { ProgramCall } from "../users/program-calls.ts";
 import type { Served } from "../users/request-calls.ts";
 import { wasApplied } from "../verdict/calls.ts";
 import { findStoppedReader, findStoppedWorker } from "./background-work.ts";
+import { causes, isAccumulating } from "./diagnoses.ts";
 import type { Diagnosis } from "./problem-kinds.ts";
 
 export interface DiagnosedSymptom {
@@ -36,13 +35,9 @@ interface Case extends DiagnosedInput {
 type DiagnosedInput = Omit<DiagnosedSymptom, "diagnosis"> & { readonly context: CheckContext };
 type Rule = (each: Case) => Diagnosis | undefined;
 
-/** The SDK's own token covers only its own retries. */
-export const requestIdText = "If users repeat the request, derive that token or id from the request's own id.";
-
 const casesMax = 20;
 /** A restart or a failed call may still show in a response after this time, as through a cache. */
 const earlierMs = 3_000;
-const accumulating = /(?<![#:\w])(ADD\s|list_append\s*\()|[+-]/i;
 const conditionErrors = /^(ConditionalCheckFailed|TransactionCanceled|DuplicateItem)Exception$/;
 
 const rulesByType: Readonly<Record<RouteFindingType, readonly [readonly Rule[], (each: Case) => Diagnosis]>> = {
@@ -93,11 +88,8 @@ function earlyAcknowledgement(each: Case): Diagnosis | undefined {
   const normal = requests.find(({ name, result }) => name === last.name && result === "ok") ?? last;
   const [write] = calls.laterWritesOf(normal);
   const hasWaited = calls.callsOf(normal).some(({ isWrite, ended }) => isWrite && ended <= normal.ended);
-  return hasWaited || write === undefined || write.instance !== normal.instance ? undefined : {
-    kind: "early-acknowledgement", subject: [last.name], places: [calls.placeOf(write)],
-    detail: `The route responds before its ${write.operation} has ended.`,
-    fix: `Respond only after DynamoDB has acknowledged the ${write.operation}, and with 503 if it fails.`,
-  };
+  return hasWaited || write === undefined || write.instance !== normal.instance ? undefined
+    : { ...causes.earlyAcknowledgement(last.name, write), places: [calls.placeOf(write)] };
 }
 
 function stoppedReader({ context, symptom, own }: Case): Diagnosis | undefined {
@@ -118,19 +110,14 @@ function unprocessedItems({ context, own }: Case): Diagnosis | undefined {
 /** The retry belongs where the response arrives, also if that line is a wrapper. */
 export function diagnoseUnprocessed({ calls }: CheckContext, batch: ProgramCall): Diagnosis {
   return {
-    kind: "unprocessed-items", subject: [batch.operation, ...batch.tables.toSorted()],
-    places: [{ ...calls.placeOf(batch), site: batch.stack[0] }],
-    fix: unprocessedFix(batch.isWrite ? "UnprocessedItems" : "UnprocessedKeys"),
+    ...causes.unprocessedItems(batch, batch.isWrite), places: [{ ...calls.placeOf(batch), site: batch.stack[0] }],
   };
 }
 
 function ownCondition({ context, own, writes }: Case): Diagnosis | undefined {
   const rejected = own.find(({ attempts, shape }) => conditionErrors.test(attempts.at(-1)?.error ?? "") &&
     writes.some((write) => write.shape === shape && write.attempts.some(wasApplied)));
-  return rejected && {
-    kind: "own-condition", subject: rejected.tables.toSorted(), places: [context.calls.placeOf(rejected)],
-    fix: rejected.operation === "DeleteItem" ? retriedDeleteFix : ownConditionFix,
-  };
+  return rejected && { ...causes.ownCondition(rejected), places: [context.calls.placeOf(rejected)] };
 }
 
 function failedCall(each: Case): Diagnosis | undefined {
@@ -145,20 +132,9 @@ function hiddenError({ context: { calls, impairments }, wrong }: Case, failed?: 
   const dependency = failed ? undefined : impairments.failedDependencyIn({ began: began - earlierMs, ended });
   const service = serviceNameOf(instance ?? "");
   const suspects = failed ? [failed] : dependency === undefined ? calls.usualCallsOf(wrong) : [];
-  const common =
-    { dependency, places: suspects.length > 0 ? suspects.map((each) => calls.placeOf(each)) : [{ service }] };
-  const call = failed ? "a call shown here" : `a call to ${dependency ?? "DynamoDB"}`;
-  if (status >= 400) {
-    return {
-      ...common, kind: "misleading-status", subject: [service, dependency, status],
-      fix: `An error of ${call} ends as a ${status}, so no client tries again. On each route named above, pass ` +
-        `the error on, and respond with 503. Keep ${status} for a call that has succeeded or has failed its condition.`,
-    };
-  }
   return {
-    ...common, kind: "hidden-error", subject: [name, dependency],
-    fix: `The code goes on after an error of ${call}, and responds with ${status}. Let that error end the request ` +
-      `with 503${failed ? "" : ", and cache no result of a failed call"}. If the fallback is intended, accept it.`,
+    ...causes.hiddenError({ route: name, status, service, dependency, isOwnCall: failed !== undefined }),
+    places: suspects.length > 0 ? suspects.map((each) => calls.placeOf(each)) : [{ service }],
   };
 }
 
@@ -170,15 +146,8 @@ function staleRead({ context, symptom, wrong, own }: Case): Diagnosis | undefine
   const read = reads.findLast(({ attempts }) => values.some((each) => attempts[0]?.input?.includes(each))) ??
     reads.at(-1);
   if (read === undefined || (symptom.type !== "stale" && !impairments.mayBeStale(wrong))) return undefined;
-  const index = read.parts[0]?.members["IndexName"] as string | undefined;
   const local = descriptions.find(({ TableName }) => TableName === read.tables[0])?.LocalSecondaryIndexes;
-  const isGlobal = index !== undefined && !local?.some(({ IndexName }) => IndexName === index);
-  return {
-    kind: "stale-read", subject: [read.operation, ...read.tables.toSorted(), index], places: [calls.placeOf(read)],
-    fix: !isGlobal ? `This ${read.operation} is eventually consistent. Set \`ConsistentRead\` to true for it.`
-      : `This ${read.operation} reads the index ${index}. ${staleIndexFix} A list that must be current needs a ` +
-        "table with the index's key. If users can bear the delay, accept the problem.",
-  };
+  return { ...causes.staleRead(read, local), places: [calls.placeOf(read)] };
 }
 
 function repeatedResponse(each: Case): Diagnosis | undefined {
@@ -212,10 +181,8 @@ function volatileData({ context: { calls }, last, writes }: Case): Diagnosis | u
 
 function staleCopy({ last, own }: Case): Diagnosis {
   return {
-    kind: "stale-copy", subject: [last.name], places: [{ service: serviceNameOf(last.instance ?? "") }],
+    ...causes.staleCopy(last.name), places: [{ service: serviceNameOf(last.instance ?? "") }],
     detail: `The read made ${own.length === 0 ? "no DynamoDB call" : "only consistent reads"}.`,
-    fix: "The response comes from a copy that is updated later or never. Read the written item itself with " +
-      "`ConsistentRead` when the copy lacks it, and let the copy's entries expire.",
   };
 }
 
@@ -234,11 +201,9 @@ function skippedRepetition(each: Case): Diagnosis | undefined {
   const { length } = own.filter(({ isWrite }) => isWrite);
   if (length >= usual.length || usual.length < 2) return undefined;
   return last.attempt === 1 ? ownCondition(each) : {
-    kind: "skipped-repetition", subject: [last.name], places: placesOf(each, usual),
+    ...causes.skippedRepetition(last.name), places: placesOf(each, usual),
     detail: `Their users repeated them after a failed attempt, and the repetition made ${length} of the usual ` +
       `${usual.length} writes.`,
-    fix: "The repetition takes an earlier write for proof that the request is complete. Make all its writes in one " +
-      "`TransactWriteItems`, or write the item that marks it as done last.",
   };
 }
 
@@ -255,10 +220,8 @@ function lostRequest(each: Case): Diagnosis {
 }
 
 function partialRequest(each: Case): Diagnosis | undefined {
-  return each.last.failure === null ? undefined : {
-    kind: "partial-request", subject: [each.last.name], places: placesOf(each, each.writes),
-    fix: "Write the items of a request in one `TransactWriteItems`.",
-  };
+  return each.last.failure === null ? undefined
+    : { ...causes.partialRequest(each.last.name), places: placesOf(each, each.writes) };
 }
 
 function unfinishedWork(each: Case): Diagnosis {
@@ -278,19 +241,13 @@ function differentKeys(each: Case): Diagnosis | undefined {
     parts?.items?.filter((item) => item.table === table).map(({ key }) => JSON.parse(key) as Item) ?? [];
   const keys = keysOf(example);
   if (table === null || keys.length <= keysOf(normal).length) return undefined;
-  const names = Object.keys(keys[0] ?? {})
-    .filter((name) => new Set(keys.map((key) => canonical(keyOf(key, [name])))).size > 1);
   const own = writes.filter(({ tables }) => tables.includes(table));
   // Of several writes to the table, those that are repeated with the same key are harmless.
   const varying = own.filter((one) =>
     own.some((other) => other.origin === one.origin && other.keys.join() !== one.keys.join()));
-  const source = last.attempt > 1 && last.isIdempotent !== true ? "an idempotency key that the client sends"
-    : "the request's own id";
   return {
-    kind: "duplicate", subject: [last.name, table],
+    ...causes.duplicate(last.name, { table, keys }, last.attempt === 1 || last.isIdempotent === true),
     places: placesOf(each, (varying.length > 0 ? varying : own).slice(0, 1)).map((place) => ({ ...place, table })),
-    fix: `The key \`${names.join("`, `")}\` of ${table} differs each time the write is repeated. Derive it from ` +
-      `${source}, so that a repetition replaces the first item.`,
   };
 }
 
@@ -299,15 +256,8 @@ function appliedTwice(each: Case): Diagnosis | undefined {
   const repeated = [...Map.groupBy(writes, ({ shape, keys }) => `${shape} ${keys.join()}`).values()]
     .filter((same) => same.flatMap(({ attempts }) => attempts).filter(wasApplied).length > 1).flat()
     .filter(({ tables }) => table === null || tables.includes(table));
-  const adding = repeated.find(({ parts }) =>
-    parts.some(({ members }) => accumulating.test(String(members["UpdateExpression"] ?? ""))));
-  const write = adding ?? (repeated.length > 1 ? repeated[0] : undefined);
-  return write && {
-    kind: "applied-twice", subject: write.tables.toSorted(), places: placesOf(each, [write]),
-    fix: adding !== undefined ? `${retriedUpdateFix} ${requestIdText}`
-      : "Each attempt of the request changes the item again. Store the request's id in the item with the change, " +
-        "and respond with success without a write if the item already has that id.",
-  };
+  const write = repeated.find(isAccumulating) ?? (repeated.length > 1 ? repeated[0] : undefined);
+  return write && { ...causes.appliedTwice(write), places: placesOf(each, [write]) };
 }
 
 function changedItem(each: Case): Diagnosis {

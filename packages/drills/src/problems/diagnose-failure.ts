@@ -11,6 +11,7 @@ import type { AssertionResult } from "../verdict/assertion-result.ts";
 import { diagnoseDatabaseHang, diagnoseDependencyHang, lackOfCapacity, limitMsOf } from "./diagnose-hang.ts";
 import { diagnoseAbsence, diagnoseCrash, diagnoseEarlyHealth, diagnoseHealthCheck } from "./diagnose-instances.ts";
 import { callerOf, impairedBackendOf, isMost, type ProblemEvidence } from "./problem-evidence.ts";
+import { causes } from "./diagnoses.ts";
 import type { Diagnosis } from "./problem-kinds.ts";
 
 export interface DiagnosedFailure {
@@ -133,10 +134,8 @@ function lastingErrors(failure: Failure, service: string | undefined): Diagnosis
   const { evidence: { context: { calls } }, requests } = failure;
   const skipsCalls = isMost(requests, (each) => calls.callsOf(each).length < calls.usualCallsOf(each).length);
   return {
-    kind: "lasting-errors", subject: [service], places: usualPlacesOf(failure),
+    ...causes.lastingErrors(service), places: usualPlacesOf(failure),
     detail: `${exampleOf(requests)}, ${skipsCalls ? "without its usual DynamoDB calls" : "although no call failed"}.`,
-    fix: "The instance keeps a state from the time of the fault. Find the code that sends this response, and let " +
-      "the condition that it tests expire, so that a later request tries again.",
   };
 }
 

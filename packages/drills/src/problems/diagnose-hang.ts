@@ -9,6 +9,7 @@ import { Spans } from "../users/instance-activity.ts";
 import type { ProgramCall } from "../users/program-calls.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
+import { causes } from "./diagnoses.ts";
 import { callerOf, isMost, type ProblemEvidence } from "./problem-evidence.ts";
 import type { Diagnosis } from "./problem-kinds.ts";
 
@@ -32,7 +33,7 @@ interface Waits {
 }
 
 /** The share of the users' timeout that the advice gives to a call. A call that takes nearly all of it is too long. */
-const deadlineShare = 0.75;
+export const deadlineShare = 0.75;
 const longShareMin = 0.9;
 /** More calls than this multiple of the usual number are the service's own retries. */
 const repeatFactor = 1.3;
@@ -114,10 +115,9 @@ function measureWaits(evidence: ProblemEvidence, hung: readonly UserRequest[]): 
 
 function unansweredError({ context: { calls } }: ProblemEvidence, failed: readonly ProgramCall[]): Diagnosis {
   return {
-    kind: "unanswered-error", subject: [serviceNameOf(failed[0]?.instance ?? "")],
+    ...causes.unansweredError(serviceNameOf(failed[0]?.instance ?? "")),
     places: failed.map((call) => calls.placeOf(call)),
     detail: "Their last call had failed in time, and they made no other.",
-    fix: "The code that gets the error of this call sends no response. Respond with 503 there.",
   };
 }
 

@@ -4,6 +4,7 @@ import type { InstancePeriod, UserRequest } from "@azimuth/zonal-service/evidenc
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { ProgramCall } from "../users/program-calls.ts";
 import { impairedBackendOf, isMost, type ProblemEvidence } from "./problem-evidence.ts";
+import { causes } from "./diagnoses.ts";
 import type { Diagnosis } from "./problem-kinds.ts";
 
 /** The longest time from a failed call to the exit that it causes, and to the failure of a health check. */
@@ -21,13 +22,14 @@ export function diagnoseCrash(evidence: ProblemEvidence): Diagnosis | undefined 
   const dependency = impairedBackendOf(evidence) ?? (exits[0] && impairments.failedDependencyIn(exits[0]));
   const failed = dependency !== undefined ? []
     : exits.flatMap((exit) => failedBefore(evidence, exit, exitMsMax).slice(0, 1));
-  const source = dependency !== undefined ? `the client of ${dependency}, also one outside a request` : "these calls";
   const isExplained = dependency !== undefined || failed.length > 0;
   return {
-    kind: "crash", subject: [service, dependency], dependency: isExplained ? dependency : "part of the system",
+    ...causes.crash(service, dependency),
     places: failed.length > 0 ? failed.map((call) => calls.placeOf(call)) : [{ service }], output: crashed.output,
-    fix: isExplained ? `The process exited after an error. Catch every error of ${source}, and respond with 503.`
-      : "No call failed just before the exit. Handle the error that the instance's output shows.",
+    ...(!isExplained && {
+      dependency: "part of the system",
+      fix: "No call failed just before the exit. Handle the error that the instance's output shows.",
+    }),
   };
 }
 

@@ -13,8 +13,9 @@ import { overlaps } from "../users/checks/impairments.ts";
 import { showOperation } from "../users/checks/show-operation.ts";
 import type { ProgramCall } from "../users/program-calls.ts";
 import type { AssertionResult } from "../verdict/assertion-result.ts";
-import { diagnoseUnprocessed, requestIdText, type DiagnosedSymptom } from "./diagnose-data.ts";
+import { diagnoseUnprocessed, type DiagnosedSymptom } from "./diagnose-data.ts";
 import { diagnoseFailure } from "./diagnose-failure.ts";
+import { requestIdText } from "./diagnoses.ts";
 import type { DrillProblem } from "./drill-problem.ts";
 import { mergeByKey } from "./merge-problems.ts";
 import { outputExcerpt } from "./output-excerpt.ts";
@@ -104,16 +105,25 @@ function ofAssertion(evidence: ProblemEvidence, assertion: AssertionResult): Occ
 
 function problemOf({ context }: ProblemEvidence, occurrence: Occurrence): DrillProblem {
   const { diagnosis, message, count = 1, routes = [], needsNoFault = false, faulty } = occurrence;
-  const { kind, subject, dependency = "DynamoDB", detail, fix, places, output } = diagnosis;
-  const [severity, effect, title] = problemKinds[kind];
   const steady = context.requests.findLast((each) => each.name === faulty?.attempts[0]?.name &&
     each !== faulty.attempts[0] && each.failure === null && each.ended < context.times.faultsBegan);
   const { normal = steady && { attempts: [steady] } } = occurrence;
   return {
-    key: digest(JSON.stringify([kind, ...subject]), keyLength), kind, severity, effect, fix, places, count, routes,
-    title: title.replace("DEPENDENCY", () => dependency), summary: [message, detail].filter(Boolean).join(" "),
+    ...describeDiagnosis(diagnosis, message), count, routes,
     needsNoFault, faulty: faulty === undefined ? null : showOperation(context, faulty),
     normal: normal === undefined ? null : showOperation(context, normal),
+  };
+}
+
+/** Returns the members of a problem that follow from its diagnosis and from the sentences on its symptom. */
+export function describeDiagnosis(
+  diagnosis: Diagnosis, message: string,
+): Omit<DrillProblem, "count" | "routes" | "needsNoFault" | "faulty" | "normal"> {
+  const { kind, subject, dependency = "DynamoDB", detail, fix, places, output } = diagnosis;
+  const [severity, effect, title] = problemKinds[kind];
+  return {
+    key: digest(JSON.stringify([kind, ...subject]), keyLength), kind, severity, effect, fix, places,
+    title: title.replace("DEPENDENCY", () => dependency), summary: [message, detail].filter(Boolean).join(" "),
     ...(output && { output: outputExcerpt(output) }),
   };
 }

@@ -28,6 +28,7 @@ export const problemKinds = {
   "duplicate": ["wrong data", "Twice", "A request is stored twice"],
   "applied-twice": ["wrong data", "Twice", "A repeated write is applied twice"],
   "stale-check": ["wrong data", "Twice", "A check for uniqueness reads stale data"],
+  "unguarded-write": ["wrong data", "Twice", "Two concurrent requests both pass a check"],
   "regional-conflict": ["wrong data", "Wrong", "Writes in two regions conflict"],
   "changed-item": ["wrong data", "Wrong", "A request stores other data than usual"],
   "partial-request": ["wrong data", "Wrong", "A failed request leaves some of its writes"],

@@ -99,7 +99,7 @@ export function withPlaceholders(text: string, placeholderByValue: ReadonlyMap<s
   return result;
 }
 
-function generalized(text: string, { placeholderByValue, now }: FactOptions): string {
+export function generalized(text: string, { placeholderByValue, now }: FactOptions): string {
   return /\d/.test(text) ? withoutTimes(withPlaceholders(text, placeholderByValue), now, timeDistanceMsMax)
     : withPlaceholders(text, placeholderByValue);
 }

@@ -54,7 +54,8 @@ export interface CheckContext {
 /** Whether a rule of the drill accepts this difference. A rule's attribute also matches the paths below it. */
 export function isAccepted(
   { ignore, tolerate }: Pick<CheckContext, "ignore" | "tolerate">,
-  { type, route, table, path = "" }: Pick<RouteFinding, "type" | "route" | "table"> & { readonly path?: string },
+  { type, route, table, path = "" }:
+    Pick<RouteFinding, "route" | "table"> & Pick<IgnoreRule, "type"> & { readonly path?: string },
 ): boolean {
   const isMatch = ignore.some((rule) => (rule.type ?? type) === type && (rule.route ?? route) === route &&
     (rule.table ?? table) === table && (rule.attribute === undefined || path === rule.attribute ||

@@ -7,7 +7,7 @@ import { commonest, isAccepted, type CheckContext, type Symptom } from "./check-
 import { placed, runsOf, runsUnderFaults } from "./runs.ts";
 
 /** These statuses tell a client that another attempt may succeed. */
-const temporaryStatuses: readonly number[] = [408, 409, 412, 423, 424, 425, 429, 499];
+export const temporaryStatuses: readonly number[] = [408, 409, 412, 423, 424, 425, 429, 499];
 
 export function checkRefusals(context: CheckContext): readonly Symptom[] {
   const { began, faultsBegan } = context.times;

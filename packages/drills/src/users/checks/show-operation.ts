@@ -66,7 +66,7 @@ function callText({ calls }: CheckContext, call: ProgramCall): string {
     `in ${durationText(durationOf(call))}`;
 }
 
-function limited(lines: readonly string[]): readonly string[] {
+export function limited(lines: readonly string[]): readonly string[] {
   return lines.length <= linesMax ? lines
     : [...lines.slice(0, linesMax - 1), `and ${lines.length - linesMax + 1} more`];
 }

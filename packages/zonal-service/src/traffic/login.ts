@@ -1,8 +1,9 @@
 // A user's login: the requests that made it, and what they returned. A refusal may mean that it has expired, which is
 // not the service's fault, or that the service has mistaken a failed call for a bad login, or has lost the session.
-// A login has expired if the service accepts a new one and still refuses the old one, unless a fault has hit a process
-// that may have kept the session in its memory.
-import type { InstancePeriod, UserRequest } from "../evidence.ts";
+// A login has expired if it has reached the lifetime that the service has stated or shown before. It has also expired
+// if the service accepts a new one and still refuses the old one, unless a fault has hit a process that may have kept
+// the session in its memory.
+import type { InstancePeriod, ServiceEvidence, UserRequest } from "../evidence.ts";
 import type { RequestSpec } from "../spec.ts";
 import { cookiesSetBy, mergeCookies, type Cookie } from "./cookies.ts";
 import type { Exchange } from "./exchange.ts";
@@ -18,12 +19,24 @@ export interface LoginRequest {
   readonly exchange: Exchange;
 }
 
-export interface Renewal {
+/** What the logins of one journey, or those of `before`, have shown. */
+export class Lifetime {
+  /** The lowest age at which one has expired while DynamoDB worked. */
+  expiredMs = Infinity;
+  /** The highest age at which each route has succeeded. Some routes need no login. */
+  readonly acceptedMsByName = new Map<string, number>();
+}
+
+type Failure = Pick<UserRequest, "status" | "failure" | "body">;
+
+export interface Refusal extends Pick<UserRequest, "name" | "began" | "ended"> {
+  /** The generation of the login that was refused. */
+  readonly generation: number;
   /** Sends the login's requests again. Returns them, or the one that failed. */
-  logIn(): Promise<readonly LoginRequest[] | UserRequest>;
-  /** Sends the refused request again, with the old login. */
-  isStillRefused(): Promise<boolean>;
-  readonly periods: readonly InstancePeriod[];
+  logIn(): Promise<readonly LoginRequest[] | Failure>;
+  /** Sends the refused request again, with the old login. Returns a failure that leaves the question open. */
+  isStillRefused(): Promise<boolean | Failure>;
+  readonly evidence: Pick<ServiceEvidence, "periods" | "calls">;
 }
 
 /** Laravel uses 419 for an expired session, and IIS 440. */
@@ -42,14 +55,19 @@ export class Login {
   /** The number of renewals, and the names of the values that they have replaced. */
   generation = 0;
   readonly renewedNames = new Set<string>();
+  readonly #lifetime: Lifetime;
   #issued = { at: 0, instance: null as string | null };
   #expiresAt = Infinity;
   #triedAt = 0;
   #pending: Promise<void> | undefined;
   #hasExpired = false;
   /** Why the user could not log in again, and the refusals since then. */
-  #failure: UserRequest | undefined;
+  #failure: Failure | undefined;
   #undecided: UserRequest[] = [];
+
+  constructor(lifetime = new Lifetime()) {
+    this.#lifetime = lifetime;
+  }
 
   /** Keeps what a request has returned. `isRepeated` says whether it is among those that log in again. */
   add(sent: LoginRequest, isRepeated: boolean): void {
@@ -64,44 +82,62 @@ export class Login {
     return this.requests.some(({ path }) => path === target || refusals.includes(exchange.outcome.status));
   }
 
-  /** Logs in again after a refusal of that generation, once for all requests. Returns whether it had expired. */
-  async renew(generation: number, now: number, renewal: Renewal): Promise<boolean> {
-    if (generation === this.generation && this.#pending === undefined && now - this.#triedAt >= intervalMsMin) {
-      this.#triedAt = now;
-      this.#pending = this.#renew(now, renewal).finally(() => (this.#pending = undefined));
+  /** Logs in again after a refusal, once for all requests. Returns whether the login had expired, and is renewed. */
+  async renew(refusal: Refusal): Promise<boolean> {
+    const { generation, ended } = refusal;
+    if (generation === this.generation && this.#pending === undefined && ended - this.#triedAt >= intervalMsMin) {
+      this.#triedAt = ended;
+      this.#pending = this.#renew(refusal).finally(() => (this.#pending = undefined));
     }
     await this.#pending;
     return generation !== this.generation && this.#hasExpired;
   }
 
-  /** While the user cannot log in, it is unknown whether refusals are due to an expiry. A later success says no. */
+  /**
+   * Is told of each record. While the user cannot log in, a refusal of an expired login gets that failure in place of
+   * its own. If the expiry is not known yet, the next renewal or the route's next success decides.
+   */
   note(record: UserRequest, isRefused: boolean): void {
-    if (this.#failure === undefined) return;
-    if (isRefused) {
-      if (this.#undecided.length < undecidedMax) this.#undecided.push(record);
-    } else if (record.failure === null &&
-      this.#undecided.some(({ name, ended }) => name === record.name && ended <= record.began)) {
+    const { acceptedMsByName } = this.#lifetime;
+    const { name, began } = record;
+    if (isRefused && this.#failure !== undefined) {
+      if (this.#isDue(record)) replaceFailure(record, this.#failure);
+      else if (this.#undecided.length < undecidedMax) this.#undecided.push(record);
+    }
+    if (isRefused || record.failure !== null || this.requests.length === 0) return;
+    acceptedMsByName.set(name, Math.max(acceptedMsByName.get(name) ?? 0, began - this.#issued.at));
+    if (this.#undecided.some((each) => each.name === name && each.ended <= began)) {
       [this.#failure, this.#undecided] = [undefined, []];
     }
   }
 
-  async #renew(now: number, { logIn, isStillRefused, periods }: Renewal): Promise<void> {
-    const result = await logIn();
+  async #renew(refusal: Refusal): Promise<void> {
+    const { evidence, began, ended } = refusal;
+    const result = await refusal.logIn();
     if ("failure" in result) return void (this.#failure = result);
-    const isInvalid = await isStillRefused();
-    const [failed, undecided, ageMs] = [this.#failure, this.#undecided, now - this.#issued.at];
+    const isDue = this.#isDue(refusal);
+    const isInvalid = isDue || await refusal.isStillRefused();
+    if (typeof isInvalid === "object") return void (this.#failure = isInvalid);
+    const [failure, undecided] = [this.#failure, this.#undecided];
     [this.#failure, this.#undecided] = [undefined, []];
     if (!isInvalid) return;
-    this.#hasExpired = now >= this.#expiresAt - expiryErrorMs || !this.#mayBeLost(periods);
-    if (this.#hasExpired && failed !== undefined) {
-      // What these users lacked was a working login.
-      const { status, failure, body } = failed;
-      for (const record of undecided) Object.assign(record, { status, failure, body, result: "failed" });
+    this.#hasExpired = isDue || !this.#mayBeLost(evidence.periods);
+    if (this.#hasExpired && failure !== undefined) for (const record of undecided) replaceFailure(record, failure);
+    const calls = evidence.calls.slice(evidence.calls.findLastIndex((call) => call.ended < began) + 1);
+    if (this.#hasExpired && !isDue && calls.every(({ status }) => status === 200)) {
+      this.#lifetime.expiredMs = Math.min(this.#lifetime.expiredMs, ended - this.#issued.at);
     }
-    this.#expiresAt = this.#hasExpired ? now + ageMs : Infinity;
+    this.#expiresAt = Infinity;
     this.generation++;
     for (const each of result) this.#keep(each);
     for (const name of result.flatMap(({ saved }) => [...saved.keys()])) this.renewedNames.add(name);
+  }
+
+  /** Whether the login has reached a known lifetime, beyond which the route has never accepted one. */
+  #isDue({ name, ended }: Pick<UserRequest, "name" | "ended">): boolean {
+    const { expiredMs, acceptedMsByName } = this.#lifetime;
+    return [this.#expiresAt - this.#issued.at, expiredMs].some((ms) =>
+      ended - this.#issued.at >= ms - expiryErrorMs && (acceptedMsByName.get(name) ?? 0) <= ms + expiryErrorMs);
   }
 
   /** A session may live in the instance that issued it, or in a dependency such as a cache. */
@@ -124,6 +160,11 @@ export class Login {
     ];
     this.#expiresAt = Math.min(this.#expiresAt, ...stated.filter((at) => at > ended));
   }
+}
+
+/** The evidence may already have the record, so it is changed in place. */
+function replaceFailure(record: UserRequest, { status, failure, body }: Failure): void {
+  Object.assign(record, { status, failure, body, result: "failed", response: undefined });
 }
 
 /** Returns NaN unless the value contains a JSON Web Token with `exp`. */

@@ -10,7 +10,7 @@ import { cookiesSetBy } from "./cookies.ts";
 import { outcomeText } from "./exchange.ts";
 import { freshValueOf } from "./fresh-values.ts";
 import { Journey, type JourneyPlan } from "./journey.ts";
-import { Login } from "./login.ts";
+import { Lifetime, Login } from "./login.ts";
 import { arrivalNames, environmentPrefix, placeholdersOf, type Values } from "./placeholders.ts";
 import { Sender, type Attempt, type SenderDeps, type Verifiable } from "./sender.ts";
 import { Session } from "./session.ts";
@@ -35,12 +35,15 @@ export class Player {
   readonly #arrivals: Arrivals;
   readonly #sender: Sender;
   readonly #sessions: readonly Session[];
+  readonly #lifetimeByPlan: ReadonlyMap<JourneyPlan, Lifetime>;
+  readonly #lifetimeOfBefore = new Lifetime();
   #count = 0;
 
   /** The seed determines all fresh values, so two players on the same tables need different seeds. */
   constructor(deps: PlayerDeps, traffic: GeneratedTraffic, seed: number) {
     const { isSticky = false } = deps;
     this.journeys = journeysOf(traffic);
+    this.#lifetimeByPlan = new Map(this.journeys.map((plan) => [plan, new Lifetime()]));
     this.#deps = deps;
     this.#traffic = traffic;
     this.#arrivals = new Arrivals(traffic, seed);
@@ -107,7 +110,8 @@ export class Player {
   #begin(plan: JourneyPlan, user: Session, given: Values): Journey {
     const fresh = this.#freshOf(plan, given);
     const hasOwnLogin = plan.steps.some(({ request }) => request.isLogin);
-    const session = plan.isPlain ? user : user.fork(hasOwnLogin ? new Login() : user.login);
+    const session = plan.isPlain ? user
+      : user.fork(hasOwnLogin ? new Login(this.#lifetimeByPlan.get(plan)) : user.login);
     return new Journey(this.#sender, plan, { session, fresh, values: new Map([...user.withLogin(given), ...fresh]) });
   }
 
@@ -123,7 +127,7 @@ export class Player {
 
   async #sendBefore(session: Session): Promise<Login> {
     const { before, timeoutMs } = this.#traffic;
-    const [nameByRequest, attempts, login] = [routeNamesOf(before), [] as Attempt[], new Login()];
+    const [nameByRequest, attempts, login] = [routeNamesOf(before), [] as Attempt[], new Login(this.#lifetimeOfBefore)];
     for (const [nth, request] of before.entries()) {
       const values = this.#arrivals.valuesOf(-1, (session.user - 1) * before.length + nth, session.saved);
       const name = nameByRequest.get(request) as string;

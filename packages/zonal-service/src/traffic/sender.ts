@@ -96,7 +96,7 @@ export class Sender {
     const { timeoutMs = this.#timeoutMs, instance, isRecorded = true, mayLogIn = false, isVerified = false } = options;
     const { request, values } = sending;
     const exchanges = mayLogIn && request.isLogin !== true
-      ? await this.#exchange(session, request, values, { timeoutMs, instance })
+      ? await this.#exchange(session, request, sending, { timeoutMs, instance })
       : [await session.send(request, session.withLogin(values), { timeoutMs, instance })];
     return exchanges.map((exchange) => {
       const attempt = this.#judge(session, { ...sending, values: session.withLogin(values) }, exchange);
@@ -118,27 +118,28 @@ export class Sender {
     return {
       ...step, session, values, freshNames: [...fresh.keys()],
       verify: async (all, { timeoutMs = this.#timeoutMs, instance }) =>
-        (await this.#exchange(session, spec, all, { timeoutMs, instance })).at(-1) as Exchange,
+        (await this.#exchange(session, spec, { ...step, values: all }, { timeoutMs, instance })).at(-1) as Exchange,
     };
   }
 
-  /** Returns the exchanges that count. There are two if a refusal has proved to be transient. */
+  /** Returns the exchanges that count. There are two if the old login was refused only once. */
   async #exchange(
-    session: Session, spec: MessageSpec, values: Values, options: SendOptions,
+    session: Session, spec: MessageSpec, { name, values }: Sending, options: SendOptions,
   ): Promise<readonly Exchange[]> {
     const { generation } = session.login;
     const send = (): Promise<Exchange> => session.send(spec, session.withLogin(values), options);
     const first = await send();
     const counted = [first];
     if (!this.#isRefused(session, spec, values, first)) return counted;
-    const hasExpired = await session.login.renew(generation, first.ended, {
-      periods: this.#deps.evidence.periods,
+    const hasExpired = await session.login.renew({
+      name, generation, began: first.began, ended: first.ended, evidence: this.#deps.evidence,
       logIn: () => this.#logIn(session),
       isStillRefused: async () => {
         const second = await session.sendFilled(first.message, options.timeoutMs);
-        const isRefused = this.#isRefused(session, spec, values, second);
-        if (!isRefused) counted.push(second);
-        return isRefused;
+        if (this.#isRefused(session, spec, values, second)) return true;
+        counted.push(second);
+        const { status, failure } = second.outcome;
+        return (failure !== null || status >= 500 || status === 429) && { status, failure: failure ?? "status" };
       },
     });
     return hasExpired ? [await send()] : counted;

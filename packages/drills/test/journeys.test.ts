@@ -230,8 +230,8 @@ test("if a login expires while nobody can log in, requests fail as the login doe
   const model: Model = (message, ms) => (message.path === "/login" && isOutage(ms % 6_000) ? { status: 503 } : expiring()(message, ms));
   assert.deepEqual([...new Set(await open(withBefore, model).generate(7_000))], [503]);
   const own = open(journey(`${login}, login: true }, ${write}`, "pause: 3s,"), (message, ms) =>
-    (message.path === "/login" && ms > 4_000 ? { status: 503 } : expiring()(message, ms)));
-  assert.deepEqual([...new Set(await own.generate(6_000))], [503]);
+    (message.path === "/login" && ms > 2_500 && ms % 3_000 < 1_500 ? { status: 503 } : expiring()(message, ms)));
+  assert.deepEqual([...new Set(await own.generate(9_000))], [503]);
 });
 
 test("the refusals of a valid login count against the service", async () => {

@@ -53,6 +53,7 @@ type TrafficResult = Pick<ServiceRecord, "machine" | "overloads" | "gaps" | "tra
 const pollMs = 100;
 const warmUpMsMin = 1_000;
 const warmUpMsMax = 6_000;
+const firstJourneysMsMax = 15_000;
 /** The verification gets the drill's own length, but at least this. */
 const verifyMsMin = 60_000;
 /** An instance that has exited this often since the last fault is not waited for. */
@@ -168,6 +169,9 @@ export class ServiceRun {
         clock, ending, evidence: this.evidence, choice: this.#choice, readCpu: this.deployment.readCpu,
         setRate: (rate) => this.#generator?.setRate(rate),
       }, kept.usualLatencyMs);
+    }
+    while (this.#generator?.isStarting === true && clock.now() - began < firstJourneysMsMax && !ending.isOver) {
+      await sleep(clock, pollMs, ending);
     }
     while (!isWarm(this.evidence.requests, this.#activeCount) && clock.now() - began < warmUpMsMax &&
       !ending.isOver) {

@@ -16,7 +16,7 @@ export interface Reach {
 }
 
 export function findReach(
-  service: ServiceSpec | undefined, { periods, calls, serviceCalls = [] }: ServiceRecord,
+  service: ServiceSpec | undefined, { requests, periods, calls, serviceCalls = [] }: ServiceRecord,
   faults: readonly LoggedFault[],
 ): Reach | undefined {
   if (service?.backends === undefined) return undefined;
@@ -25,8 +25,9 @@ export function findReach(
     ...periods.filter(({ state }) => state === "connected").map(({ peer = "" }) => serviceNameOf(peer)),
   ]);
   const callers = [...new Set(calls.map(({ instance }) => instance))];
+  const served = new Set(requests.flatMap(({ instance }) => instance ?? []));
   // A worker may serve HTTP only for its health check.
-  const active = new Set([...callers, ...serviceCalls.map(({ caller }) => caller)].map(serviceNameOf));
+  const active = new Set([...callers, ...served, ...serviceCalls.map(({ caller }) => caller)].map(serviceNameOf));
   const reached = new Set(faults.flatMap(({ spec, instances = [] }) =>
     (spec.kind === "answers" || spec.kind === "endpoint" ? callers.filter((name) => (spec.caller ?? name) === name)
       : instances)).map(serviceNameOf));

@@ -38,8 +38,10 @@ export class Sources {
   /** Returns the evidence about the requests of one service, without that of the other programs' instances. */
   evidenceOf(service: string | undefined, requests: readonly UserRequest[]): CauseEvidence {
     const { calls, periods, instances } = this.#all;
-    const others = new Set(instances.map(({ name }) => name).filter((name) => serviceNameOf(name) !== service));
-    if (others.size === 0) return { ...this.#all, requests };
+    if (instances.every(({ name }) => serviceNameOf(name) === service)) return { ...this.#all, requests };
+    // Users may also send requests to other services.
+    const served = new Set([service, ...requests.map(({ instance }) => instance && serviceNameOf(instance))]);
+    const others = new Set(instances.map(({ name }) => name).filter((name) => !served.has(serviceNameOf(name))));
     return {
       ...this.#all, requests, calls: calls.filter(({ instance }) => !others.has(instance)),
       periods: periods.filter(({ instance, peer }) => peer === undefined && !others.has(instance)),

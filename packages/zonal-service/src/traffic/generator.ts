@@ -39,6 +39,8 @@ export class Generator {
   /** The users whose pause is over. */
   readonly #waiting: Visit[] = [];
   readonly #countByPlan = new Map<JourneyPlan, number>();
+  /** The first user of each journey, until they have left. */
+  readonly #firstUsers = new Set<Journey>();
   readonly #pending = new Set<Promise<unknown>>();
   readonly #ending = new Ending();
   /** No request is repeated meanwhile, because that would multiply the load on a service that is still slow. */
@@ -56,6 +58,11 @@ export class Generator {
     return this.#schedule.skipped;
   }
 
+  /** Whether the first user of a journey is still under way, so that its last steps get no requests yet. */
+  get isStarting(): boolean {
+    return this.#firstUsers.size > 0;
+  }
+
   /** See `Player.prepare`. */
   prepare(logins?: readonly Login[]): Promise<readonly Login[]> {
     return this.#player.prepare(logins);
@@ -70,7 +77,11 @@ export class Generator {
     this.#schedule.start(() => {
       const visit = this.#waiting.shift() ?? this.#beginVisit();
       if (visit === undefined) return;
-      const pending: Promise<unknown> = this.#serve(visit).then(() => this.#pending.delete(pending));
+      const pending: Promise<unknown> = this.#serve(visit).then((goesOn) => {
+        this.#pending.delete(pending);
+        if (goesOn) this.#waiting.push(visit);
+        else this.#firstUsers.delete(visit.journey);
+      });
       this.#pending.add(pending);
     });
   }
@@ -96,13 +107,15 @@ export class Generator {
     const { plan } = journey;
     const count = this.#countByPlan.get(plan) ?? 0;
     this.#countByPlan.set(plan, count + 1);
+    if (count === 0 && !plan.isPlain) this.#firstUsers.add(journey);
     const exits = plan.steps.slice(0, -1).flatMap(({ request }, position) =>
       (request.verify !== undefined || !isReadingRequest(request) ? [position] : []));
     const exit = count % 2 === 1 ? exits[(count >> 1) % exits.length] : undefined;
     return { journey, last: exit ?? plan.steps.length - 1 };
   }
 
-  async #serve(visit: Visit): Promise<void> {
+  /** Sends one step, and waits for the pause after it. Returns whether the user goes on. */
+  async #serve(visit: Visit): Promise<boolean> {
     const { clock, onAcknowledged } = this.#deps;
     const { retries = 0 } = this.#traffic;
     const { journey } = visit;
@@ -116,13 +129,13 @@ export class Generator {
       }
       if (attempt > retries || this.isWarmingUp || !isWorthRepeating(record)) break;
       const askedMs = retryAfterMsOf(exchange);
-      if (askedMs > retryAfterMsMax) return;
+      if (askedMs > retryAfterMsMax) return false;
       await sleep(clock, Math.max(askedMs, retryPauseMs * 2 ** (attempt - 1)), this.#ending);
-      if (this.#ending.isOver) return;
+      if (this.#ending.isOver) return false;
     }
-    if (!journey.advance() || isLast) return;
+    if (!journey.advance() || isLast) return false;
     await sleep(clock, journey.pauseMs, this.#ending);
-    this.#waiting.push(visit);
+    return true;
   }
 }
 

@@ -25,9 +25,11 @@ export class Lifetime {
   expiredMs = Infinity;
   /** The highest age at which each route has succeeded. Some routes need no login. */
   readonly acceptedMsByName = new Map<string, number>();
+  /** Each of these judges a refusal again when the first login has expired. */
+  readonly onKnown: (() => void)[] = [];
 }
 
-type Failure = Pick<UserRequest, "status" | "failure" | "body">;
+type Failure = Pick<UserRequest, "status" | "failure" | "body" | "instance" | "ended">;
 
 export interface Refusal extends Pick<UserRequest, "name" | "began" | "ended"> {
   /** The generation of the login that was refused. */
@@ -98,11 +100,15 @@ export class Login {
    * its own. If the expiry is not known yet, the next renewal or the route's next success decides.
    */
   note(record: UserRequest, isRefused: boolean): void {
-    const { acceptedMsByName } = this.#lifetime;
-    const { name, began } = record;
-    if (isRefused && this.#failure !== undefined) {
-      if (this.#isDue(record)) replaceFailure(record, this.#failure);
-      else if (this.#undecided.length < undecidedMax) this.#undecided.push(record);
+    const { acceptedMsByName, onKnown } = this.#lifetime;
+    const [{ name, began }, failure] = [record, this.#failure];
+    if (isRefused && failure !== undefined) {
+      if (this.#isDue(record)) return replaceFailure(record, failure);
+      if (this.#undecided.length < undecidedMax) this.#undecided.push(record);
+      // The user of a journey has left by then, so another's renewal must decide.
+      if (record.journey !== undefined && onKnown.length < undecidedMax) {
+        onKnown.push(() => this.#undecided.includes(record) && this.#isDue(record) && replaceFailure(record, failure));
+      }
     }
     if (isRefused || record.failure !== null || this.requests.length === 0) return;
     acceptedMsByName.set(name, Math.max(acceptedMsByName.get(name) ?? 0, began - this.#issued.at));
@@ -126,6 +132,7 @@ export class Login {
     const calls = evidence.calls.slice(evidence.calls.findLastIndex((call) => call.ended < began) + 1);
     if (this.#hasExpired && !isDue && calls.every(({ status }) => status === 200)) {
       this.#lifetime.expiredMs = Math.min(this.#lifetime.expiredMs, ended - this.#issued.at);
+      for (const judge of this.#lifetime.onKnown.splice(0)) judge();
     }
     this.#expiresAt = Infinity;
     this.generation++;
@@ -163,8 +170,10 @@ export class Login {
 }
 
 /** The evidence may already have the record, so it is changed in place. */
-function replaceFailure(record: UserRequest, { status, failure, body }: Failure): void {
+function replaceFailure(record: UserRequest, { status, failure, body, instance, ended }: Failure): void {
   Object.assign(record, { status, failure, body, result: "failed", response: undefined });
+  // A request that has waited for that login has its failed calls as the cause.
+  if (ended >= record.ended && ended - record.ended < intervalMsMin) Object.assign(record, { instance, ended });
 }
 
 /** Returns NaN unless the value contains a JSON Web Token with `exp`. */

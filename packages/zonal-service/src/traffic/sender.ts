@@ -138,8 +138,9 @@ export class Sender {
         const second = await session.sendFilled(first.message, options.timeoutMs);
         if (this.#isRefused(session, spec, values, second)) return true;
         counted.push(second);
-        const { status, failure } = second.outcome;
-        return (failure !== null || status >= 500 || status === 429) && { status, failure: failure ?? "status" };
+        const { outcome: { status, failure, instance }, ended } = second;
+        return (failure !== null || status >= 500 || status === 429) &&
+          { status, instance, ended, failure: failure ?? "status" };
       },
     });
     return hasExpired ? [await send()] : counted;

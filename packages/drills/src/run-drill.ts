@@ -450,7 +450,7 @@ function secondOf<Each extends Timed>(all: readonly Each[], hasFailed: (each: Ea
   return { answered: all.length - failed, failed, p99Ms: percentileOf(all.map(durationOf), 99) ?? null };
 }
 
-function describeStart({ service, run, load }: Drill, placements: readonly Placement[]): string {
+export function describeStart({ service, run, load }: Drill, placements: readonly Placement[]): string {
   if (service?.name !== undefined) {
     return `Starting ${listText(programsOf(service).map(({ name = "" }) => name))}, as ${placements.length} instances.`;
   }
@@ -464,13 +464,13 @@ function describeStart({ service, run, load }: Drill, placements: readonly Place
 }
 
 /** Returns undefined for an unexpected error. */
-function describeError(error: unknown, { run, service }: Drill): string | undefined {
+export function describeError(error: unknown, { run, service }: Drill): string | undefined {
   if (error instanceof RegionsError || error instanceof ServiceError) return error.message;
   if (!(error instanceof LoadError)) return undefined;
   const subject = service !== undefined ? "The service" : run === undefined ? "The load" : "The application";
   return `${subject} could not be prepared: ${error.message}${error.message.includes("\n") ? "" : "."}`;
 }
 
-function rejectCommand(): never {
+export function rejectCommand(): never {
   throw new LoadError("commands run only in `azimuth drill run`");
 }

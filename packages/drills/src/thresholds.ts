@@ -193,3 +193,16 @@ export const steadyFailedPercentMax = 5;
 export const clearFailuresMin = 10;
 /** Fewer slow requests do not show that a limit on latency is exceeded without a fault. */
 export const steadySlowCountMin = 3;
+
+// The scenario `calls`
+
+/** What is equal in this many samples without a fault is expected. A finding is compared with up to three more. */
+export const referenceCount = 3;
+/** A step responds within this multiple of its latest latencies, unless it waits for something. */
+export const latencyFactor = 3;
+/** A request hangs after this multiple of the users' timeout. The timed scenario `silence` judges shorter waits. */
+export const hangFactor = 1.5;
+/** The pauses before a user's repetitions. They add up to the ten seconds that a service has for its recovery. */
+export const repetitionPausesMs = [20, 250, 750, 2_000, 3_000, 4_000] as const;
+/** A write that follows its response is awaited for at least this long. */
+export const lateWriteMsMax = 5_000;

@@ -103,6 +103,7 @@ export async function runVirtualScenarios(text: string, model: Model, names: rea
     signal: (signal) => void messages.push(`${signal} for ${String(command)}`),
   });
   const results = await untilEnded(runScenarios({
+    runCalls: () => Promise.reject(new Error("The virtual service has no relays.")),
     drillDeps: { ...deps, startApplication }, start: (own, drill) => startDrill(own, drill), onResult() {}, isInterrupted: () => false,
     readFile: (name) => parse(readFileSync(new URL(`../../../drills/all/${name}.yaml`, import.meta.url), "utf8")),
     report: (message) => messages.push(message),

@@ -1,6 +1,7 @@
 // Declares `azimuth drill all`.
 import { UsageError } from "../command-error.ts";
 import { defineCommand } from "../parser/definition.ts";
+import { parseDurationFlag } from "./common.ts";
 import { drillFlags, hostFlags, parseDrillFlags, parseHostFlags } from "./drill.ts";
 import { serviceFlags } from "./service-flags.ts";
 
@@ -10,8 +11,9 @@ const unrepeatedFlags: readonly string[] = ["only", "seed", "recheck", "accept"]
 export const drillAll = defineCommand({
   name: "drill all",
   summary: "Try every kind of failure on your HTTP service",
-  details: "It starts the service in three zones, and runs the scenarios in turn: each zone is lost, the instances " +
-    "restart, and DynamoDB fails in seven ways. It then lists each problem once, with its place and its fix. It uses " +
+  details: "It starts the service in three zones, and runs the scenarios in turn: each call of each route gets " +
+    "each fault, DynamoDB fails in seven ways under load, the instances restart, and each zone is lost. " +
+    "It then lists each problem once, with its place and its fix. It uses " +
     "the running cluster, or else starts a temporary one. Ctrl-C ends it and reports the finished scenarios. See " +
     "docs/guides/services.md.\n\nExit codes: 0 passed or fixed, 1 failed, 2 no verdict.",
   arguments: [{
@@ -19,7 +21,8 @@ export const drillAll = defineCommand({
     description: "With --accept: the number of a problem of the last run, which is accepted without a new run",
   }],
   flags: {
-    only: { value: "SCENARIO", repeatable: true, description: "Run only this scenario, such as lost-responses" },
+    only: { value: "SCENARIO", repeatable: true, description: "Run only this scenario, such as calls or silence" },
+    "calls-limit": { value: "DURATION", description: "The time limit of the scenario calls (default: 5min)" },
     recheck: { value: "PROBLEM", description: "Check whether this problem of the last run is fixed, with its options" },
     accept: { description: "Record the problems, so that later runs fail only for new ones" },
     accepted: { value: "FILE", description: "The file for --accept (default: azimuth-accepted.json)" },
@@ -27,7 +30,7 @@ export const drillAll = defineCommand({
   },
   examples: [
     ["azimuth drill all --service 'npm start' --request 'GET /products'", "Run every scenario"],
-    ["azimuth drill all --service-from shop.yaml --only silence", "Run one, with the service and traffic of a file"],
+    ["azimuth drill all --service-from shop.yaml --only calls", "Run the quick one, with the service of a file"],
     ["azimuth drill all --recheck 1", "Check whether the first problem is fixed"],
     ["azimuth drill all --accept 2 3", "Accept the second and the third problem"],
   ],
@@ -47,6 +50,7 @@ export const drillAll = defineCommand({
     return {
       kind: "run-all", file: "all", run: undefined, only: only.flatMap((names) => names.split(",")), recheck,
       accept: accept && args.flatMap((names) => names.split(",")), acceptedFile: accepted,
+      callsLimitMs: parseDurationFlag("calls-limit", flags["calls-limit"]),
       ...parseDrillFlags(flags), ...parseHostFlags(flags, typedFlags),
       options: Object.fromEntries(Object.entries(typedFlags).filter(([name]) => !unrepeatedFlags.includes(name))),
     };

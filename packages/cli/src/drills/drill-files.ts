@@ -2,7 +2,7 @@
 // or a built-in drill. It also lists the built-in drills and writes the template for `azimuth drill new`.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { fillIn, type Scenario } from "@azimuth/drills/all/scenarios.ts";
+import { callsScenario, callsTitle, fillIn, type Scenario } from "@azimuth/drills/all/scenarios.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { readDrillFile } from "@azimuth/drills/file/drill-file.ts";
 import { TemplateError } from "@azimuth/drills/fis/template.ts";
@@ -71,6 +71,7 @@ export function readScenario(name: string): Drill {
 
 /** Returns the title of a scenario that has not begun, and so may have no zone yet. */
 export function scenarioTitle(scenario: Scenario): string {
+  if (scenario === callsScenario) return callsTitle;
   return fillIn(readScenario(scenario.file).description, { ...scenario, zone: scenario.zone ?? "A zone" });
 }
 

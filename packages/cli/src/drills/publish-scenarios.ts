@@ -9,11 +9,14 @@ import { cellsOf, stateOf, tallyOf, type AllResult } from "@azimuth/drills/all/a
 import { rateText } from "@azimuth/drills/all/attempts-wording.ts";
 import type { ScenarioRow } from "@azimuth/drills/all/scenario-row.ts";
 import type { Scenario } from "@azimuth/drills/all/scenarios.ts";
+import type { CallsRun } from "@azimuth/drills/calls/run-calls.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { showListed, type ShowOptions } from "@azimuth/drills/problems/shown-problem.ts";
 import type { RunningDrill } from "@azimuth/drills/run-drill.ts";
 import { scenarioTitle } from "./drill-files.ts";
 import { Publisher, type ConsoleAddress, type PublisherDeps } from "./publish-drill.ts";
+
+type Running = Pick<RunningDrill, "liveReport"> & Partial<Pick<RunningDrill, "events"> & Pick<CallsRun, "message">>;
 
 const scenarioMs = 20_000;
 /** A sentence may quote a service's output, and the console's requests are small. */
@@ -26,7 +29,7 @@ export class ScenarioPublisher {
   readonly #service: string;
   readonly #options: ShowOptions;
   readonly #stages: { title: string; began?: number; ended?: number }[];
-  #current: { readonly position: number; readonly running: RunningDrill } | undefined;
+  #current: { readonly position: number; readonly running: Running } | undefined;
   #result: AllResult | undefined;
 
   constructor(deps: PublisherDeps, address: ConsoleAddress, chosen: readonly Scenario[], drill: Drill) {
@@ -42,7 +45,7 @@ export class ScenarioPublisher {
     });
   }
 
-  begin(position: number, { description }: Drill, running: RunningDrill): void {
+  begin(position: number, { description }: Pick<Drill, "description">, running: Running): void {
     this.#current = { position, running };
     this.#stages[position] = { title: description, began: this.#clock.wallNow() };
   }
@@ -52,7 +55,7 @@ export class ScenarioPublisher {
     this.#result = result;
     Object.assign(this.#stages[result.scenarios.length - 1] ?? {}, { ended: this.#clock.wallNow() });
     const isLast = result.scenarios.length === this.#stages.length;
-    if (!isLast && result.scenarios.at(-1)?.verdict !== undefined && result.problems.length > 0) {
+    if (!isLast && result.scenarios.at(-1)?.untested === undefined && result.problems.length > 0) {
       void this.#publisher.sendReport(this.#reportOf(result));
     }
   }
@@ -75,8 +78,8 @@ export class ScenarioPublisher {
   #viewOf(identity: Pick<DrillView, "id" | "source">, isDone: boolean): DrillView {
     const [now, all] = [this.#clock.wallNow(), this.#result];
     const { position = 0, running } = this.#current ?? {};
-    const messages = running?.events.flatMap(({ event }) => (event.kind === "second" ? [] : event.message));
-    const message = messages?.at(-1) ?? this.#stages[position]?.title ?? "";
+    const messages = running?.events?.flatMap(({ event }) => (event.kind === "second" ? [] : event.message));
+    const message = running?.message ?? messages?.at(-1) ?? this.#stages[position]?.title ?? "";
     const rate = all && rateText(all);
     const left = this.#stages.filter(({ ended }) => ended === undefined).length;
     return {

@@ -11,7 +11,8 @@ import { listProblems } from "@azimuth/drills/all/list-problems.ts";
 import { hasRecurred, judgeRecheck, scenariosToRecheck, type Recheck } from "@azimuth/drills/all/recheck.ts";
 import { runScenarios } from "@azimuth/drills/all/run-scenarios.ts";
 import { outcomeOfAll, type ScenarioResult } from "@azimuth/drills/all/scenario-result.ts";
-import { findScenario, scenariosOf, type Scenario } from "@azimuth/drills/all/scenarios.ts";
+import { callsTitle, findScenario, scenariosOf, type Scenario } from "@azimuth/drills/all/scenarios.ts";
+import { CallsRun } from "@azimuth/drills/calls/run-calls.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { serviceTitleOf } from "@azimuth/drills/problems/shown-problem.ts";
@@ -38,6 +39,7 @@ export interface RunAll extends RunDrill {
   readonly recheck: string | undefined;
   /** The problems of the last run to accept. An empty list accepts all that this run finds. */
   readonly accept: readonly string[] | undefined;
+  readonly callsLimitMs?: number | undefined;
   readonly acceptedFile: string | undefined;
   /** The typed options that a later command repeats. */
   readonly options: NonNullable<AllResult["options"]>;
@@ -52,6 +54,9 @@ interface Plan {
   readonly path: string;
   isAccepted(key: string): boolean;
 }
+
+/** Without a terminal, the scenario `calls` prints its progress this often. */
+const logEveryMs = 30_000;
 
 /** Returns the exit code. */
 export async function runAll(context: CommandContext, given: RunAll): Promise<number> {
@@ -91,7 +96,7 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
   writeFiles(join(path, "all"), {});
   const [seed, began] = [command.seed ?? deps.random.integer(randomSeeds), deps.clock.wallNow()];
   const done: ScenarioResult[] = [];
-  let [current, secrets, isInterrupted] = [undefined as RunningDrill | undefined, new Secrets(), false];
+  let [current, secrets, isInterrupted] = [undefined as RunningDrill | CallsRun | undefined, new Secrets(), false];
   const resultOf = (isComplete: boolean): AllResult => ({
     version: 1, outcome: outcomeOfAll(done, isComplete), seed, began, ended: deps.clock.wallNow(),
     ...describeRun(context, plan, { done, secrets }), scenarios: [...done],
@@ -103,6 +108,10 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
   };
   const publisher = new ScenarioPublisher(deps, console, chosen, drill);
   const erase = context.columns === undefined ? "" : "\r\u001b[K";
+  const showProgress = (position: number, title: string, message: string): void => {
+    const text = visibleLines(`${position + 1}/${chosen.length} ${title}: ${message.split("\n")[0]}`);
+    if (context.columns !== undefined) print(`${erase}${text.slice(0, context.columns - 1)}`);
+  };
   const removeHandlers = onInterrupt(() => {
     print("\nEnding the scenario and healing its faults.\n");
     isInterrupted = true;
@@ -118,15 +127,24 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
       isInterrupted: () => isInterrupted || done.some((result) => recheck && hasRecurred(recheck.problem, result)),
       isKnown: (key) => isAccepted(key) || recheck?.earlier.some(({ keys }) => keys.includes(key)) === true,
       start(own, each, position) {
-        current = startDrill(own, each, {
-          watch({ event }) {
-            if (event.kind === "second" || context.columns === undefined) return;
-            const text = `${position + 1}/${chosen.length} ${each.description}: ${event.message.split("\n")[0]}`;
-            print(`${erase}${visibleLines(text).slice(0, context.columns - 1)}`);
-          },
-        });
+        current = startDrill(own, each,
+          { watch: ({ event }) => event.kind !== "second" && showProgress(position, each.description, event.message) });
         publisher.begin(position, each, current);
         return current;
+      },
+      runCalls(kept, each, position) {
+        let loggedAt = deps.clock.now();
+        current = new CallsRun(deps, kept, each, {
+          limitMs: command.callsLimitMs, routes: recheck?.problem.routes,
+          watch(message) {
+            showProgress(position, "calls", message);
+            if (context.columns !== undefined || deps.clock.now() - loggedAt < logEveryMs) return;
+            loggedAt = deps.clock.now();
+            print(`  ${visibleLines(message)}\n`);
+          },
+        });
+        publisher.begin(position, { description: callsTitle }, current);
+        return current.result;
       },
       onRepeat: (attempt, position, running) => save(attemptFileOf(attempt, position), attempt.verdict, running),
       onResult(result, running, kept) {

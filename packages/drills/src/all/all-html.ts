@@ -3,6 +3,7 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { htmlPage, listHtml, resultsHtml } from "@azimuth/harness/report/html-page.ts";
+import type { CallsResult } from "../calls/calls-result.ts";
 import { chartsMax, evidenceHtml, problemListHtml, problemStyle } from "../problems/problem-html.ts";
 import { showListed, type ShownProblem, type ShowOptions } from "../problems/shown-problem.ts";
 import { detailsHtml, leadHtml } from "../report/report-html.ts";
@@ -84,24 +85,25 @@ function idOf({ scenarios }: AllResult, result: ScenarioResult): string {
 
 function scenarioLink(all: AllResult, result: ScenarioResult): string {
   const title = escaped(result.title);
-  return result.verdict === undefined ? title : `<a href="#${idOf(all, result)}">${title}</a>`;
+  return (result.verdict ?? result.calls) === undefined ? title : `<a href="#${idOf(all, result)}">${title}</a>`;
 }
 
 /** Returns the chart of the scenario that the problem's requests are from. */
 function chartHtml(all: AllResult, { scenarios, number }: ShownProblem): string {
   const [first, ...others] =
     scenarios.flatMap(({ title }) => all.scenarios.find((each) => each.title === title) ?? []);
-  if (first?.verdict === undefined) return "";
+  if (first === undefined) return "";
   return `<h4>Scenario: ${scenarioLink(all, first)}</h4>
-${number > chartsMax ? "" : timelineHtml(first.verdict)}
+${number > chartsMax || first.verdict === undefined ? "" : timelineHtml(first.verdict)}
 ${others.length === 0 ? "" : `<p>Also seen in: ${others.map((each) => scenarioLink(all, each)).join("; ")}.</p>`}`;
 }
 
 /** A scenario that passed shows only its summary and its chart, because its own report has the rest. */
 function scenarioHtml(all: AllResult, result: ScenarioResult, { hasCommands, isBrief }: AllHtmlOptions): string {
   const { verdict, title } = result;
-  if (verdict === undefined) return "";
   const id = idOf(all, result);
+  if (result.calls !== undefined) return `<h2 id="${id}">${escaped(title)}</h2>\n${routesHtml(result.calls)}`;
+  if (verdict === undefined) return "";
   const lines = stateOf(result) !== "none" ? usersSummaryLines(verdict) : detailsOf(all, result)
     .filter(([label]) => hasCommands || label !== "Repeat").map(([label, text]) => ({
       label: label.toLowerCase(), tone: "quiet" as const,
@@ -116,4 +118,15 @@ function scenarioHtml(all: AllResult, result: ScenarioResult, { hasCommands, isB
   const details = detailsHtml(verdict).replaceAll(/(<[^<>]* (?:id="|href="#)|url\(#)/g, `$1${id}-`)
     .replaceAll('role="region" aria-label="', (start) => `${start}${escaped(title)}: `);
   return `${summary}<details><summary>Chart, measurements and output</summary>${details}</details>\n`;
+}
+
+function routesHtml({ routes }: CallsResult): string {
+  const compared = (isCompared: boolean): string => (isCompared ? "compared" : "not compared");
+  const names = ["route", "calls with faults", "responses", "items"];
+  const rows = routes.map(({ route, calls, writes, hasComparedResponses, hasComparedItems }) =>
+    `<tr><th scope="row">${escaped(route)}</th><td>${calls}</td><td>${compared(hasComparedResponses)}</td>
+<td>${writes ? compared(hasComparedItems) : "none written"}</td></tr>`);
+  return rows.length === 0 ? "" : `<div class="wide" role="region" aria-label="Routes and their calls" tabindex="0">
+<table><thead><tr>${names.map((name) => `<th scope="col">${name}</th>`).join("")}</tr></thead>
+<tbody>${rows.join("\n")}</tbody></table></div>\n`;
 }

@@ -30,7 +30,7 @@ function problemCase(problem: ListedProblem): JunitCase {
 }
 
 function scenarioCase(all: AllResult, result: ScenarioResult): JunitCase {
-  const { began = 0, ended = 0 } = result.verdict?.times ?? {};
+  const { began = 0, ended = result.calls?.durationMs ?? 0 } = result.verdict?.times ?? {};
   const failure = outcomeByState[stateOf(result)] === "failed" ? cellsOf(result).at(-1)
     : detailsOf(all, result).map((line) => line.join(": ")).join("\n") || undefined;
   return { name: result.title, skipped: failure ? undefined : result.untested, failure, durationMs: ended - began };
@@ -49,6 +49,7 @@ export function allJson(all: AllResult, reports = "all"): object {
     scenarios: all.scenarios.map((result) => {
       const [title, usersFailed, outage, data, text] = cellsOf(result);
       const report = result.verdict && `${reports}/${result.verdict.drill.name}.json`;
+      const calls = result.calls && { ...result.calls, problems: undefined };
       const outcome = outcomeByState[stateOf(result)];
       const earlierAttempts = result.attempts?.slice(0, -1).map((attempt, position) => ({
         reason: attempt.reason, rate: rateOf(attempt.verdict.drill), result: attemptText(attempt, all.problems),
@@ -56,7 +57,7 @@ export function allJson(all: AllResult, reports = "all"): object {
       }));
       const rate = rateOf(result.verdict?.drill);
       return {
-        only: result.only, title, outcome, usersFailed, outage, data, result: text, report, rate, earlierAttempts,
+        only: result.only, title, outcome, usersFailed, outage, data, result: text, report, calls, rate, earlierAttempts,
       };
     }),
   };

@@ -45,13 +45,16 @@ export const columns = ["scenario", "users failed", "outage", "data", "result"] 
 export function stateOf(result: ScenarioResult): DrillVerdict["outcome"] | "untested" | "accepted" | "known" {
   const { verdict, untested } = result;
   if (gapOf(result) !== undefined) return "none";
-  if (verdict === undefined || untested !== undefined) return "untested";
-  if (!hasFailed(result)) return verdict.outcome === "failed" ? "accepted" : "passed";
+  if ((verdict ?? result.calls) === undefined || untested !== undefined) return "untested";
+  if (!hasFailed(result)) return verdict?.outcome === "failed" || result.calls?.problems.length ? "accepted" : "passed";
   return hasFailedByFault(result) ? "failed" : "known";
 }
 
 export function cellsOf(result: ScenarioResult): readonly string[] {
-  const { title, verdict, untested } = result;
+  const { title, verdict, calls, untested } = result;
+  if (calls !== undefined && untested === undefined) {
+    return [title, "-", "-", `${calls.runs} ${calls.runs === 1 ? "fault" : "faults"} tried`, resultText(result)];
+  }
   const users = verdict?.faults.length === 0 ? undefined : verdict?.users;
   if (verdict === undefined || users === undefined || untested !== undefined) {
     return [title, "-", "-", "-", untested === undefined ? "no verdict" : `not tested: ${untested}`];
@@ -103,7 +106,7 @@ export function detailsOf({ command }: AllResult, result: ScenarioResult): reado
   return gap === undefined ? [] : [
     ["Reason", gap.message],
     ...(gap.limitedBy === "machine" ? [["Fix", overloadAdvice(result.verdict?.drill)] as const] : []),
-    ["Repeat", `${command} --seed ${result.verdict?.seed} --only ${result.only}`],
+    ["Repeat", `${command} --seed ${(result.verdict ?? result.calls)?.seed} --only ${result.only}`],
   ];
 }
 
@@ -126,6 +129,7 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     ...(verdicts.length > 0 && checks.every(({ subject }) => subject !== "items")
       ? ["No stored item was traced to its request, so a request that is applied twice may go unnoticed."] : []),
     ...describeLowRate({ scenarios }),
+    ...scenarios.flatMap(({ calls }) => calls?.untried ?? []),
     ...scenarios.filter(hasFailedByFault).flatMap(({ title, verdict }) =>
       (verdict?.gap === undefined ? [] : `"${title}" may hide further problems. ${verdict.gap.message}`)),
     ...unchecked, ...scenarios.flatMap(describeUnrepeated),
@@ -165,8 +169,9 @@ export function needText({ service, neededBy, notNeededBy }: Need): string {
 
 /** Returns a sentence for each suspicion that fails no scenario. One that recurs is shown for its first scenario. */
 export function warningsOfAll({ scenarios, problems }: AllResult): readonly string[] {
-  const all = scenarios.flatMap(({ title, verdict }) =>
-    (verdict === undefined ? [] : warningsOf(verdict, problems).map(([kind, text]) => ({ kind, title, text }))));
+  const all = scenarios.flatMap(({ title, verdict, calls }) =>
+    (verdict === undefined ? calls?.warnings.map((text) => ({ kind: text, title, text })) ?? []
+      : warningsOf(verdict, problems).map(([kind, text]) => ({ kind, title, text }))));
   const texts = [...Map.groupBy(all, ({ kind }) => kind).values()].map(([first, ...others]) => {
     const { size } = new Set(others.map(({ title }) => title).filter((title) => title !== first?.title));
     const recurrence = size === 0 ? "" : `, and ${size} more ${size === 1 ? "scenario" : "scenarios"}`;

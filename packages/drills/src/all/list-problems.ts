@@ -9,9 +9,11 @@ import type { ScenarioResult } from "./scenario-result.ts";
 export function listProblems(
   results: readonly ScenarioResult[], checkOf: (number: number) => string,
 ): readonly ListedProblem[] {
-  const seen = results.flatMap(({ only, title, verdict, accepted = [] }) => (verdict?.problems ?? []).map((problem) =>
-    ({ problem, scenario: { only, title, seed: verdict?.seed ?? 0 }, isAccepted: accepted.includes(problem.key) })))
-    .sort((one, other) => byClarity(one.problem, other.problem));
+  const seen = results.flatMap(({ only, title, verdict, calls, accepted = [] }) => {
+    const { problems = [], seed = 0 } = verdict ?? calls ?? {};
+    const scenario = { only, title, seed };
+    return problems.map((problem) => ({ problem, scenario, isAccepted: accepted.includes(problem.key) }));
+  }).sort((one, other) => byClarity(one.problem, other.problem));
   const isAccepted = ({ key }: DrillProblem): boolean =>
     seen.every((each) => each.problem.key !== key || each.isAccepted);
   const merged = mergeByKey(seen.map(({ problem }) => problem));

@@ -5,7 +5,8 @@ import type { DrillVerdict } from "../drill-verdict.ts";
 import type { ListedProblem } from "../problems/drill-problem.ts";
 import type { AllResult } from "./all-wording.ts";
 import { hasChosenRate, rateOf } from "./attempts-wording.ts";
-import type { ScenarioResult } from "./scenario-result.ts";
+import { problemsOf, type ScenarioResult } from "./scenario-result.ts";
+import { callsScenario } from "./scenarios.ts";
 
 export interface Recheck {
   readonly problem: ListedProblem;
@@ -24,13 +25,18 @@ const repetitionKinds: readonly string[] = ["duplicate", "skipped-repetition"];
 /** These kinds may vanish at a lower rate. */
 const loadKinds: readonly string[] = ["capacity", "retry-storm"];
 
-/** Returns the scenarios that showed the problem most often. */
-export function scenariosToRecheck({ scenarios }: ListedProblem): ListedProblem["scenarios"] {
-  return scenarios.slice(0, scenariosMax);
+/**
+ * Returns the scenarios that showed the problem most often. `calls` is quick and comes first. It suffices for wrong
+ * data, but only a timed scenario shows whether requests under load end in time.
+ */
+export function scenariosToRecheck({ scenarios, severity }: ListedProblem): ListedProblem["scenarios"] {
+  const quick = scenarios.filter(({ only }) => only === callsScenario.name);
+  return quick.length > 0 && severity === "wrong data" ? quick
+    : [...new Set([...quick, ...scenarios])].slice(0, scenariosMax);
 }
 
-export function hasRecurred({ keys }: ListedProblem, { verdict }: ScenarioResult): boolean {
-  return verdict?.problems?.some(({ key }) => keys.includes(key)) === true;
+export function hasRecurred({ keys }: ListedProblem, result: ScenarioResult): boolean {
+  return problemsOf(result).some(({ key }) => keys.includes(key));
 }
 
 /** The result lists the problem if it has recurred, and any new one. The other known problems do not count. */
@@ -56,8 +62,13 @@ export function judgeRecheck({ problem, earlier }: Recheck, all: AllResult): Rec
   return lack === undefined ? conclude("passed", "is fixed") : conclude("none", `could not be checked: ${lack}`);
 }
 
-function findLackOfEvidence(problem: ListedProblem, results: readonly ScenarioResult[]): string | undefined {
+function findLackOfEvidence(problem: ListedProblem, all: readonly ScenarioResult[]): string | undefined {
   const { kind, severity, routes, normal, faulty } = problem;
+  const single = all.find(({ calls }) => calls)?.calls;
+  const untried = single && routes.find((name) => !single.routes.some((own) => own.route === name && own.isComplete));
+  if (untried !== undefined || single?.gap !== undefined) return `not every fault was tried on ${untried ?? routes[0]}`;
+  const results = all.filter(({ calls }) => calls === undefined);
+  if (single !== undefined && results.length === 0) return undefined;
   const isOfData = severity === "wrong data";
   // A slow machine leaves the checks of data valid.
   const isSound = ({ why, gap }: DrillVerdict): boolean =>

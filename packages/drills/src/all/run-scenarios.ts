@@ -1,25 +1,30 @@
 // Runs the scenarios of `azimuth drill all` in turn, each as an ordinary drill, on one service that stays running. It
 // restarts a service that a scenario has left broken, and ends early only if no scenario can give a verdict.
 import { hasInstances } from "@azimuth/zonal-service/spec.ts";
+import type { CallsResult } from "../calls/calls-result.ts";
 import type { Drill } from "../drill.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { RunningDrill } from "../run-drill.ts";
 import { KeptService } from "../service/kept-service.ts";
 import type { History } from "../verdict/history.ts";
 import { wasOverloaded } from "./attempts.ts";
+import { findMissingCall, runCallsScenario } from "./calls-scenario.ts";
 import { resultOf, type ResultContext, type ScenarioResult } from "./scenario-result.ts";
 import { describeDamage, ScenarioRunner, type RunnerDeps } from "./scenario-runner.ts";
-import { chooseZone, drillOf, type Scenario } from "./scenarios.ts";
+import { callsScenario, chooseZone, drillOf, type Scenario } from "./scenarios.ts";
 
 export interface ScenarioDeps extends RunnerDeps, Pick<ResultContext, "isAccepted"> {
   /** Returns the drill in a scenario's file. */
   readFile(name: string): Drill;
+  /** Runs the scenario `calls`, and shows its progress. */
+  runCalls(kept: KeptService, drill: Drill, position: number): Promise<CallsResult>;
   /** Is told of each result, with the drill that gave it. */
   onResult(result: ScenarioResult, running: RunningDrill | undefined, kept: KeptService): void;
 }
 
 /** A machine that is overloaded in every attempt of so many scenarios in a row will not become quiet. */
 const overloadedMax = 3;
+const notWorking = "the service does not work without a fault";
 
 /** `base` has the service, its traffic and its setup. */
 export async function runScenarios(
@@ -33,6 +38,16 @@ export async function runScenarios(
   let stopReason: string | undefined;
   try {
     for (const [position, scenario] of chosen.entries()) {
+      if (scenario === callsScenario) {
+        const result = await runCallsScenario(base, {
+          isAccepted: deps.isAccepted, skipped: deps.isInterrupted() ? "the run was stopped" : stopReason,
+          run: () => deps.runCalls(kept, runner.prepare(base), position),
+        });
+        results.push(result);
+        deps.onResult(result, undefined, kept);
+        if (result.calls?.gap && result.calls.routes.length === 0) stopReason = notWorking;
+        continue;
+      }
       const choice = scenario.file.startsWith("az-1") && !scenario.zone ? chooseZone(losses, history) : undefined;
       const drill = drillOf(deps.readFile(scenario.file), { ...scenario, zone: scenario.zone ?? choice?.zone }, base);
       const named = {
@@ -40,7 +55,7 @@ export async function runScenarios(
         ...(scenario.file === "dependency-silent" && { silenced: scenario.dependency }),
       };
       const skipped = deps.isInterrupted() ? "the run was stopped"
-        : stopReason ?? findNoTarget(scenario, base, results);
+        : stopReason ?? findNoTarget(scenario, base, results) ?? findMissingCall(scenario, base, results);
       const { attempts = [], verdict, running } = skipped === undefined ? await runner.run(drill, position) : {};
       const result = verdict === undefined ? { ...named, untested: skipped }
         : resultOf({ ...named, attempts }, verdict, { earlier: results, isAccepted: deps.isAccepted });
@@ -75,7 +90,7 @@ function findNoTarget(
 function findStopReason(results: readonly ScenarioResult[], kept: KeptService): string | undefined {
   const verdicts = results.flatMap(({ verdict, attempts }) => (attempts && verdict) ?? []);
   const last = verdicts.at(-1) as DrillVerdict;
-  if (!wasOverloaded(last)) return last.faults.length === 0 ? "the service does not work without a fault" : undefined;
+  if (!wasOverloaded(last)) return last.faults.length === 0 ? notWorking : undefined;
   const staysOverloaded = verdicts.slice(-overloadedMax).filter(wasOverloaded).length === overloadedMax;
   return staysOverloaded || !kept.isRunning ? "the machine stays overloaded" : undefined;
 }

@@ -43,17 +43,24 @@ export function resultOf(
 }
 
 /** A rule of `ignore` that has only a route also accepts that this route waits. */
-function isIgnored({ severity, routes }: DrillProblem, { drill: { ignore = [] } }: DrillVerdict): boolean {
+export function isIgnored(
+  { severity, routes }: DrillProblem, { drill: { ignore = [] } }: Pick<DrillVerdict, "drill">,
+): boolean {
   return severity === "waiting" && routes.length > 0 && routes.every((route) =>
     ignore.some((rule) => rule.route === route && (rule.type ?? rule.table ?? rule.attribute) === undefined));
 }
 
-export function openProblemsOf({ verdict, accepted = [] }: ScenarioResult): readonly DrillProblem[] {
-  return verdict?.problems?.filter(({ key }) => !accepted.includes(key)) ?? [];
+export function problemsOf({ verdict, calls }: ScenarioResult): readonly DrillProblem[] {
+  return (verdict ?? calls)?.problems ?? [];
+}
+
+export function openProblemsOf(result: ScenarioResult): readonly DrillProblem[] {
+  return problemsOf(result).filter(({ key }) => !result.accepted?.includes(key));
 }
 
 /** Whether it has failed for anything that is not accepted. */
 export function hasFailed(result: ScenarioResult): boolean {
+  if (result.calls !== undefined) return openProblemsOf(result).length > 0;
   return result.verdict?.outcome === "failed" && (!result.accepted?.length || openProblemsOf(result).length > 0);
 }
 
@@ -65,7 +72,7 @@ export function hasFailedByFault(result: ScenarioResult): boolean {
 
 /** Returns the reason if it ran, but does not show whether the service withstands its fault. */
 export function gapOf(result: ScenarioResult): NoVerdict | undefined {
-  const { why, limitedBy, gap } = result.verdict ?? {};
+  const { why, limitedBy, gap = result.calls?.gap } = result.verdict ?? {};
   if (typeof why === "string") return { message: why, ...(limitedBy && { limitedBy }) };
   return hasFailedByFault(result) ? undefined : gap;
 }

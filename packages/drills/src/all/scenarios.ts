@@ -1,4 +1,4 @@
-// The scenarios of `azimuth drill all`, in their order. Each is an ordinary drill file in drills/all. A file whose name
+// The scenarios of `azimuth drill all`, in their order. A timed one is a drill file in drills/all. A file whose name
 // begins with az-1 stands for the same fault in any zone, and one that begins with "dependency" for any backend.
 import { defaultZones } from "@azimuth/model/topology.ts";
 import { isGenerated, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
@@ -26,11 +26,16 @@ const zonal = (kind: string, zone?: string): Scenario =>
 const plain = (needsInstances: boolean, ...names: readonly string[]): readonly Scenario[] =>
   names.map((name) => ({ name, file: name, needsInstances }));
 
+/** It is no timed drill, and has no file (../calls). */
+export const callsScenario: Scenario = { name: "calls", file: "", needsInstances: true };
+export const callsTitle = "Each call of each route fails";
+
+/** The timed scenarios. Those that find the most problems in real services come first. */
 export const scenarios: readonly Scenario[] = [
+  ...plain(false, "silence", "stale-reads", "lost-responses", "errors", "access-denied", "throttling"),
+  ...plain(false, "partial-batches"), ...plain(true, "instances-restart"),
   ...defaultZones.map((zone) => zonal("loses-power", zone)), zonal("paused"), zonal("cut-off"),
-  ...plain(true, "slow-zone", "instances-restart", "instance-terminated"),
-  ...plain(false, "lost-responses", "silence", "errors", "throttling", "access-denied"),
-  ...plain(false, "stale-reads", "partial-batches"),
+  ...plain(true, "slow-zone", "instance-terminated"),
 ];
 
 const kindsByProtocol = { http: ["slow", "silent"], tcp: ["slow", "silent", "disconnects"], none: [] };
@@ -42,8 +47,9 @@ const callsFactor = 1.3;
 
 /** Returns the scenarios for a service, with those of each program that it may call. */
 export function scenariosOf({ backends = [] }: Pick<ServiceSpec, "backends"> = {}): readonly Scenario[] {
-  return [...scenarios, ...backends.flatMap(({ name = "", protocol }) => kindsByProtocol[protocol ?? "http"]
-    .map((kind) => ({ name: `${name}-${kind}`, file: `dependency-${kind}`, dependency: name, needsInstances: true })))];
+  const own = backends.flatMap(({ name = "", protocol }) => kindsByProtocol[protocol ?? "http"]
+    .map((kind) => ({ name: `${name}-${kind}`, file: `dependency-${kind}`, dependency: name, needsInstances: true })));
+  return [callsScenario, ...scenarios, ...own];
 }
 
 /** Returns undefined for an unknown name. Besides the usual ones, `az-3-paused` and the like name a zone. */

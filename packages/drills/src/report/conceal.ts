@@ -9,7 +9,10 @@ const terms =
 
 export function withoutSecrets(verdict: DrillVerdict, secrets: Secrets | undefined): DrillVerdict {
   if (secrets === undefined) return verdict;
-  const masked =
-    mapStrings(verdict, (text, name) => (terms.test(name) ? text : secrets.removeFrom(text))) as DrillVerdict;
+  const masked = concealed(verdict, secrets);
   return { ...masked, drill: { ...masked.drill, name: verdict.drill.name } };
+}
+
+export function concealed<Result>(result: Result, secrets: Secrets): Result {
+  return mapStrings(result, (text, name) => (terms.test(name) ? text : secrets.removeFrom(text))) as Result;
 }

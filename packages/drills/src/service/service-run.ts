@@ -89,10 +89,7 @@ export class ServiceRun {
     const deps = {
       clock, evidence: kept?.evidence ?? new ServiceEvidence(clock), secrets: kept?.secrets ?? new Secrets(),
     };
-    for (const variable of programsOf(service).flatMap(({ env }) => env)) {
-      const [name = "", value = ""] = variable.split(/=(.*)/s);
-      if (isCredentialName(name)) deps.secrets.add(value);
-    }
+    addVariables(deps.secrets, service);
     const program = isGenerated(traffic) ? undefined : new TrafficProgram(deps, traffic);
     const onRequest = (headers: Readonly<Record<string, string>>) => {
       const cookie = headers["cookie"]?.replaceAll(new RegExp(`${stickyCookie}=[^;]*;? *`, "g"), "") ?? "";
@@ -357,5 +354,13 @@ export class ServiceRun {
     const { evidence, deployment } = this;
     return new MachineWatch(this.#spec.clock, deployment.readCpu, (ms) =>
       evidence.addDelay({ began: evidence.now() - ms, ended: evidence.now() }));
+  }
+}
+
+/** Adds the credentials among the variables of the service's programs. */
+export function addVariables(secrets: Secrets, service: ServiceSpec): void {
+  for (const variable of programsOf(service).flatMap(({ env }) => env)) {
+    const [name = "", value = ""] = variable.split(/=(.*)/s);
+    if (isCredentialName(name)) secrets.add(value);
   }
 }

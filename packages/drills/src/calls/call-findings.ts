@@ -1,0 +1,142 @@
+// Collects the confirmed findings of the scenario `calls`, and words them as problems and warnings.
+import { itemText } from "@azimuth/harness/data/item.ts";
+import { lineText, type Place } from "@azimuth/problems/problem.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
+import type { IgnoreRule } from "../findings/finding.ts";
+import type { Cause } from "../problems/diagnoses.ts";
+import type { DrillProblem } from "../problems/drill-problem.ts";
+import { describeDiagnosis } from "../problems/find-problems.ts";
+import { mergeByKey } from "../problems/merge-problems.ts";
+import { isAccepted } from "../users/checks/check-context.ts";
+import type { ShownOperation } from "../users/checks/route-finding.ts";
+import { limited } from "../users/checks/show-operation.ts";
+import { callFaults, type FaultName } from "./call-faults.ts";
+import type { SeenCall } from "./call-recorder.ts";
+import { changesOf } from "./compare-items.ts";
+import type { CallFinding } from "./judge-sample.ts";
+import type { Sample, Step } from "./sample.ts";
+
+export interface Occurrence {
+  readonly step: Step;
+  readonly fault?: FaultName;
+  readonly finding: CallFinding;
+  readonly sample: Sample;
+  readonly normal?: Sample | undefined;
+  /** Whether the next request at the same instance was wrong too. */
+  readonly isLasting?: boolean;
+}
+
+/** The types of an `ignore` rule that cover each kind. */
+const typesByKind: Partial<Record<Cause["kind"], readonly NonNullable<IgnoreRule["type"]>[]>> = {
+  "early-acknowledgement": ["lost", "stale", "never completed"], "skipped-repetition": ["lost", "changed"],
+  "unprocessed-items": ["left unprocessed", "lost", "wrong"], "lost-update": ["lost update"],
+  "duplicate": ["duplicated"], "applied-twice": ["applied twice", "duplicated", "changed"],
+  "stale-check": ["stale read"], "unguarded-write": ["lost update"], "partial-request": ["never completed"],
+  "own-condition": ["retry failed its own condition", "wrong"], "hidden-error": ["wrong", "lost", "changed"],
+  "misleading-status": ["wrong"], "ignored-page": ["ignored page"], "stale-copy": ["stale"],
+  "stale-read": ["stale", "wrong"],
+};
+/** These take seconds to show, so one confirmation serves for all calls. */
+const slowKinds: readonly Cause["kind"][] = ["hang", "crash", "unanswered-error", "lasting-errors"];
+
+export class CallFindings {
+  readonly #placeOf: (seen: SeenCall) => Place;
+  readonly #ignore: readonly IgnoreRule[];
+  readonly #all: Occurrence[] = [];
+  readonly #unconfirmed = new Map<Step, string>();
+
+  constructor(placeOf: (seen: SeenCall) => Place, ignore: readonly IgnoreRule[]) {
+    this.#placeOf = placeOf;
+    this.#ignore = ignore;
+  }
+
+  add(occurrence: Occurrence): void {
+    this.#all.push(occurrence);
+  }
+
+  addUnconfirmed(occurrence: Occurrence): void {
+    this.#unconfirmed.set(occurrence.step,
+      `${messageOf(occurrence)} It then failed at other instances too, so no second run could confirm that.`);
+  }
+
+  has(kind: Cause["kind"], step?: Step): boolean {
+    return this.#all.some((each) => each.finding.cause.kind === kind && each.step === (step ?? each.step));
+  }
+
+  /** Returns the number of routes of the instance's service that have this kind of problem. */
+  countRoutes(kind: Cause["kind"], instance: string): number {
+    return new Set(this.#all.filter(({ finding: { cause } }) =>
+      cause.kind === kind && cause.subject[0] === serviceNameOf(instance)).map(({ step }) => step.route)).size;
+  }
+
+  isConfirmed(step: Step, finding: CallFinding): boolean {
+    return this.#all.some((other) => idOfFinding(other.finding) === idOfFinding(finding) &&
+      (slowKinds.includes(finding.cause.kind) ||
+        (other.step === step && other.finding.culprit.signature === finding.culprit.signature)));
+  }
+
+  get problems(): readonly DrillProblem[] {
+    return mergeByKey(this.#open.filter(({ finding }) => !finding.isWarning).map((occurrence) => {
+      const { step, fault, finding: { cause, culprit }, sample, normal } = occurrence;
+      const place = this.#placeOf(culprit);
+      const own = cause.kind === "duplicate" ? { table: String(cause.subject[1]) }
+        : cause.kind === "unprocessed-items" ? { site: place.stack?.[0] } : {};
+      return {
+        ...describeDiagnosis({ ...cause, places: [{ ...place, ...own }] }, messageOf(occurrence)),
+        count: 1, routes: [step.route], needsNoFault: false,
+        faulty: { ...this.#show(step, sample), faults: fault === undefined ? [] : [faultText(occurrence)] },
+        normal: normal === undefined ? null : this.#show(step, normal),
+      };
+    }));
+  }
+
+  /** A route has one warning of a kind, and none if it has that problem. */
+  get warnings(): readonly string[] {
+    const groups = Map.groupBy(this.#open, ({ step, finding }) => `${step.route} ${finding.cause.kind}`);
+    return [...[...groups.values()].filter((own) => own.every(({ finding }) => finding.isWarning))
+      .map(([first]) => messageOf(first as Occurrence)), ...this.#unconfirmed.values()];
+  }
+
+  get #open(): readonly Occurrence[] {
+    const context = { ignore: this.#ignore, tolerate() {} };
+    return this.#all.filter(({ step: { route }, finding: { cause, culprit, paths = [""] } }) =>
+      !paths.every((path) => typesByKind[cause.kind]?.some((type) =>
+        culprit.call.tableNames.some((table) => isAccepted(context, { type, route, table, path })))));
+  }
+
+  #show({ label }: Step, sample: Sample): ShownOperation {
+    const { attempts, rival, verification, calls } = sample;
+    return {
+      began: attempts[0].began, values: [], faults: [],
+      attempts: limited([...attempts, rival ?? [], verification ?? []].flat().map((each) =>
+        `${each.instance}: ${each === verification ? "the verification" : label} got ${outcomeText(each)}`)),
+      calls: limited(calls.map((seen) => {
+        const { site } = this.#placeOf(seen);
+        const results = [...new Set(seen.call.attempts.map(({ text }) => text))].join(", then ");
+        return `${seen.instance}: ${callText(seen)}${site ? ` at ${lineText(site)}` : ""}: ${results}`;
+      })),
+      items: limited(changesOf(sample).map(({ table, key, after }) =>
+        `${table.name} ${after === undefined ? `${itemText(key)} is deleted` : itemText(after)}`)),
+    };
+  }
+}
+
+export function idOfFinding({ cause: { kind, subject }, isWarning = false }: CallFinding): string {
+  return JSON.stringify([kind, subject, isWarning]);
+}
+
+export function callText({ call: { operation, tableNames } }: SeenCall): string {
+  return `${operation} on ${tableNames.toSorted().join(", ")}`;
+}
+
+function messageOf(occurrence: Occurrence): string {
+  const { step, fault, finding, isLasting } = occurrence;
+  return `${fault === undefined ? "" : `When its ${faultText(occurrence)}, `}${step.label} ${finding.text}.` +
+    `${isLasting ? " The next request at that instance was wrong too, although it had no fault." : ""}`;
+}
+
+function faultText({ sample, fault }: Occurrence): string {
+  const faulty = sample.calls.find(({ hasFault }) => hasFault) as SeenCall;
+  return `${callText(faulty)} ${callFaults[fault as FaultName].text}`;
+}

@@ -1,0 +1,182 @@
+// The scenario `calls` on a running service: it learns the calls of all steps, gives them their faults in rounds, and
+// says what it has left untried.
+import { durationText } from "@azimuth/harness/duration.ts";
+import { sleep } from "@azimuth/harness/sleep.ts";
+import { listText } from "../compare/comparison.ts";
+import type { IgnoreRule } from "../findings/finding.ts";
+import { lateWriteMsMax } from "../thresholds.ts";
+import { rounds } from "./call-faults.ts";
+import { CallFindings, callText } from "./call-findings.ts";
+import type { CallsResult, CheckedRoute } from "./calls-result.ts";
+import { hasKnownChanges } from "./compare-items.ts";
+import { LateWrites } from "./late-writes.ts";
+import { isAcknowledged, lastOf, type Sample, type Step } from "./sample.ts";
+import { SampleError } from "./sampler.ts";
+import { StepCheck, type PlannedFault, type StepDeps } from "./step-check.ts";
+import type { Target } from "./usual-calls.ts";
+
+export interface CallsDeps extends Omit<StepDeps, "findings"> {
+  readonly ignore: readonly IgnoreRule[];
+  readonly limitMs: number;
+  /** Reports progress. */
+  report(message: string): void;
+}
+
+export type CheckedCalls = Omit<CallsResult, "seed" | "durationMs">;
+
+/** The time without requests in which the calls of workers are learned. */
+const idleMs = 1_200;
+/** A problem that takes seconds to show, and that this many routes have, is taken to be the whole service's. */
+const slowRoutesMax = 3;
+const namesShown = 10;
+
+export function checkCalls(deps: CallsDeps, steps: readonly Step[]): Promise<CheckedCalls> {
+  return new CallsCheck(deps, steps).run();
+}
+
+class CallsCheck {
+  readonly #deps: CallsDeps;
+  readonly #findings: CallFindings;
+  readonly #checks: readonly StepCheck[];
+  readonly #late: LateWrites;
+  readonly #deadline: number;
+  /** The steps that get no more faults, with the reason. */
+  readonly #reasonByDropped = new Map<StepCheck, string>();
+  readonly #judged: { readonly check: StepCheck; readonly target: Target }[] = [];
+  readonly #untried: { readonly check: StepCheck; readonly fault: string; readonly reason: string }[] = [];
+
+  constructor(deps: CallsDeps, steps: readonly Step[]) {
+    const { clock, recorder, ignore, limitMs } = deps;
+    this.#deps = deps;
+    this.#findings = new CallFindings((seen) => recorder.placeOf(seen), ignore);
+    this.#checks = steps.map((step) => new StepCheck({ ...deps, findings: this.#findings }, step));
+    this.#late = new LateWrites(clock);
+    this.#deadline = clock.now() + limitMs;
+    recorder.onWrite = this.#late.note;
+  }
+
+  async run(): Promise<CheckedCalls> {
+    const { clock, ending } = this.#deps;
+    await this.#prepare("Sending", (check) => check.warmUp());
+    await this.#prepare("Learning the calls of", (check) => check.learn());
+    await sleep(clock, idleMs, ending);
+    await this.#prepare("Delaying the calls of", (check) => check.dropUnawaited());
+    await this.#tryAll(this.#working.flatMap((check) => check.planCold().map((fault) => ({ check, fault }))));
+    const unwritten = this.#working.filter(({ step, writes }) => !step.isRead && !writes);
+    await this.#prepare("Looking for late writes of", async (check) => {
+      if (!unwritten.some(({ step }) => step === check.step || step.earlier.includes(check.step))) return;
+      for (const at of [0, 1, 1, 0]) {
+        this.#late.expect(check.step, await check.takeClean({ at }), check.learned[0] as Sample);
+      }
+    });
+    await this.#tryAll(rounds.flatMap((names) =>
+      this.#working.flatMap((check) => check.plan(names).map((fault) => ({ check, fault })))));
+    await sleep(clock, this.#late.lastAt + lateWriteMsMax - clock.now(), ending);
+    for (const found of unwritten.flatMap(({ step }) => this.#late.find(step) ?? [])) this.#findings.add(found);
+    return this.#result();
+  }
+
+  get #working(): readonly StepCheck[] {
+    return this.#checks.filter((check) => !this.#reasonByDropped.has(check));
+  }
+
+  get #stopReason(): string | undefined {
+    const { clock, ending, limitMs } = this.#deps;
+    return ending.isOver ? "the run was stopped" : clock.now() < this.#deadline ? undefined
+      : `the time limit of ${durationText(limitMs)} was reached, which --calls-limit raises`;
+  }
+
+  async #prepare(activity: string, work: (check: StepCheck) => Promise<void>): Promise<void> {
+    for (const check of this.#working) {
+      this.#deps.report(`${activity} ${check.step.label}.`);
+      const reason = this.#stopReason ?? await work(check).then(() => undefined, reasonOf);
+      if (reason === undefined) continue;
+      this.#reasonByDropped.set(check, reason);
+      this.#untried.push({ check, fault: "any fault", reason });
+    }
+  }
+
+  async #tryAll(all: readonly { readonly check: StepCheck; readonly fault: PlannedFault }[]): Promise<void> {
+    let failures = 0;
+    for (const [position, { check, fault }] of all.entries()) {
+      const { name, target } = fault;
+      if (check !== all[position - 1]?.check) {
+        check.forgetReferences();
+        failures = 0;
+      }
+      let reason = this.#stopReason ?? this.#reasonByDropped.get(check) ?? this.#findNeedless(check, fault);
+      if (reason === undefined) {
+        const place = `${callText(target.example)} of ${check.step.label}`;
+        this.#deps.report(`Fault ${position + 1} of ${all.length}: ${name} at ${place}.`);
+        try {
+          reason = await this.#try(check, fault);
+        } catch (error) {
+          reason = reasonOf(error);
+          check.forgetReferences();
+          if (++failures > 1) this.#reasonByDropped.set(check, reason);
+        }
+      }
+      if (reason !== undefined) this.#untried.push({ check, fault: name, reason });
+    }
+  }
+
+  /** Returns the reason if the fault has no clear result. */
+  async #try(check: StepCheck, fault: PlannedFault): Promise<string | undefined> {
+    const result = await check.try(fault);
+    if (result === "judged") this.#judged.push({ check, target: fault.target });
+    if (result === "unclear") return "the results differed from one run to the next";
+    const mayMiss = fault.isCold || fault.name === "stale-read" || fault.name === "short-page";
+    return result === "no effect" && !mayMiss ? "the request did not make the call again" : undefined;
+  }
+
+  #findNeedless({ step }: StepCheck, { name, target: { example: { instance } } }: PlannedFault): string | undefined {
+    if (name === "race" && step.instances.length < 2) return "a user reaches only one instance";
+    if (name === "silence" && this.#findings.countRoutes("hang", instance) >= slowRoutesMax) {
+      return "the service has already waited too long on several routes";
+    }
+    const isUnhandled = (["crash", "unanswered-error"] as const).some((kind) => this.#findings.has(kind, step));
+    return isUnhandled && name === "throttling" ? "the route does not survive an error" : undefined;
+  }
+
+  #result(): CheckedCalls {
+    const { problems, warnings } = this.#findings;
+    const { operations, hasEventualReads } = this.#deps.recorder;
+    const untried = [...Map.groupBy(this.#untried, ({ reason }) => reason)].map(([reason, own]) => ({
+      // A verification may need a worker's time, and the timed scenarios give it that.
+      isGap: own.some(({ check, fault }) => check.step.label === check.step.route &&
+        /^(any fault|error)$/.test(fault) && (this.#reasonByDropped.has(check) || reason === this.#stopReason)),
+      text: `The scenario \`calls\` did not check ${namesText(own.map(({ check }) => check.step.label))} with ` +
+        `${namesText(own.map(({ fault }) => fault))}: ${reason}.`,
+    }));
+    const gap = untried.find(({ isGap }) => isGap)?.text;
+    return {
+      problems, warnings, runs: this.#judged.length, untried: untried.map(({ text }) => text),
+      routes: [...Map.groupBy(this.#checks, ({ step }) => step.route)].map(([route, own]) => this.#route(route, own)),
+      ...(this.#reasonByDropped.size === 0 && { operations: [...operations].sort(), hasEventualReads }),
+      ...(gap !== undefined && { gap: { message: gap } }),
+    };
+  }
+
+  #route(route: string, checks: readonly StepCheck[]): CheckedRoute {
+    const judged = this.#judged.filter(({ check }) => checks.includes(check));
+    const compared = judged.map(({ check }) => check)
+      .filter(({ step, learned }) => step.label === route && learned.map(lastOf).every(isAcknowledged));
+    return {
+      route, calls: new Set(judged.map(({ target }) => target)).size, writes: checks.some(({ writes }) => writes),
+      hasComparedResponses: compared.some(({ learned }) => learned.every((each) => !lastOf(each).isCut)),
+      hasComparedItems: compared.some(({ writes, learned }) => writes && learned.every(hasKnownChanges)),
+      isComplete: this.#untried.every(({ check }) => !checks.includes(check)),
+    };
+  }
+}
+
+function reasonOf(error: unknown): string {
+  if (error instanceof SampleError) return error.message;
+  throw error;
+}
+
+function namesText(all: readonly string[]): string {
+  const names = [...new Set(all)];
+  const more = names.length - namesShown;
+  return listText(more <= 0 ? names : [...names.slice(0, namesShown), `${more} more`]);
+}

@@ -1,0 +1,306 @@
+// Decides whether a sample with a fault shows a problem, by comparing it with samples without one. The result is one
+// cause: the write of the damaged item, or the wrong response. It is a pure function, and uses no durations.
+import { isEqualValue } from "@azimuth/harness/data/item.ts";
+import { objectsIn, partsOf } from "@azimuth/harness/data/request-parts.ts";
+import { ignoredPageFix, lostUpdateFix, uniqueValueFix } from "@azimuth/problems/advice/fixes.ts";
+import { sdkDeadlineFix } from "@azimuth/problems/advice/sdk-settings.ts";
+import { lastOutcome } from "@azimuth/problems/calls/call.ts";
+import { timestampsIn } from "@azimuth/problems/compare/timestamps.ts";
+import { hasOneItem, startsAtCursor } from "@azimuth/problems/faults/pages.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
+import { deadlineShare } from "../problems/diagnose-hang.ts";
+import { causes, type Cause, type NamedCall } from "../problems/diagnoses.ts";
+import type { Difference } from "../users/checks/differences.ts";
+import type { FaultName } from "./call-faults.ts";
+import type { SeenCall } from "./call-recorder.ts";
+import { changesOf, compareItems, type ItemComparison } from "./compare-items.ts";
+import { compareResponses } from "./compare-responses.ts";
+import { isAcknowledged, isRefusal, lastOf, writesOf, type Answer, type Sample } from "./sample.ts";
+import { keysOf } from "./usual-calls.ts";
+
+export interface Comparison {
+  readonly route: string;
+  readonly isRead: boolean;
+  readonly fault: FaultName;
+  /** The call without its fault. */
+  readonly example: SeenCall;
+  readonly sample: Sample;
+  /** For a race, each has the two requests in turn. */
+  readonly references: readonly Sample[];
+  readonly timeoutMs: number;
+}
+
+export interface CallFinding {
+  readonly cause: Cause;
+  readonly culprit: SeenCall;
+  /** Completes "POST /orders …". */
+  readonly text: string;
+  /** The members of the response, or the attributes, that differ. */
+  readonly paths?: readonly string[];
+  readonly isWarning?: boolean;
+}
+
+interface Case extends Comparison {
+  readonly faulty: SeenCall;
+  readonly first: Answer;
+  readonly last: Answer;
+  readonly service: string | undefined;
+  readonly items: ItemComparison | undefined;
+  /** The differences of the last response, if that is a success. */
+  readonly differences: readonly Difference[];
+}
+
+type Symptom = Pick<CallFinding, "text" | "paths">;
+
+/** An item with a time that is at most this far ahead may be a lock that expires. */
+const leaseMsMax = 3_660_000;
+
+export function judgeSample(comparison: Comparison): readonly CallFinding[] {
+  const { sample, references, fault } = comparison;
+  const faulty = sample.calls.find(({ hasFault }) => hasFault);
+  if (faulty === undefined) return [];
+  const [[first], last] = [sample.attempts, lastOf(sample)];
+  const each: Case = {
+    ...comparison, faulty, first, last, service: serviceNameOf(first.instance ?? ""),
+    items: compareItems(references, sample),
+    differences: last.failure === null && last.status < 500 ? compareResponses(references, sample) : [],
+  };
+  const rules = fault === "stale-read" || fault === "short-page" || fault === "partial-batch" ? [legalResponse]
+    : sample.crash !== undefined || sample.hasHung ? [noResponse]
+    : fault === "race" ? [race] : [firstResponse, sample.attempts.length === 1 ? afterSuccess : afterRepetition];
+  return rules.flatMap((rule) => rule(each) ?? []);
+}
+
+export function named({ call: { operation, tableNames, request } }: SeenCall): NamedCall {
+  return { operation, tables: tableNames, parts: partsOf(operation, request) };
+}
+
+function noResponse({ sample: { crash, calls }, fault, faulty, timeoutMs }: Case): CallFinding | undefined {
+  const service = serviceNameOf(crash?.name ?? faulty.instance);
+  const common = { culprit: faulty, text: "got no response" };
+  if (crash !== undefined) {
+    return { ...common, cause: { ...causes.crash(service), output: crash.output }, text: "ended its instance" };
+  }
+  const isRepeated = calls.filter(({ hasFault }) => hasFault).length > 1;
+  // A program that repeats its call may be waiting before the next time.
+  if (fault === "error" && !isRepeated) return { ...common, cause: causes.unansweredError(service) };
+  const fix = sdkDeadlineFix(faulty.client, deadlineShare * timeoutMs) +
+    (isRepeated ? " The service repeats failed calls itself: end those repetitions within the same time." : "");
+  return fault !== "silence" ? undefined
+    : { ...common, cause: { kind: "hang", subject: [service], fix }, text: "waited for longer than its user" };
+}
+
+/** DynamoDB may respond like this at any time, so an error is a problem too. */
+function legalResponse(each: Case): CallFinding | undefined {
+  const { fault, faulty, first, last, sample } = each;
+  const { call } = faulty;
+  const hasFailed = sample.attempts.length > 1 || first.failure !== null;
+  // The service has noticed, and has asked its user to try again.
+  const isHandled = fault === "partial-batch" ? !isRefusal(first) && first.status >= 400 && !sample.crash
+    : [409, 412, 429].includes(first.status) && isAcknowledged(last);
+  if (hasFailed && isHandled) return sample.hasHung ? undefined : afterRepetition(each);
+  const symptom = hasFailed ? { text: `got ${outcomeText(first)}` } : wrongData(each) ?? wrongResponse(each);
+  if (symptom === undefined || (fault === "short-page" && !ignoresPage(each))) return undefined;
+  const cause: Cause = fault === "partial-batch" ? causes.unprocessedItems(named(faulty), call.access === "write")
+    : fault === "stale-read"
+    ? causes.staleRead(named(faulty), objectsIn(call.tables[0]?.definition["LocalSecondaryIndexes"])) : {
+      kind: "ignored-page", subject: call.tableNames.toSorted(),
+      fix: ignoredPageFix(call.operation === "ExecuteStatement" ? "NextToken" : "LastEvaluatedKey"),
+    };
+  return { ...symptom, cause, culprit: faulty };
+}
+
+function ignoresPage({ sample, references, example, first, differences, items }: Case): boolean {
+  const headers = references.flatMap((each) => Object.keys(lastOf(each).headers));
+  const passesCursor = isAcknowledged(first) && (
+    Object.keys(first.headers).some((name) => !headers.includes(name) && !/^(content-|transfer-|vary)/.test(name)) ||
+    differences.some(({ kind, usual }) => kind === "added" || /: (null|""|false|\{\})$/.test(usual)));
+  if (passesCursor && sample.calls.every(({ call }) => !startsAtCursor(call))) return false;
+  if (example.call.operation === "Scan" || !hasOneItem(example.call)) return true;
+  // A query that looks up one item never has a second page. One that fills a list, or drives a loop, may.
+  const isOnlyAttempt = sample.attempts.length === 1 && differences.every(({ path }) => path !== "(status)");
+  return isOnlyAttempt && (differences.some(({ usual }) => /a list|`<(li|tr|td)\b/.test(usual)) ||
+    (differences.length === 0 && items !== undefined && references.every((each) =>
+      changesOf(each).filter(({ after }) => !after).length > changesOf(sample).filter(({ after }) => !after).length)));
+}
+
+/** Two requests at once must end like two in turn. */
+function race({ sample, references, faulty, items, first }: Case): CallFinding | undefined {
+  const successesOf = (own: Sample): number =>
+    [lastOf(own), own.rival].filter((each) => each !== undefined && isAcknowledged(each)).length;
+  const usual = Math.max(...references.map(successesOf));
+  // Two equal idempotent requests may both succeed, if they leave what one would.
+  const bothWon = successesOf(sample) > usual && first.isIdempotent !== true;
+  const isDamaged = items?.isInAmount === true && successesOf(sample) >= usual;
+  if (!bothWon && !isDamaged) return undefined;
+  const culprit = (isDamaged ? writerOf(sample, items) : undefined) ?? faulty;
+  const subject = culprit.call.tableNames.toSorted();
+  const cause: Cause = items?.surplus !== undefined ? { kind: "stale-check", subject, fix: uniqueValueFix }
+    : usual === 2 ? { kind: "lost-update", subject, fix: lostUpdateFix } : {
+      kind: "unguarded-write", subject,
+      fix: "The code reads, decides and then writes. Put what it has checked into the write's ConditionExpression, " +
+        "such as attribute_not_exists for a new item or attribute_exists for a deletion, and refuse the request if " +
+        "that fails. Send the write in a TransactWriteItems, so that the SDK's retry cannot fail the condition.",
+    };
+  return {
+    cause, culprit,
+    ...(isDamaged ? describeItems(items, "two in turn make") : { text: "succeeded twice, but only once in turn" }),
+  };
+}
+
+/** Judges the response to the attempt that had the fault. */
+function firstResponse(each: Case): CallFinding | undefined {
+  const { route, first, faulty, sample, references, service, fault } = each;
+  const isUsual = references.some((own) => lastOf(own).status === first.status);
+  const status = { text: `got ${outcomeText(first)}`, paths: ["(status)"] };
+  const isSingle = sample.attempts.length === 1;
+  const rejected = ownRejectionIn(sample.awaited);
+  const isDenied = isSingle ? !isUsual && first.status >= 300 : first.status < 500 || !isAcknowledged(each.last);
+  if (rejected !== undefined && isDenied) {
+    return { ...status, cause: causes.ownCondition(named(rejected)), culprit: rejected };
+  }
+  const isMisleading = (isRefusal(first) && !isUsual) || (first.failure === "missing value" && first.status < 300);
+  const symptom = isMisleading ? status
+    : isSingle && first.status < 400 && each.items === undefined ? wrongResponse(each) : undefined;
+  if (symptom === undefined) return undefined;
+  if (lastOutcome(faulty.call) === "error" || lastOutcome(faulty.call) === "lost") {
+    const cause = causes.hiddenError({ route, status: first.status, service, isOwnCall: true });
+    return { ...symptom, cause, culprit: faulty };
+  }
+  // The SDK's retry has succeeded, but has found what its first attempt had left.
+  return fault !== "lost-response" ? undefined
+    : { ...symptom, cause: causes.ownCondition(named(faulty)), culprit: faulty, isWarning: !isMisleading };
+}
+
+/** Judges the data of a request that was acknowledged in spite of the fault. */
+function afterSuccess(each: Case): CallFinding | undefined {
+  const { route, first, faulty, sample, service, isRead } = each;
+  if (!isAcknowledged(first) || first.status === 202) return undefined;
+  const writes = writesOf(sample);
+  const isUnwritten = !isRead && writes.includes(faulty) && writes.every(({ executed }) => executed === 0) &&
+    each.example.executed > 0;
+  const symptom = wrongData(each) ?? (isUnwritten ? { text: `got ${outcomeText(first)}, but wrote nothing` } : null);
+  if (symptom === null) return undefined;
+  const rejected = ownRejectionIn(sample.calls);
+  const found = repeatedWrite(each, true) ?? (rejected && { cause: causes.ownCondition(named(rejected)) }) ??
+    { cause: causes.hiddenError({ route, status: first.status, service, isOwnCall: true }) };
+  return { ...symptom, culprit: faulty, ...found };
+}
+
+/** Judges the state after the user has repeated the request without a fault. */
+function afterRepetition(each: Case): CallFinding | undefined {
+  const { route, first, last, faulty, sample, items, service, isRead } = each;
+  const repeated = (symptom: Symptom) =>
+    ({ ...symptom, culprit: faulty, text: `got ${outcomeText(first)}, was repeated, and then ${symptom.text}` });
+  if (!isAcknowledged(last)) return last.failure === null && items === undefined ? undefined : stuck(each, repeated);
+  const symptom = wrongData(each);
+  const cached = causes.hiddenError({ route, status: last.status, service, isOwnCall: false });
+  if (symptom === undefined) {
+    const wrong = isRead && writesOf(sample).length === 0 ? wrongResponse(each) : undefined;
+    return wrong && { ...repeated(wrong), cause: cached };
+  }
+  if (items === undefined) return { ...repeated(symptom), cause: causes.staleCopy(route) };
+  const twice = repeatedWrite(each, last.isIdempotent === true);
+  if (twice === undefined) {
+    const usual = writesOf(each.references[0] as Sample).filter(({ changes }) => changes.length > 0);
+    const skipped = usual.find(({ signature }) =>
+      !sample.calls.some((seen) => seen.signature === signature && seen.executed > 0));
+    if (skipped) return { ...repeated(symptom), cause: causes.skippedRepetition(route), culprit: skipped };
+    // A repetition that finds its own first write may rightly store something else.
+    const hasWritten = sample.awaited.some(({ changes }) => changes.length > 0);
+    return { ...repeated(symptom), cause: cached, isWarning: hasWritten };
+  }
+  if (last.isIdempotent === true) return { ...repeated(symptom), ...twice, isWarning: !items.isInAmount };
+  // Only an idempotent request promises that its user may repeat it. No request may take an amount and then fail.
+  return twice.culprit !== faulty && faulty.call.access === "write" && each.fault === "error" && takes(twice.culprit)
+    ? { ...repeated(symptom), cause: causes.partialRequest(route), culprit: twice.culprit }
+    : { ...repeated(symptom), ...twice, isWarning: true };
+}
+
+/** Judges a request whose repetitions have failed too. It may be told that it has been seen, if it is complete. */
+function stuck(each: Case, repeated: (symptom: Symptom) => Omit<CallFinding, "cause">): CallFinding | undefined {
+  const { route, last, sample, items, service } = each;
+  const changes = changesOf(sample);
+  const text = `got ${outcomeText(last)}`;
+  if (changes.length === 0) {
+    // A refusal may concern a value that can be used only once, such as the token of a form.
+    const isCached = each.isRead && isRefusal(last) && !("set-cookie" in each.first.headers);
+    const isLasting = (last.status >= 500 || isCached) && last.failure === "status";
+    return isLasting ? { ...repeated({ text }), cause: causes.lastingErrors(service) } : undefined;
+  }
+  if (items === undefined || ownRejectionIn(sample.awaited) !== undefined) return undefined;
+  const mayExpire = changes.flatMap(({ after }) => timestampsIn(after, last.ended))
+    .some((time) => time > last.ended && time < last.ended + leaseMsMax);
+  const symptom = describeItems(items);
+  return {
+    ...repeated({ ...symptom, text: `${text}. It ${symptom.text}` }), cause: causes.partialRequest(route),
+    culprit: writesOf(sample).find((seen) => seen.changes.length > 0) as SeenCall, isWarning: mayExpire,
+  };
+}
+
+/** Finds the write that has taken effect more often than usual. */
+function repeatedWrite(
+  { route, sample, references, items }: Case, hasOwnId: boolean,
+): Pick<CallFinding, "cause" | "culprit"> | undefined {
+  if (items === undefined) return undefined;
+  const { surplus, differences } = items;
+  if (surplus !== undefined) {
+    return { cause: causes.duplicate(route, surplus, hasOwnId), culprit: writerOf(sample, items) as SeenCall };
+  }
+  const timesChanged = (own: Sample, table: string): number => Math.max(0, ...[...Map.groupBy(
+    writesOf(own).flatMap(({ changes }) => changes).filter((change) => change.table.name === table),
+    ({ key }) => JSON.stringify(key)).values()].map(({ length }) => length));
+  const twice = differences.find(({ table }) =>
+    references.every((own) => timesChanged(sample, table) > Math.max(1, timesChanged(own, table))));
+  const culprit = twice && writerOf(sample, { ...items, differences: [twice] });
+  return culprit && { cause: causes.appliedTwice(named(culprit)), culprit };
+}
+
+/** Prefers the write that has changed the damaged attributes, or has created the surplus items. */
+function writerOf(sample: Sample, { surplus, differences: [difference] }: ItemComparison): SeenCall | undefined {
+  const { table } = surplus ?? difference;
+  const names = difference.attributes.map((path) => path.slice(table.length + 1));
+  const writes = writesOf(sample).filter(({ call }) => call.tableNames.includes(table));
+  return writes.findLast(({ changes }) => changes.some(({ before, after }) =>
+    (surplus ? before === undefined : names.some((name) => !isEqualValue(before?.[name], after?.[name]))))) ??
+    writes[0];
+}
+
+/** Finds a write that failed its condition after the request itself had applied it. */
+function ownRejectionIn(calls: readonly SeenCall[]): SeenCall | undefined {
+  const applied = calls.find(({ hasFault, changes }) => hasFault && changes.length > 0);
+  return applied && calls.find((seen) => lastOutcome(seen.call) === "rejected" && keysOf(seen) === keysOf(applied));
+}
+
+function takes({ changes }: SeenCall): boolean {
+  return changes.some(({ before = {}, after }) =>
+    Object.entries(before).some(([name, { N }]) => Number(after?.[name]?.N) < Number(N)));
+}
+
+function wrongData({ items, last, sample: { verification }, references }: Case): Symptom | undefined {
+  const got = `got ${outcomeText(last)}, but`;
+  if (items !== undefined) return { ...describeItems(items), text: `${got} ${describeItems(items).text}` };
+  const isDenied = verification !== undefined && verification.failure !== null &&
+    (verification.failure === "missing value" || isRefusal(verification)) &&
+    references.every((each) => each.verification?.failure === null);
+  return isDenied ? { text: `${got} its verification got ${outcomeText(verification)}` } : undefined;
+}
+
+function wrongResponse({ last, differences }: Case): Symptom | undefined {
+  const wrong = differences.filter(({ kind }) => kind !== "added");
+  const [first] = wrong;
+  const got = first?.path === "(status)" ? "got" : `got ${outcomeText(last)} with`;
+  return first && { text: `${got} ${first.found} instead of ${first.usual}`, paths: wrong.map(({ path }) => path) };
+}
+
+function describeItems({ differences, surplus }: ItemComparison, norm = "it usually makes"): Symptom {
+  const [{ table, expected, found }] = differences;
+  return {
+    paths: differences.flatMap((each) => each.attributes.map((path) => path.slice(each.table.length + 1))),
+    text: surplus !== undefined ? `left ${surplus.keys.length} new items in ${surplus.table}, more than ${norm}`
+      : found === null ? `lacks the item ${expected} in ${table}`
+      : expected === null ? `left the item ${found} in ${table}`
+      : `made the change ${found} in ${table}, where ${norm} ${expected}`,
+  };
+}

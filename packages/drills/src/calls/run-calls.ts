@@ -1,0 +1,201 @@
+// Starts the service for the scenario `calls`, with its DynamoDB calls intercepted, and leaves it running for the timed
+// scenarios. Azimuth itself only reads the tables, apart from the part of a batch that it passes on.
+import { Database } from "@azimuth/harness/data/database.ts";
+import type { Json } from "@azimuth/harness/data/item.ts";
+import { Ending, sleep } from "@azimuth/harness/sleep.ts";
+import { checkerName } from "@azimuth/operator/request-record.ts";
+import { jsonResponse } from "@azimuth/problems/calls/responses.ts";
+import type { Deployment } from "@azimuth/zonal-service/deployment.ts";
+import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
+import { placePrograms, programOf } from "@azimuth/zonal-service/programs.ts";
+import type { GeneratedTraffic, ServiceSpec } from "@azimuth/zonal-service/spec.ts";
+import type { SendRequest } from "@azimuth/zonal-service/traffic/exchange.ts";
+import { Player } from "@azimuth/zonal-service/traffic/player.ts";
+import { setupFailure } from "../application.ts";
+import type { Drill } from "../drill.ts";
+import type { DrillDeps } from "../drill-deps.ts";
+import { ServiceClient } from "../load/service-client.ts";
+import { makeGlobal } from "../regions/make-global.ts";
+import { planRegions } from "../regions/region-plan.ts";
+import { concealed } from "../report/conceal.ts";
+import { runToEnd } from "../run-commands.ts";
+import { describeError, describeStart, rejectCommand } from "../run-drill.ts";
+import type { KeptService } from "../service/kept-service.ts";
+import { liveReportOf, type LiveReport } from "../service/live-report.ts";
+import { addVariables } from "../service/service-run.ts";
+import { CallRecorder } from "./call-recorder.ts";
+import type { CallsResult } from "./calls-result.ts";
+import { checkCalls, type CheckedCalls } from "./check-calls.ts";
+import { TrafficSteps } from "./traffic-steps.ts";
+
+export interface CallsOptions {
+  /** The time after the service's start from which no further fault is tried. */
+  readonly limitMs?: number | undefined;
+  /** The routes that get faults; all by default. */
+  readonly routes?: readonly string[] | undefined;
+  /** Is told each new `message`. */
+  watch?(message: string): void;
+}
+
+const limitMsDefault = 300_000;
+const pollMs = 100;
+
+export class CallsRun {
+  readonly #deps: DrillDeps;
+  readonly #kept: KeptService;
+  readonly #drill: Drill;
+  readonly #service: ServiceSpec;
+  readonly #options: CallsOptions;
+  readonly #client: ServiceClient;
+  readonly #ending = new Ending();
+  #placements: readonly Placement[] = [];
+  #deployment: Deployment | undefined;
+  /** What it is doing, as a sentence. */
+  message = "";
+  /** Expected failures are reported in it, and do not reject the promise. */
+  readonly result: Promise<CallsResult>;
+
+  /** The drill must have a service with instances, and generated traffic. */
+  constructor(deps: DrillDeps, kept: KeptService, drill: Drill, options: CallsOptions = {}) {
+    [this.#deps, this.#kept, this.#drill, this.#options] = [deps, kept, drill, options];
+    this.#service = drill.service as ServiceSpec;
+    this.#client = new ServiceClient(deps, deps.service, checkerName);
+    this.result = this.#run();
+  }
+
+  async stop(): Promise<void> {
+    this.#ending.end();
+    await this.result;
+  }
+
+  liveReport(): LiveReport | undefined {
+    const { evidence } = this.#kept;
+    return this.#deployment && liveReportOf(evidence, this.#placements, evidence.requests.length === 0);
+  }
+
+  readonly #report = (message: string): void => {
+    this.message = this.#kept.secrets.removeFrom(message);
+    this.#options.watch?.(this.message);
+  };
+
+  async #run(): Promise<CallsResult> {
+    const { clock } = this.#deps;
+    const began = clock.now();
+    let checked: CheckedCalls;
+    try {
+      await this.#prepare();
+      checked = await this.#check();
+    } catch (error) {
+      const message = describeError(error, this.#drill);
+      if (message === undefined) throw error;
+      checked = { runs: 0, routes: [], problems: [], warnings: [], untried: [], gap: { message } };
+    } finally {
+      await this.#deployment?.close();
+      this.#deployment = undefined;
+    }
+    const stopped = this.#ending.isOver && { gap: { message: "The drill was stopped early." } };
+    const result = { ...checked, ...stopped, seed: this.#drill.seed ?? 0, durationMs: clock.now() - began };
+    return concealed(result, this.#kept.secrets);
+  }
+
+  async #prepare(): Promise<void> {
+    const { clock, service, regions, startApplication: start = rejectCommand } = this.#deps;
+    const { setup, globalTables = [] } = this.#drill;
+    const [first = service.region, ...further] = (await regions?.layout())?.regions.map(({ name }) => name) ?? [];
+    const plan = planRegions(this.#drill, [first, ...further]);
+    addVariables(this.#kept.secrets, this.#service);
+    if (setup !== undefined) {
+      this.#report(`Running the setup ${setup}.`);
+      const { exit } = await runToEnd({ clock, start, ending: this.#ending }, setup);
+      if (exit.code !== 0) throw setupFailure(setup, exit);
+    }
+    for (const table of globalTables) await makeGlobal(clock, this.#client, table, plan);
+    this.#placements = placePrograms(this.#service, plan.regions, first);
+  }
+
+  async #check(): Promise<CheckedCalls> {
+    const [{ clock }, kept, service] = [this.#deps, this.#kept, this.#service];
+    const { limitMs = limitMsDefault, routes } = this.#options;
+    const traffic = this.#drill.traffic as GeneratedTraffic;
+    const recorder = this.#openRecorder();
+    const { environment } = await this.#start(recorder);
+    const isSticky = service.balancer.sticky;
+    let firstUsed: string | null = null;
+    const send: SendRequest = async (message, timeoutMs) => {
+      const outcome = await (this.#deployment as Deployment).send(message, timeoutMs);
+      firstUsed ??= outcome.instance;
+      return outcome;
+    };
+    const { evidence, secrets } = kept;
+    const player = new Player({ evidence, secrets, send, environment, isSticky }, traffic, this.#drill.seed ?? 0);
+    kept.logins = await player.prepare(kept.logins);
+    // The calls of the start and of the logins are no background work.
+    recorder.background.clear();
+    const instancesOf = (name = service.name): readonly string[] => {
+      const all = this.#instances((program) => program.name === name);
+      // A standby fails its health check, and a user with a sticky session stays with the instance of the login.
+      const serving = all.filter((each) => this.#isServing(each));
+      const own = serving.length > 0 ? serving : all;
+      return isSticky ? [own.find((each) => each === firstUsed) ?? own[0] as string] : own;
+    };
+    const steps = new TrafficSteps({ clock, player, instancesOf }).steps
+      .filter(({ route }) => routes?.includes(route) ?? true);
+    const used = [...new Set(steps.flatMap(({ instances }) => instances))];
+    const checked = await checkCalls({
+      clock, recorder, limitMs, ending: this.#ending, timeoutMs: traffic.timeoutMs, ignore: this.#drill.ignore ?? [],
+      report: this.#report, instances: () => this.#deployment?.instances() ?? [],
+      untilServing: () => this.#untilServing(used),
+      restart: () => kept.stop().then(() => this.#start(recorder)),
+    }, steps);
+    await this.#untilServing(used);
+    return checked;
+  }
+
+  #openRecorder(): CallRecorder {
+    const client = this.#client.inRegion(this.#placements[0]?.region);
+    return new CallRecorder({
+      clock: this.#deps.clock,
+      backends: this.#instances((program) => program !== this.#service && program.protocol === undefined),
+      database: new Database(async (operation, input) => {
+        const answer = await client.call(operation, input);
+        if (answer.kind === "ok") return answer.body;
+        throw new Error(answer.kind === "failed" ? answer.reason : answer.message);
+      }),
+      async send(operation, request) {
+        const answer = await client.call(operation, request);
+        return answer.kind === "failed" ? "reset" : jsonResponse(answer.body as Json, answer.kind === "ok" ? 200 : 400);
+      },
+    });
+  }
+
+  async #start({ intercept }: CallRecorder): Promise<Deployment> {
+    const [kept, service, placements] = [this.#kept, this.#service, this.#placements];
+    let isReady = false;
+    this.#report(describeStart(this.#drill, placements));
+    const deployment = (this.#deployment = await kept.open({
+      service, placements, evidence: kept.evidence, report: this.#report, onRequest: () => () => {},
+      currentInterception: () => (isReady ? intercept : undefined),
+    }));
+    await deployment.start(this.#ending);
+    isReady = true;
+    return deployment;
+  }
+
+  #instances(isChosen: (program: ServiceSpec) => boolean): readonly string[] {
+    return this.#placements.filter(({ name, region }) =>
+      region === this.#placements[0]?.region && isChosen(programOf(this.#service, name))).map(({ name }) => name);
+  }
+
+  #isServing(name: string): boolean {
+    return !this.#kept.evidence.periods.some(({ instance, state, ended }) =>
+      instance === name && ended === Infinity && (state === "unhealthy" || state === "crashed"));
+  }
+
+  async #untilServing(instances: readonly string[]): Promise<void> {
+    const { clock } = this.#deps;
+    const giveUpAt = clock.now() + this.#service.startupMs;
+    while (!instances.every((name) => this.#isServing(name)) && clock.now() < giveUpAt && !this.#ending.isOver) {
+      await sleep(clock, pollMs, this.#ending);
+    }
+  }
+}

@@ -1,0 +1,74 @@
+// What the scenario `calls` sends, and what it records of one request with its repetitions.
+import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import type { HttpOutcome } from "@azimuth/zonal-service/traffic/exchange.ts";
+import type { SendOptions } from "@azimuth/zonal-service/traffic/session.ts";
+import { temporaryStatuses } from "../users/checks/check-refusals.ts";
+import type { SeenCall } from "./call-recorder.ts";
+
+/** One request of the traffic, or its `verify`. */
+export interface Step {
+  readonly route: string;
+  /** The words for it in a report. They differ from the route for a verification. */
+  readonly label: string;
+  readonly isRead: boolean;
+  /** The instances that can get it. */
+  readonly instances: readonly string[];
+  /** The steps that a user must send before it. */
+  readonly earlier: readonly Step[];
+  verification?: Step | undefined;
+  /** Begins with fresh values. */
+  begin(): Visit;
+}
+
+/** One user's way to a step. A step that is sent again has the same values. */
+export interface Visit {
+  /** Goes on to the step, and returns the placeholder for each of the user's values so far. */
+  reach(step: Step): Promise<ReadonlyMap<string, string>>;
+  send(step: Step, options: SendOptions & { readonly mayLogIn: boolean }): Promise<Answer>;
+}
+
+export interface Answer
+  extends Pick<UserRequest, "began" | "ended" | "instance" | "status" | "failure" | "isIdempotent" | "returned">,
+  Pick<HttpOutcome, "headers" | "body" | "isCut"> {}
+
+export interface Sample {
+  /** By the monotonic clock, like the times of its calls. */
+  readonly began: number;
+  /** The first attempt, and the user's repetitions. */
+  readonly attempts: readonly [Answer, ...Answer[]];
+  /** The last attempt of the same request at another instance. */
+  readonly rival?: Answer | undefined;
+  readonly verification?: Answer | undefined;
+  /** The request's own calls, and those among them that had ended before its first response. */
+  readonly calls: readonly SeenCall[];
+  readonly awaited: readonly SeenCall[];
+  /** The user's values before the request, and their placeholders. */
+  readonly values: readonly string[];
+  readonly placeholders: ReadonlyMap<string, string>;
+  /** The instance that exited, with its output. */
+  readonly crash?: { readonly name: string; readonly output: string } | undefined;
+  /** Whether the first attempt got no response in a time that this machine's speed does not explain. */
+  readonly hasHung?: boolean;
+}
+
+export function lastOf({ attempts }: Pick<Sample, "attempts">): Answer {
+  return attempts.at(-1) as Answer;
+}
+
+export function isAcknowledged({ failure, status }: Answer): boolean {
+  return failure === null && status < 400;
+}
+
+/** Whether the response blames the request, so that no client tries again. */
+export function isRefusal({ status }: Answer): boolean {
+  return status >= 400 && status < 500 && !temporaryStatuses.includes(status);
+}
+
+export function writesOf({ calls }: Pick<Sample, "calls">): readonly SeenCall[] {
+  return calls.filter(({ call }) => call.access === "write");
+}
+
+export function carries({ call }: SeenCall, values: readonly string[]): boolean {
+  const text = JSON.stringify(call.request);
+  return values.some((value) => text.includes(value));
+}

@@ -1,0 +1,206 @@
+// Learns one step, and gives its calls their faults. A finding counts only if a second run shows it again, and samples
+// without a fault on both sides of it do not. If the sample after a fault is wrong too, another instance tells a state
+// that the fault has left from data that has changed anyway.
+import { Ending } from "@azimuth/harness/sleep.ts";
+import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
+import { referenceCount } from "../thresholds.ts";
+import { callFaults, type FaultName, type ServiceFault } from "./call-faults.ts";
+import { idOfFinding, type CallFindings } from "./call-findings.ts";
+import { judgeSample, type CallFinding } from "./judge-sample.ts";
+import { lastOf, writesOf, type Sample, type Step } from "./sample.ts";
+import { SampleError, Sampler, type SamplerDeps, type Trial } from "./sampler.ts";
+import { UsualCalls, type Target } from "./usual-calls.ts";
+
+export interface StepDeps extends SamplerDeps {
+  readonly findings: CallFindings;
+  /** Starts the instances anew. */
+  restart(): Promise<unknown>;
+}
+
+export interface PlannedFault {
+  readonly name: FaultName;
+  readonly target: Target;
+  /** Whether only an instance that has not served the step yet makes the call, as to fill a cache. */
+  readonly isCold?: boolean;
+}
+
+/** "unclear" is a difference that did not recur. "no effect" is a fault that met no call, or changed nothing. */
+export type TrialResult = "judged" | "unclear" | "no effect";
+
+const triesMax = 3;
+
+export class StepCheck {
+  readonly #deps: StepDeps;
+  readonly #sampler: Sampler;
+  readonly step: Step;
+  #first: Sample | undefined;
+  #usual = new UsualCalls([]);
+  /** The samples without a fault, of one request and of two in turn. */
+  readonly #referencesByIsTwice = new Map<boolean, readonly Sample[]>();
+  learned: readonly Sample[] = [];
+
+  constructor(deps: StepDeps, step: Step) {
+    this.#deps = deps;
+    this.step = step;
+    this.#sampler = new Sampler(deps, step);
+  }
+
+  get writes(): boolean {
+    return this.#usual.targets.some(({ example }) => example.call.access === "write");
+  }
+
+  /** This and all other asynchronous methods throw a SampleError. */
+  async warmUp(): Promise<void> {
+    const { verification } = this.step;
+    // The verification has its own first sample, which must find its caches empty.
+    this.step.verification = undefined;
+    this.#first = await this.takeClean();
+    this.step.verification = verification;
+  }
+
+  async learn(): Promise<void> {
+    this.learned = await this.#takeSeveral(referenceCount, {});
+    this.#sampler.usual = this.#usual = new UsualCalls(this.learned);
+    for (const sample of this.learned) this.#noteOtherWrites(sample);
+  }
+
+  /** Delays each call that may be a worker's. If the response arrives meanwhile, the request does not wait for it. */
+  async dropUnawaited(): Promise<void> {
+    const [{ recorder }, usual, sampler] = [this.#deps, this.#usual, this.#sampler];
+    const doubtful = usual.targets.filter(({ example: { call, signature }, nth }) =>
+      nth === 0 && (call.access === "write" || recorder.background.has(signature)));
+    for (const target of doubtful) {
+      const { awaited, attempts } = await sampler.take({ target, fault: this.#delay() });
+      // A request that fails has waited until its own timeout.
+      if (awaited.some(({ hasFault }) => hasFault) || attempts[0].failure !== null) continue;
+      usual.targets = usual.targets.filter(({ id }) => id !== target.id);
+      recorder.noteBackground(target.example);
+    }
+    if (!this.step.isRead || this.writes || this.step.earlier.length === 0) return;
+    sampler.keepsUser = true;
+    const again = await sampler.take();
+    sampler.keepsUser = lastOf(again).failure === null && usual.targetsIn(again).length >= usual.targets.length;
+  }
+
+  plan(names: readonly FaultName[]): readonly PlannedFault[] {
+    const { targets } = this.#usual;
+    const calls = targets.map(({ example }) => example.call);
+    return names.flatMap((name) => targets.filter(({ example }) => callFaults[name].appliesTo(example.call, calls))
+      .map((target) => ({ name, target })));
+  }
+
+  /** Only two instances are still cold, which suffices for one fault and its confirmation. */
+  planCold(): readonly PlannedFault[] {
+    const target = this.#usual.targetsIn(this.#first as Sample).find(({ id, example: { call, signature } }) =>
+      !this.#usual.has(id) && call.access === "read" && !this.#deps.recorder.background.has(signature));
+    return target === undefined || this.step.instances.length < 3 ? [] : [{ name: "error", target, isCold: true }];
+  }
+
+  /** Other steps have changed the data since the last samples. */
+  forgetReferences(): void {
+    this.#referencesByIsTwice.clear();
+    this.#sampler.forgetUser();
+  }
+
+  async try(planned: PlannedFault): Promise<TrialResult> {
+    for (let tries = 1; ; tries++) {
+      const result = await this.#tryOnce(planned);
+      if (result !== "unclear" || tries === triesMax) return result;
+      this.forgetReferences();
+    }
+  }
+
+  async takeClean(trial: Trial = {}): Promise<Sample> {
+    for (let tries = 1; ; tries++) {
+      const sample = await this.#sampler.take(trial);
+      const last = lastOf(sample);
+      if (last.failure === null) return sample;
+      if (tries === triesMax) throw new SampleError(`it got ${outcomeText(last)} without a fault`);
+      await this.#sampler.wait(tries * this.#sampler.responseMs + (last.status === 429 ? 1_000 : 0));
+    }
+  }
+
+  async #tryOnce({ name, target, isCold }: PlannedFault): Promise<TrialResult> {
+    const { findings, timeoutMs, restart } = this.#deps;
+    const { step } = this;
+    const isTwice = name === "race";
+    const before = await this.#references(isTwice);
+    const judge = (sample: Sample, after: readonly Sample[]): readonly CallFinding[] => judgeSample({
+      route: step.route, isRead: step.isRead, fault: name, example: target.example, sample, timeoutMs,
+      references: [...before, ...after],
+    });
+    const isImpatient = name === "silence" || findings.has("unanswered-error");
+    const trial = { fault: callFaults[name], target, isImpatient, at: isCold ? 1 : 0 };
+    const sample = await this.#sampler.take(trial);
+    if (!sample.calls.some(({ hasFault }) => hasFault)) return "no effect";
+    const suspected = judge(sample, []);
+    if (suspected.length === 0) return "judged";
+    const recurring = (own: Sample, after: readonly Sample[]): readonly CallFinding[] => judge(own, after)
+      .filter((finding) => suspected.some((other) => idOfFinding(other) === idOfFinding(finding)));
+    const control = await this.#takeControl({ at: trial.at, isTwice });
+    const isLasting = control.length === 0 || recurring(sample, control).length === 0;
+    const after = isLasting ? await this.#takeControl({ at: 1 - trial.at, isTwice }) : control;
+    if (after.length === 0) {
+      findings.addUnconfirmed({ step, fault: name, sample, finding: suspected[0] as CallFinding });
+      await restart();
+      return "unclear";
+    }
+    if (recurring(sample, after).length === 0) return "unclear";
+    const isKnown = suspected.every((finding) => findings.isConfirmed(step, finding));
+    const second = isKnown ? sample
+      : await this.#sampler.take({ ...trial, isConfirming: true, at: isLasting || isCold ? 2 : 0 });
+    const later = isKnown || isLasting ? [] : await this.#takeSeveral(2, { isTwice });
+    const confirmed = recurring(second, [...after, ...later]);
+    for (const finding of confirmed) {
+      findings.add({ step, fault: name, finding, sample: second, normal: before.at(-1), isLasting });
+    }
+    if (isLasting) {
+      await restart();
+      this.forgetReferences();
+    }
+    return confirmed.length > 0 ? "judged" : "unclear";
+  }
+
+  async #references(isTwice: boolean): Promise<readonly Sample[]> {
+    const known = this.#referencesByIsTwice.get(isTwice);
+    if (known !== undefined) return known;
+    // The first sample may differ, as when it creates an item that another step has deleted, or shows a message once.
+    const samples = (await this.#takeSeveral(referenceCount + 1, { isTwice })).slice(1);
+    this.#referencesByIsTwice.set(isTwice, samples);
+    return samples;
+  }
+
+  /** Returns no sample if the request fails. */
+  #takeControl(trial: Trial): Promise<readonly Sample[]> {
+    return this.#takeSeveral(1, trial).catch((error: unknown) =>
+      (error instanceof SampleError && !this.#deps.ending.isOver ? [] : Promise.reject(error)));
+  }
+
+  async #takeSeveral(count: number, trial: Trial): Promise<readonly Sample[]> {
+    const samples: Sample[] = [];
+    while (samples.length < count) samples.push(await this.takeClean(trial));
+    return samples;
+  }
+
+  /** A write that only some samples have is not compared. */
+  #noteOtherWrites(sample: Sample): void {
+    for (const seen of writesOf(sample)) {
+      const isUsual = this.#usual.targets.some(({ example }) => example.signature === seen.signature);
+      if (!isUsual) this.#deps.recorder.noteBackground(seen);
+    }
+  }
+
+  #delay(): ServiceFault {
+    return {
+      text: "was delayed", appliesTo: () => true, isPersistent: true,
+      inject: ({ isTarget, injected, untilAbandoned }) => async (call, next, attempt) => {
+        if (!isTarget(call) || attempt > 1) return next();
+        injected(call);
+        const [reply, abandonment] = [await next(), new Ending()];
+        void untilAbandoned(call).then(() => abandonment.end());
+        await this.#sampler.wait(this.#sampler.responseMs, abandonment);
+        return reply;
+      },
+    };
+  }
+}

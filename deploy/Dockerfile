@@ -31,7 +31,7 @@ COPY packages packages
 COPY services services
 COPY drills drills
 COPY exercises exercises
-COPY deploy/balancer.ts deploy/credentials.ts deploy/entrypoint deploy/
+COPY deploy/balancer.ts deploy/credentials.ts deploy/entrypoint deploy/node deploy/
 COPY deploy/compose deploy/compose
 COPY deploy/kubernetes deploy/kubernetes
 COPY deploy/dynamodb-local deploy/dynamodb-local

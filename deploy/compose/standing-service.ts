@@ -11,7 +11,7 @@ import { listAt } from "@azimuth/operator/json-fields.ts";
 import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import { placePrograms } from "@azimuth/zonal-service/programs.ts";
-import { isGenerated, mapRequests, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
+import { isGenerated, mapRequests, type GeneratedTraffic, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import type { Exchange } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { Generator } from "@azimuth/zonal-service/traffic/generator.ts";
 import { OperationRecorder } from "@azimuth/zonal-service/traffic/operations.ts";
@@ -30,6 +30,8 @@ export interface StandingDeps {
 }
 
 const reportEveryMs = 1_000;
+/** The requests per second if the user gave no rate. They suffice to show a fault in the console. */
+const standingRate = 10;
 const region = "us-east-1";
 /** Nobody has said which statuses the user's own requests expect, so only a 5xx is a failure. */
 const usualStatuses = Array.from({ length: 300 }, (_, offset) => 200 + offset);
@@ -54,7 +56,7 @@ export async function runStandingService(
   });
   const generator = traffic === undefined || !isGenerated(traffic) ? undefined
     : new Generator({ ...deployment, clock, evidence, secrets: new Secrets(), isSticky: service.balancer.sticky },
-      mapRequests(traffic, (request) => ({ ...request, verify: undefined })), seed);
+      standingTraffic(traffic), seed);
   let followed: FollowedFaults | undefined;
   const reporting = (async () => {
     for (; !ending.isOver; await sleep(clock, reportEveryMs, ending)) {
@@ -78,6 +80,11 @@ export async function runStandingService(
     await Promise.all([generator?.stop(), reporting]);
     await deployment.close();
   }
+}
+
+function standingTraffic(traffic: GeneratedTraffic): GeneratedTraffic {
+  const rate = traffic.isRateDefault ? standingRate : traffic.rate;
+  return mapRequests({ ...traffic, rate }, (request) => ({ ...request, verify: undefined }));
 }
 
 function faultsIn(body: unknown): readonly FaultSpec[] {

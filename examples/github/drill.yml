@@ -32,5 +32,5 @@ jobs:
         uses: github/codeql-action/upload-sarif@v4
         with: { sarif_file: drill-reports/all.sarif, category: azimuth-drill }
       - if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v5
+        uses: actions/upload-artifact@v7
         with: { name: drill-reports, path: drill-reports }

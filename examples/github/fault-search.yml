@@ -31,5 +31,5 @@ jobs:
         uses: github/codeql-action/upload-sarif@v4
         with: { sarif_file: explore-reports/explore.sarif, category: azimuth }
       - if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v5
+        uses: actions/upload-artifact@v7
         with: { name: explore-reports, path: explore-reports }

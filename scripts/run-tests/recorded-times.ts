@@ -1,4 +1,4 @@
-// The seconds that each slower test file took when it was last recorded, for the plans of .ci/run.
+// The seconds that each test file took when it was last recorded, for the plans of .ci/run.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../source-files.ts";

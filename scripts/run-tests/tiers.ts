@@ -1,6 +1,7 @@
 // Sorts the test files into tiers by what they need. A file's folder and imports decide its tier, so a new test needs
 // no entry here, and each file is in exactly one tier.
 import type { ImportGraph } from "./import-graph.ts";
+import { longTests } from "./long-tests.ts";
 
 /** What the tests of each tier need. */
 export const needsByTier = {
@@ -34,7 +35,7 @@ const longSimulationModules =
 export function tierOf(path: string, graph: ImportGraph): Tier {
   if (path.startsWith("test/smoke/")) return "smoke";
   if (path.startsWith("test/sdks/")) return "sdks";
-  if (path.startsWith("test/simulation/")) return "simulation";
+  if (path.startsWith("test/simulation/") || longTests.includes(path)) return "simulation";
   const modules = graph.modulesOf(path);
   const startsProcesses = processModules.some((module) => modules.has(module));
   const isTolerant = toleratesLoad.some((folder) => path.startsWith(`test/${folder}/`));

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { ImportGraph } from "../run-tests/import-graph.ts";
+import { longTests } from "../run-tests/long-tests.ts";
 import { listTestFiles, parts, selectFiles, type Filter } from "../run-tests/selection.ts";
 import { defaultTiers, tierOf, tiers } from "../run-tests/tiers.ts";
 import { root } from "../source-files.ts";
@@ -23,6 +24,7 @@ test("the tiers contain each test file once, and none is empty", () => {
   const filesOfTiers = tiers.map((tier) => select({ tiers: [tier] }));
   assert.deepEqual(filesOfTiers.flat().toSorted(), files);
   assert.ok(filesOfTiers.every(({ length }) => length > 0));
+  assert.deepEqual(longTests.filter((path) => !files.includes(path)), []);
 });
 
 test("a plain run has the default tiers and names the rest, and a word selects from every tier", () => {
@@ -61,7 +63,7 @@ test("--quick selects the tests of a changed package and of its dependents, and 
   const changedPaths = ["packages/harness/src/programs/program.ts", "test/cluster/faults.test.ts", "README.md"];
   const selected = select({ changedPaths });
   for (const path of files.filter((file) => file.startsWith("packages/harness/"))) assert.ok(selected.includes(path), path);
-  assert.ok(selected.includes("packages/explore/test/samples.test.ts"));
+  assert.ok(selected.includes("packages/explore/test/decisions.test.ts"));
   assert.deepEqual(selected.filter((path) => /^(test\/(cluster|explore)|packages\/raft)\//.test(path)), ["test/cluster/faults.test.ts"]);
   assert.ok(select({ changedPaths, tiers }).length > selected.length);
   assert.deepEqual(select({ changedPaths: ["README.md"] }), []);

@@ -28,6 +28,8 @@ jobs:
           - name: SDKs
             run: node scripts/run.cjs test/sdks/build-and-lint.ts && npm test -- --no-skip --tier sdks
           - { name: package, run: node scripts/run.cjs scripts/package/try.ts }
+          - name: mutations of the verdicts
+            run: "npm run mutate -- --by tests --only drills: --only routes:"
           - { name: containers, run: .ci/containers }
     steps:
       - uses: actions/checkout@v5

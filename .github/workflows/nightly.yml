@@ -12,7 +12,7 @@ jobs:
   long:
     name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 300
     env:
       SEED: ${{ github.run_number }}
     strategy:
@@ -25,6 +25,7 @@ jobs:
             run: AZIMUTH_FUZZ_MINUTES=30 AZIMUTH_SEED="$SEED" npm test -- --no-skip fuzz
           - name: challenges
             run: AZIMUTH_STUDENTS=5 npm test -- --no-skip simulation/challenges
+          - { name: mutations, run: npm run mutate -- --by tests --jobs 2 }
           - { name: Kubernetes, run: .ci/kubernetes }
           - { name: release, run: npm run release }
           - name: Wine, arm64 and musl
@@ -77,7 +78,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/tools
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: |
           tools="$RUNNER_TEMP/tofu"
           micromamba create -y -q -p "$tools" -c conda-forge opentofu terraform-provider-aws

@@ -6,7 +6,7 @@ import { listTestFiles } from "../run-tests/selection.ts";
 import { defaultTiers, tierOf, type Tier } from "../run-tests/tiers.ts";
 
 /** The part of .ci/run that runs a job. */
-export type Stage = Tier | "sdk-builds" | "package" | "containers";
+export type Stage = Tier | "sdk-builds" | "package" | "containers" | "mutations";
 
 export interface Job {
   readonly path: string;
@@ -21,7 +21,13 @@ const scripts: readonly Job[] = [
   { path: "test/compose/check-one-container.ts", stage: "containers", seconds: 40 },
   { path: "test/compose/check-dynamodb-local.ts", stage: "containers", seconds: 40 },
   { path: "test/compose/check.ts", stage: "containers", seconds: 280 },
-  { path: "test/compose/check-experiments.ts", stage: "containers", seconds: 340 },
+  { path: "test/compose/check-experiments.ts", stage: "containers", seconds: 280 },
+];
+
+/** The jobs that only `--all` runs. */
+export const fullRunJobs: readonly Job[] = [
+  { path: "test/compose/check-readme.ts", stage: "containers", seconds: 550 },
+  { path: "scripts/mutation/mutate.ts", stage: "mutations", seconds: 100 },
 ];
 
 /** How many files of a tier run at once, and the time that is assumed for a file without a recorded one. */

@@ -10,11 +10,11 @@ import { findChangesSince } from "../run-tests/changes.ts";
 import { ImportGraph } from "../run-tests/import-graph.ts";
 import { root } from "../source-files.ts";
 import { areaNames, type AreaName } from "./areas.ts";
-import { listJobs, totalSeconds, type Job } from "./jobs.ts";
+import { fullRunJobs, listJobs, totalSeconds, type Job } from "./jobs.ts";
 import { divideIntoShards, planWithin, selectAreas } from "./plan.ts";
 
 /** The time of `npm test` on the machine of the recorded times. */
-const npmTestSeconds = 240;
+const npmTestSeconds = 150;
 /** A plan uses at most this share of the remaining time, because a machine's speed also varies during a run. */
 const usableShare = 0.65;
 
@@ -23,7 +23,7 @@ const { values } = parseArgs({
   options: { all: { type: "boolean" }, shard: text, since: text, remaining: text, "npm-test": text },
 });
 const graph = new ImportGraph();
-const allJobs = listJobs(graph);
+const allJobs = [...listJobs(graph), ...(values.all === true ? fullRunJobs : [])];
 const slowdown = Math.max(1, Number(values["npm-test"] ?? 0) / npmTestSeconds);
 const jobs = values.all === true ? shardOf(values.shard ?? "1/1") : jobsOfChanges();
 say(`Selected ${jobs.length} of ${allJobs.length} slower jobs, ` +

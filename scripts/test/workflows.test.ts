@@ -9,10 +9,11 @@ import { root } from "../source-files.ts";
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
-test("the workflows install each tool that .ci/run takes from conda-forge and that the Ubuntu runner lacks", () => {
+test("the workflows install each tool that .ci/run takes from conda-forge or Debian and that the Ubuntu runner lacks", () => {
   // From the list of software in actions/runner-images.
-  const onRunner = ["kubernetes-helm", "shellcheck"];
-  const lacking = /^conda=\((.*)\)$/m.exec(read(".ci/run"))![1]!.split(" ").filter((tool) => !onRunner.includes(tool));
+  const onRunner = ["kubernetes-helm", "shellcheck", "chromium", "iproute2", "maven", "default-jdk-headless", "awscli"];
+  const lacking = [...read(".ci/run").matchAll(/(?:^conda|debian\+)=\((.*)\)$/gm)].flatMap(([, tools = ""]) => tools.split(" "))
+    .filter((tool) => !onRunner.includes(tool));
   const steps: readonly { run?: string }[] = parse(read(".github/actions/tools/action.yml")).runs.steps;
   const script = steps.map(({ run }) => run ?? "").join("\n");
   assert.notDeepEqual(lacking, []);
@@ -22,8 +23,10 @@ test("the workflows install each tool that .ci/run takes from conda-forge and th
 test(".ci/run and the workflow's Linux jobs run a plain npm test, and then each other tier once", () => {
   const others = tiers.filter((tier) => !defaultTiers.includes(tier)).toSorted();
   const jobs: readonly { run: string }[] = parse(read(".github/workflows/ci.yml")).jobs.linux.strategy.matrix.include;
-  const scripts =
-    [[read(".ci/run"), / run_tests default; fi$/m], [jobs.map(({ run }) => run).join("\n"), /^npm test -- --no-skip$/m]] as const;
+  const scripts = [
+    [read(".ci/run"), / run_tests default "\$\{record\[@\]\}"; fi$/m],
+    [jobs.map(({ run }) => run).join("\n"), /^npm test -- --no-skip$/m],
+  ] as const;
   for (const [script, plainRun] of scripts) {
     assert.match(script, plainRun);
     assert.deepEqual(Array.from(script.matchAll(/(?:--tier|^run_tier) (\w+)/gm), ([, tier]) => tier).toSorted(), others);

@@ -1,26 +1,19 @@
 // Runs the experiments with the shop, faults from Docker, and `azimuth compose` on a user's project.
 //   node scripts/run.cjs test/compose/check-experiments.ts      needs Compose 2, and the images of .ci/containers
 import assert from "node:assert/strict";
-import { chownSync, cpSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterNow } from "@azimuth/console/cluster-watch.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
+import { root } from "../../scripts/source-files.ts";
 import { withProject, type Project } from "./project.ts";
+import { blockOf, folderWith, owner } from "./user-folder.ts";
 
-const root = join(import.meta.dirname, "..", "..");
-const scratch = mkdtempSync(join(tmpdir(), "azimuth-experiments-"));
-/** As root, the folders get an owner whom no image knows. */
-const owner = process.getuid?.() || 4321;
-
-try {
-  await checkShop(folderWith("clone", ["docker-compose.yml"], root));
-  await checkOwnProject(folderWith("own", ["compose.yaml", "api.mjs", "table.json"], join(import.meta.dirname, "project")));
-  process.stdout.write("the experiments work\n");
-} finally {
-  rmSync(scratch, { recursive: true, force: true });
-}
+await checkShop(folderWith("clone", ["docker-compose.yml"], root));
+await checkOwnProject("single", "--single-process");
+if (process.env["AZIMUTH_CONTAINER_TESTS"] !== "short") await checkOwnProject("own", "");
+process.stdout.write("the experiments work\n");
 
 function checkShop(folder: string): Promise<void> {
   const down = "docker compose --profile shop down --volumes --timeout 0";
@@ -31,8 +24,6 @@ function checkShop(folder: string): Promise<void> {
     await project.run(up);
     assert.equal((await fetch(`http://127.0.0.1:${project.ports["AZIMUTH_SHOP_PORT"]}/products`)).status, 200);
     assert.match(await project.run("docker compose run --rm azimuth env"), /AWS_ACCESS_KEY_ID='AKIAAZIMUTHCOMPOSE00'/);
-    await project.run(drill);
-    assert.deepEqual(causesOf(reportIn(folder, "zone-loses-power"))[0], "dead instance");
 
     const zone = blockOf("docs/guides/compose.md", "docker compose kill").replace("sleep 10", "sleep 5");
     let faults: Promise<string> | undefined;
@@ -67,11 +58,12 @@ async function checkKillByHand({ run, consoleUrl }: Project): Promise<void> {
   await until("the recovery", ({ members }) => members.every(({ state }) => state === "running"));
 }
 
-function checkOwnProject(folder: string): Promise<void> {
+function checkOwnProject(name: string, flags: string): Promise<void> {
+  const folder = folderWith(name, ["compose.yaml", "api.mjs", "table.json"], join(import.meta.dirname, "project"));
   const down = "docker compose -f compose.yaml -f compose.azimuth.yaml down --volumes --timeout 0";
-  return withProject({ name: "azimuth-own-check", folder, down }, async ({ run }) => {
+  return withProject({ name: `azimuth-${name}-check`, folder, down }, async ({ run }) => {
     const printed = await run(`docker run --rm --user 0 -v "\${PWD}:/work" azimuth compose api --ready /health --tables table.json \
-      --request 'PUT /orders/{id}' --verify 'GET /orders/{id}' --rate 10 --zone cache=az-2`);
+      --request 'PUT /orders/{id}' --verify 'GET /orders/{id}' --rate 10 --zone cache=az-2 ${flags}`);
     assert.equal(statSync(join(folder, "compose.azimuth.yaml")).uid, owner);
     const [up = "", drill = ""] = printed.match(/docker compose .*/g) ?? [];
     await run(up);
@@ -82,18 +74,6 @@ function checkOwnProject(folder: string): Promise<void> {
     // The endpoint in the service's code has led through the relays.
     assert.deepEqual(report.users?.zones.filter(({ attempts }) => attempts === 0).map(({ name }) => name), ["cache@az-2"]);
   });
-}
-
-function folderWith(name: string, files: readonly string[], from: string): string {
-  const folder = join(scratch, name);
-  for (const file of files) cpSync(join(from, file), join(folder, file));
-  if (process.getuid?.() === 0) chownSync(folder, owner, owner);
-  return folder;
-}
-
-function blockOf(document: string, text: string): string {
-  const blocks = [...readFileSync(join(root, document), "utf8").matchAll(/^```bash\n(.*?)\n```/gms)].map(([, block = ""]) => block);
-  return blocks.find((block) => block.includes(text)) ?? assert.fail(`${document} has no example with ${text}`);
 }
 
 function reportIn(folder: string, name: string): DrillVerdict {

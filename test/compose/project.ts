@@ -8,7 +8,8 @@ import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-const commandLimitMs = 400_000;
+/** A whole `drill all` must fit, with repeated scenarios. */
+export const commandLimitMs = 1_200_000;
 
 export interface Project {
   readonly consoleUrl: string;

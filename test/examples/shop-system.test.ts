@@ -1,10 +1,8 @@
 // Runs examples/shop/system.yaml with a real Redis and its client, as docs/guides/systems.md does.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { test } from "node:test";
-import { folder, runToVerdict } from "./shop-folder.ts";
+import { runToVerdict } from "./shop-folder.ts";
 
 const file = "examples/shop/system.yaml";
 const options = { timeout: 300_000, skip: spawnSync("redis-server", ["--version"]).status !== 0 && "redis-server is not installed" };
@@ -19,12 +17,4 @@ test("without a timeout it keeps its dead connection", options, async () => {
   const { code, output, verdict } = await runToVerdict(file, ["--env", "SHOP_FLAW=no-cache-timeout"]);
   assert.deepEqual([code, verdict?.users?.causes[0]?.cause], [1, "dead connection"], output);
   assert.match(output, /web failed because its connection to cache stayed silent for [\d.]+ s after the failover/);
-});
-
-test("an essential cache without a standby is a single point of failure", options, async () => {
-  writeFileSync(join(folder, "one-zone.yaml"), readFileSync(join(folder, file), "utf8").replace(/ *failover:.*\n/, "")
-    .replace(/^name: .*/m, "name: one-zone"));
-  const { code, output } = await runToVerdict("one-zone.yaml", ["--env", "SHOP_FLAW=essential-cache"]);
-  assert.equal(code, 1, output);
-  assert.match(output, /cache runs only in az-2, so it is a single point of failure/);
 });

@@ -1,0 +1,65 @@
+// Runs the README's two Compose commands as they are written, and then gives the shop a flaw in the console.
+//   .ci/containers test/compose/check-readme.ts
+// With AZIMUTH_FLAWS=no-spare-capacity:az-2-loses-power,retry-storm it only runs those flaws from the console, each in
+// the named scenario or else in all.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as wait } from "node:timers/promises";
+import type { ClusterNow } from "@azimuth/console/cluster-watch.ts";
+import type { ListedDrill } from "@azimuth/console/drill-archive.ts";
+import { root } from "../../scripts/source-files.ts";
+import { commandLimitMs, withProject, type Project } from "./project.ts";
+import { blockOf, folderWith } from "./user-folder.ts";
+
+const files = execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], { cwd: root, encoding: "utf8" });
+const folder = folderWith("clone", files.split("\0").filter((path) => path !== "" && existsSync(join(root, path))), root);
+const [up = "", drillAll = ""] = blockOf("README.md", "--profile shop up").split("\n");
+const down = "docker compose --profile shop down --volumes --timeout 0";
+const flaws = process.env["AZIMUTH_FLAWS"]?.split(",");
+
+await withProject({ name: "azimuth-readme-check", folder, down }, async (project) => {
+  await project.run(up);
+  if (flaws === undefined) return checkReadme(project);
+  for (const [flaw = "", only] of flaws.map((text) => text.split(":"))) await findFlaw(project, flaw, only);
+});
+process.stdout.write(flaws === undefined ? "the README's commands work\n" : "each flaw has failed\n");
+
+async function checkReadme(project: Project): Promise<void> {
+  process.stdout.write(await project.run(drillAll));
+  const { scenarios } = JSON.parse(readFileSync(join(folder, "drill-reports/all.json"), "utf8")) as { scenarios: readonly object[] };
+  assert.equal(scenarios.length, (await readConsole<ClusterNow>(project, "now")).runner?.scenarios?.length);
+  assert.match(await project.run("docker compose run --rm azimuth drill judge drill-reports/all/errors.history.gz"), /^errors: passed/m);
+  assert.deepEqual(await findFlaw(project, "double-charge", "lost-responses"), ["A request is stored twice"]);
+}
+
+/** Sends the request of the console's button, asserts that the shop fails, and returns the titles of its problems. */
+async function findFlaw(project: Project, value: string, only: string | undefined): Promise<readonly string[]> {
+  await until("the shop's runner", async () => (await readConsole<ClusterNow>(project, "now")).runner);
+  const { id } = await readConsole<ListedDrill>(project, "drills", { name: "all", only, value });
+  const { outcome, findings, results } = await until("a verdict", async () => {
+    const { runs } = await readConsole<{ runs: readonly ListedDrill[] }>(project, "drills/runs");
+    return runs.find((run) => run.id === id && run.outcome !== null);
+  });
+  process.stdout.write(`${value}, from the console:\n${findings.map(({ sentence }) => `  ${sentence}\n`).join("")}`);
+  assert.equal(outcome, "failed");
+  assert.match(await (await fetch(`${project.consoleUrl}/api/drills/report/${id}`)).text(), /id="evidence-1"/);
+  return results?.problems.map(({ title }) => title) ?? [];
+}
+
+async function readConsole<Reply>({ consoleUrl }: Project, path: string, body?: object): Promise<Reply> {
+  const post = body && { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
+  const reply = await fetch(`${consoleUrl}/api/${path}`, post);
+  const text = await reply.text();
+  assert.equal(reply.status, 200, text);
+  return JSON.parse(text) as Reply;
+}
+
+async function until<Found>(what: string, find: () => Promise<Found | undefined>): Promise<Found> {
+  for (const giveUpAt = performance.now() + commandLimitMs; performance.now() < giveUpAt; await wait(2_000)) {
+    const found = await find();
+    if (found !== undefined) return found;
+  }
+  return assert.fail(`the console never showed ${what}`);
+}

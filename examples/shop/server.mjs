@@ -23,7 +23,12 @@ if (unknown !== undefined) {
   process.stderr.write(`SHOP_FLAW must be one or more of ${known.join(", ")}, not ${unknown}.\n`);
   process.exit(2);
 }
-const flaws = parseFlaws(await readFlaw() ?? SHOP_FLAW);
+// A new instance waits for DynamoDB instead of exiting, because it may start during an outage.
+const untilSuccess = (call) => call().catch((error) => {
+  process.stderr.write(`The shop cannot start yet: ${error.message}\n`);
+  return sleep(500).then(() => untilSuccess(call));
+});
+const flaws = parseFlaws(await untilSuccess(readFlaw) ?? SHOP_FLAW);
 const { SHOP_CAPACITY = flaws.has("no-spare-capacity") ? "12" : "40" } = process.env;
 
 // Each instance serves this many requests per second. When a zone is lost, the other two need half as much again.
@@ -33,9 +38,7 @@ const breaker = createBreaker({ failuresMax: 8, retryAfterMs: flaws.has("stuck-b
 const store = createStore(breaker, flaws);
 if (SHOP_WORKER === "inside") startShipping(store, flaws);
 
-// The first call of a new process may miss its deadline, as on a busy machine.
-const loadProducts = () => store.listProducts().catch(() => sleep(500).then(loadProducts));
-let products = await loadProducts();
+let products = await untilSuccess(store.listProducts);
 // While DynamoDB fails, the shop keeps showing the last catalog.
 setInterval(() => store.listProducts().then((latest) => (products = latest), () => {}), 1000).unref();
 const readCatalog = SHOP_CACHE === undefined ? async () => products

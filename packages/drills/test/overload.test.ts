@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callsOf } from "../src/verdict/calls.ts";
 import { describeOverload } from "../src/verdict/overload.ts";
-import { OwnDelay } from "../src/verdict/own-delay.ts";
+import { OwnDelay } from "../src/machine/own-delay.ts";
 import { key, request, start } from "./fixtures.ts";
 
 type Overrides = Parameters<typeof request>[3];

@@ -5,7 +5,7 @@ import type { Deployment, DeploymentRequest, OpenDeployment } from "@azimuth/zon
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import type { Login } from "@azimuth/zonal-service/traffic/login.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
-import { RateChoice } from "./rate-choice.ts";
+import { RateChoice } from "../machine/rate-choice.ts";
 
 interface KeptDeps {
   readonly clock: Clock;

@@ -29,10 +29,10 @@ import type { KeptService } from "./kept-service.ts";
 import { liveReportOf, type LiveReport } from "./live-report.ts";
 import { withRoutes } from "./program-routes.ts";
 import { TrafficProgram } from "./program-traffic.ts";
-import type { RateChoice } from "./rate-choice.ts";
+import type { RateChoice } from "../machine/rate-choice.ts";
 import { callsInGaps, readItems, type ItemReaderDeps } from "./read-items.ts";
 import { hasVerification } from "./service-drill.ts";
-import { warmUp } from "./warm-up.ts";
+import { warmUp } from "../machine/warm-up.ts";
 
 export interface ServiceRunSpec {
   readonly clock: Clock;

@@ -17,7 +17,7 @@ import { describeUnsent, measureOverload, type UserOverload } from "../verdict/o
 import type { Tolerate } from "../verdict/tolerances.ts";
 import { describeAbsence, findAbsentInstances } from "./absent-instances.ts";
 import { checkRoutes } from "./checks/check-routes.ts";
-import { describeDropped, judgeAssertion } from "./excuse-overload.ts";
+import { describeDropped, judgeAssertion } from "../machine/excuse-overload.ts";
 import { countedRequests, measureUsers, type ServiceRecord } from "./measure-users.ts";
 import { withOutsidePeriods } from "./outside-periods.ts";
 import { findReach } from "./reached-programs.ts";

@@ -19,7 +19,7 @@ import { segmentsOf, tableReplacements, type Silence } from "../traffic/segments
 import { defineTables } from "../traffic/table-definitions.ts";
 import { readTraffic, writing, type Traffic } from "../traffic/traffic.ts";
 import { describeWrongChecksums } from "../traffic/wrong-checksums.ts";
-import { blameMachine } from "../users/excuse-overload.ts";
+import { blameMachine } from "../machine/excuse-overload.ts";
 import { judgeUsers, type UsersJudgment } from "../users/judge-users.ts";
 import { isUserAssertion, totalOf } from "../users/user-assertions.ts";
 import { callsOf, type Call } from "./calls.ts";

@@ -18,7 +18,7 @@ import type { ServiceRecord } from "../users/measure-users.ts";
 import type { Cause } from "../users/users-summary.ts";
 import { isFailure, isThrottled, type Call } from "./calls.ts";
 import type { DrillTimes } from "./drill-times.ts";
-import { findSlowCalls, OwnDelay } from "./own-delay.ts";
+import { findSlowCalls, OwnDelay } from "../machine/own-delay.ts";
 import { percentileOf } from "./percentile.ts";
 import { durationOf, type Timed } from "./raised-latency.ts";
 

@@ -7,8 +7,8 @@ import { slowMs } from "../thresholds.ts";
 import { untested, type AssertionResult } from "../verdict/assertion-result.ts";
 import type { UserOverload } from "../verdict/overload.ts";
 import { durationOf } from "../verdict/raised-latency.ts";
-import { findAbsentInstances, isTimeoutText } from "./absent-instances.ts";
-import { checkUserAssertion, type UserEvidence } from "./user-assertions.ts";
+import { findAbsentInstances, isTimeoutText } from "../users/absent-instances.ts";
+import { checkUserAssertion, type UserEvidence } from "../users/user-assertions.ts";
 
 export interface JudgedAssertion {
   readonly result: AssertionResult;

@@ -6,7 +6,7 @@ import { rateDefault } from "@azimuth/zonal-service/spec.ts";
 const rates = [4, 8, 15, rateDefault] as const;
 /** A cold service is slow, so it gets a low rate first. */
 const firstStep = 1;
-/** A rate that had to be left this often is not tried again. */
+/** A rate that had to be left this often is no longer chosen. */
 const failuresMax = 3;
 
 export class RateChoice {

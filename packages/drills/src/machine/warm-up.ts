@@ -5,7 +5,7 @@ import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import type { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import { busyPercentMax, busyPercentOf, type CpuTimes } from "@azimuth/zonal-service/machine-load.ts";
 import { noticeableMs, slowMs } from "../thresholds.ts";
-import { findSlowCalls, OwnDelay } from "../verdict/own-delay.ts";
+import { findSlowCalls, OwnDelay } from "./own-delay.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf } from "../verdict/raised-latency.ts";
 import type { RateChoice } from "./rate-choice.ts";

@@ -6,6 +6,7 @@ import type { Drill } from "../drill.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { RunningDrill } from "../run-drill.ts";
 import { KeptService } from "../service/kept-service.ts";
+import { starvedStartSecondsMin } from "../thresholds.ts";
 import type { History } from "../verdict/history.ts";
 import { wasOverloaded } from "./attempts.ts";
 import { findMissingCall, runCallsScenario } from "./calls-scenario.ts";
@@ -45,7 +46,10 @@ export async function runScenarios(
         });
         results.push(result);
         deps.onResult(result, undefined, kept);
-        if (result.calls?.gap && result.calls.routes.length === 0) stopReason = notWorking;
+        if (result.calls?.gap === undefined || result.calls.routes.length > 0) continue;
+        // After a slow start, the next scenario shows whether the service or the machine is at fault.
+        if (result.calls.durationMs < 1_000 * starvedStartSecondsMin) stopReason = notWorking;
+        await kept.stop();
         continue;
       }
       const choice = scenario.file.startsWith("az-1") && !scenario.zone ? chooseZone(losses, history) : undefined;

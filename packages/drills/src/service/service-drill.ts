@@ -7,7 +7,9 @@ import {
 import {
   instancesIn, isInstanceName, namesProgram, serviceNameOf,
 } from "@azimuth/zonal-service/instances/placement.ts";
-import { findTargetProblem, backendNamesOf, placePrograms, programOf, programsOf } from "@azimuth/zonal-service/programs.ts";
+import {
+  findTargetProblem, backendNamesOf, placePrograms, programOf, programsOf,
+} from "@azimuth/zonal-service/programs.ts";
 import {
   allRequestsOf, hasInstances, isGenerated, isReadingRequest, routeNamesOf, userRequestsMax, type ServiceSpec,
 } from "@azimuth/zonal-service/spec.ts";

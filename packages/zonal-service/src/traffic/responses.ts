@@ -82,7 +82,11 @@ function readRedirect(pattern: string, response: Response): string | undefined {
 /** Returns the target of a redirect. Nothing is ever sent to it. */
 export function redirectOf({ message, outcome }: Exchange): URL | undefined {
   const location = outcome.status >= 300 && outcome.status < 400 ? readHeader("location", outcome) : undefined;
-  return location === undefined ? undefined : URL.parse(location, `http://localhost${message.path}`) ?? undefined;
+  try {
+    return location === undefined ? undefined : new URL(location, `http://localhost${message.path}`);
+  } catch {
+    return undefined;
+  }
 }
 
 /** Compares the path, and those parameters that `expected` has. The host does not count. */

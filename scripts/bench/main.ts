@@ -20,6 +20,7 @@
 //   npm run bench -- --search                                a fault search as a multiple of its test suite
 //   npm run bench -- --service [--rounds 6] [--seconds 3]    a drill's load balancer beside HAProxy
 //   npm run bench -- --drill [--against COMMIT] [--rounds 3]   the CPU time of a drill of the example shop
+//   npm run bench -- --calls [--rounds 3]                    the time of `drill all --only calls`, by routes
 //   npm run bench -- --long-drill                            the cost of judging 10,000 and 100,000 requests
 //
 // The systems run side by side and take turns, operation by operation and round by round, so that other load on the
@@ -80,6 +81,7 @@ const flagTypes = {
   equal: { type: "boolean", default: false },
   start: { type: "boolean", default: false },
   regions: { type: "boolean", default: false },
+  calls: { type: "boolean", default: false },
   search: { type: "boolean", default: false },
   suite: { type: "boolean", default: false },
   service: { type: "boolean", default: false },
@@ -197,6 +199,7 @@ async function bench(): Promise<void> {
   if (flags.start) return reportStart();
   if (flags.failover !== undefined) return reportFailover();
   if (flags.drill) return reportDrill();
+  if (flags.calls) return reportCalls();
   if (flags.suite) return reportSuite();
   if (flags.search) return (await import("./suite/search-cost.ts")).measureSearchCost(directory);
   if (flags["long-drill"]) return (await import("./service/long-drill.ts")).measureLongDrill(directory, say);
@@ -334,6 +337,12 @@ async function reportDrill(): Promise<void> {
     checkouts: [workingTree, ...await installedCommits()], rounds: numberOf("rounds", flags.quick ? 1 : 3),
     directory, say, isInterrupted: () => interrupted,
   });
+}
+
+async function reportCalls(): Promise<void> {
+  const { measureCallsTime } = await import("./service/calls-time.ts");
+  const count = numberOf("rounds", flags.quick ? 1 : 3);
+  await measureCallsTime({ rounds: count, directory, say, isInterrupted: () => interrupted });
 }
 
 async function installedCommits(): Promise<{ label: string; root: string }[]> {

@@ -61,5 +61,5 @@ test("a recheck without a report is refused", async () => {
 test("an unknown scenario, and a run without a service, are refused", async () => {
   const [unknown, empty] = [await runAll(root, [...shop, "--only", "flood"]), await runAll(root, [])];
   assert.deepEqual([unknown.code, empty.code], [2, 2]);
-  assert.match(unknown.output + empty.output, /no scenario flood; there are az-1-loses-power,[^]*needs a service/);
+  assert.match(unknown.output + empty.output, /no scenario flood; there are calls, silence,[^]*needs a service/);
 });

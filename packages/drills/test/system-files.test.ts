@@ -74,7 +74,7 @@ test("a step may name a service or one of its instances, and an unknown name is 
 });
 
 test("each called program is slowed and silenced, and a scenario with a failover allows for its time", () => {
-  assert.deepEqual(scenariosOf(service).slice(15).map(({ name }) => name),
+  assert.deepEqual(scenariosOf(service).slice(16).map(({ name }) => name),
     ["cart-slow", "cart-silent", "cache-slow", "cache-silent", "cache-disconnects"]);
   const drillFor = (name: string, file = system) => {
     const scenario = findScenario(name, service)!;

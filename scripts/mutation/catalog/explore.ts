@@ -2,6 +2,7 @@
 import type { Mutation } from "../mutation.ts";
 
 const source = "packages/explore/src";
+const shared = "packages/problems/src";
 const outOfSight = "the simulator runs no fault search";
 
 export const mutationsOfExplore: readonly Mutation[] = [
@@ -14,7 +15,7 @@ export const mutationsOfExplore: readonly Mutation[] = [
   },
   {
     name: "explore: treat every number as a version",
-    file: `${source}/compare/versions.ts`,
+    file: `${shared}/compare/versions.ts`,
     from: "found.has(idOf({ tableId }, path))",
     to: "true",
     outOfSight,
@@ -22,7 +23,7 @@ export const mutationsOfExplore: readonly Mutation[] = [
   },
   {
     name: "explore: treat a lone counter as a version",
-    file: `${source}/compare/versions.ts`,
+    file: `${shared}/compare/versions.ts`,
     from: ".filter((id) => protecting.has(id))",
     to: "",
     outOfSight,
@@ -30,7 +31,7 @@ export const mutationsOfExplore: readonly Mutation[] = [
   },
   {
     name: "explore: ignore --exact-attribute",
-    file: `${source}/compare/versions.ts`,
+    file: `${shared}/compare/versions.ts`,
     from: "!isIn(roles.exactAttributes) && ",
     to: "",
     outOfSight,
@@ -38,7 +39,7 @@ export const mutationsOfExplore: readonly Mutation[] = [
   },
   {
     name: "explore: tolerate a lower version",
-    file: `${source}/compare/data-model.ts`,
+    file: `${shared}/compare/data-model.ts`,
     from: " && value > (expected[0] as number)",
     to: "",
     outOfSight,
@@ -70,7 +71,7 @@ export const mutationsOfExplore: readonly Mutation[] = [
   },
   {
     name: "explore: take a retry without an id for a new call",
-    file: `${source}/sandbox/call-log.ts`,
+    file: `${shared}/calls/call-log.ts`,
     from: "call.attempts.length >= attemptsMax",
     to: "true",
     outOfSight,
@@ -102,7 +103,7 @@ export const mutationsOfExplore: readonly Mutation[] = [
   },
   {
     name: "explore: leave a short page whole",
-    file: `${source}/faults/pages.ts`,
+    file: `${shared}/faults/pages.ts`,
     from: "Math.floor(count / 2)",
     to: "count",
     outOfSight,

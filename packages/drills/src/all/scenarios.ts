@@ -33,9 +33,9 @@ export const callsTitle = "Each call of each route fails";
 /** The timed scenarios. Those that find the most problems in real services come first. */
 export const scenarios: readonly Scenario[] = [
   ...plain(false, "silence", "stale-reads", "lost-responses", "errors", "access-denied", "throttling"),
-  ...plain(false, "partial-batches"), ...plain(true, "instances-restart"),
+  ...plain(false, "partial-batches"),
   ...defaultZones.map((zone) => zonal("loses-power", zone)), zonal("paused"), zonal("cut-off"),
-  ...plain(true, "slow-zone", "instance-terminated"),
+  ...plain(true, "slow-zone", "instances-restart", "instance-terminated"),
 ];
 
 const kindsByProtocol = { http: ["slow", "silent"], tcp: ["slow", "silent", "disconnects"], none: [] };

@@ -2,7 +2,6 @@
 import { itemText } from "@azimuth/harness/data/item.ts";
 import { lineText, type Place } from "@azimuth/problems/problem.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
-import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
 import type { IgnoreRule } from "../findings/finding.ts";
 import type { Cause } from "../problems/diagnoses.ts";
 import type { DrillProblem } from "../problems/drill-problem.ts";
@@ -15,7 +14,7 @@ import { callFaults, type FaultName } from "./call-faults.ts";
 import type { SeenCall } from "./call-recorder.ts";
 import { changesOf } from "./compare-items.ts";
 import type { CallFinding } from "./judge-sample.ts";
-import type { Sample, Step } from "./sample.ts";
+import { answerText, type Sample, type Step } from "./sample.ts";
 
 export interface Occurrence {
   readonly step: Step;
@@ -57,7 +56,7 @@ export class CallFindings {
 
   addUnconfirmed(occurrence: Occurrence): void {
     this.#unconfirmed.set(occurrence.step,
-      `${messageOf(occurrence)} It then failed at other instances too, so no second run could confirm that.`);
+      `${messageOf(occurrence)} It was then wrong at other instances too, so no second run could confirm that.`);
   }
 
   has(kind: Cause["kind"], step?: Step): boolean {
@@ -110,7 +109,7 @@ export class CallFindings {
     return {
       began: attempts[0].began, values: [], faults: [],
       attempts: limited([...attempts, rival ?? [], verification ?? []].flat().map((each) =>
-        `${each.instance}: ${each === verification ? "the verification" : label} got ${outcomeText(each)}`)),
+        `${each.instance}: ${each === verification ? "the verification" : label} got ${answerText(each)}`)),
       calls: limited(calls.map((seen) => {
         const { site } = this.#placeOf(seen);
         const results = [...new Set(seen.call.attempts.map(({ text }) => text))].join(", then ");

@@ -124,7 +124,8 @@ export class CallRecorder {
       origin: { test: undefined, isFixture: false, frames },
     });
     // A service may create a table that was missing.
-    if (call.access === "definition") for (const name of call.tableNames) database.forget(name);
+    const isUnknown = call.access !== "other" && call.tables.length < call.tableNames.length;
+    if (isUnknown || call.access === "definition") for (const name of call.tableNames) database.forget(name);
     if (!isItemCall(call)) return attempt.pass();
     const seen = watch?.calls.findLast((each) => each.call === call) ?? this.#describe(call, attempt);
     if (watch === undefined || watch.calls.length >= watchedCallsMax) {
@@ -135,7 +136,8 @@ export class CallRecorder {
     if (call.attempts.push(current) === 1) watch.calls.push(seen);
     call.ended = Infinity;
     const next: Next = (other = call.request) => this.#forward(seen, attempt, other);
-    const reply = await (watch.handle?.(seen, next, attempt) ?? next());
+    const reply = await (watch.handle?.(seen, next, attempt) ?? next())
+      .catch((): Reply => ((seen.isDisturbed = true), "reset"));
     call.ended = clock.now();
     Object.assign(current, outcomeOf(reply));
     current.text ??= reply === "reset" ? "no response" : responseText(operation, reply.status, parseJson(reply.body));

@@ -62,7 +62,7 @@ class CallsCheck {
     await sleep(clock, idleMs, ending);
     await this.#prepare("Delaying the calls of", (check) => check.dropUnawaited());
     await this.#tryAll(this.#working.flatMap((check) => check.planCold().map((fault) => ({ check, fault }))));
-    const unwritten = this.#working.filter(({ step, writes }) => !step.isRead && !writes);
+    const unwritten = this.#working.filter((check) => !check.step.isRead && !check.writes && !check.writesIrregularly);
     await this.#prepare("Looking for late writes of", async (check) => {
       if (!unwritten.some(({ step }) => step === check.step || step.earlier.includes(check.step))) return;
       for (const at of [0, 1, 1, 0]) {
@@ -72,7 +72,8 @@ class CallsCheck {
     await this.#tryAll(rounds.flatMap((names) =>
       this.#working.flatMap((check) => check.plan(names).map((fault) => ({ check, fault })))));
     await sleep(clock, this.#late.lastAt + lateWriteMsMax - clock.now(), ending);
-    for (const found of unwritten.flatMap(({ step }) => this.#late.find(step) ?? [])) this.#findings.add(found);
+    const late = unwritten.flatMap(({ step, unawaited }) => this.#late.find(step, unawaited) ?? []);
+    for (const occurrence of late) this.#findings.add(occurrence);
     return this.#result();
   }
 
@@ -135,7 +136,8 @@ class CallsCheck {
       return "the service has already waited too long on several routes";
     }
     const isUnhandled = (["crash", "unanswered-error"] as const).some((kind) => this.#findings.has(kind, step));
-    return isUnhandled && name === "throttling" ? "the route does not survive an error" : undefined;
+    return isUnhandled && ["applied-error", "silence", "throttling"].includes(name)
+      ? "the route already gives no response after an error" : undefined;
   }
 
   #result(): CheckedCalls {
@@ -162,7 +164,8 @@ class CallsCheck {
     const compared = judged.map(({ check }) => check)
       .filter(({ step, learned }) => step.label === route && learned.map(lastOf).every(isAcknowledged));
     return {
-      route, calls: new Set(judged.map(({ target }) => target)).size, writes: checks.some(({ writes }) => writes),
+      route, calls: new Set(judged.map(({ target }) => target)).size,
+      writes: checks.some((check) => check.writes || check.writesIrregularly),
       hasComparedResponses: compared.some(({ learned }) => learned.every((each) => !lastOf(each).isCut)),
       hasComparedItems: compared.some(({ writes, learned }) => writes && learned.every(hasKnownChanges)),
       isComplete: this.#untried.every(({ check }) => !checks.includes(check)),

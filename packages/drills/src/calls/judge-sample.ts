@@ -1,23 +1,21 @@
 // Decides whether a sample with a fault shows a problem, by comparing it with samples without one. The result is one
 // cause: the write of the damaged item, or the wrong response. It is a pure function, and uses no durations.
-import { isEqualValue } from "@azimuth/harness/data/item.ts";
-import { objectsIn, partsOf } from "@azimuth/harness/data/request-parts.ts";
+import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
 import { ignoredPageFix, lostUpdateFix, uniqueValueFix } from "@azimuth/problems/advice/fixes.ts";
 import { sdkDeadlineFix } from "@azimuth/problems/advice/sdk-settings.ts";
 import { lastOutcome } from "@azimuth/problems/calls/call.ts";
 import { timestampsIn } from "@azimuth/problems/compare/timestamps.ts";
 import { hasOneItem, startsAtCursor } from "@azimuth/problems/faults/pages.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
-import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { deadlineShare } from "../problems/diagnose-hang.ts";
-import { causes, type Cause, type NamedCall } from "../problems/diagnoses.ts";
+import { causes, type Cause } from "../problems/diagnoses.ts";
 import type { Difference } from "../users/checks/differences.ts";
 import type { FaultName } from "./call-faults.ts";
 import type { SeenCall } from "./call-recorder.ts";
 import { changesOf, compareItems, type ItemComparison } from "./compare-items.ts";
 import { compareResponses } from "./compare-responses.ts";
-import { isAcknowledged, isRefusal, lastOf, writesOf, type Answer, type Sample } from "./sample.ts";
-import { keysOf } from "./usual-calls.ts";
+import { named, ownRejectionIn, repeatedWrite, takes, writerOf } from "./find-write.ts";
+import { answerText, isAcknowledged, isRefusal, lastOf, writesOf, type Answer, type Sample } from "./sample.ts";
 
 export interface Comparison {
   readonly route: string;
@@ -72,10 +70,6 @@ export function judgeSample(comparison: Comparison): readonly CallFinding[] {
   return rules.flatMap((rule) => rule(each) ?? []);
 }
 
-export function named({ call: { operation, tableNames, request } }: SeenCall): NamedCall {
-  return { operation, tables: tableNames, parts: partsOf(operation, request) };
-}
-
 function noResponse({ sample: { crash, calls }, fault, faulty, timeoutMs }: Case): CallFinding | undefined {
   const service = serviceNameOf(crash?.name ?? faulty.instance);
   const common = { culprit: faulty, text: "got no response" };
@@ -100,7 +94,7 @@ function legalResponse(each: Case): CallFinding | undefined {
   const isHandled = fault === "partial-batch" ? !isRefusal(first) && first.status >= 400 && !sample.crash
     : [409, 412, 429].includes(first.status) && isAcknowledged(last);
   if (hasFailed && isHandled) return sample.hasHung ? undefined : afterRepetition(each);
-  const symptom = hasFailed ? { text: `got ${outcomeText(first)}` } : wrongData(each) ?? wrongResponse(each);
+  const symptom = hasFailed ? { text: `got ${answerText(first)}` } : wrongData(each) ?? wrongResponse(each);
   if (symptom === undefined || (fault === "short-page" && !ignoresPage(each))) return undefined;
   const cause: Cause = fault === "partial-batch" ? causes.unprocessedItems(named(faulty), call.access === "write")
     : fault === "stale-read"
@@ -153,14 +147,14 @@ function race({ sample, references, faulty, items, first }: Case): CallFinding |
 function firstResponse(each: Case): CallFinding | undefined {
   const { route, first, faulty, sample, references, service, fault } = each;
   const isUsual = references.some((own) => lastOf(own).status === first.status);
-  const status = { text: `got ${outcomeText(first)}`, paths: ["(status)"] };
+  const status = { text: `got ${answerText(first)}`, paths: ["(status)"] };
   const isSingle = sample.attempts.length === 1;
   const rejected = ownRejectionIn(sample.awaited);
   const isDenied = isSingle ? !isUsual && first.status >= 300 : first.status < 500 || !isAcknowledged(each.last);
   if (rejected !== undefined && isDenied) {
     return { ...status, cause: causes.ownCondition(named(rejected)), culprit: rejected };
   }
-  const isMisleading = (isRefusal(first) && !isUsual) || (first.failure === "missing value" && first.status < 300);
+  const isMisleading = (isRefusal(first) && !isUsual) || lacksContent(each);
   const symptom = isMisleading ? status
     : isSingle && first.status < 400 && each.items === undefined ? wrongResponse(each) : undefined;
   if (symptom === undefined) return undefined;
@@ -173,6 +167,14 @@ function firstResponse(each: Case): CallFinding | undefined {
     : { ...symptom, cause: causes.ownCondition(named(faulty)), culprit: faulty, isWarning: !isMisleading };
 }
 
+/** With `contains`, a failure may have a status of success, but the response must then say something else. */
+function lacksContent({ first, isRead, references, sample }: Case): boolean {
+  if (first.status >= 300) return false;
+  if (first.failure !== "wrong content" || !isRead) return first.failure === "missing value";
+  const differences = compareResponses(references, { ...sample, attempts: [first] });
+  return differences.length > 0 && differences.every(({ kind, found }) => kind === "loss" || found.endsWith(": 0"));
+}
+
 /** Judges the data of a request that was acknowledged in spite of the fault. */
 function afterSuccess(each: Case): CallFinding | undefined {
   const { route, first, faulty, sample, service, isRead } = each;
@@ -180,7 +182,7 @@ function afterSuccess(each: Case): CallFinding | undefined {
   const writes = writesOf(sample);
   const isUnwritten = !isRead && writes.includes(faulty) && writes.every(({ executed }) => executed === 0) &&
     each.example.executed > 0;
-  const symptom = wrongData(each) ?? (isUnwritten ? { text: `got ${outcomeText(first)}, but wrote nothing` } : null);
+  const symptom = wrongData(each) ?? (isUnwritten ? { text: `got ${answerText(first)}, but wrote nothing` } : null);
   if (symptom === null) return undefined;
   const rejected = ownRejectionIn(sample.calls);
   const found = repeatedWrite(each, true) ?? (rejected && { cause: causes.ownCondition(named(rejected)) }) ??
@@ -192,7 +194,7 @@ function afterSuccess(each: Case): CallFinding | undefined {
 function afterRepetition(each: Case): CallFinding | undefined {
   const { route, first, last, faulty, sample, items, service, isRead } = each;
   const repeated = (symptom: Symptom) =>
-    ({ ...symptom, culprit: faulty, text: `got ${outcomeText(first)}, was repeated, and then ${symptom.text}` });
+    ({ ...symptom, culprit: faulty, text: `got ${answerText(first)}, was repeated, and then ${symptom.text}` });
   if (!isAcknowledged(last)) return last.failure === null && items === undefined ? undefined : stuck(each, repeated);
   const symptom = wrongData(each);
   const cached = causes.hiddenError({ route, status: last.status, service, isOwnCall: false });
@@ -222,7 +224,7 @@ function afterRepetition(each: Case): CallFinding | undefined {
 function stuck(each: Case, repeated: (symptom: Symptom) => Omit<CallFinding, "cause">): CallFinding | undefined {
   const { route, last, sample, items, service } = each;
   const changes = changesOf(sample);
-  const text = `got ${outcomeText(last)}`;
+  const text = `got ${answerText(last)}`;
   if (changes.length === 0) {
     // A refusal may concern a value that can be used only once, such as the token of a form.
     const isCached = each.isRead && isRefusal(last) && !("set-cookie" in each.first.headers);
@@ -239,58 +241,19 @@ function stuck(each: Case, repeated: (symptom: Symptom) => Omit<CallFinding, "ca
   };
 }
 
-/** Finds the write that has taken effect more often than usual. */
-function repeatedWrite(
-  { route, sample, references, items }: Case, hasOwnId: boolean,
-): Pick<CallFinding, "cause" | "culprit"> | undefined {
-  if (items === undefined) return undefined;
-  const { surplus, differences } = items;
-  if (surplus !== undefined) {
-    return { cause: causes.duplicate(route, surplus, hasOwnId), culprit: writerOf(sample, items) as SeenCall };
-  }
-  const timesChanged = (own: Sample, table: string): number => Math.max(0, ...[...Map.groupBy(
-    writesOf(own).flatMap(({ changes }) => changes).filter((change) => change.table.name === table),
-    ({ key }) => JSON.stringify(key)).values()].map(({ length }) => length));
-  const twice = differences.find(({ table }) =>
-    references.every((own) => timesChanged(sample, table) > Math.max(1, timesChanged(own, table))));
-  const culprit = twice && writerOf(sample, { ...items, differences: [twice] });
-  return culprit && { cause: causes.appliedTwice(named(culprit)), culprit };
-}
-
-/** Prefers the write that has changed the damaged attributes, or has created the surplus items. */
-function writerOf(sample: Sample, { surplus, differences: [difference] }: ItemComparison): SeenCall | undefined {
-  const { table } = surplus ?? difference;
-  const names = difference.attributes.map((path) => path.slice(table.length + 1));
-  const writes = writesOf(sample).filter(({ call }) => call.tableNames.includes(table));
-  return writes.findLast(({ changes }) => changes.some(({ before, after }) =>
-    (surplus ? before === undefined : names.some((name) => !isEqualValue(before?.[name], after?.[name]))))) ??
-    writes[0];
-}
-
-/** Finds a write that failed its condition after the request itself had applied it. */
-function ownRejectionIn(calls: readonly SeenCall[]): SeenCall | undefined {
-  const applied = calls.find(({ hasFault, changes }) => hasFault && changes.length > 0);
-  return applied && calls.find((seen) => lastOutcome(seen.call) === "rejected" && keysOf(seen) === keysOf(applied));
-}
-
-function takes({ changes }: SeenCall): boolean {
-  return changes.some(({ before = {}, after }) =>
-    Object.entries(before).some(([name, { N }]) => Number(after?.[name]?.N) < Number(N)));
-}
-
 function wrongData({ items, last, sample: { verification }, references }: Case): Symptom | undefined {
-  const got = `got ${outcomeText(last)}, but`;
+  const got = `got ${answerText(last)}, but`;
   if (items !== undefined) return { ...describeItems(items), text: `${got} ${describeItems(items).text}` };
   const isDenied = verification !== undefined && verification.failure !== null &&
     (verification.failure === "missing value" || isRefusal(verification)) &&
     references.every((each) => each.verification?.failure === null);
-  return isDenied ? { text: `${got} its verification got ${outcomeText(verification)}` } : undefined;
+  return isDenied ? { text: `${got} its verification got ${answerText(verification)}` } : undefined;
 }
 
 function wrongResponse({ last, differences }: Case): Symptom | undefined {
   const wrong = differences.filter(({ kind }) => kind !== "added");
   const [first] = wrong;
-  const got = first?.path === "(status)" ? "got" : `got ${outcomeText(last)} with`;
+  const got = first?.path === "(status)" ? "got" : `got ${answerText(last)} with`;
   return first && { text: `${got} ${first.found} instead of ${first.usual}`, paths: wrong.map(({ path }) => path) };
 }
 

@@ -1,12 +1,11 @@
 // Finds routes that acknowledge a request, and only then write it. The write must come from the instance that served
 // the request, at two instances: work that any instance may take has passed through a queue outside the process.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { causes } from "../problems/diagnoses.ts";
 import type { Occurrence } from "./call-findings.ts";
 import type { SeenCall } from "./call-recorder.ts";
-import { named } from "./judge-sample.ts";
-import { carries, isAcknowledged, lastOf, type Sample, type Step } from "./sample.ts";
+import { named } from "./find-write.ts";
+import { answerText, carries, isAcknowledged, lastOf, type Sample, type Step } from "./sample.ts";
 
 interface Awaited {
   readonly sample: Sample;
@@ -47,17 +46,21 @@ export class LateWrites {
     this.lastAt = this.#clock.now();
   }
 
-  /** A write that also follows an earlier step of the journey belongs to that step. */
-  find(step: Step): Occurrence | undefined {
+  /**
+   * `unawaited` are the signatures of the calls whose delay did not delay the response. A write that also follows an
+   * earlier step of the journey belongs to that step.
+   */
+  find(step: Step, unawaited: ReadonlySet<string>): Occurrence | undefined {
     const [first, ...others] = this.#awaitedByStep.get(step) ?? [];
     const earlier = step.earlier.flatMap((each) => this.#awaitedByStep.get(each) ?? []).flatMap(({ writes }) => writes);
     const culprit = first?.writes.find(({ signature }) => earlier.every((write) => write.signature !== signature) &&
       [first, ...others].every(({ sample, writes }) =>
-        writes.some((write) => write.signature === signature && write.instance === lastOf(sample).instance)));
+        writes.some((write) => write.signature === signature && write.instance === lastOf(sample).instance &&
+          (write.call.ended >= sample.responded || unawaited.has(signature)))));
     return first === undefined || culprit === undefined || others.length === 0 ? undefined : {
       step, sample: first.sample, finding: {
         cause: causes.earlyAcknowledgement(step.route, named(culprit)), culprit,
-        text: `got ${outcomeText(lastOf(first.sample))} while only its instance had the data`,
+        text: `got ${answerText(lastOf(first.sample))} while only its instance had the data`,
       },
     };
   }

@@ -140,7 +140,7 @@ export class CallsRun {
     };
     const steps = new TrafficSteps({ clock, player, instancesOf }).steps
       .filter(({ route }) => routes?.includes(route) ?? true);
-    const used = [...new Set(steps.flatMap(({ instances }) => instances))];
+    const used = new Set(steps.flatMap(({ instances }) => instances));
     const checked = await checkCalls({
       clock, recorder, limitMs, ending: this.#ending, timeoutMs: traffic.timeoutMs, ignore: this.#drill.ignore ?? [],
       report: this.#report, instances: () => this.#deployment?.instances() ?? [],
@@ -191,11 +191,13 @@ export class CallsRun {
       instance === name && ended === Infinity && (state === "unhealthy" || state === "crashed"));
   }
 
-  async #untilServing(instances: readonly string[]): Promise<void> {
+  /** An instance that has not returned in its time is removed from the set, and not awaited again. */
+  async #untilServing(instances: Set<string>): Promise<void> {
     const { clock } = this.#deps;
     const giveUpAt = clock.now() + this.#service.startupMs;
-    while (!instances.every((name) => this.#isServing(name)) && clock.now() < giveUpAt && !this.#ending.isOver) {
+    while (![...instances].every((name) => this.#isServing(name)) && clock.now() < giveUpAt && !this.#ending.isOver) {
       await sleep(clock, pollMs, this.#ending);
     }
+    for (const name of instances) if (!this.#isServing(name)) instances.delete(name);
   }
 }

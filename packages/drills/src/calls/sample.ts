@@ -1,6 +1,6 @@
 // What the scenario `calls` sends, and what it records of one request with its repetitions.
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
-import type { HttpOutcome } from "@azimuth/zonal-service/traffic/exchange.ts";
+import { outcomeText, type HttpOutcome } from "@azimuth/zonal-service/traffic/exchange.ts";
 import type { SendOptions } from "@azimuth/zonal-service/traffic/session.ts";
 import { temporaryStatuses } from "../users/checks/check-refusals.ts";
 import type { SeenCall } from "./call-recorder.ts";
@@ -32,8 +32,9 @@ export interface Answer
   Pick<HttpOutcome, "headers" | "body" | "isCut"> {}
 
 export interface Sample {
-  /** By the monotonic clock, like the times of its calls. */
+  /** Its start and its first response, by the monotonic clock like the times of its calls. */
   readonly began: number;
+  readonly responded: number;
   /** The first attempt, and the user's repetitions. */
   readonly attempts: readonly [Answer, ...Answer[]];
   /** The last attempt of the same request at another instance. */
@@ -53,6 +54,11 @@ export interface Sample {
 
 export function lastOf({ attempts }: Pick<Sample, "attempts">): Answer {
   return attempts.at(-1) as Answer;
+}
+
+export function answerText(answer: Answer): string {
+  const lacksContent = answer.failure === "missing value" || answer.failure === "wrong content";
+  return lacksContent ? `HTTP ${answer.status} without the expected content` : outcomeText(answer);
 }
 
 export function isAcknowledged({ failure, status }: Answer): boolean {

@@ -5,11 +5,10 @@ import type { Change } from "@azimuth/harness/data/database.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { describeAttempt, type Call } from "@azimuth/problems/calls/call.ts";
 import type { InstanceResult } from "@azimuth/zonal-service/instances/instance.ts";
-import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { hangFactor, latencyFactor, repetitionPausesMs } from "../thresholds.ts";
 import { callFaults, type ServiceFault, type ServiceFaultContext } from "./call-faults.ts";
 import type { CallRecorder, Handler, SeenCall, Watch } from "./call-recorder.ts";
-import { carries, isRefusal, type Answer, type Sample, type Step, type Visit } from "./sample.ts";
+import { answerText, carries, isRefusal, type Answer, type Sample, type Step, type Visit } from "./sample.ts";
 import { keysOf, type Target, type UsualCalls } from "./usual-calls.ts";
 
 export interface SamplerDeps {
@@ -108,7 +107,7 @@ export class Sampler {
       for (const step of earlier) {
         await visit.reach(step);
         const answer = await this.#send(visit, step, at, true);
-        if (answer.failure !== null) throw new SampleError(`${step.label} got ${outcomeText(answer)} without a fault`);
+        if (answer.failure !== null) throw new SampleError(`${step.label} got ${answerText(answer)} without a fault`);
       }
     } finally {
       await watch.close();
@@ -139,10 +138,12 @@ export class Sampler {
     }));
     try {
       const first = await this.#sendFirst(visit, trial, { injection, response });
+      const responded = this.#deps.clock.now();
       const awaited = watch.calls.filter((seen) => seen.call.ended < Infinity && isOwn(seen));
       response.end();
       const raced = await racing;
-      if (first.failure === "bad gateway" || first.failure === "broken") await this.wait(exitMs);
+      const isBroken = first.failure === "bad gateway" || first.failure === "broken";
+      for (let ms = 0; isBroken && ms < exitMs && !findCrash(); ms += tickMs) await this.wait(tickMs);
       const hasHung = first.failure === "timeout" || first.failure === "gateway timeout";
       const repeat = (answer: Answer, own: number) => this.#repeat(answer, watch, () => this.#send(visit, step, own));
       const isRepeated = injection.isOver && !hasHung && findCrash() === undefined;
@@ -160,7 +161,7 @@ export class Sampler {
       }
       // An error may have logged the user out.
       if (injection.isOver && first.status >= 300 && "set-cookie" in first.headers) this.forgetUser();
-      return { began, attempts, rival, verification, calls, awaited, values, placeholders, crash, hasHung };
+      return { began, responded, attempts, rival, verification, calls, awaited, values, placeholders, crash, hasHung };
     } finally {
       response.end();
       await watch.close();

@@ -2,12 +2,11 @@
 // without a fault on both sides of it do not. If the sample after a fault is wrong too, another instance tells a state
 // that the fault has left from data that has changed anyway.
 import { Ending } from "@azimuth/harness/sleep.ts";
-import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { referenceCount } from "../thresholds.ts";
 import { callFaults, type FaultName, type ServiceFault } from "./call-faults.ts";
 import { idOfFinding, type CallFindings } from "./call-findings.ts";
 import { judgeSample, type CallFinding } from "./judge-sample.ts";
-import { lastOf, writesOf, type Sample, type Step } from "./sample.ts";
+import { answerText, carries, lastOf, writesOf, type Sample, type Step } from "./sample.ts";
 import { SampleError, Sampler, type SamplerDeps, type Trial } from "./sampler.ts";
 import { UsualCalls, type Target } from "./usual-calls.ts";
 
@@ -37,6 +36,8 @@ export class StepCheck {
   #usual = new UsualCalls([]);
   /** The samples without a fault, of one request and of two in turn. */
   readonly #referencesByIsTwice = new Map<boolean, readonly Sample[]>();
+  /** The signatures of the calls that the response has proved not to wait for. */
+  readonly unawaited = new Set<string>();
   learned: readonly Sample[] = [];
 
   constructor(deps: StepDeps, step: Step) {
@@ -47,6 +48,12 @@ export class StepCheck {
 
   get writes(): boolean {
     return this.#usual.targets.some(({ example }) => example.call.access === "write");
+  }
+
+  /** Whether each request writes, but with calls that differ from one to the next, as a toggle does. */
+  get writesIrregularly(): boolean {
+    return !this.writes && this.learned.length > 0 && this.learned.every(({ awaited, values }) =>
+      writesOf({ calls: awaited }).some((seen) => carries(seen, values) && !this.unawaited.has(seen.signature)));
   }
 
   /** This and all other asynchronous methods throw a SampleError. */
@@ -74,6 +81,7 @@ export class StepCheck {
       // A request that fails has waited until its own timeout.
       if (awaited.some(({ hasFault }) => hasFault) || attempts[0].failure !== null) continue;
       usual.targets = usual.targets.filter(({ id }) => id !== target.id);
+      this.unawaited.add(target.example.signature);
       recorder.noteBackground(target.example);
     }
     if (!this.step.isRead || this.writes || this.step.earlier.length === 0) return;
@@ -104,7 +112,8 @@ export class StepCheck {
 
   async try(planned: PlannedFault): Promise<TrialResult> {
     for (let tries = 1; ; tries++) {
-      const result = await this.#tryOnce(planned);
+      // The last try also knows the earliest samples, and so what changes with time.
+      const result = await this.#tryOnce(planned, tries === triesMax && planned.name !== "race" ? this.learned : []);
       if (result !== "unclear" || tries === triesMax) return result;
       this.forgetReferences();
     }
@@ -115,16 +124,16 @@ export class StepCheck {
       const sample = await this.#sampler.take(trial);
       const last = lastOf(sample);
       if (last.failure === null) return sample;
-      if (tries === triesMax) throw new SampleError(`it got ${outcomeText(last)} without a fault`);
+      if (tries === triesMax) throw new SampleError(`it got ${answerText(last)} without a fault`);
       await this.#sampler.wait(tries * this.#sampler.responseMs + (last.status === 429 ? 1_000 : 0));
     }
   }
 
-  async #tryOnce({ name, target, isCold }: PlannedFault): Promise<TrialResult> {
+  async #tryOnce({ name, target, isCold }: PlannedFault, earliest: readonly Sample[]): Promise<TrialResult> {
     const { findings, timeoutMs, restart } = this.#deps;
     const { step } = this;
     const isTwice = name === "race";
-    const before = await this.#references(isTwice);
+    const before = [...earliest.map((each) => this.#withOwnCalls(each)), ...await this.#references(isTwice)];
     const judge = (sample: Sample, after: readonly Sample[]): readonly CallFinding[] => judgeSample({
       route: step.route, isRead: step.isRead, fault: name, example: target.example, sample, timeoutMs,
       references: [...before, ...after],
@@ -140,7 +149,10 @@ export class StepCheck {
     const control = await this.#takeControl({ at: trial.at, isTwice });
     const isLasting = control.length === 0 || recurring(sample, control).length === 0;
     const after = isLasting ? await this.#takeControl({ at: 1 - trial.at, isTwice }) : control;
-    if (after.length === 0) {
+    // A cache that all instances share may now have the wrong value, and spare them the call.
+    const isCached = isLasting && recurring(sample, after).length === 0 && !isCold &&
+      after.every(({ calls }) => calls.every(({ signature }) => signature !== target.example.signature));
+    if (after.length === 0 || isCached) {
       findings.addUnconfirmed({ step, fault: name, sample, finding: suspected[0] as CallFinding });
       await restart();
       return "unclear";
@@ -180,6 +192,11 @@ export class StepCheck {
     const samples: Sample[] = [];
     while (samples.length < count) samples.push(await this.takeClean(trial));
     return samples;
+  }
+
+  #withOwnCalls(sample: Sample): Sample {
+    const { background } = this.#deps.recorder;
+    return { ...sample, calls: sample.calls.filter((seen) => this.#usual.isOwn(seen, sample.values, background)) };
   }
 
   /** A write that only some samples have is not compared. */

@@ -1,0 +1,89 @@
+// Tests the scenario `calls` on small services and on virtual time. test/drills/calls.test.ts has real processes.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { allHtml } from "../../src/all/all-html.ts";
+import { allJunit } from "../../src/all/all-reports.ts";
+import { stateOf } from "../../src/all/all-wording.ts";
+import { findMissingCall, runCallsScenario } from "../../src/all/calls-scenario.ts";
+import { judgeRecheck, scenariosToRecheck } from "../../src/all/recheck.ts";
+import { scenarios } from "../../src/all/scenarios.ts";
+import { allOf } from "../all-result.ts";
+import { get, hidesError, post, put, read, samples } from "./sample-services.ts";
+import { drillWith, simulateCalls, type SimulatedService } from "./simulated-service.ts";
+
+const runScenario = (service: SimulatedService, isAccepted = () => false, drill = drillWith()) =>
+  runCallsScenario(drill, { skipped: undefined, isAccepted, run: () => simulateCalls(service) });
+const flawed: SimulatedService = { traffic: read, serve: hidesError };
+const correct: SimulatedService = { traffic: read, serve: async (own) => (await get(own, "list"), [200, ["tea"]]) };
+
+for (const [name, [kinds, traffic, serve, more]] of Object.entries(samples)) {
+  test(`${name} has ${kinds.join(" and ") || "no problem"}`, async () => {
+    const { problems, runs, gap, untried } = await simulateCalls({ traffic, serve, ...more });
+    const text = [...problems.map(({ kind, summary }) => `${kind}: ${summary}`), ...untried, gap?.message].join("\n");
+    assert.deepEqual(problems.map(({ kind }) => kind), kinds, text);
+    assert.ok(gap === undefined && (kinds.length > 0 || (runs > 0 && untried.length === 0)), text);
+  });
+}
+
+test("a wrong value that a failed call leaves in a cache is a problem, and spoils no other route", async () => {
+  const { problems, untried } = await simulateCalls({
+    traffic: "requests: [GET /price, GET /stock]",
+    serve: async (own, { route }) => [200, route === "stock" ? await get(own, "stock")
+      : { price: (own.memory["price"] ??= await get(own, "price").then(() => 5, () => 0)) }],
+  });
+  assert.deepEqual([problems.map(({ routes }) => routes), untried], [[["GET /price"]], []]);
+  assert.match(problems[0]?.summary ?? "", /"price": 0 instead of "price": 5\. The next request at that instance was wrong too/);
+});
+
+test("a POST that its user repeats is a warning without an idempotency key, and a problem with one", async () => {
+  const serve: SimulatedService["serve"] = async (own) => (await put(own, own.newId()), [201]);
+  const { problems, warnings, routes } = await simulateCalls({ traffic: post, serve });
+  assert.deepEqual([problems, warnings.length], [[], 1]);
+  assert.deepEqual(routes,
+    [{ route: "POST /a/{id}", calls: 1, writes: true, hasComparedResponses: true, hasComparedItems: true, isComplete: true }]);
+  const keyed = await simulateCalls({ traffic: 'requests: [{ send: POST /a, headers: { idempotency-key: "{id}" } }]', serve });
+  assert.deepEqual(keyed.problems.map(({ kind }) => kind), ["duplicate"]);
+});
+
+test("a difference that a second run does not show is no problem", async () => {
+  let errors = 0;
+  const { problems } = await simulateCalls({ traffic: read, serve: (own) => get(own, "a").then(() => [200], () => [errors++ ? 503 : 404]) });
+  assert.deepEqual([problems, errors > 1], [[], true]);
+});
+
+test("the time limit names what it has left untried, and a route that never works gives no verdict", async () => {
+  const late = await runScenario({ ...correct, traffic: "requests: [GET /a, GET /b]", limitMs: 2_500 });
+  assert.match(late.calls?.untried.join() ?? "", /GET \/b and GET \/a with silence and throttling: the time limit of 2.5 s/);
+  assert.equal(stateOf(await runScenario({ ...correct, limitMs: 1 })), "none");
+  const broken = await runScenario({ traffic: read, serve: async () => [403] });
+  assert.match(broken.calls?.gap?.message ?? "", /GET \/a with any fault: it got HTTP 403 without a fault/);
+});
+
+test("a problem is reported, can be accepted or ignored, and is fixed only if its faults were tried again", async () => {
+  const all = allOf([await runScenario(flawed)]);
+  const problem = all.problems[0] ?? assert.fail();
+  assert.equal(all.outcome, "failed");
+  for (const report of [allHtml(all), allJunit(all)]) assert.match(report, /When its GetItem on items failed, GET \/a got HTTP 200 with \[\]/);
+  assert.equal(stateOf(await runScenario(flawed, () => true)), "accepted");
+  assert.equal(stateOf(await runScenario({ ...flawed, more: "ignore: [{ type: wrong, route: GET /a }]" })), "passed");
+  const both = [{ only: "errors", title: "", seed: 1 }, ...problem.scenarios];
+  assert.deepEqual(scenariosToRecheck({ ...problem, scenarios: both }), problem.scenarios);
+  for (const [service, outcome] of [[flawed, "failed"], [correct, "passed"], [{ ...correct, limitMs: 2_000 }, "none"]] as const) {
+    assert.equal(judgeRecheck({ problem, earlier: [problem] }, allOf([await runScenario(service)])).outcome, outcome);
+  }
+});
+
+test("a service with `url`, a traffic program and a service without calls are not tested", async () => {
+  assert.match((await runScenario(correct, undefined, drillWith({ service: "url: http://127.0.0.1:1" }))).untested ?? "", /`url`/);
+  assert.match((await runScenario(correct, undefined, drillWith({ traffic: "run: k6" }))).untested ?? "", /traffic program/);
+  assert.equal(stateOf(await runScenario({ traffic: read, serve: async () => [200] })), "untested");
+});
+
+test("a timed scenario is skipped if neither a route nor a worker makes a call that it acts on", async () => {
+  const skippedFor = async (service: SimulatedService) => {
+    const result = await runScenario(service);
+    return scenarios.filter((each) => findMissingCall(each, drillWith(), [result])).map(({ name }) => name);
+  };
+  assert.deepEqual(await skippedFor(correct), ["stale-reads", "partial-batches"]);
+  assert.deepEqual(await skippedFor({ ...correct, work: (own) => get(own, "a", false).then(() => own.sleep(500)) }), ["partial-batches"]);
+});

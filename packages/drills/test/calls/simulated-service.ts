@@ -1,0 +1,137 @@
+// Runs the scenario `calls` on virtual time. The cluster is the simulator's, and each instance of the service is a
+// function with a small SDK. Its calls have no stacks, like those of a container.
+import assert from "node:assert/strict";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import type { Reply } from "@azimuth/harness/http-messages.ts";
+import { Ending } from "@azimuth/harness/sleep.ts";
+import { ProcessClock } from "@azimuth/simulation/world/virtual-time.ts";
+import { World } from "@azimuth/simulation/world/world.ts";
+import type { Deployment, DeploymentRequest } from "@azimuth/zonal-service/deployment.ts";
+import type { CallsResult } from "../../src/calls/calls-result.ts";
+import { CallsRun, type CallsOptions } from "../../src/calls/run-calls.ts";
+import type { Drill } from "../../src/drill.ts";
+import type { DrillDeps } from "../../src/drill-deps.ts";
+import { readDrillFile } from "../../src/file/drill-file.ts";
+import { KeptService } from "../../src/service/kept-service.ts";
+
+// oxlint-disable-next-line typescript/no-explicit-any -- the services read DynamoDB's responses without checking them
+export type Document = Record<string, any>;
+export type Response = readonly [status: number, body?: unknown, headers?: Record<string, string>];
+
+export interface Instance {
+  /** Calls the table "items" by default. Throws an error whose message is DynamoDB's type, with its `status`. */
+  db(operation: string, input: object): Promise<Document>;
+  sleep(ms: number): Promise<void>;
+  now(): number;
+  newId(): string;
+  exit(): Promise<never>;
+  readonly memory: Document;
+}
+
+export interface SimulatedService extends CallsOptions {
+  /** The members of `traffic` as YAML, and further fields of the drill. */
+  readonly traffic: string;
+  readonly more?: string;
+  /** `id` is the second part of the path. An exception gives a 503. */
+  serve(instance: Instance, request: { method: string; route: string; id: string }): Promise<Response>;
+  /** Runs again and again in each instance. */
+  work?(instance: Instance): Promise<unknown>;
+  /** An old SDK sends no invocation id, and retries every 5xx ten times. */
+  readonly sdk?: { readonly isOld?: boolean; readonly timeoutMs?: number };
+  /** The time that a starved machine adds to each response. */
+  readonly lagMs?: number;
+}
+
+const keys = (...names: readonly string[]) => names.map((AttributeName, at) => ({ AttributeName, KeyType: at ? "RANGE" : "HASH" }));
+
+export async function simulateCalls(service: SimulatedService): Promise<CallsResult> {
+  const random = createSeededRandom("calls");
+  const world = new World({ random, zones: 3, nodesPerZone: 1, routers: 1, partitionsPerTable: 1, ttlSweepMs: 1e8 });
+  world.startAll();
+  while (world.routers.get("router-1")?.life?.router.isReady() !== true) await world.advance(world.now() + 100);
+  const fetchJson: DrillDeps["fetchJson"] = async (_url, options) => {
+    const { status, body } = await send(world, String(options.headers?.["x-amz-target"]).split(".")[1] ?? "", options.body as object);
+    return { kind: "reply", status, body: JSON.parse(body) };
+  };
+  const deps = {
+    clock: new ProcessClock(world.time, (run) => run()), random, fetchJson,
+    service: { endpoint: "http://127.0.0.1:2", region: "us-east-1", credentials: { accessKeyId: "a", secretAccessKey: "b" } },
+    openDeployment: async (request: DeploymentRequest) => deploy(world, service, request, () => Buffer.from(random.bytes(12)).toString("hex")),
+  } as Partial<DrillDeps> as DrillDeps;
+  const drill = drillWith(service);
+  const result = send(world, "CreateTable", {
+    TableName: "items", BillingMode: "PAY_PER_REQUEST", KeySchema: keys("pk", "sk"),
+    AttributeDefinitions: ["pk", "sk", "mail"].map((AttributeName) => ({ AttributeName, AttributeType: "S" })),
+    GlobalSecondaryIndexes: [{ IndexName: "byMail", KeySchema: keys("mail"), Projection: { ProjectionType: "ALL" } }],
+  }).then(() => world.sleep(3_000)).then(() => new CallsRun(deps, new KeptService(deps), drill, service).result);
+  const ending = new Ending();
+  void Promise.allSettled([result]).then(() => ending.end());
+  while (!ending.isOver) {
+    await world.advance(world.now() + 200);
+    if (world.failure !== undefined) throw world.failure;
+  }
+  return result;
+}
+
+export function drillWith({ service = "run: serve", traffic = "requests: [GET /a]", more = "" } = {}): Drill {
+  const file = readDrillFile(`name: calls\nservice: { ${service} }\ntraffic: { ${traffic} }\n${more}
+steps: [{ fault: kill, target: az-1, for: 1s }]`);
+  return "drill" in file ? file.drill : assert.fail(JSON.stringify(file));
+}
+
+function send(world: World, operation: string, input: object) {
+  return world.request("router-1", operation, input as Document, {});
+}
+
+function deploy(world: World, service: SimulatedService, request: DeploymentRequest, newId: () => string): Deployment {
+  const results = request.placements.map((placement) => ({ ...placement, starts: 1, crashes: 0, output: "" }));
+  const exit = new Error("exit");
+  const instanceByName = new Map(results.map((own): [string, Instance] => [own.name, {
+    memory: {}, newId, sleep: (ms) => world.sleep(ms), now: () => Math.round(world.wallNow()),
+    exit: () => (own.crashes++, Promise.reject(exit)),
+    db: (operation, input) =>
+      invoke(world, service, { request, instance: own.name, id: newId(), operation, input: { TableName: "items", ...input } }),
+  }]));
+  const closing = new Ending();
+  const work = async (instance: Instance): Promise<void> => {
+    while (service.work !== undefined && !closing.isOver) await service.work(instance).catch(() => world.sleep(100));
+  };
+  return {
+    environment: {}, instances: () => structuredClone(results), close: async () => (closing.end(), results),
+    start: async () => instanceByName.forEach((instance) => void work(instance)),
+    send({ method, path, instance = "instance-1" }) {
+      const [, route = "", id = ""] = path.split("/");
+      const served = service.serve(instanceByName.get(instance) as Instance, { method, route, id })
+        .catch((error): Response => [error === exit ? 502 : 503]).then(async ([status, body = {}, headers = {}]) => {
+          await world.sleep(service.lagMs ?? 1);
+          const failure = status === 502 ? "bad gateway" as const : null;
+          return { instance, status, failure, headers, body: typeof body === "string" ? body : JSON.stringify(body) };
+        });
+      const timeout = { instance, status: 504, failure: "gateway timeout", headers: {}, body: "" } as const;
+      return Promise.race([served, world.sleep(10_000).then(() => timeout)]);
+    },
+  } as Partial<Deployment> as Deployment;
+}
+
+async function invoke(
+  world: World, { sdk: { isOld = false, timeoutMs = 500 } = {} }: SimulatedService,
+  { request, instance, id, operation, input }: { request: DeploymentRequest; instance: string; id: string; operation: string; input: object },
+): Promise<Document> {
+  const pass = async (): Promise<Reply> => {
+    const { status, body } = await send(world, operation, input);
+    return { status, headers: {}, body: Buffer.from(body) };
+  };
+  const common = { instance, operation, pass, stack: undefined, body: Buffer.from(JSON.stringify(input)) };
+  for (let attempt = 1; ; attempt++) {
+    const closing = new Ending();
+    const sent = request.currentInterception?.()?.({ ...common, closing, headers: isOld ? {} : { "amz-sdk-invocation-id": id } });
+    const reply = await Promise.race([sent ?? pass(), world.sleep(timeoutMs).then(() => "reset" as const)]);
+    closing.end();
+    const [status, document] = reply === "reset" ? [500, { __type: "reset" }] : [reply.status, JSON.parse(String(reply.body))];
+    if (status === 200) return document;
+    const type = String(document["__type"]).replace(/.*#/, "");
+    const isRetried = (isOld ? status >= 500 : status === 500) || type.includes("Throughput");
+    if (!isRetried || attempt === (isOld ? 11 : 3)) throw Object.assign(new Error(type), { status });
+    await world.sleep(25 * 2 ** attempt);
+  }
+}

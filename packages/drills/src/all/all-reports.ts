@@ -57,7 +57,8 @@ export function allJson(all: AllResult, reports = "all"): object {
       }));
       const rate = rateOf(result.verdict?.drill);
       return {
-        only: result.only, title, outcome, usersFailed, outage, data, result: text, report, calls, rate, earlierAttempts,
+        only: result.only, title, outcome, usersFailed, outage, data, result: text, report,
+        calls, rate, earlierAttempts,
       };
     }),
   };

@@ -14,7 +14,7 @@ interface CallsContext extends Pick<ResultContext, "isAccepted"> {
 
 export async function runCallsScenario(drill: Drill, context: CallsContext): Promise<ScenarioResult> {
   const named = { only: callsScenario.name, title: callsTitle };
-  const untested = context.skipped ?? findObstacle(drill);
+  const untested = context.skipped ?? findUnsupported(drill);
   if (untested !== undefined) return { ...named, untested };
   const calls = await context.run();
   const isEmpty = calls.runs === 0 && calls.problems.length === 0 && calls.gap === undefined;
@@ -25,7 +25,7 @@ export async function runCallsScenario(drill: Drill, context: CallsContext): Pro
   };
 }
 
-function findObstacle({ service, traffic }: Drill): string | undefined {
+function findUnsupported({ service, traffic }: Drill): string | undefined {
   if (!hasInstances(service)) return "no fault reaches a service with `url`";
   return traffic !== undefined && isGenerated(traffic) ? undefined
     : "the requests of a traffic program cannot be sent one at a time";

@@ -38,7 +38,7 @@ export interface SeenCall {
   hasUnknownChanges?: true;
   hasFault?: true;
   /** Whether an attempt failed, or its SDK gave it up, for a reason other than a fault. */
-  isDisturbed?: true;
+  hasOtherFailure?: true;
 }
 
 export type Handler = (seen: SeenCall, next: Next, attempt: InterceptedAttempt) => Promise<Reply>;
@@ -137,7 +137,7 @@ export class CallRecorder {
     call.ended = Infinity;
     const next: Next = (other = call.request) => this.#forward(seen, attempt, other);
     const reply = await (watch.handle?.(seen, next, attempt) ?? next())
-      .catch((): Reply => ((seen.isDisturbed = true), "reset"));
+      .catch((): Reply => ((seen.hasOtherFailure = true), "reset"));
     call.ended = clock.now();
     Object.assign(current, outcomeOf(reply));
     current.text ??= reply === "reset" ? "no response" : responseText(operation, reply.status, parseJson(reply.body));
@@ -167,7 +167,7 @@ export class CallRecorder {
     if (changes === undefined) seen.hasUnknownChanges = true;
     seen.changes.push(...changes ?? []);
     this.#reads.note(changes ?? []);
-    if (isRetryable(reply) || attempt.closing.isOver) seen.isDisturbed = true;
+    if (isRetryable(reply) || attempt.closing.isOver) seen.hasOtherFailure = true;
     const result = reply === "reset" ? undefined : resultOf(reply);
     if (result !== undefined) [call.response, seen.executed] = [result, seen.executed + 1];
     return reply;

@@ -1,5 +1,5 @@
 // Takes samples of one step: it leads a user to the step, sends the request with at most one fault, repeats it after a
-// failure as a user would, and sends its `verify`. A sample that something else has disturbed is taken again.
+// failure as a user would, and sends its `verify`. A sample in which something else has failed is taken again.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Change } from "@azimuth/harness/data/database.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
@@ -155,7 +155,7 @@ export class Sampler {
       const isVerified = step.verification !== undefined && attempts.at(-1)?.failure === null && rival === undefined;
       const verification = isVerified ? await this.#send(visit, step.verification as Step, at) : undefined;
       const crash = findCrash();
-      if (crash === undefined && !hasHung) requireUndisturbed(instanceOf(step, at), attempts, calls);
+      if (crash === undefined && !hasHung) requireAsPlanned(instanceOf(step, at), attempts, calls);
       if (fault === undefined && !hasHung) {
         this.#latenciesMs = [...this.#latenciesMs, first.ended - first.began].slice(-latenciesMax);
       }
@@ -242,11 +242,11 @@ function instanceOf({ instances }: Step, position: number): string {
   return instances[position % instances.length] as string;
 }
 
-function requireUndisturbed(instance: string, attempts: readonly Answer[], calls: readonly SeenCall[]): void {
+function requireAsPlanned(instance: string, attempts: readonly Answer[], calls: readonly SeenCall[]): void {
   if (attempts.some((each) => each.instance !== instance)) throw new SampleError(`${instance} was out of rotation`);
   // A service may cancel its other calls when one has failed.
   const mayCancel = attempts.length > 1 && calls.some(({ hasFault, call }) => hasFault && call.response === undefined);
-  if (!mayCancel && calls.some(({ isDisturbed }) => isDisturbed)) {
+  if (!mayCancel && calls.some(({ hasOtherFailure }) => hasOtherFailure)) {
     throw new SampleError("a call failed or timed out without a fault");
   }
 }

@@ -47,7 +47,8 @@ test("a POST that its user repeats is a warning without an idempotency key, and 
 
 test("a difference that a second run does not show is no problem", async () => {
   let errors = 0;
-  const { problems } = await simulateCalls({ traffic: read, serve: (own) => get(own, "a").then(() => [200], () => [errors++ ? 503 : 404]) });
+  const { problems } =
+    await simulateCalls({ traffic: read, serve: (own) => get(own, "a").then(() => [200], () => [errors++ ? 503 : 404]) });
   assert.deepEqual([problems, errors > 1], [[], true]);
 });
 
@@ -59,11 +60,12 @@ test("the time limit names what it has left untried, and a route that never work
   assert.match(broken.calls?.gap?.message ?? "", /GET \/a with any fault: it got HTTP 403 without a fault/);
 });
 
-test("a problem is reported, can be accepted or ignored, and is fixed only if its faults were tried again", async () => {
+test("a problem is reported, can be accepted or ignored, and is fixed only if its route got all faults", async () => {
   const all = allOf([await runScenario(flawed)]);
   const problem = all.problems[0] ?? assert.fail();
   assert.equal(all.outcome, "failed");
-  for (const report of [allHtml(all), allJunit(all)]) assert.match(report, /When its GetItem on items failed, GET \/a got HTTP 200 with \[\]/);
+  for (const report of [allHtml(all), allJunit(all)]) assert.match(report,
+    /When its GetItem on items failed, GET \/a got HTTP 200 with \[\]/);
   assert.equal(stateOf(await runScenario(flawed, () => true)), "accepted");
   assert.equal(stateOf(await runScenario({ ...flawed, more: "ignore: [{ type: wrong, route: GET /a }]" })), "passed");
   const both = [{ only: "errors", title: "", seed: 1 }, ...problem.scenarios];

@@ -41,16 +41,19 @@ export const samples: Readonly<Record<string, Sample>> = {
       : put(own, id, { at: number(Math.floor(own.now() / 1000)), tag: { S: own.newId() } }).then(ok))],
   "a response with a value that changes every second": [[], read, async (own) =>
     (await get(own, "a").catch(() => {}), [200, { tick: Math.floor(own.now() / 1000) % 1000 }])],
-  "a page that hides an error": [["hidden-error"], read, async (own) => page(own, await get(own, "a").then(() => "<li>tea</li>", () => ""))],
+  "a page that hides an error": [["hidden-error"], read, async (own) =>
+    page(own, await get(own, "a").then(() => "<li>tea</li>", () => ""))],
   "a page that does without an optional read": [[], read, async (own) => (await get(own, "a").catch(() => {}), page(own, "<li>tea</li>"))],
   "an empty list where content is expected": [["hidden-error"], "requests: [{ send: GET /a, contains: tea }]", hidesError],
   "an error that a 200 announces": [[], "requests: [{ send: GET /a, contains: tea }]", async (own) =>
     [200, await get(own, "a").then(() => ({ list: ["tea"] }), () => ({ reason: "down" }))]],
   "a toggle": [[], 'requests: ["POST /a/{shared}"]', async (own, { id }) =>
     (await get(own, id) ? own.db("DeleteItem", { Key: key(id) }) : put(own, id)).then(ok)],
-  "an error that ends at the login page": [["hidden-error"], read, (own) => get(own, "a").then(ok, () => [302, "", { location: "/login" }])],
+  "an error that ends at the login page": [["hidden-error"], read, (own) =>
+    get(own, "a").then(ok, () => [302, "", { location: "/login" }])],
   "an error that is taken for a bad login": [["misleading-status"], read, (own) => get(own, "a").then(ok, () => [401])],
-  "a service that passes on the 400 of throttling": [["misleading-status"], read, (own) => get(own, "a").then(ok, ({ status }) => [status])],
+  "a service that passes on the 400 of throttling": [["misleading-status"], read, (own) =>
+    get(own, "a").then(ok, ({ status }) => [status])],
   "a service that hides only throttling": [["hidden-error"], write, (own, { id }) =>
     put(own, id).then(ok, ({ message }) => [message.includes("Throughput") ? 200 : 503])],
   "an SDK with ten retries, whose statuses are passed on": [["hang"], read, (own) =>
@@ -95,7 +98,8 @@ export const samples: Readonly<Record<string, Sample>> = {
     (await put(own, id), await get(own, id, false) ? [200] : [500])],
   "a stale query with a projection": [["stale-read"], verified, stored(async (own, id) =>
     [(await byMail(own, id, { ProjectionExpression: "mail" }))["Count"] > 0 ? 200 : 404])],
-  "a stale read that is repeated consistently": [[], verified, stored(async (own, id) => [200, await get(own, id, false) ?? await get(own, id)])],
+  "a stale read that is repeated consistently": [[], verified, stored(async (own, id) =>
+    [200, await get(own, id, false) ?? await get(own, id)])],
   "a batch whose rest is dropped": [["unprocessed-items"], write, (own, { id }) =>
     own.db("BatchWriteItem", { RequestItems: batchOf(id) }).then(ok)],
   "a batch whose rest fails the request": [[], write, async (own, { id }) =>
@@ -125,5 +129,6 @@ export const samples: Readonly<Record<string, Sample>> = {
   "a worker that writes during every request": [[], write, async (own, { id }) => (await own.sleep(200), put(own, id).then(ok)), {
     work: async (own) => (await own.db("UpdateItem", increment("a")), await put(own, own.newId()), own.sleep(100)),
   }],
-  "a worker that makes the route's only call too": [["hidden-error"], read, hidesError, { work: (own) => get(own, "list").then(() => own.sleep(100)) }],
+  "a worker that makes the route's only call too": [["hidden-error"], read, hidesError,
+    { work: (own) => get(own, "list").then(() => own.sleep(100)) }],
 };

@@ -56,7 +56,8 @@ export async function simulateCalls(service: SimulatedService): Promise<CallsRes
   const deps = {
     clock: new ProcessClock(world.time, (run) => run()), random, fetchJson,
     service: { endpoint: "http://127.0.0.1:2", region: "us-east-1", credentials: { accessKeyId: "a", secretAccessKey: "b" } },
-    openDeployment: async (request: DeploymentRequest) => deploy(world, service, request, () => Buffer.from(random.bytes(12)).toString("hex")),
+    openDeployment: async (request: DeploymentRequest) =>
+      deploy(world, service, request, () => Buffer.from(random.bytes(12)).toString("hex")),
   } as Partial<DrillDeps> as DrillDeps;
   const drill = drillWith(service);
   const result = send(world, "CreateTable", {
@@ -115,7 +116,8 @@ function deploy(world: World, service: SimulatedService, request: DeploymentRequ
 
 async function invoke(
   world: World, { sdk: { isOld = false, timeoutMs = 500 } = {} }: SimulatedService,
-  { request, instance, id, operation, input }: { request: DeploymentRequest; instance: string; id: string; operation: string; input: object },
+  { request, instance, id, operation, input }:
+    { request: DeploymentRequest; instance: string; id: string; operation: string; input: object },
 ): Promise<Document> {
   const pass = async (): Promise<Reply> => {
     const { status, body } = await send(world, operation, input);

@@ -17,7 +17,7 @@ const passed = results[0]?.verdict ?? assert.fail("no verdict");
 export const failed = results[1]?.verdict ?? assert.fail("no verdict");
 
 export const offered = scenarios.map((each) => ({ name: each.name, title: scenarioTitle(each) }));
-const failing = offered.slice(8, 11);
+const failing = ["lost-responses", "silence", "errors"].flatMap((only) => offered.filter(({ name }) => name === only));
 const titles = [
   "A repeated request is stored twice", "The service does not recover after errors",
   "Requests wait without a limit when DynamoDB is silent",

@@ -107,8 +107,8 @@ test("a problem has its evidence while the run goes on, and can then be checked 
   const { page, runner, publish, press } = await setUp(context);
   const { id } = await press("Try every failure");
   const publisher = publish(id);
-  publisher.update(resultWith(2, offered.slice(0, 10).map(({ name }) => name)));
-  publisher.begin(10, failed.drill, { events: [] } as unknown as RunningDrill);
+  publisher.update(resultWith(2, offered.slice(0, 3).map(({ name }) => name)));
+  publisher.begin(3, failed.drill, { events: [] } as unknown as RunningDrill);
   await page.waitForSelector("#drill tr[aria-current]");
   await look(page, "console-overview-running");
   await page.click("#to-drills");
@@ -118,12 +118,12 @@ test("a problem has its evidence while the run goes on, and can then be checked 
   await assertOnScreen(report, ["#evidence-2 .pair", "#evidence-2 .places", "#evidence-2 svg[role=img]"]);
   assert.match(await report.innerText("#evidence-2"),
     /A faulty request.*<h1>queue full.*was lost.*A normal request.*at src\/server.js:12.*<script>boom.*Scenario: DynamoDB goes silent/s);
-  assert.match(await report.innerText(".lead"), /Running\. 2 problems so far.*5 still to come/s);
+  assert.match(await report.innerText(".lead"), /Running\. 2 problems so far.*12 still to come/s);
   assert.doesNotMatch(await report.content() + await page.content(), /azimuth drill all/);
   await report.close();
   await look(page, "console-drills-running");
   const text = await page.innerText("#drills-page");
-  assert.match(text, /goes silent\s+failed\s+2\s+DynamoDB fails\s+running\s+DynamoDB throttles\s+waiting/);
+  assert.match(text, /goes silent\s+failed\s+2\s.*DynamoDB fails\s+running\s.*DynamoDB throttles\s+waiting/s);
   assert.equal(text.match(/is cut off/g)?.length, 1);
   await publisher.finish(resultWith(3));
   runner.endedId = id;

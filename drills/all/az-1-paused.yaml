@@ -7,5 +7,6 @@ recovery: 10s
 assertions:
   - user outage: 5s
   - { user latency: p90 1s, from: 5s }
+  - crashes: 0
   - user recovery: 10s
   - findings: 0

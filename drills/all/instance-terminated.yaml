@@ -8,5 +8,6 @@ steps:
 recovery: 10s
 assertions:
   - user timeouts: 20%
+  - crashes: 0
   - user recovery: 10s
   - findings: 0

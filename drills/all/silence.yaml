@@ -1,3 +1,4 @@
+# `drill all` extends the fault to twice the users' timeout, if that is longer.
 name: silence
 description: DynamoDB goes silent
 steady: 2s

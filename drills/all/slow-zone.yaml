@@ -9,5 +9,6 @@ recovery: 10s
 assertions:
   - { user errors: 2%, from: 5s }
   - { user latency: p90 1s, from: 5s }
+  - crashes: 0
   - user recovery: 10s
   - findings: 0

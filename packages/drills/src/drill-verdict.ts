@@ -69,6 +69,8 @@ export interface DrillVerdict {
   readonly limitedBy?: NoVerdict["limitedBy"];
   /** Present in a failed drill that would have no verdict without its failures. */
   readonly gap?: NoVerdict;
+  /** A clause if a scenario of `drill all` passed without the situation that it is meant to test. */
+  readonly missingEvidence?: string;
   readonly times: DrillTimes;
   readonly faults: readonly InjectedFault[];
   /** What was measured. It is absent in the verdict of a test, and in the reports of earlier versions. */

@@ -46,6 +46,8 @@ export interface Drill {
   readonly assertions: readonly Assertion[];
   /** The assertions that replace `assertions` if the drill is given a service (service/service-drill.ts). */
   readonly serviceAssertions?: readonly Assertion[] | undefined;
+  /** In `drill all`, the names of the assertions in the user's file that the scenarios do not apply. */
+  readonly omittedAssertions?: readonly string[] | undefined;
   /** In a run of a variant, its variables for the application and the commands of assertions, each as NAME=VALUE. */
   readonly env?: readonly string[] | undefined;
   /** The alternatives that are compared. */
@@ -163,6 +165,11 @@ export type ResilienceAssertion =
 /** Whether the drill consists of several runs, whose results are compared. */
 export function isComparison({ variants, repeat }: Drill): boolean {
   return (variants ?? repeat) !== undefined;
+}
+
+/** Whether the assertion is a check that the user has written, and not a limit on a measurement. */
+export function isCustomAssertion({ kind }: Assertion): boolean {
+  return kind === "query" || kind === "command";
 }
 
 /** Whether the fault is one of the catalog, which a cluster can inject. */

@@ -156,6 +156,38 @@ export const failoverFailuresMin = 5;
 /** In a failover the others serve this share less than before. Instances that only lack capacity serve as much. */
 export const failoverFailedShareMin = 0.25;
 
+// Causes of problems
+
+/** Fewer calls do not show a loop of background work. */
+export const recurringCallsMin = 3;
+/** A loop has ended if it is silent for this many of its usual intervals after the faults. */
+export const missedIntervalsMin = 3;
+/** The share of the users' timeout that the advice gives to a call. */
+export const deadlineShare = 0.75;
+/** A call that takes this share of the users' timeout is too long. */
+export const longShareMin = 0.9;
+/** More calls than this multiple of the usual number are the service's own retries. */
+export const repeatFactor = 1.3;
+/** The longest time from a failed call to the exit that it causes. */
+export const causedExitMsMax = 1_000;
+/** The longest time from a failed call to the failure of the health check that made it. */
+export const failedCheckMsMax = 50;
+/** This many first requests of an instance show whether it was ready. */
+export const firstRequests = 3;
+
+// The evidence that a pass needs
+
+/** A route is still broken if this many of its last requests failed after the faults. One may fail by chance. */
+export const brokenRequestsMin = 2;
+/** A scenario waits for the next request of a failing route for at most this multiple of its recovery time. */
+export const routeWatchFactor = 2;
+/** A silence lasts at least this multiple of the users' timeout, so that half of its requests can time out. */
+export const silenceTimeoutFactor = 2;
+/** A request that waited for this share of a silence has shown no timeout. */
+export const waitedShareMin = 0.8;
+/** A run has checked nearly nothing if it has evidence for a smaller share of the routes. */
+export const checkedShareMin = 0.25;
+
 // Findings in DynamoDB calls
 
 /** An application may take this long to ask for the next page. */

@@ -135,7 +135,7 @@ test("instances that stay unhealthy for one reason are named together", async ()
       return isBroken ? 500 : 200;
     };
   }, ["errors"]);
-  assert.equal(cellsOf(results[0]!).at(-1), "FAILED: An instance does not return after the fault");
+  assert.equal(cellsOf(results[0]!).at(-1), "FAILED: An instance does not return after the fault, and 1 more");
   assert.match(allOf(results).problems[0]!.summary,
     /instance-1, instance-2 and instance-3 did not return: GET \/health got HTTP 500\./);
 });
@@ -148,8 +148,9 @@ test("a 200 without the value to save is wrong, unless `contains` says what a su
   assert.equal((await run("contains: id")).outcome, "passed");
 });
 
-test("a health check that fails with DynamoDB is a warning, and errors on stale reads have that cause", async () => {
-  const deep = await runVirtualScenarios(drill(), ({ call }) => async () => (await call() ? 200 : 503), ["errors"]);
+test("a health check that fails with DynamoDB is a warning without `ready`, and errors on stale reads have that cause", async () => {
+  const deep = await runVirtualScenarios(drill().replace("ready: /health,", ""),
+    ({ call }) => async () => (await call() ? 200 : 503), ["errors"]);
   assert.match(warningsOfAll(allOf(deep.results)).join(" "), /^DynamoDB fails: 3 of 3 instances failed the health check/);
   const { causes } = await runVirtual(drill("", "steady: 3s\nsteps: [{ fault: stale-reads, for: 6s }]"),
     serving(({ call, now }) => async () => (await call() && now() > 6_000 && now() < 8_000 ? 500 : 200)));
@@ -184,4 +185,35 @@ test("a service that has worked is started again if one of its later starts fail
   }, ["errors", "instances-restart"]);
   assert.deepEqual(results.map(({ verdict }) => verdict?.outcome), ["failed", "passed"]);
   assert.match(messages.at(-1) ?? "", /^The service fails or is slow without a fault, so/);
+});
+
+test("a command of the user's file that fails in a scenario is a problem", async () => {
+  const { results } = await runVirtualScenarios(drill("", 'assertions: [command: "false"]'), correct, ["errors"]);
+  assert.deepEqual(allOf(results).problems.map(({ kind, summary }) => [kind, summary]),
+    [["assertion", 'The assertion "`false` succeeds" failed: exit code 1']]);
+});
+
+test("a brief crash during the loss of another zone is a problem", async () => {
+  let hasCrashed = false;
+  const { results } = await runVirtualScenarios(drill(), serving(({ name, call, now, exit }) => async () => {
+    if (name === "instance-3" && now() > 12_000 && !hasCrashed) {
+      hasCrashed = true;
+      exit(1);
+    }
+    return await call() ? 200 : 503;
+  }), ["az-1-loses-power"]);
+  assert.deepEqual(allOf(results).problems.map(({ kind }) => kind), ["crash"]);
+});
+
+test("a rare route fails its scenario if it stays broken, and not if it recovers within the limit", async () => {
+  const kinds = async (openMs: number) => {
+    let openUntil = 0;
+    const { results } = await runVirtualScenarios(drill().replace("GET /products", "{ send: GET /products, weight: 19 }, GET /rare"),
+      serving(({ call, now }) => async ({ path }) => {
+        if (path === "/rare" && now() < openUntil) return 500;
+        return await call() ? 200 : ((openUntil = now() + openMs), 503);
+      }), ["errors"]);
+    return [allOf(results).outcome, ...allOf(results).problems.map(({ kind }) => kind)];
+  };
+  assert.deepEqual([await kinds(Infinity), await kinds(8_000)], [["failed", "lasting-errors"], ["passed"]]);
 });

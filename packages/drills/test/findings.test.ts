@@ -185,7 +185,12 @@ test("replicas that look like one client lose each other's updates, and a cache 
   const next = [read(40, cart("tea", "rye")), write(50, cart("tea", "rye", "oat"))];
   assertFinding(traffic(race(0, cart("tea"), cart("tea", "jam"), cart("tea", "rye")), next), "lost update", /written to "lines"/);
   const deposits = times(8, (at) => [read(at * 100, item(at * 50)), write(at * 100 + 10, item(at * 50 + 50))]);
-  assertFinding(traffic(...deposits, race(900, item(400), item(417), item(433))), "lost update", /written to "n"/);
+  assertFinding(traffic(...deposits, race(900, item(400), item(450), item(450))), "lost update", /written to "n"/);
+  const ofTwo = (first: number, second: number) => traffic(...deposits,
+    race(900, item(400), item(first), item(second)).map((each, at) => ({ ...each, client: `client-${at % 2}` })));
+  assertFinding(ofTwo(433, 417), "lost update", /written to "n"/);
+  // Users may have sent these growing values, and the last writer then wins by design.
+  assertWarning(ofTwo(417, 433), "lost update", /may have been computed/);
   assertWarning(traffic(race(0, item(400), item(417), item(383))), "lost update", /may have been computed/);
   const cached = (rate: string, expires: number) => ({ id: { S: "a" }, rate: { S: rate }, expires: { N: String(start + expires) } });
   acquitted(

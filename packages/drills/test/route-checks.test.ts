@@ -330,3 +330,33 @@ test("a request whose worker in another program was killed is never completed, a
   assert.deepEqual(found, ["error: 1 never completed"]);
   assert.match(findings[0]?.message ?? "", /mailer@az-1 does this work, and was down at that time\.$/);
 });
+
+test("a counter whose failed write is acknowledged is lost, unless the write was applied, repeated or left for later", () => {
+  const found = (fate: "failed" | "lost", { status = 200, againAfter = 0 } = {}) => judgeScript((step) => {
+    step.put("Counters", { id: "visits", n: step.n }, isHit(step) ? { fate, after: 1 } : {});
+    if (isHit(step) && againAfter > 0) step.put("Counters", { id: "visits", n: step.n }, { after: againAfter });
+    step.respond(isHit(step) ? status : 200);
+  }, { line: "POST /visits" }).found.filter((each) => each.startsWith("error"));
+  assert.deepEqual(found("failed"), ["error: 6 lost"]);
+  assert.deepEqual(found("lost"), []);
+  for (const options of [{ status: 503 }, { status: 202 }, { againAfter: 5 }, { againAfter: 50 }]) {
+    assert.deepEqual(found("failed", options), [], JSON.stringify(options));
+  }
+});
+
+test("a page that shrinks after failed reads is wrong, and one whose size varies anyway is not", () => {
+  const page = (length: number): string => `<p>${"x".repeat(length)}</p>`;
+  assert.deepEqual(judgeScript(hiding(({ n }) => page(100 + n), page(90)), reading).found, ["error: 6 wrong"]);
+  for (const lengthAt of [(n: number) => 400 - n, (n: number) => (n < 75 ? 100 : 101), (n: number) => 100 + (n * 37) % 211]) {
+    const { found } = judgeScript((step) => hiding(({ n }) => page(lengthAt(n)), page(lengthAt(step.n)))(step), reading);
+    assert.deepEqual(found, [], `${lengthAt}`);
+  }
+});
+
+test("a wrong response is not blamed on an error if the service's calls only succeeded late", () => {
+  const { symptoms } = judgeScript((step) => {
+    step.get(isHit(step) ? { fate: "late" } : {});
+    step.respond(200, isHit(step) ? [] : [1]);
+  }, reading);
+  assert.deepEqual(symptoms.map(({ diagnosis }) => diagnosis.kind), ["changed-response"]);
+});

@@ -14,7 +14,7 @@ type Plain = Readonly<Record<string, string | number | readonly string[]>>;
 interface CallOptions {
   /** Milliseconds after the request's arrival; it is acknowledged after 10. */
   readonly after?: number;
-  readonly fate?: "failed" | "lost";
+  readonly fate?: "failed" | "lost" | "late";
   readonly by?: string;
 }
 
@@ -54,7 +54,7 @@ export function judgeScript(script: (step: Step) => void, options: Options = {})
       records.push(request(at, operation, { TableName: table, ...input }, {
         tables: [table], client: `key host ${by} sdk`, began: start + at,
         ended: start + at + 3, status: fate === "failed" ? 500 : fate === "lost" ? 0 : 200,
-        error: fate === "failed" ? "InternalServerError" : null, disturbance: fate === "lost" ? "lost" : null,
+        error: fate === "failed" ? "InternalServerError" : null, disturbance: fate === "failed" ? "InternalServerError" : fate ?? null,
       }));
       return at;
     };

@@ -13,7 +13,7 @@ const rows: readonly Row[] = [
   ["overlook a list that is empty", `${checks}/differences.ts`,
     "isEmptied || isShorter", "false", scripted],
   ["call a value wrong that has changed permanently", `${checks}/check-responses.ts`,
-    "runs.some(({ isLasting }) => isLasting)", "false", scripted],
+    "runs.some((run) => run.isLasting)", "false", scripted],
   ["accuse a response that no call explains", `${checks}/check-responses.ts`,
     "explain(context, first.request, aftermathMs) !== undefined", "first !== undefined", scripted],
   ["blame the faults for what also happens without them", `${checks}/runs.ts`,

@@ -2,6 +2,7 @@
 // or a built-in drill. It also lists the built-in drills and writes the template for `azimuth drill new`.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { assertionsForScenarios } from "@azimuth/drills/all/file-assertions.ts";
 import { callsScenario, callsTitle, fillIn, type Scenario } from "@azimuth/drills/all/scenarios.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { readDrillFile } from "@azimuth/drills/file/drill-file.ts";
@@ -61,7 +62,8 @@ export function findServiceDrill(folder: string, { serviceFrom, composed }: Dril
     name: "all", description: "", load: undefined, steadyMs: 0, steps: [], recoveryMs: 0, assertions: [],
   };
   const borrowed = serviceFrom === undefined ? undefined : readService(folder, serviceFrom, (text) => text);
-  return withComposeService({ ...empty, ...borrowed }, composed);
+  const own = serviceFrom && assertionsForScenarios(parseAt(resolve(folder, serviceFrom), serviceFrom));
+  return withComposeService({ ...empty, ...borrowed, ...own }, composed);
 }
 
 /** Returns the drill in the file of a scenario of `azimuth drill all`. */

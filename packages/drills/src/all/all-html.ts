@@ -14,6 +14,7 @@ import {
   cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, warningsOfAll, type AllResult,
 } from "./all-wording.ts";
 import { describeAttempts, rateText } from "./attempts-wording.ts";
+import { coverageOf, coverageText } from "./coverage.ts";
 import type { ScenarioResult } from "./scenario-result.ts";
 import { wordsByState, type ScenarioRow } from "./scenario-row.ts";
 
@@ -39,7 +40,8 @@ export function allHtml(all: AllResult, options: AllHtmlOptions = { hasCommands:
   const { waiting = [] } = options;
   const problems = showListed(all.problems, options);
   const headline = headlineOf(all, waiting.length > 0);
-  const tally = `Scenarios: ${tallyOf(all)}${waiting.length === 0 ? "" : `, ${waiting.length} still to come`}.`;
+  const tally = `Scenarios: ${tallyOf(all)}${waiting.length === 0 ? "" : `, ${waiting.length} still to come`}. ` +
+    coverageText(coverageOf(scenarios));
   return htmlPage({ title: `${service}: ${headline}`, style }, `<header>
 <h1>Drill of ${escaped(service)}</h1>
 <p class="quiet">${new Date(began).toISOString().slice(0, 19).replace("T", " ")} UTC, ${durationText(ended - began)},

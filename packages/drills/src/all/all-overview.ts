@@ -1,6 +1,7 @@
 // The headline and the table of scenarios, as the HTML report and the console show them.
 import { problemsHeadline } from "../problems/problem-text.ts";
 import { stateOf, type AllResult } from "./all-wording.ts";
+import { passText } from "./coverage.ts";
 import type { RecheckResult } from "./recheck.ts";
 import { gapOf, type ScenarioResult } from "./scenario-result.ts";
 import type { ScenarioRow } from "./scenario-row.ts";
@@ -23,5 +24,7 @@ export function headlineOf(
   if (problems.length > 0) return `${problemsHeadline(problems)}${isRunning ? " so far" : ""}`;
   if (outcome === "failed") return "A scenario has failed";
   if (isRunning) return "No problems so far";
-  return outcome === "none" ? "Not everything was checked" : `No problems${length === 1 ? " in one scenario" : ""}`;
+  if (outcome === "none") return "Not everything was checked";
+  const gaps = passText(all.scenarios) === "passed" ? "" : ", but not everything was checked";
+  return `No problems${length === 1 ? " in one scenario" : ""}${gaps}`;
 }

@@ -8,17 +8,22 @@ import {
   cellsOf, detailsOf, limitsOf, needsOf, stateOf, tallyOf, warningsOfAll, type AllResult,
 } from "./all-wording.ts";
 import { attemptFileOf, attemptText, describeAttempts, rateOf } from "./attempts-wording.ts";
+import { coverageOf, coverageText, isVacuous } from "./coverage.ts";
 import type { ScenarioResult } from "./scenario-result.ts";
 
 const outcomeByState =
   { passed: "passed", accepted: "passed", failed: "failed", known: "failed", none: "none", untested: "untested" };
 
 export function allJunit(all: AllResult): string {
+  const coverage = coverageOf(all.scenarios);
   return junitXml({
     title: "azimuth drills", name: "all", began: all.began, durationMs: all.ended - all.began,
     properties: { seed: all.seed },
     output: [...describeAttempts(all), ...warningsOfAll(all), ...limitsOf(all)].join("\n"),
-    cases: [...all.problems.map(problemCase), ...all.scenarios.map((result) => scenarioCase(all, result))],
+    cases: [
+      ...all.problems.map(problemCase), ...all.scenarios.map((result) => scenarioCase(all, result)),
+      ...(isVacuous(coverage) ? [{ name: "The faults meet working routes", failure: coverageText(coverage) }] : []),
+    ],
   });
 }
 
@@ -46,6 +51,7 @@ export function allSarif(all: AllResult, { folder, file }: { folder: string; fil
 export function allJson(all: AllResult, reports = "all"): object {
   return {
     ...all, limits: limitsOf(all), warnings: warningsOfAll(all), dependencies: needsOf(all),
+    coverage: coverageOf(all.scenarios),
     scenarios: all.scenarios.map((result) => {
       const [title, usersFailed, outage, data, text] = cellsOf(result);
       const report = result.verdict && `${reports}/${result.verdict.drill.name}.json`;

@@ -8,13 +8,13 @@ import {
   cellsOf, columns, detailsOf, limitsOf, needsOf, needText, stateOf, tallyOf, warningsOfAll, type AllResult,
 } from "./all-wording.ts";
 import { describeAttempts } from "./attempts-wording.ts";
+import { coverageOf, coverageText, passText } from "./coverage.ts";
 import type { RecheckResult } from "./recheck.ts";
 import type { ScenarioResult } from "./scenario-result.ts";
 
 const widths = [43, 12, 10, 16] as const;
 const tones =
   { passed: "green", accepted: "green", failed: "red", known: "yellow", none: "yellow", untested: "yellow" } as const;
-const ends = { passed: "passed", failed: "FAILED", none: "no verdict" } as const;
 
 export const headingText = aligned(columns);
 
@@ -26,14 +26,17 @@ export function rowText(result: ScenarioResult, { colour }: ProblemStyle): strin
 export function summaryText(all: AllResult, style: ProblemStyle): string {
   const { outcome, problems, began, ended } = all;
   const paint = painter(style.colour);
+  const end = { passed: passText(all.scenarios), failed: "FAILED", none: "no verdict" }[outcome];
+  const tone = outcome === "passed" && end !== "passed" ? "yellow" : tones[outcome];
   return [
     ...section("Which routes need which service", needsOf(all).map(needText), style),
     ...section("Repeated attempts", describeAttempts(all), style),
     ...section("Warnings", warningsOfAll(all), style), ...section("Not tested, and assumed", limitsOf(all), style),
     ...gapLines(all, style),
-    ...(problems.length === 0 && outcome !== "passed" ? [] : ["", paint(problemsHeadline(problems), "bold")]),
+    ...(problems.length === 0 && end !== "passed" ? [] : ["", paint(problemsHeadline(problems), "bold")]),
     ...problems.flatMap((problem) => ["", ...problemLines(problem, style)]), "",
-    `all: ${paint(ends[outcome], tones[outcome])}. ${tallyOf(all)}, in ${durationText(ended - began)}.\n`,
+    `all: ${paint(end, tone)}. ${tallyOf(all)}, in ${durationText(ended - began)}. ` +
+      `${coverageText(coverageOf(all.scenarios))}\n`,
   ].join("\n");
 }
 

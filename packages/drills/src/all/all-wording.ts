@@ -5,10 +5,12 @@ import { listText } from "../compare/comparison.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { groupFindings } from "../findings/group-findings.ts";
 import type { ListedProblem } from "../problems/drill-problem.ts";
+import { about } from "../report/open-checks.ts";
 import { isTimeoutText } from "../users/absent-instances.ts";
 import { assumptionText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
 import { warningTexts } from "../users/report/users-wording.ts";
 import { countFlaky, describeLowRate, overloadAdvice } from "./attempts-wording.ts";
+import { checkedByCalls, coverageOf } from "./coverage.ts";
 import { gapOf, hasFailed, hasFailedByFault, openProblemsOf, type ScenarioResult } from "./scenario-result.ts";
 
 /** The result of all scenarios. It is also the JSON report, without the verdicts. */
@@ -68,7 +70,7 @@ export function cellsOf(result: ScenarioResult): readonly string[] {
   ];
 }
 
-function dataText({ users, findings, warnings, problems = [] }: DrillVerdict): string {
+function dataText({ users, findings, warnings, problems = [], tolerances = [] }: DrillVerdict): string {
   const errors = users?.findings.filter(({ level }) => level === "error") ?? [];
   const lost = users?.verification?.lost ?? 0;
   const counts = [
@@ -82,7 +84,9 @@ function dataText({ users, findings, warnings, problems = [] }: DrillVerdict): s
   const isChecked = (users?.verification?.acknowledged ?? 0) > (users?.verification?.unverified ?? 0) ||
     users?.checks.some(({ subject, checked }) => subject === "items" && checked > 0) === true;
   if (warnings.length > 0 || users?.findings.length) return "has warnings";
-  const isPartial = users?.checks.some(({ subject, unchecked }) => subject === "items" && unchecked.length > 0);
+  const isPartial = users?.checks.some(({ subject, unchecked }) => subject === "items" && unchecked.length > 0) ||
+    users?.routes?.some(({ state }) => state !== "checked" && state !== "ignored") ||
+    tolerances.some(({ name }) => name === "lasting-change");
   return !isChecked ? "not checked" : isPartial ? "partly checked" : "correct";
 }
 
@@ -114,25 +118,22 @@ export function detailsOf({ command }: AllResult, result: ScenarioResult): reado
 export function limitsOf({ scenarios }: AllResult): readonly string[] {
   const verdicts = scenarios.flatMap(({ verdict }) => (verdict?.faults.length ? verdict : []));
   const checks = verdicts.flatMap(({ users }) => users?.checks ?? []);
-  const byName = Map.groupBy(checks, ({ subject, route }) => `${subject} of ${route}`);
-  const unchecked = [...byName].flatMap(([name, own]) => {
-    const open = own.filter((each) => each.unchecked.length > 0);
-    const part = open.every(({ checked }) => checked === 0) ? "The" : "Some";
-    const where = open.length === own.length ? "" : ` in ${open.length} of ${own.length} scenarios`;
-    return open.length === 0 ? [] : [`${part} ${name} were not checked${where}: ${open[0]?.unchecked[0]}.`];
-  });
+  const covered = checkedByCalls(scenarios);
+  const omitted = verdicts[0]?.drill.omittedAssertions?.map((name) => `\`${name}\``) ?? [];
   const inAll = (list: "spared" | "unused"): readonly string[] => verdicts[0]?.users?.[list]
     ?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];
   return [
+    ...coverageOf(scenarios).gaps,
     ...[...Map.groupBy(scenarios, ({ untested }) => untested)].flatMap(([reason, own]) => (reason === undefined ? []
       : `${own.length > 1 ? `${own.length} scenarios were` : `"${own[0]?.title}" was`} not tested: ${reason}.`)),
-    ...(verdicts.length > 0 && checks.every(({ subject }) => subject !== "items")
+    ...(verdicts.length > 0 && covered.length === 0 && checks.every(({ subject }) => subject !== "items")
       ? ["No stored item was traced to its request, so a request that is applied twice may go unnoticed."] : []),
     ...describeLowRate({ scenarios }),
     ...scenarios.flatMap(({ calls }) => calls?.untried ?? []),
     ...scenarios.filter(hasFailedByFault).flatMap(({ title, verdict }) =>
       (verdict?.gap === undefined ? [] : `"${title}" may hide further problems. ${verdict.gap.message}`)),
-    ...unchecked, ...scenarios.flatMap(describeUnrepeated),
+    ...describeUncompared(verdicts, covered), ...scenarios.flatMap((result) => describeUnrepeated(result, covered)),
+    ...about(omitted, (names) => `The scenarios have their own limits, and did not apply the file's ${names}.`),
     ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),
     ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
@@ -140,11 +141,30 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
   ];
 }
 
+/** Routes whose reasons differ only in their numbers share a sentence. `covered` are those that `calls` has checked. */
+function describeUncompared(verdicts: readonly DrillVerdict[], covered: readonly string[]): readonly string[] {
+  const working = new Set(verdicts.flatMap(({ users }) => users?.routes ?? [])
+    .filter(({ state }) => state === "checked" || state === "exposed").map(({ route }) => route));
+  const checks = verdicts.flatMap(({ users }) => users?.checks ?? [])
+    .filter(({ route }) => working.has(route) && !covered.includes(route));
+  const all = [...Map.groupBy(checks, ({ subject, route }) => `${subject} ${route}`).values()].flatMap((own) =>
+    own.filter(({ unchecked }) => unchecked.length > 0).slice(0, 1).map(({ route, subject, unchecked: [reason] }) =>
+      ({ route, subject, reason, extent: own.some(({ checked }) => checked > 0) ? "only partly" : "not" })));
+  const groups =
+    Map.groupBy(all, ({ subject, extent, reason }) => [subject, extent, reason?.replaceAll(/\d+/g, "")].join());
+  return [...groups.values()].flatMap((own) => {
+    const { subject, extent, reason } = own[0] ?? {};
+    const example = own.every((each) => each.reason === reason) ? "" : "for the first, ";
+    return about(own.map(({ route }) => route), (names) =>
+      `The ${subject} of ${names} were ${extent} checked: ${example}${reason}.`);
+  });
+}
+
 /** A user repeats a write that was applied only if the service's own retries have not hidden its lost responses. */
-function describeUnrepeated({ only, title, verdict }: ScenarioResult): readonly string[] {
+function describeUnrepeated({ only, title, verdict }: ScenarioResult, covered: readonly string[]): readonly string[] {
   const users = only === "lost-responses" && verdict?.outcome === "passed" ? verdict.users : undefined;
-  const routes = users?.byRequest.filter(({ name, failed }) =>
-    failed === 0 && users.checks.some(({ route, subject }) => route === name && subject === "items")) ?? [];
+  const routes = users?.byRequest.filter(({ name, failed }) => failed === 0 && !covered.includes(name) &&
+    users.checks.some(({ route, subject }) => route === name && subject === "items")) ?? [];
   return routes.length === 0 ? []
     : [`In "${title}" no ${listText(routes.map(({ name }) => name))} failed, so no user repeated one.`];
 }
@@ -191,18 +211,19 @@ function warningsOf(
     problem.places.some((place) => place.table === table)));
   const ofRoutes = users?.findings.filter(({ level, route, fix }) => level === "warning" &&
     !problems.some((problem) => problem.fix === fix && problem.routes.includes(route)));
+  const health = problems.some(({ kind }) => kind === "health-check") ? [] : describeHealthCheck(verdict);
   const stale = users?.causes.filter(({ cause }) => cause === "stale reads")
     .map(({ failed, example }) => `${failed} requests failed on stale reads; for example, ${example}.`);
   return [
     ...ofRoutes?.map(({ route, type, table, fix, message }) =>
       [[route, type, table, fix].join(), message] as const) ?? [],
-    ...[...stale ?? [], ...describeHealthCheck(verdict), ...warningTexts(users)]
+    ...[...stale ?? [], ...health, ...warningTexts(users)]
       .map((text) => [text.replaceAll(/\d+/g, ""), text] as const),
     ...groupFindings(warnings).map(({ title, members }) => [title, `${title}: ${members[0].message}`] as const),
   ];
 }
 
-/** A load balancer that fails open hides a health check that fails together with DynamoDB. */
+/** A health check that fails with DynamoDB fails no scenario if some instance stays healthy, or without `ready`. */
 function describeHealthCheck({ users, drill, times }: DrillVerdict): readonly string[] {
   const states = users?.states.filter(({ began }) => began >= times.faultsBegan) ?? [];
   const own = users?.zones.filter(({ name }) => serviceNameOf(name) === drill.service?.name) ?? [];

@@ -86,6 +86,9 @@ function findLackOfEvidence(problem: ListedProblem, all: readonly ScenarioResult
   const unchecked = routes.find((route) =>
     !checks.some((each) => each.route === route && each.subject === subject && (each.checked > 0 || !isOfData)));
   if (unchecked !== undefined) return `the ${subject} of ${unchecked} were not compared`;
+  const failing =
+    users.flatMap((each) => each.routes ?? []).find((each) => each.isFailing && routes.includes(each.route));
+  if (failing !== undefined && severity === "lasting failure") return `${failing.route} did not succeed again`;
   const hasRepetition = users.flatMap(({ byRequest }) => byRequest)
     .some(({ name, failed }) => routes.includes(name) && failed > 0);
   const needsRepetition = repetitionKinds.includes(kind) && (faulty?.attempts.length ?? 0) > 1;

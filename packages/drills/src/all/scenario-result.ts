@@ -3,6 +3,7 @@ import type { CallsResult } from "../calls/calls-result.ts";
 import type { DrillVerdict, NoVerdict } from "../drill-verdict.ts";
 import type { DrillProblem } from "../problems/drill-problem.ts";
 import type { Attempt } from "./attempts.ts";
+import { coverageOf, isVacuous } from "./coverage.ts";
 
 export interface ScenarioResult {
   /** The name for --only that repeats it. */
@@ -36,7 +37,7 @@ export function resultOf(
   const isUntouched = outcome !== "none" && faults.every(({ touched }) => touched === 0);
   const keysOf = (select: (problem: DrillProblem) => boolean) => problems.filter(select).map(({ key }) => key);
   return {
-    ...named, verdict, untested: isUntouched ? "the fault affected no request" : undefined,
+    ...named, verdict, untested: isUntouched ? "the fault affected no request" : verdict.missingEvidence,
     accepted: keysOf((problem) => isAccepted?.(problem.key) === true || isIgnored(problem, verdict)),
     faultless: keysOf(({ key, needsNoFault }) => needsNoFault || earlier.some((each) => each.faultless?.includes(key))),
   };
@@ -80,5 +81,6 @@ export function gapOf(result: ScenarioResult): NoVerdict | undefined {
 /** A scenario whose fault concerns nothing that the service does leaves the others' verdict standing. */
 export function outcomeOfAll(results: readonly ScenarioResult[], isComplete: boolean): DrillVerdict["outcome"] {
   if (results.some(hasFailed)) return "failed";
+  if (isVacuous(coverageOf(results))) return "none";
   return !isComplete || results.some(gapOf) || results.every(({ untested }) => untested) ? "none" : "passed";
 }

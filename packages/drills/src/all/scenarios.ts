@@ -2,11 +2,13 @@
 // begins with az-1 stands for the same fault in any zone, and one that begins with "dependency" for any backend.
 import { defaultZones } from "@azimuth/model/topology.ts";
 import { isGenerated, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
-import type { Drill } from "../drill.ts";
+import { isCustomAssertion, type Drill, type DrillStep } from "../drill.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
+import { isSilence } from "../service/scenario-evidence.ts";
 import {
   allowingFor, failoverMsOf, hasVerification, withServiceAssertions, zoneOf,
 } from "../service/service-drill.ts";
+import { silenceTimeoutFactor } from "../thresholds.ts";
 import type { History } from "../verdict/history.ts";
 
 export interface Scenario {
@@ -68,13 +70,16 @@ export function fillIn(text: string, { zone = "az-1", dependency }: Pick<Scenari
  * dependency fail over, its fault and the time for which users may fail are longer by that failover.
  */
 export function drillOf(file: Drill, place: Pick<Scenario, "zone" | "dependency">, base: Drill): Drill {
-  const placed = file.steps.map((step) => (step.fault.kind === "command" || step.fault.target === undefined ? step
+  const timed = file.steps.map((step) => (isSilence(step.fault, file) ? outlastingUsers(step, base) : step));
+  const placed = timed.map((step) => (step.fault.kind === "command" || step.fault.target === undefined ? step
     : { ...step, fault: { ...step.fault, target: fillIn(step.fault.target, place) } }));
   const failoverMs = failoverMsOf({ service: base.service, steps: placed });
   const steps = failoverMs === 0 ? placed
     : placed.map((step) => ({ ...step, fault: { ...step.fault, forMs: (step.fault.forMs ?? 0) + failoverMs } }));
-  const assertions =
-    file.assertions.map((each) => (each.kind === "userRecovery" ? each : allowingFor(failoverMs, each)));
+  const assertions = [
+    ...file.assertions.map((each) => (each.kind === "userRecovery" ? each : allowingFor(failoverMs, each))),
+    ...base.assertions.filter(isCustomAssertion),
+  ];
   const title = fillIn(file.description, place);
   const description = steps.some(({ fault }) => fault.kind === "shift")
     ? title.replace(/az-\d/, (zone) => zoneOf(base.service ?? {}, zone)) : title;
@@ -89,6 +94,12 @@ export function drillOf(file: Drill, place: Pick<Scenario, "zone" | "dependency"
     ...base, isScenario: true, name: fillIn(file.name, place), description, steps,
     steadyMs: file.steadyMs, recoveryMs: file.recoveryMs, assertions, traffic: { ...traffic, ...users },
   });
+}
+
+function outlastingUsers(step: DrillStep, { traffic }: Drill): DrillStep {
+  const timeoutMs = traffic !== undefined && isGenerated(traffic) ? traffic.timeoutMs : 0;
+  const forMs = Math.max(step.fault.forMs ?? 0, silenceTimeoutFactor * timeoutMs);
+  return { ...step, fault: { ...step.fault, forMs } };
 }
 
 /**

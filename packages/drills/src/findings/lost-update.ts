@@ -6,7 +6,7 @@
 //
 // - A collection keeps all members that were read and gains one, but lacks a member that the other write added.
 // - A counter takes the same step from the same value in both writes, or a number that only ever grows or shrinks is
-//   set from an outdated value.
+//   set back by the client that read it later. Growth alone is no sign, because users may send growing values.
 // - A whole item is put back with an attribute as it was read, although the other write had changed it.
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
@@ -109,6 +109,8 @@ function lostAttributes(
   // A program that reads once and writes twice knows its first write. Two workers need a read each.
   const isUnaware = isLatestRead && (other.request.client !== write.request.client || added.length > 0 ||
     basis.request.began >= other.request.ended || reads.some((read) => read !== basis && isSameItem(read.seen, seen)));
+  const hasReadLater = basis.request.client === write.request.client && reads.every((read) =>
+    read === basis || read.request.client !== write.request.client || !isSameItem(read.seen, seen));
   const levelOf = (name: string): Level | undefined => {
     const [read, their, mine] = [seen.get(name), theirs.get(name), assigned.get(name)];
     const isChanged = their === undefined ? basis.request.ended <= other.request.began : !isSame(read, their);
@@ -127,7 +129,8 @@ function lostAttributes(
     const [step, theirStep] = [mine, their].map((value) => amountOf(value) - amountOf(read));
     if (Number.isNaN(step)) return undefined;
     const isCounter = Math.abs(Number(step)) === 1 && Math.abs(Number(theirStep)) === 1;
-    return isCounter || accumulating.has(name) || added.includes(name) ? "error" : "warning";
+    const isComputed = step === theirStep || (hasReadLater && Math.abs(Number(step)) < Math.abs(Number(theirStep)));
+    return isCounter || (accumulating.has(name) && isComputed) || added.includes(name) ? "error" : "warning";
   };
   return [...new Set([...theirs.keys(), ...added])].flatMap((name) => {
     const level = levelOf(name);

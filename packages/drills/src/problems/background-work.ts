@@ -2,13 +2,11 @@
 // outside any request, and then never came again.
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { listText } from "../compare/comparison.ts";
+import { missedIntervalsMin, recurringCallsMin } from "../thresholds.ts";
 import type { CheckContext } from "../users/checks/check-context.ts";
+import { exitedStates } from "../users/instance-activity.ts";
 import type { ProgramCall } from "../users/program-calls.ts";
 import type { Diagnosis } from "./problem-kinds.ts";
-
-const callsMin = 3;
-/** A loop has ended if it is silent for this many of its usual intervals after the faults. */
-const intervalsMin = 3;
 
 /** Each instance may read a stream for itself, so one that stops is enough. */
 export function findStoppedReader(context: CheckContext): Diagnosis | undefined {
@@ -43,11 +41,11 @@ function lastCallsOfEnded(
   { times, impairments, calls }: CheckContext, loops: ReadonlyMap<unknown, readonly ProgramCall[]>,
 ): readonly ProgramCall[] {
   const watchedUntil = Math.max(times.ended, calls.all.at(-1)?.began ?? 0);
-  return [...loops.values()].filter(({ length }) => length >= callsMin).flatMap((own) => {
+  return [...loops.values()].filter(({ length }) => length >= recurringCallsMin).flatMap((own) => {
     const [first, last] = [own[0] as ProgramCall, own.at(-1) as ProgramCall];
-    const pauseMs = (intervalsMin * (last.began - first.began)) / (own.length - 1);
+    const pauseMs = (missedIntervalsMin * (last.began - first.began)) / (own.length - 1);
     const since = { began: last.began, ended: watchedUntil };
-    const hasExited = impairments.periodIn(last.instance, ["killed", "stopped", "crashed"], since) !== undefined;
+    const hasExited = impairments.periodIn(last.instance, exitedStates, since) !== undefined;
     const hasEnded = last.ended + pauseMs > times.faultsBegan && last.began < times.faultsEnded &&
       times.faultsEnded + pauseMs < watchedUntil;
     return hasEnded && !hasExited ? last : [];

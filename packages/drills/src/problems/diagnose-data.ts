@@ -7,7 +7,9 @@ import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { RouteFindingType } from "../findings/finding.ts";
 import { injectedEffect } from "../legacy-names.ts";
+import { aftermathMs } from "../thresholds.ts";
 import type { CheckContext, OperationParts, Symptom } from "../users/checks/check-context.ts";
+import { exitedStates } from "../users/instance-activity.ts";
 import type { ProgramCall } from "../users/program-calls.ts";
 import type { Served } from "../users/request-calls.ts";
 import { wasApplied } from "../verdict/calls.ts";
@@ -36,12 +38,13 @@ type DiagnosedInput = Omit<DiagnosedSymptom, "diagnosis"> & { readonly context: 
 type Rule = (each: Case) => Diagnosis | undefined;
 
 const casesMax = 20;
-/** A restart or a failed call may still show in a response after this time, as through a cache. */
-const earlierMs = 3_000;
 const conditionErrors = /^(ConditionalCheckFailed|TransactionCanceled|DuplicateItem)Exception$/;
 
 const rulesByType: Readonly<Record<RouteFindingType, readonly [readonly Rule[], (each: Case) => Diagnosis]>> = {
-  "wrong": [[ownCondition, unprocessedItems, failedCall, staleRead, repeatedResponse, emptyAfterRestart], hiddenError],
+  "wrong": [
+    [ownCondition, unprocessedItems, failedCall, staleRead, repeatedResponse, emptyAfterRestart],
+    withoutOwnFailure,
+  ],
   "stale": [[earlyAcknowledgement, stoppedReader, staleRead, volatileData], staleCopy],
   "lost": [
     [earlyAcknowledgement, stoppedReader, unprocessedItems, overwritten, skippedRepetition, failedCall, volatileData],
@@ -121,15 +124,27 @@ function ownCondition({ context, own, writes }: Case): Diagnosis | undefined {
 }
 
 function failedCall(each: Case): Diagnosis | undefined {
-  const failed = each.own.findLast((call, position) => call.hasFailed &&
-    !each.own.slice(position + 1).some(({ origin, hasFailed }) => origin === call.origin && !hasFailed));
+  const failed = each.context.calls.failedCallOf(each.wrong);
   return failed && hiddenError(each, failed);
 }
 
-/** Without a failed call of its own, a request has used the result of an earlier one, or has needed a dependency. */
+/** Without a failed call of its own, a request may have needed a dependency, or used the result of an earlier call. */
+function withoutOwnFailure(each: Case): Diagnosis {
+  const { context: { calls, impairments }, wrong } = each;
+  const lately = { began: wrong.began - aftermathMs, ended: wrong.ended };
+  const followsFailure = impairments.failedDependencyIn(lately) !== undefined || calls.all.some((call) =>
+    call.hasFailed && (call.instance ?? wrong.instance) === wrong.instance && call.began <= wrong.ended);
+  const detail = "The failed call was not traced to these requests, so this cause is likely but not certain.";
+  return followsFailure ? { ...hiddenError(each), detail } : {
+    kind: "changed-response", subject: [wrong.name], places: placesOf(each, each.own),
+    fix: "The calls do not show the cause, because none had failed after its retries. Compare them with those of " +
+      "the normal request, and look for a fallback that a slow or repeated call starts.",
+  };
+}
+
 function hiddenError({ context: { calls, impairments }, wrong }: Case, failed?: ProgramCall): Diagnosis {
   const { name, status, instance, began, ended } = wrong;
-  const dependency = failed ? undefined : impairments.failedDependencyIn({ began: began - earlierMs, ended });
+  const dependency = failed ? undefined : impairments.failedDependencyIn({ began: began - aftermathMs, ended });
   const service = serviceNameOf(instance ?? "");
   const suspects = failed ? [failed] : dependency === undefined ? calls.usualCallsOf(wrong) : [];
   return {
@@ -159,8 +174,8 @@ function repeatedResponse(each: Case): Diagnosis | undefined {
 }
 
 function emptyAfterRestart({ context: { impairments }, wrong, own }: Case): Diagnosis | undefined {
-  const lately = { began: wrong.began - earlierMs, ended: wrong.ended };
-  const hasRestarted = impairments.periodIn(wrong.instance, ["killed", "stopped", "crashed"], lately) !== undefined;
+  const lately = { began: wrong.began - aftermathMs, ended: wrong.ended };
+  const hasRestarted = impairments.periodIn(wrong.instance, exitedStates, lately) !== undefined;
   const service = serviceNameOf(wrong.instance ?? "");
   return !hasRestarted || own.length > 0 ? undefined : {
     kind: "volatile-data", subject: [wrong.name], places: [{ service }],
@@ -263,8 +278,8 @@ function appliedTwice(each: Case): Diagnosis | undefined {
 function changedItem(each: Case): Diagnosis {
   return {
     kind: "changed-item", subject: [each.last.name], places: placesOf(each, each.writes),
-    fix: "No write of the request failed or was repeated, so it computed other values. Find where those values " +
-      "come from, and respond with 503 if that source fails.",
+    fix: "The calls do not show the cause. Compare the request's writes with those of the normal request, and find " +
+      "where the data that differs comes from.",
   };
 }
 

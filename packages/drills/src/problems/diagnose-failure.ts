@@ -5,7 +5,7 @@ import { deadConnectionFix } from "@azimuth/problems/advice/client-settings.ts";
 import { isOwnError, type UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { exampleOf } from "../users/describe-causes.ts";
 import type { CauseGroup } from "../users/find-causes.ts";
-import { timeoutFailures } from "../users/user-assertions.ts";
+import { timeoutFailures, withoutHealthyInstance } from "../users/user-assertions.ts";
 import type { Cause } from "../users/users-summary.ts";
 import type { AssertionResult } from "../verdict/assertion-result.ts";
 import { diagnoseDatabaseHang, diagnoseDependencyHang, lackOfCapacity, limitMsOf } from "./diagnose-hang.ts";
@@ -33,6 +33,7 @@ const exitCauses: readonly (Cause | undefined)[] = ["crash", "broken connection"
 
 export function diagnoseFailure(evidence: ProblemEvidence, assertion: AssertionResult): DiagnosedFailure {
   const groups = groupsBehind(evidence, assertion);
+  if (assertion.kind === "noHealthyInstance" && groups.length === 0) return diagnoseFailingOpen(evidence);
   const requests = groups.flatMap(({ members }) => members).sort((one, other) => one.began - other.began);
   const [largest] = groups.toSorted((one, other) => other.members.length - one.members.length);
   // A retry storm is what fills a queue.
@@ -40,6 +41,18 @@ export function diagnoseFailure(evidence: ProblemEvidence, assertion: AssertionR
   const failure = { evidence, assertion, requests, group };
   const diagnosis = diagnose(failure);
   return { diagnosis, message: messageOf(failure, diagnosis), requests };
+}
+
+function diagnoseFailingOpen(evidence: ProblemEvidence): DiagnosedFailure {
+  const { context, record: { periods }, checkedInstances } = evidence;
+  const requests = withoutHealthyInstance(context.requests, { periods, checkedInstances });
+  const crash = diagnoseCrash(evidence);
+  return {
+    // The assertion about crashes describes a crash better, and the occurrence with more requests is shown.
+    diagnosis: crash ?? diagnoseHealthCheck(evidence), requests: crash === undefined ? requests : [],
+    message: `${requests.length} requests found no healthy instance. This load balancer then uses all instances, ` +
+      "but Kubernetes would use none.",
+  };
 }
 
 /** Returns the groups with only those requests that count against the assertion. */

@@ -5,6 +5,7 @@ import { sdkDeadlineFix } from "@azimuth/problems/advice/sdk-settings.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { isGenerated, timeoutMsDefault } from "@azimuth/zonal-service/spec.ts";
+import { deadlineShare, longShareMin, repeatFactor } from "../thresholds.ts";
 import { Spans } from "../users/instance-activity.ts";
 import type { ProgramCall } from "../users/program-calls.ts";
 import { percentileOf } from "../verdict/percentile.ts";
@@ -32,11 +33,6 @@ interface Waits {
   readonly addsUp: boolean;
 }
 
-/** The share of the users' timeout that the advice gives to a call. A call that takes nearly all of it is too long. */
-export const deadlineShare = 0.75;
-const longShareMin = 0.9;
-/** More calls than this multiple of the usual number are the service's own retries. */
-const repeatFactor = 1.3;
 const samplesMax = 60;
 
 export function diagnoseDependencyHang(evidence: ProblemEvidence, dependency: string): Diagnosis {

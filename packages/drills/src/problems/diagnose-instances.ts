@@ -2,16 +2,11 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { InstancePeriod, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { causedExitMsMax, failedCheckMsMax, firstRequests } from "../thresholds.ts";
 import type { ProgramCall } from "../users/program-calls.ts";
 import { impairedBackendOf, isMost, type ProblemEvidence } from "./problem-evidence.ts";
 import { causes } from "./diagnoses.ts";
 import type { Diagnosis } from "./problem-kinds.ts";
-
-/** The longest time from a failed call to the exit that it causes, and to the failure of a health check. */
-const exitMsMax = 1_000;
-const checkMsMax = 50;
-/** The first requests of an instance show whether it was ready. */
-const firstRequests = 3;
 
 export function diagnoseCrash(evidence: ProblemEvidence): Diagnosis | undefined {
   const { record: { periods, instances }, context: { calls, impairments } } = evidence;
@@ -21,7 +16,7 @@ export function diagnoseCrash(evidence: ProblemEvidence): Diagnosis | undefined 
   const exits = periods.filter(({ instance, state }) => state === "crashed" && serviceNameOf(instance) === service);
   const dependency = impairedBackendOf(evidence) ?? (exits[0] && impairments.failedDependencyIn(exits[0]));
   const failed = dependency !== undefined ? []
-    : exits.flatMap((exit) => failedBefore(evidence, exit, exitMsMax).slice(0, 1));
+    : exits.flatMap((exit) => failedBefore(evidence, exit, causedExitMsMax).slice(0, 1));
   const isExplained = dependency !== undefined || failed.length > 0;
   return {
     ...causes.crash(service, dependency),
@@ -73,7 +68,7 @@ export function diagnoseHealthCheck(evidence: ProblemEvidence): Diagnosis {
   const { name: service, ready = "/" } = drill.service ?? {};
   const dependency = impairedBackendOf(evidence);
   const own = periods.filter(({ state }) => state === "unhealthy")
-    .flatMap((removal) => failedBefore(evidence, removal, checkMsMax).slice(-1))
+    .flatMap((removal) => failedBefore(evidence, removal, failedCheckMsMax).slice(-1))
     .filter((call) => calls.isBackground(call));
   return {
     kind: "health-check", subject: [service, dependency], dependency,

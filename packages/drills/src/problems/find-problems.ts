@@ -51,6 +51,7 @@ export function findProblems(
       !(isDown && type === "never completed")).map((each) => ofSymptom(evidence, each)),
     ...groupFindings(verdict.findings).map(({ members }) => ofFindings(evidence, members)),
     ...failed.map((assertion) => ofAssertion(evidence, assertion)),
+    ...verdict.assertions.filter(({ isCustom, result }) => isCustom && result === "failed").map(ofCustomAssertion),
     ...verdict.guarantees.filter(({ result }) => result === "violated").map(({ name, message }): Occurrence => ({
       message, diagnosis: {
         kind: "database", subject: [name], places: [],
@@ -70,9 +71,8 @@ function ofSymptom({ context }: ProblemEvidence, { symptom, diagnosis, example }
 
 function ofFindings({ context }: ProblemEvidence, members: readonly [Finding, ...Finding[]]): Occurrence {
   const { calls, requests, impairments } = context;
-  const callById = new Map(calls.all.flatMap((call) => call.attempts.map(({ requestId }) => [requestId, call])));
   const callsOf = (some: Finding["requests"]): readonly ProgramCall[] =>
-    [...new Set(some.flatMap(({ requestId }) => callById.get(requestId) ?? []))];
+    [...new Set(some.flatMap(({ requestId }) => calls.callWith(requestId) ?? []))];
   const culpritOf = (finding: Finding) => callsOf(finding.requests.filter(({ isOtherCall }) => !isOtherCall)).at(-1);
   const requestOf = (call: ProgramCall): UserRequest | undefined =>
     requests.find((each) => overlaps(each, call) && calls.callsOf(each).includes(call));
@@ -100,6 +100,16 @@ function ofAssertion(evidence: ProblemEvidence, assertion: AssertionResult): Occ
   return {
     diagnosis, message, count: requests.length, routes: requests.map(({ name }) => name),
     faulty: example && { attempts: [example] },
+  };
+}
+
+function ofCustomAssertion({ name, actual }: AssertionResult): Occurrence {
+  return {
+    message: `The assertion "${name}" failed: ${actual}`,
+    diagnosis: {
+      kind: "assertion", subject: [name], places: [],
+      fix: "Find the requests that left this state. If the assertion also fails without a fault, correct it.",
+    },
   };
 }
 

@@ -11,6 +11,7 @@ export interface ProblemEvidence extends Pick<MeasuredUsers, "users" | "groups" 
   readonly record: ServiceRecord;
   readonly faults: readonly LoggedFault[];
   readonly context: CheckContext;
+  readonly checkedInstances: readonly string[];
   readonly symptoms: readonly DiagnosedSymptom[];
 }
 

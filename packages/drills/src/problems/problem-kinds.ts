@@ -36,6 +36,8 @@ export const problemKinds = {
   "hidden-error": ["wrong data", "Wrong", "A failure of DEPENDENCY is reported as a success"],
   "misleading-status": ["wrong data", "Wrong", "A failure of DEPENDENCY is reported as a client error"],
   "repeated-response": ["wrong data", "Wrong", "A repeated request gets another result"],
+  "changed-response": ["wrong data", "Wrong", "A request gets another response than usual"],
+  "assertion": ["wrong data", "Failed", "A query or a command of the drill file fails"],
   "ignored-page": ["wrong data", "Wrong", "The later pages of a result are ignored"],
   "stopped-reader": ["wrong data", "Stale", "A stream reader stops after an error"],
   "stale-copy": ["wrong data", "Stale", "The service denies data that DynamoDB has"],

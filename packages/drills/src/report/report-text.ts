@@ -11,6 +11,7 @@ import { regionsSections } from "../regions/report/regions-text.ts";
 import { usersSections, usersSummaryText } from "../users/report/users-text.ts";
 import { callsOnlyText } from "../users/report/users-wording.ts";
 import type { Latency } from "../verdict/call-stats.ts";
+import { about, describeOpenChecks, describeRefusedRoutes } from "./open-checks.ts";
 import { recoveryText, timesText, touchedText, trafficTitle } from "./report-wording.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import { solutionOf } from "./solutions.ts";
@@ -69,8 +70,20 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
     passed: paint("passed", "green"), failed: paint("FAILED", "red"), none: paint("no verdict", "yellow"),
   };
   const seen = stats.calls === 0 && !verdict.users?.requests ? [] : lines;
-  const end = `${drill.name}: ${ends[outcome]}${why === null ? "" : `. ${visibleLines(why)}`}`;
+  const rest = why !== null ? `. ${why}` : outcome === "passed" ? gapsText(verdict) : "";
+  const end = `${drill.name}: ${ends[outcome]}${visibleLines(rest)}`;
   return `${[...seen, "", `Seed: ${seed}`, end].join("\n")}\n`;
+}
+
+function gapsText(verdict: DrillVerdict): string {
+  const { missingEvidence, users: { routes = [] } = {} } = verdict;
+  const open = routes.filter(({ state }) => state === "exposed" || state === "missed").map(({ route }) => route);
+  const gaps = [
+    ...(missingEvidence === undefined ? [] : [`The scenario lacks evidence: ${missingEvidence}.`]),
+    ...describeRefusedRoutes([verdict]), ...about(open, (names) => `The results of ${names} were not checked.`),
+    ...describeOpenChecks([verdict]),
+  ];
+  return gaps.length === 0 ? "" : `, with gaps. ${gaps.join(" ")}`;
 }
 
 /** Escapes control characters, but keeps the lines and tabs of a program's output. */

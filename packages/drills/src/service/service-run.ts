@@ -18,11 +18,12 @@ import { retryMs, Verifier } from "@azimuth/zonal-service/traffic/verifier.ts";
 import { isCatalogFault, type Assertion } from "../drill.ts";
 import type { NoVerdict } from "../drill-verdict.ts";
 import type { LoggedFault } from "../fault-log.ts";
+import { routeWatchFactor } from "../thresholds.ts";
 import { findAbsentInstances } from "../users/absent-instances.ts";
 import type { ItemsRecord, RoutesInput } from "../users/checks/check-routes.ts";
 import { countedRequests, type ServiceRecord } from "../users/measure-users.ts";
 import { extensionMsMax, findSteadyProblem, isWarm, lacksSamples } from "../users/steady-users.ts";
-import { measureRecovery } from "../users/user-recovery.ts";
+import { findFailingRoutes, measureRecovery } from "../users/user-recovery.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { FollowedFaults } from "./followed-faults.ts";
 import type { KeptService } from "./kept-service.ts";
@@ -205,9 +206,15 @@ export class ServiceRun {
       return recoveryMs !== null && times.ended - times.faultsEnded - recoveryMs >= recoveredMs && !isDisconnected &&
         isWarm(earlier, service.balancer.sticky ? 1 : this.#activeCount);
     };
-    while (clock.wallNow() < given.faultsEnded + msMax && !ending.isOver && !hasRecovered()) {
-      await sleep(clock, 2 * pollMs, ending);
-    }
+    const isOpen = (): boolean => {
+      const [times, limit] = [{ ...given, ended: clock.wallNow() }, given.faultsEnded + msMax];
+      const failing = () => findFailingRoutes(this.#withRoutes(countedRequests(this.evidence, times)), times);
+      if (times.ended < limit) return !hasRecovered() || failing().length > 0;
+      // Only the next request of a route that has failed after the faults shows whether it has missed the limit.
+      return times.ended < given.faultsEnded + routeWatchFactor * msMax &&
+        failing().some(({ failedAt }) => failedAt >= given.faultsEnded && failedAt < limit);
+    };
+    while (!ending.isOver && isOpen()) await sleep(clock, 2 * pollMs, ending);
   }
 
   /** Extends the recovery for an instance that starts slowly, up to the service's `startup`. */

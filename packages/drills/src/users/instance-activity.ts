@@ -7,6 +7,8 @@ import { durationOf, type Timed } from "../verdict/raised-latency.ts";
 /** The states in which an instance's process exists, but its DynamoDB calls cannot end. */
 export const unreachableStates: readonly InstanceState[] = ["losing power", "cut off", "paused", "unreachable"];
 
+/** The states in which an instance's process has ended. */
+export const exitedStates: readonly InstanceState[] = ["killed", "stopped", "crashed"];
 /** The states in which a TCP dependency serves none of the other zones. */
 export const unavailableStates: readonly InstanceState[] =
   ["failing over", "killed", "stopped", "crashed", "paused", "cut off", "resetting connections"];

@@ -21,6 +21,7 @@ import { describeDropped, judgeAssertion } from "../machine/excuse-overload.ts";
 import { countedRequests, measureUsers, type ServiceRecord } from "./measure-users.ts";
 import { withOutsidePeriods } from "./outside-periods.ts";
 import { findReach } from "./reached-programs.ts";
+import { listRouteEvidence } from "./route-evidence.ts";
 import { checkRouteFindings, isUserAssertion } from "./user-assertions.ts";
 import { unusedText } from "./report/assumptions.ts";
 import type { UsersSummary } from "./users-summary.ts";
@@ -68,8 +69,10 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   // What an outside fault has taken, only its author can bring back.
   const isExpected = isComplete && hasFaults && faults.every(({ outside }) => outside === undefined);
   const absence = absent.length > 0 && isExpected ? describeAbsence(absent, record.periods) : undefined;
+  const checkedInstances = drill.service?.ready === undefined ? []
+    : record.instances.map(({ name }) => name).filter((name) => serviceNameOf(name) === drill.service?.name);
   const evidence = {
-    ...users, requests, times, hasFaults, absence, periods: record.periods,
+    ...users, requests, times, hasFaults, absence, periods: record.periods, checkedInstances,
     verified: record.isVerified ? routes.verified : null,
   };
   const own = isComplete ? drill.assertions.filter(isUserAssertion)
@@ -87,12 +90,13 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   const hasCallsBetweenPrograms = reach?.hasCalls === true;
   const summary = {
     ...users, deploymentNotes: record.deploymentNotes, ...(reach && { spared: reach.spared, unused: reach.unused }),
+    routes: isComplete && hasFaults ? listRouteEvidence(drill, routes, requests) : [],
     absent: isExpected ? absent.map(({ instance }) => instance) : [], ownDelayMs: overload.delay.msIn(times),
   };
   const { context, symptoms } = routes;
   return {
     hasCallsBetweenPrograms, summary, requests, overload,
-    evidence: { drill, record, faults, users: summary, context, symptoms, groups, describe },
+    evidence: { drill, record, faults, users: summary, context, symptoms, groups, describe, checkedInstances },
     assertions: [
       ...judged.map(({ result }) => result), ...checkRouteFindings(users, drill.assertions),
       ...(absence === undefined || assertsRecovery ? []

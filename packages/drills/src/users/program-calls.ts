@@ -4,11 +4,11 @@ import { isJson } from "@azimuth/harness/data/item.ts";
 import { accessOf, partsOf, type RequestPart } from "@azimuth/harness/data/request-parts.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { SourceLine } from "@azimuth/problems/problem.ts";
-import type { RelayedCall } from "@azimuth/zonal-service/evidence.ts";
+import type { RelayedCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import { hasFailed } from "../traffic/injected-effects.ts";
 import { callsOf, type Call } from "../verdict/calls.ts";
-import { instanceOf, overlaps } from "./checks/impairments.ts";
+import { CallIndex, instanceOf, overlaps } from "./checks/impairments.ts";
 import { Times } from "./instance-activity.ts";
 
 export interface ProgramCall extends Call {
@@ -51,6 +51,27 @@ export function programCallsOf(
       isWrite: accessOf(call.operation, parts) === "write", hasFailed: hasFailed(last) || seen.at(-1)?.status === 0,
     };
   }).sort((one, other) => one.began - other.began);
+}
+
+/**
+ * Undoes the inferred retries (traffic/inferred-retries.ts) that join the equal calls of different users. A call for a
+ * request ends with that request.
+ */
+export function splitAtResponses(
+  records: readonly RequestRecord[], requests: readonly UserRequest[],
+): readonly RequestRecord[] {
+  const indexByInstance =
+    new Map([...Map.groupBy(requests, ({ instance }) => instance)].map(([name, own]) => [name, new CallIndex(own)]));
+  const inferred = callsOf(records.filter((record) => record.inferred !== undefined)).flatMap(({ attempts }) => {
+    let { invocation } = attempts[0] as RequestRecord;
+    return attempts.map((record, position) => {
+      const [before, index] = [attempts[position - 1], indexByInstance.get(instanceOf(record) ?? null)];
+      const request = before && index?.find(before);
+      if (request !== undefined && request.ended < record.began && index?.find(record)) invocation = record.requestId;
+      return { ...record, invocation };
+    });
+  });
+  return [...records.filter((record) => record.inferred === undefined), ...inferred];
 }
 
 /** Without an invocation id, an attempt is recognised by its instance, its operation and its times. */

@@ -2,7 +2,7 @@
 // it carries one of the request's values. A call without anybody's values is its own if the route usually makes such a
 // call. Calls that also occur while their instance serves no request are background work.
 //
-// The result chooses a problem's evidence and its advice. It never decides whether a drill fails.
+// The result chooses a problem's evidence and its advice. It fails a drill only together with a wrong result.
 import { lineText, type Place } from "@azimuth/problems/problem.ts";
 import type { UserRequest, VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
@@ -43,6 +43,7 @@ export class RequestCalls {
   readonly #usualByRoute: ReadonlyMap<string, readonly ProgramCall[]>;
   /** One call of each origin in the time before the faults. */
   readonly #steady: readonly ProgramCall[];
+  #callByRequestId: ReadonlyMap<string, ProgramCall> | undefined;
 
   constructor(
     all: readonly ProgramCall[], { requests, reads, serviceCalls = [] }: ServedRequests, faultsBegan: number,
@@ -86,6 +87,23 @@ export class RequestCalls {
       if (position >= 0) expected.splice(position, 1);
       return position >= 0 || this.#valuesIn(call).length > 0 || !this.#knownOrigins.has(call.origin);
     });
+  }
+
+  /** Returns its last call that failed after all retries, those of the program included. */
+  failedCallOf(served: Served): ProgramCall | undefined {
+    return this.callsOf(served).findLast((call, position, own) => call.hasFailed &&
+      !own.slice(position + 1).some(({ origin, hasFailed }) => origin === call.origin && !hasFailed));
+  }
+
+  /** Returns the call to which a router's record belongs. */
+  callWith(requestId: string): ProgramCall | undefined {
+    this.#callByRequestId ??= new Map(this.all.flatMap((call) => call.attempts.map((each) => [each.requestId, call])));
+    return this.#callByRequestId.get(requestId);
+  }
+
+  /** Whether the call has a value that no other writing request has. */
+  carriesValueOf(call: ProgramCall, { arrival }: UserRequest): boolean {
+    return this.#valuesIn(call).some((value) => this.#writerByValue.get(value) === arrival);
   }
 
   /** Returns the writes with values of this request alone that had not ended when its response did. */

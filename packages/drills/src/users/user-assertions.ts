@@ -10,6 +10,7 @@ import type { DrillTimes } from "../verdict/drill-times.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { durationOf } from "../verdict/raised-latency.ts";
 import { summarizeVerification, type Verified } from "./checks/verification.ts";
+import { Spans } from "./instance-activity.ts";
 import { countsOf } from "./measure-users.ts";
 import { measureRecovery } from "./user-recovery.ts";
 import type { UsersSummary } from "./users-summary.ts";
@@ -18,6 +19,8 @@ export interface UserEvidence extends Pick<UsersSummary, "findings" | "checks" |
   /** The requests that count. */
   readonly requests: readonly UserRequest[];
   readonly periods: readonly InstancePeriod[];
+  /** The instances that get the traffic, if the drill names their health check. */
+  readonly checkedInstances: readonly string[];
   /** Null if no request was verified. */
   readonly verified: readonly Verified[] | null;
   /** A clause if an instance has not returned after the faults. */
@@ -92,7 +95,7 @@ function check(assertion: UserAssertion, evidence: UserEvidence): AssertionResul
       return checkTimeouts(assertion.percentMax, evidence);
     case "noHealthyInstance": {
       const name = `at most ${assertion.requestsMax} requests find no healthy instance`;
-      const { length } = requests.filter(({ failure }) => failure === "no instance");
+      const { length } = withoutHealthyInstance(requests, evidence);
       return requests.length === 0 ? untested(name, "no request arrived")
         : resultOf(name, length <= assertion.requestsMax, `${length} of ${requests.length} found none`);
     }
@@ -111,6 +114,16 @@ function check(assertion: UserAssertion, evidence: UserEvidence): AssertionResul
     case "lost":
       return checkLost(assertion.requestsMax, evidence);
   }
+}
+
+/** A load balancer that fails open forwards such requests, so only the instances' states show them. */
+export function withoutHealthyInstance(
+  requests: readonly UserRequest[], { periods, checkedInstances }: Pick<UserEvidence, "periods" | "checkedInstances">,
+): readonly UserRequest[] {
+  const unhealthy = checkedInstances.map((name) =>
+    new Spans(periods.filter(({ instance, state }) => instance === name && state === "unhealthy")));
+  return requests.filter(({ failure, began }) => failure === "no instance" ||
+    (unhealthy.length > 0 && unhealthy.every((spans) => spans.countOverlapping({ began, ended: began }) > 0)));
 }
 
 function checkCrashes(max: number, { periods, zones }: UserEvidence): AssertionResult {
@@ -179,11 +192,11 @@ function checkLost(requestsMax: number, { verified, findings, checks }: UserEvid
   const byRoute = Map.groupBy(verified ?? [], ({ request }) => request.name);
   const traced = checks.filter(({ subject, checked }) => subject === "items" && checked > 0);
   let [acknowledged, lost] = [0, 0];
-  for (const route of new Set([...byRoute.keys(), ...traced.map((each) => each.route)])) {
-    const own = byRoute.get(route) ?? [];
-    acknowledged += Math.max(own.length, traced.find((each) => each.route === route)?.checked ?? 0);
-    lost += Math.max(own.filter(({ fate }) => fate === "lost").length,
-      totalOf(findings.filter((each) => each.route === route && each.type === "lost" && each.level === "error")));
+  const losses = findings.filter(({ type, level }) => type === "lost" && level === "error");
+  for (const route of new Set([...byRoute.keys(), ...[...traced, ...losses].map((each) => each.route)])) {
+    const [own, found] = [byRoute.get(route) ?? [], losses.filter((each) => each.route === route)];
+    acknowledged += Math.max(own.length, traced.find((each) => each.route === route)?.checked ?? found[0]?.of ?? 0);
+    lost += Math.max(own.filter(({ fate }) => fate === "lost").length, totalOf(found));
   }
   if (acknowledged === 0) return untested(name, "no request with `verify` was acknowledged, and no item was traced");
   const { unverified, problem } = summarizeVerification(verified ?? []);

@@ -1,7 +1,7 @@
 // Measures the outage and the recovery that the users of a service saw. Requests count at the time of their arrival: a
 // period is bad if a user who came in it failed, however long the failure took.
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
-import { failureDeviationsMin, failureWindowCountMin, quietCount, quietMs } from "../thresholds.ts";
+import { brokenRequestsMin, failureDeviationsMin, failureWindowCountMin, quietCount, quietMs } from "../thresholds.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { findRaisedLatency, windowsOf } from "../verdict/raised-latency.ts";
 import type { Tolerate } from "../verdict/tolerances.ts";
@@ -32,7 +32,30 @@ export function measureRecovery(
   const raised = findRaisedLatency(requests.filter(({ failure }) => failure === null), times);
   const hasArrivals = requests.some(({ began }) => began >= times.faultsEnded);
   if (!hasArrivals || last?.isOngoing === true || raised?.isOngoing === true) return { outage, recoveryMs: null };
+  if (findFailingRoutes(requests, times).some(({ isBroken }) => isBroken)) return { outage, recoveryMs: null };
   return { outage, recoveryMs: Math.max(0, Math.max(last?.ended ?? 0, raised?.last.began ?? 0) - times.faultsEnded) };
+}
+
+/** A route that worked until the faults, and has not succeeded since its last failure. */
+export interface FailingRoute {
+  readonly route: string;
+  /** The arrival of its last request. */
+  readonly failedAt: number;
+  /** Whether it has failed often and late enough to show that it does not recover. */
+  readonly isBroken: boolean;
+}
+
+/** The successes of other routes between its rare requests say nothing about a route. */
+export function findFailingRoutes(requests: readonly UserRequest[], times: DrillTimes): readonly FailingRoute[] {
+  return [...Map.groupBy(requests, ({ name }) => name)].flatMap(([route, own]) => {
+    const start = own.findLastIndex(({ failure }) => failure === null) + 1;
+    const failsAnyway = own.some(({ failure, ended }) => failure !== null && ended < times.faultsBegan);
+    if (start === 0 || start === own.length || failsAnyway) return [];
+    const failedAt = (own.at(-1) as UserRequest).began;
+    const { size } =
+      new Set(own.slice(start).filter(({ began }) => began >= times.faultsEnded).map((each) => each.arrival));
+    return { route, failedAt, isBroken: size >= brokenRequestsMin && 2 * failedAt > times.faultsEnded + times.ended };
+  });
 }
 
 function failurePeriodsOf(requests: readonly UserRequest[], times: DrillTimes): readonly FailurePeriod[] {

@@ -18,6 +18,8 @@ export interface UsersSummary extends UserCounts, UserRecovery {
   /** The acknowledged requests whose responses or items differ from the steady state, and what was compared. */
   readonly findings: readonly RouteFinding[];
   readonly checks: readonly RouteCheck[];
+  /** The evidence for each route. Absent in the reports of earlier versions. */
+  readonly routes?: readonly RouteEvidence[];
   /** The groups of failed and slow requests, the largest first. */
   readonly causes: readonly FailureGroup[];
   /** Null if no request has `verify`, or if the drill ended early. */
@@ -60,6 +62,19 @@ export interface RouteUsers extends UserCounts {
   readonly name: string;
   /** The number of responses with each HTTP status. The status 0 counts the requests without one. */
   readonly statuses: Readonly<Record<string, number>>;
+}
+
+export interface RouteEvidence {
+  readonly route: string;
+  /**
+   * A "refused" route got only errors or redirects, and a "missed" one no request during the faults. An "exposed" route
+   * met the faults, but its responses or its writes were not compared. The drill's rules accept an "ignored" one.
+   */
+  readonly state: "checked" | "exposed" | "missed" | "refused" | "ignored";
+  /** The commonest status of a refused route. */
+  readonly status?: number | undefined;
+  /** Present if it failed, and had not succeeded again when the drill ended. */
+  readonly isFailing?: true;
 }
 
 export interface UserRecovery {

@@ -4,6 +4,8 @@ import type { UserAssertion } from "../drill.ts";
 export interface AssertionResult {
   /** Present for an assertion about users. */
   readonly kind?: UserAssertion["kind"];
+  /** Present for a `query` or a `command` of a drill with a service. */
+  readonly isCustom?: true;
   /** For example "no findings". */
   readonly name: string;
   readonly result: "passed" | "failed" | "untested";

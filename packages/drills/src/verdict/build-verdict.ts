@@ -3,6 +3,7 @@
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { isAlarmAssertion } from "../alarm-watch.ts";
 import type { DrillVerdict, InjectedFault } from "../drill-verdict.ts";
+import { isCustomAssertion } from "../drill.ts";
 import { addExamples } from "../findings/add-examples.ts";
 import { runDetectors } from "../findings/detect-findings.ts";
 import type { Finding } from "../findings/finding.ts";
@@ -14,6 +15,7 @@ import { measureResilience } from "../resilience/resilience.ts";
 import { RegionsExamination } from "../regions/examine-regions.ts";
 import { findRegionOutages, type RegionOutage } from "../regions/region-outages.ts";
 import { RegionalTables } from "../regions/regional-tables.ts";
+import { findMissingEvidence } from "../service/scenario-evidence.ts";
 import { cutOffMs } from "../thresholds.ts";
 import { segmentsOf, tableReplacements, type Silence } from "../traffic/segments.ts";
 import { defineTables } from "../traffic/table-definitions.ts";
@@ -102,9 +104,11 @@ export function buildVerdict(history: History): DrillVerdict {
   const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
   const problems = users && decision.outcome === "failed"
     ? findProblems(users.evidence, { assertions, findings, guarantees }) : [];
+  const missingEvidence = decision.outcome === "passed" ? findMissingEvidence(run, calls) : undefined;
   return {
     version: 1, drill, seed, ...(run.scope && { scope: run.scope }), ...(users && { users: users.summary, problems }),
     ...(users ? blameMachine(decision, users.overload, { requests: users.requests, problems }) : decision),
+    ...(missingEvidence && { missingEvidence }),
     times, faults, stats, resilience, findings, warnings, guarantees, assertions, application, events,
     // A router that restarts counts from zero again.
     ...(run.capacity && traffic.gaps.length === 0 && { capacity: run.capacity }),
@@ -209,7 +213,8 @@ function examine(
   const assertions = application === null ? [] : [checkExit(application, drill.mayExit === true, seen.times)];
   for (const assertion of drill.assertions) {
     if (isAlarmAssertion(assertion) || isUserAssertion(assertion)) continue;
-    assertions.push(checkAssertion(assertion, evidence));
+    const isCustom = users !== undefined && isCustomAssertion(assertion);
+    assertions.push({ ...checkAssertion(assertion, evidence), ...(isCustom && { isCustom }) });
   }
   assertions.push(...alarms, ...untestedActions);
   if (audit !== undefined) {

@@ -22,7 +22,7 @@ export interface EffectEvidence {
   readonly isScenario?: boolean | undefined;
 }
 
-const reading = /^(GetItem|BatchGetItem|Query|Scan|ExecuteStatement|BatchExecuteStatement)$/;
+export const reading = /^(GetItem|BatchGetItem|Query|Scan|ExecuteStatement|BatchExecuteStatement)$/;
 
 export function countTouched(fault: LoggedFault, evidence: EffectEvidence): number {
   const { spec, processes, instances = [], began, until } = fault;

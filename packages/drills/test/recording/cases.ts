@@ -70,8 +70,9 @@ export const caseByName: Readonly<Record<string, Case>> = {
   "unprocessed-items": program("unprocessed-items", ["partial-batches"], { requests: write }),
   "healthy-too-early": program("healthy-too-early", ["az-2-loses-power"], { requests: read }),
 
-  // Record it with that release's command, which --azimuth names.
+  // Record these with that release's command, which --azimuth names.
   "release-0.4.0": shop("double-charge", ["lost-responses"]),
+  "short-silence": program("long-timeout", ["silence"], { requests: read, timeout: "6s" }),
 
   // Record these while other programs keep every CPU busy.
   "busy-before-fault": basket,
@@ -79,22 +80,18 @@ export const caseByName: Readonly<Record<string, Case>> = {
   "busy-during-fault": dependencyHang,
   "busy-failover": shop("double-charge,hidden-error,stale-read", ["az-3-loses-power"], { rate: 15 }),
 
-  // These pass, and should not. When a rule corrects one, remove its `wrong`.
-  "dropped-writes": wrong("Acknowledged writes were not stored.", program("dropped-writes", ["errors"], { requests: write })),
-  "rare-route-stays-broken": wrong("GET /reports/{id} never recovered.",
-    program("broken-route", ["errors"], { requests: [{ send: read[0], weight: 29 }, "GET /reports/{id}"], rate: 15 })),
-  "rare-route-never-works": wrong("GET /missing/{id} never succeeded, so it was not tested.",
-    program("broken-route", ["throttling"], { requests: [{ send: read[0], weight: 39 }, "GET /missing/{id}"], rate: 15 })),
-  "lasting-default": wrong("A price of 30 became 0 at a failed read, and stayed 0.",
-    program("lasting-default", ["errors"], { requests: ["GET /price"] })),
-  "empty-page": wrong("After failed reads, the page said that there are no orders.",
-    program("empty-page", ["errors"], { requests: ["GET /orders"] })),
-  "patient-users": wrong("The service waits for 30 s, but the fault ended before its users gave up.",
-    program("long-timeout", ["silence"], { requests: read, timeout: "6s" })),
-  "nothing-written": wrong("The traffic has no write, so neither scenario tested anything.",
-    program("stale-read", ["stale-reads", "lost-responses"], { requests: [{ send: read[0], status: 404 }] })),
-  "all-unhealthy": wrong("No instance was healthy, but the assertion against that held.",
-    program("deep-health-check", ["errors"], { requests: read })),
+  // The flaws of these, or the lack of evidence, do not show in the totals of all requests.
+  "dropped-writes": program("dropped-writes", ["errors"], { requests: write }),
+  "rare-route-stays-broken":
+    program("broken-route", ["errors"], { requests: [{ send: read[0], weight: 29 }, "GET /reports/{id}"], rate: 15 }),
+  "rare-route-never-works":
+    program("broken-route", ["throttling"], { requests: [{ send: read[0], weight: 39 }, "GET /missing/{id}"], rate: 15 }),
+  "lasting-default": program("lasting-default", ["errors"], { requests: ["GET /price"] }),
+  "empty-page": program("empty-page", ["errors"], { requests: ["GET /orders"] }),
+  "patient-users": program("long-timeout", ["silence"], { requests: read, timeout: "6s" }),
+  "nothing-written":
+    program("stale-read", ["stale-reads", "lost-responses"], { requests: [{ send: read[0], status: 404 }] }),
+  "all-unhealthy": program("deep-health-check", ["errors"], { requests: read }),
 };
 
 /** Returns the case of a file in programs/. `fields` are further fields of the drill file. */
@@ -111,10 +108,6 @@ function serviceOf(name: string): object {
 
 function fixed(flawed: Case): Case {
   return { ...flawed, flags: [...flawed.flags, "--env", "FIXED=1"] };
-}
-
-function wrong(reason: string, recorded: Case): Case {
-  return { ...recorded, wrong: reason };
 }
 
 /** Returns a case with the programs and the traffic of a drill file in examples/shop. */

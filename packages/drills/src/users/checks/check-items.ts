@@ -67,9 +67,9 @@ interface Input {
 function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
   const { context, traced, readState } = input;
   const { name } = (traces[0] as Trace).last;
-  const result = (checked: number, unchecked: readonly string[]): ItemsResult => ({
-    checks: [{ route: name, subject: "items", checked, unchecked }], findings: [], hasOpenWork: false,
-    immediateRoutes: [],
+  const result = (checked: number, unchecked: readonly string[], isUnfinished = false): ItemsResult => ({
+    checks: [{ route: name, subject: "items", checked, unchecked, ...(isUnfinished && { isUnfinished }) }],
+    findings: [], hasOpenWork: false, immediateRoutes: [],
   });
   const acknowledged = traces.filter(({ last }) => last.result === "ok");
   if (acknowledged.length === 0) return result(0, ["no request was acknowledged"]);
@@ -99,7 +99,7 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
   return {
     ...result(states.length - waiting, [
       ...norm.varying, ...unchecked, ...(waiting === 0 ? [] : [`a worker was still busy with ${waiting} of them`]),
-    ]),
+    ], waiting > 0),
     findings: [...findings, ...checkFailedItems(context, route, failed, traces.length)],
     hasOpenWork: open > 0, immediateRoutes: norm.isImmediate ? [name] : [],
   };

@@ -3,11 +3,13 @@
 //
 // - Content that is gone is wrong if its run began after a bad call, a stale read or a restart.
 // - Another value or a new member is wrong only if nearly each such response had a bad call itself, and the usual
-//   value returned afterwards.
+//   value returned afterwards. One that lasts is wrong if it began with the route's first failed call.
+// - A page of an unusual size is wrong only if nearly each such response had a call that failed after its retries.
 import type { ResponseSummary, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { listText } from "../../compare/comparison.ts";
 import { aftermathMs, explainedCountMin, explainedShareMin, pageSizeFactor, steadyCountMin } from "../../thresholds.ts";
 import { percentileOf } from "../../verdict/percentile.ts";
+import { exitedStates } from "../instance-activity.ts";
 import { Norm, type Difference } from "./differences.ts";
 import { commonest, isAccepted, type CheckContext, type CheckResult, type Symptom } from "./check-context.ts";
 import { placed, runsOf, runsUnderFaults, type Placed } from "./runs.ts";
@@ -20,6 +22,7 @@ interface Member extends Placed {
 
 const statusPath = "(status)";
 const bodyPath = "(body)";
+const sizePath = "(size)";
 const differencesShown = 2;
 
 export function checkResponses(context: CheckContext): CheckResult {
@@ -51,7 +54,7 @@ function checkRoute(context: CheckContext, route: string, all: readonly Answered
     differencesOf(sample.request).map((difference): Member => ({ ...sample, difference })))
     .filter(({ difference: { path } }) => !isAccepted(context, { type: "wrong", route, table: null, path }));
   const judged = [...Map.groupBy(members, ({ difference }) => `${difference.kind} ${difference.path}`).values()]
-    .flatMap((own) => judgeDifference(context, route, own));
+    .flatMap((own) => judgeDifference(context, own, later));
   const having = (level: Symptom["level"]) => judged.flatMap((each) => (each.level === level ? each.members : []));
   const wrong = new Set(having("error").map(({ request }) => request));
   // A repeated write may rightly be told that it has been seen before, but its user may not expect another result.
@@ -64,8 +67,10 @@ function checkRoute(context: CheckContext, route: string, all: readonly Answered
     ["error", [...having("error"), ...having("warning").filter(({ request }) => wrong.has(request))]],
     ["warning", having("warning").filter(({ request }) => !wrong.has(request))], ["warning", told],
   ] as const;
+  const unchecked = steady.some(({ response }) => response.facts === null)
+    ? ["a page or a long body is compared by its size alone"] : [];
   return {
-    checks: [{ route, subject: "responses", checked: later.length, unchecked: [] }],
+    checks: [{ route, subject: "responses", checked: later.length, unchecked }],
     findings: groups.filter(([, own]) => own.length > 0).map(([level, own]) =>
       describe(context, { level, members: own, normal: steady.at(-1) as Answered, of: all.length })),
   };
@@ -76,6 +81,7 @@ function comparerOf(steady: readonly Answered[]): (request: Answered) => readonl
   const samples = steady.map(({ response }) => response.facts).filter((facts) => facts !== null);
   const norm = samples.length === steady.length ? new Norm(samples) : undefined;
   const smallest = percentileOf(steady.map(({ response }) => response.size), 0) as number;
+  const isFixed = steady.every(({ response }) => response.size === smallest);
   const hasFacts = samples.length > 0;
   return ({ status, response: { facts, size } }) => {
     if (statuses.size === 1 && !statuses.has(status)) {
@@ -86,22 +92,34 @@ function comparerOf(steady: readonly Answered[]): (request: Answered) => readonl
     if (facts !== null && norm !== undefined) return norm.differencesOf(facts);
     const usual = `at least ${smallest} bytes`;
     if (pageSizeFactor * size < smallest) return [{ path: bodyPath, kind: "loss", found: `${size} bytes`, usual }];
+    if (norm === undefined && (isFixed ? size !== smallest : size < smallest)) {
+      return [{ path: sizePath, kind: "value", found: `${size} bytes`, usual: isFixed ? `${smallest} bytes` : usual }];
+    }
     return facts === null && hasFacts && norm !== undefined && size > pageSizeFactor * smallest
       ? [{ path: bodyPath, kind: "value", found: "a body of another kind", usual: "JSON or a short text" }] : [];
   };
 }
 
 function judgeDifference(
-  context: CheckContext, route: string, all: readonly Member[],
+  context: CheckContext, all: readonly Member[], later: readonly Answered[],
 ): readonly { readonly level: Symptom["level"]; readonly members: readonly Member[] }[] {
-  const { kind, path, isUncertain } = (all[0] as Member).difference;
+  const { difference: { kind, path, isUncertain }, request: { name: route } } = all[0] as Member;
   const runs = runsUnderFaults(runsOf(all), ({ request }) => context.impairments.isCalm(request));
   const members = runs.flatMap((run) => run.members);
   const subject = `${path === "" ? "the body" : path} of ${route}`;
   if (kind === "loss" && runs.some(({ first }) => explain(context, first.request, aftermathMs) !== undefined)) {
     return [{ level: "error", members }];
   }
-  if (runs.length === 0 || (kind !== "loss" && runs.some(({ isLasting }) => isLasting))) {
+  const isLasting = kind !== "loss" && runs.some((run) => run.isLasting);
+  if (isLasting && path !== statusPath && !isUncertain && beginsAtFailure(context, all, later)) {
+    return [{ level: "error", members }];
+  }
+  if (path === sizePath) {
+    const { length } = members.filter(({ request }) => hasFailedCall(context, request));
+    return length < Math.max(1, explainedShareMin * members.length) ? []
+      : [{ level: length < explainedCountMin ? "warning" : "error", members }];
+  }
+  if (runs.length === 0 || isLasting) {
     context.tolerate(runs.length === 0 ? "varies-anyway" : "lasting-change", subject);
     return [];
   }
@@ -111,11 +129,23 @@ function judgeDifference(
   return [{ level: isWrong ? "error" : "warning", members }];
 }
 
+/** A date changes at any time, so it hardly does so in the very first response that follows a failed call. */
+function beginsAtFailure(context: CheckContext, members: readonly Member[], later: readonly Answered[]): boolean {
+  const differing = new Set(members.map(({ request }) => request));
+  return differing.size >= explainedCountMin && new Set(members.map(({ difference }) => difference.found)).size === 1 &&
+    later.find((request) => differing.has(request)) === later.find((request) => hasFailedCall(context, request));
+}
+
+function hasFailedCall(context: CheckContext, request: UserRequest): boolean {
+  return context.impairments.badCallIn(request.instance, request, request.isRead) !== undefined &&
+    context.calls.failedCallOf(request) !== undefined;
+}
+
 /** Returns a noun phrase. With `earlierMs`, the cause may precede the request, as when it has emptied a cache. */
 function explain({ impairments }: CheckContext, request: UserRequest, earlierMs: number): string | undefined {
   const { instance, began, ended, isRead } = request;
   const span = { began: began - earlierMs, ended };
-  const restart = earlierMs > 0 ? impairments.periodIn(instance, ["killed", "stopped", "crashed"], span) : undefined;
+  const restart = earlierMs > 0 ? impairments.periodIn(instance, exitedStates, span) : undefined;
   return impairments.badCallIn(instance, request, isRead) ?? impairments.badCallIn(instance, span, isRead) ??
     impairments.badSourceIn(span) ?? (restart && `a restart of ${instance}`);
 }

@@ -6,8 +6,9 @@ import type { LoggedFault } from "../../fault-log.ts";
 import { diagnoseSymptom, type DiagnosedSymptom } from "../../problems/diagnose-data.ts";
 import type { DrillTimes } from "../../verdict/drill-times.ts";
 import type { Tolerate } from "../../verdict/tolerances.ts";
-import { programCallsOf } from "../program-calls.ts";
+import { programCallsOf, splitAtResponses } from "../program-calls.ts";
 import { RequestCalls } from "../request-calls.ts";
+import { checkFailedWrites } from "./check-failed-writes.ts";
 import { checkItems, traceItems, type ItemEvidence } from "./check-items.ts";
 import { checkRefusals } from "./check-refusals.ts";
 import { checkResponses } from "./check-responses.ts";
@@ -50,7 +51,8 @@ export function contextOf(
     impairments: new Impairments({ ...record, faults, records }),
     // Only a drill with a finding or a failure needs them.
     get calls() {
-      calls ??= new RequestCalls(programCallsOf(records, record.calls), { ...record, requests }, times.faultsBegan);
+      calls ??= new RequestCalls(programCallsOf(splitAtResponses(records, requests), record.calls),
+        { ...record, requests }, times.faultsBegan);
       return calls;
     },
   };
@@ -64,7 +66,9 @@ export function checkRoutes(input: RoutesInput, stored: ItemsRecord | null): Rou
   const items = evidence && checkItems(context, evidence, traceItems(context, evidence, evidence.readAt), evidence);
   const responses = input.faults.length === 0 ? undefined : checkResponses(context);
   const verified = verifyRequests(context.requests, reads);
-  const ofItems = items?.findings ?? [];
+  const untraced = stored?.blindSpans.length === 0 ? items?.checks.filter(({ checked }) => checked === 0) : undefined;
+  const ofItems =
+    [...items?.findings ?? [], ...untraced?.flatMap(({ route }) => checkFailedWrites(context, route)) ?? []];
   // The items show more of a request that its verification found changed, too.
   const ofReads = findVerificationFindings(context, verified, items?.immediateRoutes ?? []).filter((finding) =>
     finding.type !== "changed" || !ofItems.some(({ route, level, count }) =>

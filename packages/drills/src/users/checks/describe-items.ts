@@ -1,6 +1,7 @@
 // Explains why the items of a request deviate from the steady state, and writes the finding for such requests.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { aftermathMs } from "../../thresholds.ts";
+import { exitedStates } from "../instance-activity.ts";
 import type { Deviation, ItemState, Route } from "./item-states.ts";
 import type { ItemWrite } from "./item-writes.ts";
 import { commonest, type CheckContext, type Symptom } from "./check-context.ts";
@@ -49,7 +50,7 @@ export function explainDeviation(
     impairments.badSourceIn(span);
   if (problem !== undefined) return `They followed ${problem}.`;
   const lost =
-    own.flatMap(({ instance }) => impairments.periodIn(instance, ["killed", "stopped", "crashed"], span) ?? []);
+    own.flatMap(({ instance }) => impairments.periodIn(instance, exitedStates, span) ?? []);
   return lost[0] && `${lost[0].instance} ended while it worked on them.`;
 }
 

@@ -154,12 +154,12 @@ function indexOf(calls: readonly BadCall[]): ReadonlyMap<string, CallIndex> {
 }
 
 /** Finds a call that overlaps a span in logarithmic time. */
-class CallIndex {
+export class CallIndex<Call extends Timed = BadCall> {
   readonly #starts: Times;
   /** For each call in the order of their starts, the one that ends last among it and the earlier ones. */
-  readonly #latest: BadCall[] = [];
+  readonly #latest: Call[] = [];
 
-  constructor(calls: readonly BadCall[]) {
+  constructor(calls: readonly Call[]) {
     this.#starts = new Times(calls.map(({ began }) => began));
     for (const call of calls.toSorted((one, other) => one.began - other.began)) {
       const before = this.#latest.at(-1);
@@ -167,7 +167,7 @@ class CallIndex {
     }
   }
 
-  find({ began, ended }: Timed): BadCall | undefined {
+  find({ began, ended }: Timed): Call | undefined {
     const call = this.#latest[this.#starts.countUntil(ended) - 1];
     return call !== undefined && call.ended >= began ? call : undefined;
   }

@@ -126,7 +126,8 @@ function findStaleReads({ times, impairments }: CheckContext, all: readonly Veri
   const isStaleError = (read: VerifyingRead): boolean => read.answer === "error" && read.status === 500 &&
     impairments.badSourceIn(read) !== undefined &&
     impairments.badCallIn(read.instance, { ...read, began: read.began - aftermathMs }) === undefined;
-  const answered = all.flatMap((verified) => {
+  // A 202 promises only that the request will be processed (RFC 9110, 15.3.3).
+  const answered = all.filter(({ request }) => request.status !== 202).flatMap((verified) => {
     const read = verified.reads.find(({ purpose }) => purpose === "immediate");
     return read !== undefined && (isKept(read) || isDenial(read.answer) || isStaleError(read))
       ? [{ ...verified, evidence: [read], read }] : [];

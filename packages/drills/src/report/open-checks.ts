@@ -1,0 +1,42 @@
+// Names what drills began to check and could not decide. None of it is evidence against the application, so it leaves
+// the outcome as it is, but the last line of a pass mentions it.
+import { listText } from "../compare/comparison.ts";
+import type { DrillVerdict } from "../drill-verdict.ts";
+
+const namesShown = 5;
+
+/** Returns a sentence for each kind of open check in any of the verdicts. */
+export function describeOpenChecks(verdicts: readonly DrillVerdict[]): readonly string[] {
+  const users = verdicts.flatMap((verdict) => verdict.users ?? []);
+  // Users who have not recovered at all are reported as such.
+  const failing = users.flatMap(({ routes = [], recoveryMs }) => (recoveryMs === null ? [] : routes))
+    .filter(({ isFailing }) => isFailing).map(({ route }) => route);
+  const unfinished =
+    users.flatMap(({ checks }) => checks).filter((each) => each.isUnfinished).map(({ route }) => route);
+  const changed = verdicts.flatMap(({ tolerances = [] }) => tolerances)
+    .flatMap(({ name, subjects }) => (name === "lasting-change" ? subjects : []));
+  const unknown = verdicts.flatMap(({ guarantees }) => guarantees).filter(({ result }) => result === "unknown");
+  return [
+    ...about(failing, (names) => `Too few requests followed a failure to show the recovery of ${names}.`),
+    ...about(unfinished, (names) => `A worker had not finished the work of ${names}; raise \`traffic.settle\`.`),
+    ...about(changed, (names) => `A value changed during a fault and stayed so, for an unknown reason: ${names}.`),
+    ...about(unknown.map(({ name }) => name), (names) => `The check could not decide whether ${names}.`),
+  ];
+}
+
+/** Returns a sentence for the routes that worked in none of the verdicts. */
+export function describeRefusedRoutes(verdicts: readonly DrillVerdict[]): readonly string[] {
+  const byRoute = Map.groupBy(verdicts.flatMap(({ users }) => users?.routes ?? []), ({ route }) => route);
+  const refused = [...byRoute.values()].flatMap((own) =>
+    (own.every(({ state }) => state === "refused" || state === "missed")
+      ? own.find(({ state }) => state === "refused") ?? [] : []));
+  return about(refused.map(({ route, status }) => `${route} (${status || "no response"})`), (names) =>
+    `Every request to ${names} failed or was redirected. Correct the request, or state its \`status\`.`);
+}
+
+/** Returns a sentence about the distinct names, of which it lists the first few, or none without a name. */
+export function about(names: readonly string[], sentenceOf: (list: string) => string): readonly string[] {
+  const distinct = [...new Set(names)];
+  const more = distinct.length > namesShown ? [`${distinct.length - namesShown} more`] : [];
+  return distinct.length === 0 ? [] : [sentenceOf(listText([...distinct.slice(0, namesShown), ...more]))];
+}

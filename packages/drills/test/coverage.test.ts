@@ -1,0 +1,107 @@
+// Tests on recorded histories, some of them edited, that a pass says what it lacks.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { allJunit } from "../src/all/all-reports.ts";
+import { summaryText } from "../src/all/all-text.ts";
+import { limitsOf, type AllResult } from "../src/all/all-wording.ts";
+import { assertionsForScenarios } from "../src/all/file-assertions.ts";
+import type { StepFault } from "../src/drill.ts";
+import { verdictText } from "../src/report/report-text.ts";
+import { findMissingEvidence } from "../src/service/scenario-evidence.ts";
+import type { ServiceRecord } from "../src/users/measure-users.ts";
+import { buildVerdict } from "../src/verdict/build-verdict.ts";
+import { callsOf } from "../src/verdict/calls.ts";
+import type { History } from "../src/verdict/history.ts";
+import { allOf, allOfVerdicts } from "./all-result.ts";
+import { readCase } from "./recorded-histories.ts";
+
+type Request = ServiceRecord["requests"][number];
+
+const style = { colour: false };
+const reading = (await readCase("rare-route-never-works"))[0]!;
+const correct = (await readCase("stale-read-fixed"))[0]!;
+const passed = buildVerdict(correct);
+const lastLine = (all: AllResult): string => summaryText(all, style).trimEnd().split("\n").at(-1)!;
+const withRequests = (history: History, edit: (request: Request) => Partial<Request>) => buildVerdict({
+  ...history, drill: { ...history.drill, traffic: undefined },
+  service: { ...history.service!, requests: history.service!.requests.map((each) => ({ ...each, ...edit(each) })) },
+});
+
+test("twenty rare routes keep their verdict without the word passed, and count once `calls` has checked them", () => {
+  const timed = allOfVerdicts([withRequests(reading, ({ arrival }) => ({ name: `GET /${arrival % 20}` }))]);
+  assert.equal(timed.outcome, "passed");
+  assert.match(lastLine(timed), /^all: nothing failed, but little was checked\. .* Checked 0 of 20 routes\.$/);
+  assert.equal(limitsOf(timed).filter((line) => line.includes("and 15 more were not checked")).length, 1);
+  const withCalls = (length: number) => {
+    const routes = Array.from({ length }, (_, at) =>
+      ({ route: `GET /${at}`, calls: 2, writes: false, hasComparedResponses: true, hasComparedItems: false, isComplete: true }));
+    const calls = { seed: 1, durationMs: 1, runs: 1, routes, problems: [], warnings: [], untried: [] };
+    return lastLine(allOf([{ only: "calls", title: "calls", calls }, ...timed.scenarios]));
+  };
+  assert.match(withCalls(18), /^all: passed, with gaps\. .* Checked 18 of 20 routes and 36 calls\.$/);
+  assert.match(withCalls(20), /^all: passed\. .* Checked 20 of 20 routes and 40 calls\.$/);
+});
+
+test("a service that redirects every request has no verdict, and its routes are named", () => {
+  const all = allOfVerdicts([withRequests(reading, () => ({ status: 302, failure: null }))]);
+  assert.equal(all.outcome, "none");
+  assert.match(limitsOf(all)[0]!, /^Every request to GET \/things\/\{id\} \(302\) and .* was redirected/);
+  assert.match(allJunit(all), /<failure message="Checked 0 of 2 routes/);
+});
+
+test("an undecided guarantee, a lasting change and a lack of DynamoDB calls each qualify the last line", () => {
+  assert.match(lastLine(allOfVerdicts([passed])), /^all: passed\. /);
+  const guarantees = [{ ...passed.guarantees[0]!, result: "unknown" as const }];
+  for (const [change, gap] of [
+    [{ guarantees }, /could not decide whether reads and writes are linearizable/],
+    [{ tolerances: [{ name: "lasting-change", subjects: ["Things.price"] }] }, /stayed so, .*Things\.price/],
+    [{ stats: { ...passed.stats, calls: 0 } }, /^No DynamoDB call reached the cluster/],
+  ] as const) {
+    const all = allOfVerdicts([{ ...passed, ...change }]);
+    assert.match(lastLine(all), /^all: passed, with gaps\. /);
+    assert.match(limitsOf(all)[0]!, gap);
+  }
+  assert.match(verdictText({ ...passed, guarantees }, style), /: passed, with gaps\. The check could not decide .*\n$/);
+});
+
+test("a worker that has not finished qualifies the last line", async () => {
+  const { service, ...rest } = (await readCase("shop-dead-worker"))[0]!;
+  const all = allOfVerdicts([buildVerdict({ ...rest, service: { ...service!, stored: { ...service!.stored!, isSettled: false } } })]);
+  assert.match(lastLine(all), /^all: passed, with gaps\. /);
+  assert.match(limitsOf(all)[0]!, /^A worker had not finished the work of PUT \/orders/);
+});
+
+test("a route without a request after its failure is named, and not blamed", () => {
+  const { requests } = reading.service!;
+  const rare = [requests.find(({ began }) => began > reading.times.began), requests.find(({ status }) => status === 503)];
+  const all = allOfVerdicts([withRequests(reading, (each) => (rare.includes(each) ? { name: "GET /rare" } : {}))]);
+  assert.equal(all.outcome, "passed");
+  assert.ok(limitsOf(all).includes("Too few requests followed a failure to show the recovery of GET /rare."));
+});
+
+test("a read that misses a write is not stale after a 202", async () => {
+  const stale = (await readCase("shop-three-flaws"))[3]!;
+  const outcomeWith = (status: number) => withRequests(stale, (each) => (each.status === 201 ? { status } : {})).outcome;
+  assert.deepEqual([outcomeWith(200), outcomeWith(202)], ["failed", "passed"]);
+});
+
+test("a reset needs an open connection, and throttling must outlast the retries", () => {
+  const missing = (fault: StepFault, periods: ServiceRecord["periods"], { log } = correct) => findMissingEvidence({
+    ...correct, drill: { ...correct.drill, steps: [{ atMs: 0, fault }] }, service: { ...correct.service!, periods },
+  }, callsOf(log.requests));
+  const [reset, throttling] = [{ kind: "disconnect", target: "cache" } as const, reading.drill.steps[0]!.fault];
+  const period = { instance: "web@az-1", state: "disconnected", began: correct.times.faultsBegan, ended: Infinity } as const;
+  assert.deepEqual([missing(reset, []), missing(reset, [period])], ["no connection was open", undefined]);
+  const log = { ...reading.log, requests: reading.log.requests.filter(({ error }) => error !== null) };
+  assert.deepEqual([missing(throttling, []), missing(throttling, [], { ...reading, log })],
+    ["retries hid all throttling from the service", undefined]);
+});
+
+test("the commands of the user's file are applied, and its other assertions are named", () => {
+  const command = { kind: "command", command: "false" } as const;
+  const chosen = assertionsForScenarios(
+    { ...correct.drill, assertions: [command, { ...command, when: "stopped" }, { kind: "userErrors", percentMax: 1 }] });
+  assert.deepEqual(chosen.assertions, [command]);
+  assert.match(limitsOf(allOfVerdicts([{ ...passed, drill: { ...passed.drill, ...chosen } }])).join(),
+    /did not apply the file's `when: stopped` and `user errors`/);
+});

@@ -18,13 +18,13 @@ export interface JudgedAssertion {
 
 type Decision = Pick<DrillVerdict, "outcome" | "why" | "limitedBy" | "gap">;
 
-/** A failed assertion is untested if it would not fail without the requests that the machine's load explains. */
+/** An assertion is dropped if its result would be better without the requests that the machine's load explains. */
 export function judgeAssertion(
   assertion: UserAssertion, evidence: UserEvidence, overload: UserOverload,
 ): JudgedAssertion {
   const result = { ...checkUserAssertion(assertion, evidence), kind: assertion.kind };
   // A slow machine loses no data.
-  if (result.result !== "failed" || assertion.kind === "lost") return { result };
+  if (result.result === "passed" || assertion.kind === "lost") return { result };
   // The steady state stays as it was, because it is the measure of the rest.
   const requests = evidence.requests.map((request) =>
     (overload.explains(request) && (request.failure !== null || request.ended >= evidence.times.faultsBegan)
@@ -36,7 +36,8 @@ export function judgeAssertion(
   const absence = isStarved ? undefined : evidence.absence;
   const periods = evidence.periods.filter(({ state, began, detail }) =>
     state !== "unhealthy" || !isTimeoutText(detail) || !overload.delay.explains({ began, ended: began }));
-  if (checkUserAssertion(assertion, { ...evidence, requests, absence, periods }).result === "failed") return { result };
+  const otherwise = checkUserAssertion(assertion, { ...evidence, requests, absence, periods }).result;
+  if (otherwise === "failed" || otherwise === result.result) return { result };
   const { name, actual } = result;
   return { dropped: `"${name}": ${actual}`, result: untested(name, `${actual}, on an overloaded machine`) };
 }

@@ -293,6 +293,7 @@ export class ServiceRun {
   async close(): Promise<ServiceRecord> {
     const result = await this.stopTraffic();
     this.#isClosed = true;
+    this.#machine.stop();
     const instances = (await this.deployment.close())
       .map((instance) => ({ ...instance, output: this.secrets.removeFrom(instance.output) }));
     return {
@@ -307,7 +308,6 @@ export class ServiceRun {
     const { service, ending } = this.#spec;
     const exit = this.#program?.exitText;
     const [machine, periods] = [this.#machine.read(), this.evidence.periods.map((period) => ({ ...period }))];
-    this.#machine.stop();
     await this.#generator?.stop();
     const trafficOutput = await this.#program?.stop(service.balancer.idleTimeoutMs + 1_000, ending) ?? null;
     const { missed } = this.evidence;
@@ -317,7 +317,7 @@ export class ServiceRun {
       ...[this.deployment.findGap?.() ?? []].flat(),
     ];
     const requests = this.#withRoutes(this.evidence.requests);
-    return { machine, overloads: this.#machine.overloads, gaps, trafficOutput, periods, requests };
+    return { machine, overloads: [...this.#machine.overloads], gaps, trafficOutput, periods, requests };
   }
 
   #withRoutes(requests: ServiceRecord["requests"]): ServiceRecord["requests"] {

@@ -106,11 +106,14 @@ export function measureOverload(
   // The cluster hides the loss of one zone, unless it lacks the CPU time for the failover and the catch-up.
   const faulty = new Spans(faults.filter((fault) => !keepsQuorum(fault, faults))
     .flatMap((fault) => explainedSpansOf(fault, faults)));
-  const [busyMs, delayMs] = [record.overloads.reduce((sum, each) => sum + durationOf(each), 0), delay.msIn(times)];
+  const busyMs = record.overloads.reduce((sum, each) => sum + durationOf(each), 0);
+  const delayMs = delay.msIn({ began: times.began, ended: Infinity });
   const isStartStarved = record.requests.length === 0 && record.overloads.length >= starvedStartSecondsMin &&
     (record.machine.busyPercent ?? 0) >= busyPercentMax;
+  // The checks after the traffic have time limits too.
+  const isDelayed = delay.percentIn(times) > stalledPercentMax || delayMs - delay.msIn(times) > aftermathMs;
   return {
-    delay, isSevere: isStartStarved || (requests.length > 0 && delay.percentIn(times) > stalledPercentMax),
+    delay, isSevere: isStartStarved || (requests.length > 0 && isDelayed),
     clause: [
       ...(busyMs > 0 ? [`its CPUs were fully busy for ${durationText(busyMs)}`] : []),
       ...(delayMs > 0 || busyMs === 0 ? [`requests and calls waited in Azimuth for ${durationText(delayMs)}`] : []),

@@ -76,6 +76,9 @@ export const caseByName: Readonly<Record<string, Case>> = {
 
   // Record these while other programs keep every CPU busy.
   "busy-before-fault": basket,
+  // The load began as the scenario ended.
+  "busy-at-end": shop("", ["az-2-loses-power"]),
+  "busy-throughout": shop("", ["az-1-loses-power", "az-2-loses-power", "az-3-loses-power"]),
   "busy-cpus": earlyMarker,
   "busy-during-fault": dependencyHang,
   "busy-failover": shop("double-charge,hidden-error,stale-read", ["az-3-loses-power"], { rate: 15 }),

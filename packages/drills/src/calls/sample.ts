@@ -29,7 +29,10 @@ export interface Visit {
 
 export interface Answer
   extends Pick<UserRequest, "began" | "ended" | "instance" | "status" | "failure" | "isIdempotent" | "returned">,
-  Pick<HttpOutcome, "headers" | "body" | "isCut"> {}
+  Pick<HttpOutcome, "headers" | "body" | "isCut"> {
+  /** Whether it unexpectedly asks the user to log in. */
+  readonly isLoggedOut?: boolean;
+}
 
 export interface Sample {
   /** Its start and its first response, by the monotonic clock like the times of its calls. */

@@ -44,6 +44,8 @@ interface Arrived {
 }
 
 const triesMax = 4;
+/** A login may expire during a sample. If this many in a row are refused, the fault is the cause. */
+const loginsMax = 3;
 const responseMsMin = 30_000;
 /** A program that repeats a failed call this often has outlasted the fault. */
 const faultyCallsMax = 6;
@@ -82,7 +84,12 @@ export class Sampler {
       try {
         await this.#deps.untilServing();
         if (!this.keepsUser || this.#last === undefined) this.#last = await this.#arrive(trial.at);
-        return await this.#sample(this.#last, trial);
+        const { visit } = this.#last;
+        const sample = await this.#sample(this.#last, trial);
+        const refused = sample.verification?.isLoggedOut ? this.#step.verification
+          : sample.attempts.at(-1)?.isLoggedOut || sample.rival?.isLoggedOut ? this.#step : undefined;
+        if (refused === undefined || tries >= loginsMax) return sample;
+        await this.#logIn(visit, refused, trial.at);
       } catch (error) {
         if (!(error instanceof SampleError) || tries === triesMax || this.#deps.ending.isOver) throw error;
         await this.wait(2 ** tries * delayMsMin);
@@ -96,6 +103,13 @@ export class Sampler {
     for (let left = ms; left > 0 && !ending.isOver && !until?.isOver; left -= tickMs) {
       await sleep(clock, Math.min(left, tickMs), until);
     }
+  }
+
+  /** Sends a refused step without a fault, which renews the login of `before`. A journey begins again. */
+  async #logIn(visit: Visit, step: Step, at = 0): Promise<void> {
+    const watch = this.#deps.recorder.watch(step.instances);
+    await this.#send(visit, step, at, true).finally(() => watch.close());
+    this.forgetUser();
   }
 
   async #arrive(at = 0): Promise<Arrived> {

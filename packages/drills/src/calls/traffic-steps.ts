@@ -82,9 +82,9 @@ export class TrafficSteps {
       },
       send: async (step, options) => {
         if (this.#locationByStep.get(step)?.isVerification) return verify(journey.verifiable() as Verifiable, options);
-        const { record, exchange: { outcome }, isOk } = await journey.send(options);
+        const { record, exchange: { outcome }, isOk, isLoggedOut = false } = await journey.send(options);
         if (!isOk && options.mayLogIn) this.#hurried.add(step);
-        return { ...record, ...outcome, failure: record.failure };
+        return { ...record, ...outcome, failure: record.failure, isLoggedOut };
       },
     };
   }
@@ -93,10 +93,12 @@ export class TrafficSteps {
 async function verify(verifiable: Verifiable, options: StepOptions & { timeoutMs: number }): Promise<Answer> {
   const { request, session, values } = verifiable;
   const spec = request.verify as MessageSpec;
-  const { began, ended, outcome } = await (options.mayLogIn ? verifiable.verify(values, options)
+  const exchange = await (options.mayLogIn ? verifiable.verify(values, options)
     : session.send(spec, session.withLogin(values), options));
+  const { began, ended, outcome } = exchange;
+  const isLoggedOut = session.login.isAskedFor(exchange) && spec.statuses?.includes(outcome.status) !== true;
   const hasContent = spec.contains === undefined || bodyContains(outcome.body, fillJson(spec.contains, values));
   // An empty list in place of the item claims that there is none, like a response without its value.
   const failure = failureOf(outcome, spec.statuses) ?? (hasContent ? null : "missing value");
-  return { ...outcome, began, ended, failure };
+  return { ...outcome, began, ended, failure, isLoggedOut };
 }

@@ -52,6 +52,8 @@ export interface Verifiable extends Step {
 /** `exchange` has the whole response, with any credentials. `record` is what the evidence keeps. */
 export interface Attempt extends LoginRequest {
   readonly isOk: boolean;
+  /** Whether the response unexpectedly asks the user to log in. */
+  readonly isLoggedOut?: boolean;
   readonly record: UserRequest;
 }
 
@@ -103,12 +105,13 @@ export class Sender {
       const record: UserRequest = isVerified ? { ...attempt.record, hasVerification: true } : attempt.record;
       for (const [name, value] of attempt.saved) session.save(name, value);
       if (attempt.isOk && !session.login.isAskedFor(exchange)) this.#served.add(request);
-      session.login.note(record, this.#isRefused(session, request, values, exchange));
+      const isLoggedOut = this.#isRefused(session, request, values, exchange);
+      session.login.note(record, isLoggedOut);
       // A service rightly refuses the CSRF token of a session that has expired.
       const isOutdated = record.status >= 400 && record.status < 500 &&
         placeholdersOf(request).some((name) => this.secretNames.has(name) && session.isOutdated(name));
       if (isRecorded && !isOutdated) this.#deps.evidence.addRequest(record);
-      return { ...attempt, record };
+      return { ...attempt, record, isLoggedOut };
     }).at(-1) as Attempt;
   }
 

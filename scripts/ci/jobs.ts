@@ -27,7 +27,7 @@ const scripts: readonly Job[] = [
 /** The jobs that only `--all` runs. */
 export const fullRunJobs: readonly Job[] = [
   { path: "test/compose/check-readme.ts", stage: "containers", seconds: 550 },
-  { path: "scripts/mutation/mutate.ts", stage: "mutations", seconds: 100 },
+  { path: "scripts/mutation/mutate.ts", stage: "mutations", seconds: 150 },
 ];
 
 /** How many files of a tier run at once, and the time that is assumed for a file without a recorded one. */

@@ -119,7 +119,7 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
   });
   const noun = chosen.length === 1 ? "scenario" : "scenarios";
   if (recheck) print(`Checking problem ${recheck.problem.number}: ${visibleLines(recheck.problem.title)}.\n`);
-  print(`Running ${chosen.length} ${noun} of about 20 s each, or longer if a route gets few requests.\n\n`);
+  print(`Running ${chosen.length} ${noun} of about 20 s each, or longer with many routes.\n\n`);
   print(`${headingText}\n`);
   try {
     await runScenarios({

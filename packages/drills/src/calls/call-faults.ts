@@ -82,7 +82,7 @@ export const callFaults = {
 
 /** Each round covers all routes. The slow faults come last, and so do those that use up an SDK's retry quota. */
 export const rounds: readonly (readonly FaultName[])[] = [
-  ["lost-response", "stale-read", "partial-batch", "short-page", "race"], ["error", "applied-error"], ["silence"],
+  ["error"], ["lost-response", "stale-read", "partial-batch", "short-page", "race", "applied-error"], ["silence"],
   ["throttling"],
 ];
 

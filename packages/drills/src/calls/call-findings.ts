@@ -1,6 +1,6 @@
 // Collects the confirmed findings of the scenario `calls`, and words them as problems and warnings.
 import { itemText } from "@azimuth/harness/data/item.ts";
-import { lineText, type Place } from "@azimuth/problems/problem.ts";
+import { lineText, placeText, type Place } from "@azimuth/problems/problem.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { IgnoreRule } from "../findings/finding.ts";
 import type { Cause } from "../problems/diagnoses.ts";
@@ -76,7 +76,7 @@ export class CallFindings {
   }
 
   get problems(): readonly DrillProblem[] {
-    return mergeByKey(this.#open.filter(({ finding }) => !finding.isWarning).map((occurrence) => {
+    const all = this.#open.filter(({ finding }) => !finding.isWarning).map((occurrence): DrillProblem => {
       const { step, fault, finding: { cause, culprit }, sample, normal } = occurrence;
       const place = this.#placeOf(culprit);
       const own = cause.kind === "duplicate" ? { table: String(cause.subject[1]) }
@@ -87,7 +87,10 @@ export class CallFindings {
         faulty: { ...this.#show(step, sample), faults: fault === undefined ? [] : [faultText(occurrence)] },
         normal: normal === undefined ? null : this.#show(step, normal),
       };
-    }));
+    });
+    // The summary must be that of the first place, which is the most frequent.
+    const byPlace = Map.groupBy(all, ({ key, places }) => `${key} ${places.map(placeText).join()}`);
+    return mergeByKey([...byPlace.values()].sort((one, other) => other.length - one.length).flat());
   }
 
   /** A route has one warning of a kind, and none if it has that problem. */

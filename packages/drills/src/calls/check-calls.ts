@@ -14,8 +14,9 @@ import { isAcknowledged, lastOf, type Sample, type Step } from "./sample.ts";
 import { SampleError } from "./sampler.ts";
 import { StepCheck, type PlannedFault, type StepDeps } from "./step-check.ts";
 import type { Target } from "./usual-calls.ts";
+import { WaitingUsers } from "./waiting-users.ts";
 
-export interface CallsDeps extends Omit<StepDeps, "findings"> {
+export interface CallsDeps extends Omit<StepDeps, "findings" | "waiting"> {
   readonly ignore: readonly IgnoreRule[];
   readonly limitMs: number;
   /** Reports progress. */
@@ -49,7 +50,8 @@ class CallsCheck {
     const { clock, recorder, ignore, limitMs } = deps;
     this.#deps = deps;
     this.#findings = new CallFindings((seen) => recorder.placeOf(seen), ignore);
-    this.#checks = steps.map((step) => new StepCheck({ ...deps, findings: this.#findings }, step));
+    const stepDeps = { ...deps, findings: this.#findings, waiting: new WaitingUsers() };
+    this.#checks = steps.map((step) => new StepCheck(stepDeps, step));
     this.#late = new LateWrites(clock);
     this.#deadline = clock.now() + limitMs;
     recorder.onWrite = this.#late.note;
@@ -102,7 +104,7 @@ class CallsCheck {
     for (const [position, { check, fault }] of all.entries()) {
       const { name, target } = fault;
       if (check !== all[position - 1]?.check) {
-        check.forgetReferences();
+        check.resume();
         failures = 0;
       }
       let reason = this.#stopReason ?? this.#reasonByDropped.get(check) ?? this.#findNeedless(check, fault);

@@ -139,7 +139,8 @@ function race({ sample, references, faulty, items, first }: Case): CallFinding |
     };
   return {
     cause, culprit,
-    ...(isDamaged ? describeItems(items, "two in turn make") : { text: "succeeded twice, but only once in turn" }),
+    ...(isDamaged ? describeItems(items, "the two requests make one after the other")
+      : { text: "succeeded twice, although a second request is usually refused" }),
   };
 }
 

@@ -8,12 +8,14 @@ import type { InstanceResult } from "@azimuth/zonal-service/instances/instance.t
 import { hangFactor, latencyFactor, repetitionPausesMs } from "../thresholds.ts";
 import { callFaults, type ServiceFault, type ServiceFaultContext } from "./call-faults.ts";
 import type { CallRecorder, Handler, SeenCall, Watch } from "./call-recorder.ts";
-import { answerText, carries, isRefusal, type Answer, type Sample, type Step, type Visit } from "./sample.ts";
+import { answerText, carries, isRefusal, lastOf, type Answer, type Sample, type Step, type Visit } from "./sample.ts";
 import { keysOf, type Target, type UsualCalls } from "./usual-calls.ts";
+import type { WaitingUser, WaitingUsers } from "./waiting-users.ts";
 
 export interface SamplerDeps {
   readonly clock: Clock;
   readonly recorder: CallRecorder;
+  readonly waiting: WaitingUsers;
   readonly ending: Ending;
   /** How long users wait for a response. */
   readonly timeoutMs: number;
@@ -28,6 +30,8 @@ export interface Trial {
   readonly fault?: ServiceFault;
   readonly target?: Target;
   readonly isConfirming?: boolean;
+  /** Takes a user who begins at the first step, and not a waiting one. */
+  readonly isNewUser?: boolean;
   /** Sends the request again at another instance, after its response. */
   readonly isTwice?: boolean;
   /** Gives up soon after the users' timeout, and not only at the load balancer's. */
@@ -80,21 +84,39 @@ export class Sampler {
 
   /** Throws a SampleError. */
   async take(trial: Trial = {}): Promise<Sample> {
+    const { waiting } = this.#deps;
     for (let tries = 1; ; tries++) {
       try {
         await this.#deps.untilServing();
-        if (!this.keepsUser || this.#last === undefined) this.#last = await this.#arrive(trial.at);
-        const { visit } = this.#last;
+        if (!this.keepsUser) this.forgetUser();
+        const user = this.#last || trial.at || trial.isNewUser || tries > 1 ? undefined : waiting.take(this.#step);
+        const { visit } = (this.#last ??= await this.#arrive(user, trial.at));
         const sample = await this.#sample(this.#last, trial);
+        // A session or a token may have ended while its user waited.
+        if (user && sample.attempts[0].failure !== null && !sample.calls.some(({ hasFault }) => hasFault)) {
+          throw new SampleError("its user could not continue");
+        }
         const refused = sample.verification?.isLoggedOut ? this.#step.verification
           : sample.attempts.at(-1)?.isLoggedOut || sample.rival?.isLoggedOut ? this.#step : undefined;
         if (refused === undefined || tries >= loginsMax) return sample;
         await this.#logIn(visit, refused, trial.at);
       } catch (error) {
         if (!(error instanceof SampleError) || tries === triesMax || this.#deps.ending.isOver) throw error;
+        waiting.clear();
+        this.forgetUser();
         await this.wait(2 ** tries * delayMsMin);
       }
     }
+  }
+
+  /** Leaves the user of the last sample, which must have ended in the usual way, to a later step. */
+  release(sample: Sample, { at = 0 }: Trial): void {
+    const [step, last] = [this.#step, this.#last];
+    const isPlain = at === 0 && (sample.rival ?? sample.verification) === undefined && lastOf(sample).failure === null;
+    if (last === undefined || this.keepsUser || !step.isInJourney || !isPlain) return;
+    const changes = [...last.changes, ...sample.calls.flatMap((seen) => seen.changes)];
+    this.#deps.waiting.add({ visit: last.visit, step, changes });
+    this.forgetUser();
   }
 
   /** The wait has many short parts, so it stretches when this machine is starved. */
@@ -112,10 +134,10 @@ export class Sampler {
     this.forgetUser();
   }
 
-  async #arrive(at = 0): Promise<Arrived> {
-    const { recorder } = this.#deps;
-    const { earlier } = this.#step;
-    const visit = this.#step.begin();
+  async #arrive(user: WaitingUser | undefined, at = 0): Promise<Arrived> {
+    const { recorder, waiting } = this.#deps;
+    const earlier = this.#step.earlier.slice(user === undefined ? 0 : this.#step.earlier.indexOf(user.step) + 1);
+    const visit = user?.visit ?? this.#step.begin();
     const watch = recorder.watch(earlier.map((step) => instanceOf(step, at)));
     try {
       for (const step of earlier) {
@@ -129,7 +151,9 @@ export class Sampler {
     const placeholders = await visit.reach(this.#step);
     const values = [...placeholders.keys()];
     const own = watch.calls.filter((seen) => !recorder.background.has(seen.signature) || carries(seen, values));
-    return { visit, placeholders, changes: own.flatMap(({ changes }) => changes) };
+    const changes = own.flatMap((seen) => seen.changes);
+    waiting.noteChanges(changes);
+    return { visit, placeholders, changes: [...user?.changes ?? [], ...changes] };
   }
 
   async #sample({ visit, changes, placeholders }: Arrived, trial: Trial): Promise<Sample> {
@@ -166,6 +190,7 @@ export class Sampler {
         : raced && [raced, ...await repeat(raced, at + 1)].at(-1);
       await watch.settle();
       const calls = watch.calls.filter(isOwn);
+      this.#deps.waiting.noteChanges(calls.flatMap((seen) => seen.changes));
       const isVerified = step.verification !== undefined && attempts.at(-1)?.failure === null && rival === undefined;
       const verification = isVerified ? await this.#send(visit, step.verification as Step, at) : undefined;
       const crash = findCrash();

@@ -5,6 +5,7 @@ import { Ending } from "@azimuth/harness/sleep.ts";
 import { referenceCount } from "../thresholds.ts";
 import { callFaults, type FaultName, type ServiceFault } from "./call-faults.ts";
 import { idOfFinding, type CallFindings } from "./call-findings.ts";
+import { compareItems } from "./compare-items.ts";
 import { judgeSample, type CallFinding } from "./judge-sample.ts";
 import { answerText, carries, lastOf, writesOf, type Sample, type Step } from "./sample.ts";
 import { SampleError, Sampler, type SamplerDeps, type Trial } from "./sampler.ts";
@@ -77,7 +78,9 @@ export class StepCheck {
     const doubtful = usual.targets.filter(({ example: { call, signature }, nth }) =>
       nth === 0 && (call.access === "write" || recorder.background.has(signature)));
     for (const target of doubtful) {
-      const { awaited, attempts } = await sampler.take({ target, fault: this.#delay() });
+      const sample = await sampler.take({ target, fault: this.#delay() });
+      const { awaited, attempts } = sample;
+      if (attempts.length === 1 && awaited.every(({ executed }) => executed <= 1)) sampler.release(sample, {});
       // A request that fails has waited until its own timeout.
       if (awaited.some(({ hasFault }) => hasFault) || attempts[0].failure !== null) continue;
       usual.targets = usual.targets.filter(({ id }) => id !== target.id);
@@ -85,7 +88,9 @@ export class StepCheck {
       recorder.noteBackground(target.example);
     }
     if (!this.step.isRead || this.writes || this.step.earlier.length === 0) return;
+    sampler.forgetUser();
     sampler.keepsUser = true;
+    await sampler.take();
     const again = await sampler.take();
     sampler.keepsUser = lastOf(again).failure === null && usual.targetsIn(again).length >= usual.targets.length;
   }
@@ -104,7 +109,11 @@ export class StepCheck {
     return target === undefined || this.step.instances.length < 3 ? [] : [{ name: "error", target, isCold: true }];
   }
 
-  /** Other steps have changed the data since the last samples. */
+  /** Other steps have changed the data. References that each took a whole journey stay until a result is unclear. */
+  resume(): void {
+    if (this.#sampler.keepsUser || !this.step.isInJourney) this.forgetReferences();
+  }
+
   forgetReferences(): void {
     this.#referencesByIsTwice.clear();
     this.#sampler.forgetUser();
@@ -123,6 +132,7 @@ export class StepCheck {
     for (let tries = 1; ; tries++) {
       const sample = await this.#sampler.take(trial);
       const last = lastOf(sample);
+      this.#sampler.release(sample, trial);
       if (last.failure === null) return sample;
       if (tries === triesMax) throw new SampleError(`it got ${answerText(last)} without a fault`);
       await this.#sampler.wait(tries * this.#sampler.responseMs + (last.status === 429 ? 1_000 : 0));
@@ -141,9 +151,11 @@ export class StepCheck {
     const isImpatient = name === "silence" || findings.has("unanswered-error");
     const trial = { fault: callFaults[name], target, isImpatient, at: isCold ? 1 : 0 };
     const sample = await this.#sampler.take(trial);
-    if (!sample.calls.some(({ hasFault }) => hasFault)) return "no effect";
     const suspected = judge(sample, []);
-    if (suspected.length === 0) return "judged";
+    if (suspected.length === 0) {
+      if (compareItems(before, sample) === undefined) this.#sampler.release(sample, trial);
+      return sample.calls.some(({ hasFault }) => hasFault) ? "judged" : "no effect";
+    }
     const recurring = (own: Sample, after: readonly Sample[]): readonly CallFinding[] => judge(own, after)
       .filter((finding) => suspected.some((other) => idOfFinding(other) === idOfFinding(finding)));
     const control = await this.#takeControl({ at: trial.at, isTwice });
@@ -160,8 +172,9 @@ export class StepCheck {
     if (recurring(sample, after).length === 0) return "unclear";
     const isKnown = suspected.every((finding) => findings.isConfirmed(step, finding));
     const second = isKnown ? sample
-      : await this.#sampler.take({ ...trial, isConfirming: true, at: isLasting || isCold ? 2 : 0 });
-    const later = isKnown || isLasting ? [] : await this.#takeSeveral(2, { isTwice });
+      : await this.#sampler.take({ ...trial, isConfirming: true, isNewUser: true, at: isLasting || isCold ? 2 : 0 });
+    const later = isKnown || isLasting ? []
+      : [await this.takeClean({ isTwice, isNewUser: true }), await this.takeClean({ isTwice })];
     const confirmed = recurring(second, [...after, ...later]);
     for (const finding of confirmed) {
       findings.add({ step, fault: name, finding, sample: second, normal: before.at(-1), isLasting });

@@ -57,7 +57,7 @@ export class TrafficSteps {
     const verify = location.isVerification ? request.verify : undefined;
     const step: Step = {
       route: name, label: verify ? `${requestName(verify)} (after ${name})` : name, earlier,
-      isRead: verify !== undefined || isReadingRequest(request),
+      isRead: verify !== undefined || isReadingRequest(request), isInJourney: !location.plan.isPlain && !verify,
       instances: this.#deps.instancesOf((verify ?? request).to), begin: () => this.#begin(),
     };
     this.#locationByStep.set(step, location);

@@ -89,3 +89,29 @@ test("a timed scenario is skipped if neither a route nor a worker makes a call t
   assert.deepEqual(await skippedFor(correct), ["stale-reads", "partial-batches"]);
   assert.deepEqual(await skippedFor({ ...correct, work: (own) => get(own, "a", false).then(() => own.sleep(500)) }), ["partial-batches"]);
 });
+
+test("the requests for a journey grow with its steps, and not with their square", async () => {
+  const requestsFor = async (length: number): Promise<number> => {
+    let requests = 0;
+    const { problems, untried } = await simulateCalls({
+      traffic: `journeys: [{ steps: ${JSON.stringify(Array.from({ length }, (_, at) => `PUT /${length - at}/{id}`))} }]`,
+      serve: (own, { route, id }) => (requests++, put(own, `${route} ${id}`).then(() => [200], () => [route === "1" ? 200 : 503])),
+    });
+    assert.deepEqual([problems.map(({ kind, routes }) => [kind, routes]), untried], [[["hidden-error", ["PUT /1/{id}"]]], []]);
+    return requests;
+  };
+  const [few, many] = [await requestsFor(3), await requestsFor(15)];
+  assert.ok(many <= 6 * few, `${many} against ${few}`);
+});
+
+test("a journey whose login ends that of the previous user has no problem", async () => {
+  let current = "";
+  const { problems, untried } = await simulateCalls({
+    traffic: 'journeys: [{ steps: ["PUT /login/{id}", "PUT /a/{id}"] }]',
+    async serve(own, { route, id }) {
+      if (route === "login") current = id;
+      return id === current ? put(own, `${route} ${id}`).then(() => [200]) : [403];
+    },
+  });
+  assert.deepEqual([problems, untried], [[], []]);
+});

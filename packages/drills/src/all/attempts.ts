@@ -17,7 +17,7 @@ export interface Attempt {
 export interface AttemptContext {
   /** The verdicts of all attempts of the run so far. */
   readonly all: readonly DrillVerdict[];
-  /** Whether a problem is accepted, or was listed by the run that is being checked again. */
+  /** Whether a problem is accepted, or was found by the scenario `calls` or by the run that is being rechecked. */
   isKnown(key: string): boolean;
 }
 

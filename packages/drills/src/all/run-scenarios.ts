@@ -32,8 +32,10 @@ export async function runScenarios(
   deps: ScenarioDeps, base: Drill & { readonly seed: number }, chosen: readonly Scenario[],
 ): Promise<readonly ScenarioResult[]> {
   const kept = new KeptService(deps.drillDeps);
-  const runner = new ScenarioRunner(deps, kept, base.seed);
   const results: ScenarioResult[] = [];
+  const isKnown = (key: string): boolean => deps.isKnown?.(key) === true ||
+    results.some(({ calls }) => calls?.problems.some((problem) => problem.key === key));
+  const runner = new ScenarioRunner({ ...deps, isKnown }, kept, base.seed);
   const losses: { readonly zone: string; readonly verdict: DrillVerdict }[] = [];
   let history: History | undefined;
   let stopReason: string | undefined;

@@ -65,18 +65,30 @@ class CallsCheck {
     await this.#prepare("Delaying the calls of", (check) => check.dropUnawaited());
     await this.#tryAll(this.#working.flatMap((check) => check.planCold().map((fault) => ({ check, fault }))));
     const unwritten = this.#working.filter((check) => !check.step.isRead && !check.writes && !check.writesIrregularly);
-    await this.#prepare("Looking for late writes of", async (check) => {
-      if (!unwritten.some(({ step }) => step === check.step || step.earlier.includes(check.step))) return;
-      for (const at of [0, 1, 1, 0]) {
-        this.#late.expect(check.step, await check.takeClean({ at }), check.learned[0] as Sample);
-      }
-    });
+    await this.#provokeLateWrites(unwritten);
     await this.#tryAll(rounds.flatMap((names) =>
       this.#working.flatMap((check) => check.plan(names).map((fault) => ({ check, fault })))));
     await sleep(clock, this.#late.lastAt + lateWriteMsMax - clock.now(), ending);
     const late = unwritten.flatMap(({ step, unawaited }) => this.#late.find(step, unawaited) ?? []);
     for (const occurrence of late) this.#findings.add(occurrence);
     return this.#result();
+  }
+
+  /** A step gets all its samples, and the steps before it those for comparison, only if a write follows its first. */
+  async #provokeLateWrites(unwritten: readonly StepCheck[]): Promise<void> {
+    const { clock, ending } = this.#deps;
+    const send = (steps: readonly Step[], positions: readonly number[]): Promise<void> =>
+      this.#prepare("Looking for late writes of", async (check) => {
+        for (const at of steps.includes(check.step) ? positions : []) {
+          const sample = await check.takeClean({ at, isNewUser: true, isLastStep: true });
+          this.#late.expect(check.step, sample, check.learned[0] as Sample);
+        }
+      });
+    const steps = unwritten.map(({ step }) => step);
+    await send(steps, [0]);
+    await sleep(clock, this.#late.lastAt + lateWriteMsMax - clock.now(), ending);
+    const followed = steps.filter((step) => this.#late.hasWrites(step));
+    await send(followed.flatMap((step) => [...step.earlier, step]), [1, 1, 0]);
   }
 
   get #working(): readonly StepCheck[] {

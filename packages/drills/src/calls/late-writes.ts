@@ -46,6 +46,10 @@ export class LateWrites {
     this.lastAt = this.#clock.now();
   }
 
+  hasWrites(step: Step): boolean {
+    return this.#awaitedByStep.get(step)?.some(({ writes }) => writes.length > 0) === true;
+  }
+
   /**
    * `unawaited` are the signatures of the calls whose delay did not delay the response. A write that also follows an
    * earlier step of the journey belongs to that step.

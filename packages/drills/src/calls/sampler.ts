@@ -32,6 +32,8 @@ export interface Trial {
   readonly isConfirming?: boolean;
   /** Takes a user who begins at the first step, and not a waiting one. */
   readonly isNewUser?: boolean;
+  /** Lets the user send no further step. */
+  readonly isLastStep?: boolean;
   /** Sends the request again at another instance, after its response. */
   readonly isTwice?: boolean;
   /** Gives up soon after the users' timeout, and not only at the load balancer's. */
@@ -110,10 +112,10 @@ export class Sampler {
   }
 
   /** Leaves the user of the last sample, which must have ended in the usual way, to a later step. */
-  release(sample: Sample, { at = 0 }: Trial): void {
+  release(sample: Sample, { at = 0, isLastStep }: Trial): void {
     const [step, last] = [this.#step, this.#last];
     const isPlain = at === 0 && (sample.rival ?? sample.verification) === undefined && lastOf(sample).failure === null;
-    if (last === undefined || this.keepsUser || !step.isInJourney || !isPlain) return;
+    if (last === undefined || this.keepsUser || !step.isInJourney || isLastStep || !isPlain) return;
     const changes = [...last.changes, ...sample.calls.flatMap((seen) => seen.changes)];
     this.#deps.waiting.add({ visit: last.visit, step, changes });
     this.forgetUser();

@@ -7,7 +7,7 @@ const rates = [4, 8, 15, rateDefault] as const;
 /** A cold service is slow, so it gets a low rate first. */
 const firstStep = 1;
 /** A rate that had to be left this often is no longer chosen. */
-const failuresMax = 3;
+const failuresMax = 2;
 
 export class RateChoice {
   #step = firstStep;

@@ -46,9 +46,12 @@ export function findProblems(
   const failed = verdict.assertions.filter(({ kind, result }) => result === "failed" && kind && kind !== "lost");
   // A service that has not recovered leaves its work undone too, which is then only a consequence.
   const isDown = failed.some(({ kind }) => kind === "userRecovery");
+  // A write that is applied again also replaces what was written in between.
+  const isReplaced = ({ kind, subject }: Diagnosis): boolean => kind === "lost-update" &&
+    verdict.findings.some(({ type, table }) => type === "applied twice" && subject.includes(table));
   return mergeByKey([
-    ...evidence.symptoms.filter(({ symptom: { level, type } }) => level === "error" &&
-      !(isDown && type === "never completed")).map((each) => ofSymptom(evidence, each)),
+    ...evidence.symptoms.filter(({ symptom: { level, type }, diagnosis }) => level === "error" &&
+      !(isDown && type === "never completed") && !isReplaced(diagnosis)).map((each) => ofSymptom(evidence, each)),
     ...groupFindings(verdict.findings).map(({ members }) => ofFindings(evidence, members)),
     ...failed.map((assertion) => ofAssertion(evidence, assertion)),
     ...verdict.assertions.filter(({ isCustom, result }) => isCustom && result === "failed").map(ofCustomAssertion),

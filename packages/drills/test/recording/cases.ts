@@ -41,6 +41,7 @@ export const caseByName: Readonly<Record<string, Case>> = {
   "early-marker": earlyMarker,
   "retry-loop": program("retry-loop", ["errors"], { requests: write, rate: 5, retries: 0 }),
 
+  "slow-backoff": program("slow-backoff", ["errors"], { requests: write }),
   "shop-three-flaws": shop("double-charge,hidden-error,stale-read", ["lost-responses", "errors", "access-denied", "stale-reads"], {
     rate: 20,
   }),

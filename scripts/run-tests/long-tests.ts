@@ -3,6 +3,9 @@
 // decides and not the recorded times, so that a run on a busy machine moves no file.
 
 export const longTests: readonly string[] = [
+  "packages/drills/test/all-scenarios.test.ts",
+  "packages/drills/test/busy-machine.test.ts",
+  "packages/drills/test/calls/calls.test.ts",
   "packages/drills/test/service-verdicts.test.ts",
   "packages/explore/test/advice.test.ts",
   "packages/explore/test/breadth.test.ts",

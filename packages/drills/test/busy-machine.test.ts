@@ -94,3 +94,8 @@ test("wrong data counts although its attempt was repeated", async () => {
     ["errors"], { rate: 15, callMsAt: (ms) => (ms > 6_000 && ms < 20_000 ? 2_500 : 5) });
   assert.deepEqual([kinds, all.scenarios[0]?.attempts?.map(({ verdict }) => verdict.outcome)], [["hidden-error"], ["failed", "passed"]]);
 });
+
+test("no fault begins while every request times out", async () => {
+  const { all } = await run(({ sleep }) => () => sleep(5_000).then(() => 200), ["errors"], { rate: 4 });
+  assert.deepEqual([all.outcome, all.scenarios[0]?.verdict?.faults], ["none", []]);
+});

@@ -262,3 +262,9 @@ test("a form's login is renewed with its cookie, and the CSRF token of the old s
   assert.deepEqual([await generate(5_000), active.size], [[], 2]);
   assert.ok(evidence.requests.length > 140);
 });
+
+test("users who fail are replaced at twice the usual rate, and not by a first step for each arrival", async () => {
+  const { generate, sent } = open(`rate: 20\n  ${journey(Array(10).fill("GET /a").join())}`, () => ({ status: 400 }));
+  await generate(10_000);
+  assert.equal(sent.length, 2 + 2 * 20);
+});

@@ -22,7 +22,7 @@ export interface WarmUpDeps {
 
 /** The measurements of a short time. */
 interface Sample {
-  /** The p75 of the requests that ended in it; undefined if none did. */
+  /** The p75 of the requests that ended in it; undefined if none did, and infinite if they timed out. */
   readonly latencyMs: number | undefined;
   /** The share of the time in which Azimuth delayed requests or calls. */
   readonly delayedPercent: number;
@@ -36,16 +36,18 @@ const settleMsMax = 30_000;
 const settledFactor = 1.5;
 /** A rate is too high if this many samples in a row show no room. Fewer may show only a garbage collection. */
 const samplesMax = 3;
+/** The queue of a cold start, or of a higher rate, gets this many samples to drain. */
+const drainSamplesMax = 6;
 /** A fault multiplies Azimuth's work, so the steady state may have hardly any delay. */
 const delayedPercentMax = 10;
 /** The rate is doubled only if less of the CPU time is in use. */
-const idleBusyPercentMax = 80;
+const idleBusyPercentMax = 65;
 
 /** Returns the latency at which the service has settled. `usualMs` is the result of its previous warm-up. */
 export async function warmUp(deps: WarmUpDeps, usualMs = 0): Promise<number> {
   const { choice, ending } = deps;
   let sample = await settle(deps, usualMs);
-  const settledMs = sample.latencyMs ?? usualMs;
+  const settledMs = Number.isFinite(sample.latencyMs) ? sample.latencyMs as number : usualMs;
   for (let crowded = 0; choice !== undefined && !ending.isOver; sample = await measure(deps)) {
     const hasRoom = !isMachineFull(sample, choice) && !isSlow(sample, settledMs);
     if (!hasRoom && ++crowded < samplesMax) continue;
@@ -62,7 +64,7 @@ export async function warmUp(deps: WarmUpDeps, usualMs = 0): Promise<number> {
   return sample.delayedPercent > delayedPercentMax ? usualMs : settledMs;
 }
 
-/** Returns the first sample whose latency is low, or has stopped falling. Meanwhile it relieves a full machine. */
+/** Returns the first sample whose latency is low, or has stopped falling. Meanwhile it relieves an overload. */
 async function settle(deps: WarmUpDeps, usualMs: number): Promise<Sample> {
   const { clock, choice, ending } = deps;
   const giveUpAt = clock.now() + settleMsMax;
@@ -73,8 +75,8 @@ async function settle(deps: WarmUpDeps, usualMs: number): Promise<Sample> {
       (latencyMs <= slowMs && previousMs <= settledFactor * latencyMs);
     if (hasSettled || clock.now() >= giveUpAt || ending.isOver) return sample;
     previousMs = sample.latencyMs ?? previousMs;
-    crowded = sample.delayedPercent > delayedPercentMax ? crowded + 1 : 0;
-    if (crowded % samplesMax === 0 && crowded > 0 && choice?.lower()) deps.setRate(choice.rate);
+    crowded = sample.delayedPercent > delayedPercentMax || sample.latencyMs === Infinity ? crowded + 1 : 0;
+    if (crowded % drainSamplesMax === 0 && crowded > 0 && choice?.lower()) deps.setRate(choice.rate);
   }
 }
 
@@ -84,7 +86,8 @@ async function measure({ clock, evidence, ending, readCpu }: WarmUpDeps): Promis
   await sleep(clock, sampleMs, ending);
   const slowCalls = findSlowCalls(evidence.calls.slice(calls));
   return {
-    latencyMs: percentileOf(evidence.requests.slice(requests).map(durationOf), 75),
+    latencyMs: percentileOf(evidence.requests.slice(requests)
+      .map((request) => (request.failure === "timeout" ? Infinity : durationOf(request))), 75),
     delayedPercent: new OwnDelay([...evidence.delays, ...slowCalls]).percentIn({ began, ended: evidence.now() }),
     busyPercent: busyPercentOf(cpu, readCpu()) ?? 0,
   };

@@ -18,7 +18,7 @@ import { retryMs, Verifier } from "@azimuth/zonal-service/traffic/verifier.ts";
 import { isCatalogFault, type Assertion } from "../drill.ts";
 import type { NoVerdict } from "../drill-verdict.ts";
 import type { LoggedFault } from "../fault-log.ts";
-import { routeWatchFactor } from "../thresholds.ts";
+import { routeWatchFactor, steadySlowCountMin } from "../thresholds.ts";
 import { findAbsentInstances } from "../users/absent-instances.ts";
 import type { ItemsRecord, RoutesInput } from "../users/checks/check-routes.ts";
 import { countedRequests, type ServiceRecord } from "../users/measure-users.ts";
@@ -189,7 +189,9 @@ export class ServiceRun {
     const elapsedMs = this.evidence.now() - this.#steadyAt;
     const requests = this.#withRoutes(this.evidence.requests.filter(({ began }) => began >= this.#steadyAt));
     const remainingMs = steadyMs + extensionMsMax - elapsedMs;
-    return remainingMs > 0 && lacksSamples(requests, elapsedMs, remainingMs);
+    // A scenario's steady state may be over before the first request to a service that hangs has timed out.
+    const isUnknown = this.#spec.kept !== undefined && requests.length < steadySlowCountMin;
+    return remainingMs > 0 && (isUnknown || lacksSamples(requests, elapsedMs, remainingMs));
   }
 
   /** Resolves when all instances serve again and users have been well for a while, or after `msMax`. */

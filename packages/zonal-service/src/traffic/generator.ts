@@ -30,6 +30,12 @@ interface Visit {
 const retryPauseMs = 250;
 /** A user who is asked to wait longer gives up. */
 const retryAfterMsMax = 60_000;
+/**
+ * New users take the place of those who fail or wait, but arrive at most this many times as often as usual. Otherwise
+ * a slow service would get only first steps, such as logins, which cost the most.
+ */
+const arrivalFactorMax = 2;
+const tokensMax = 20;
 
 export class Generator {
   readonly #deps: GeneratorDeps;
@@ -43,6 +49,8 @@ export class Generator {
   readonly #firstUsers = new Set<Journey>();
   readonly #pending = new Set<Promise<unknown>>();
   readonly #ending = new Ending();
+  /** A token bucket, from which a new user takes one token for each step. */
+  #tokens = tokensMax;
   /** No request is repeated meanwhile, because that would multiply the load on a service that is still slow. */
   isWarmingUp = false;
 
@@ -75,7 +83,8 @@ export class Generator {
 
   start(): void {
     this.#schedule.start(() => {
-      const visit = this.#waiting.shift() ?? this.#beginVisit();
+      this.#tokens = Math.min(tokensMax, this.#tokens + arrivalFactorMax);
+      const visit = this.#waiting.shift() ?? (this.#tokens > 0 ? this.#beginVisit() : undefined);
       if (visit === undefined) return;
       const pending: Promise<unknown> = this.#serve(visit).then((goesOn) => {
         this.#pending.delete(pending);
@@ -111,7 +120,9 @@ export class Generator {
     const exits = plan.steps.slice(0, -1).flatMap(({ request }, position) =>
       (request.verify !== undefined || !isReadingRequest(request) ? [position] : []));
     const exit = count % 2 === 1 ? exits[(count >> 1) % exits.length] : undefined;
-    return { journey, last: exit ?? plan.steps.length - 1 };
+    const last = exit ?? plan.steps.length - 1;
+    this.#tokens -= last + 1;
+    return { journey, last };
   }
 
   /** Sends one step, and waits for the pause after it. Returns whether the user goes on. */

@@ -139,7 +139,7 @@ function race({ sample, references, faulty, items, first }: Case): CallFinding |
     };
   return {
     cause, culprit,
-    ...(isDamaged ? describeItems(items, "the two requests make one after the other")
+    ...(isDamaged ? describeItems(items, "two consecutive requests make")
       : { text: "succeeded twice, although a second request is usually refused" }),
   };
 }

@@ -27,7 +27,7 @@ export const problemKinds = {
   "lost-request": ["wrong data", "Lost", "An acknowledged request is lost"],
   "duplicate": ["wrong data", "Twice", "A request is stored twice"],
   "applied-twice": ["wrong data", "Twice", "A repeated write is applied twice"],
-  "stale-check": ["wrong data", "Twice", "A check for uniqueness reads stale data"],
+  "stale-check": ["wrong data", "Twice", "A check for uniqueness misses another write"],
   "unguarded-write": ["wrong data", "Twice", "Two concurrent requests both pass a check"],
   "regional-conflict": ["wrong data", "Wrong", "Writes in two regions conflict"],
   "changed-item": ["wrong data", "Wrong", "A request stores other data than usual"],

@@ -11,6 +11,7 @@ import { assumptionText, sparedProgramsText, unusedText } from "../users/report/
 import { warningTexts } from "../users/report/users-wording.ts";
 import { countFlaky, describeLowRate, overloadAdvice } from "./attempts-wording.ts";
 import { checkedByCalls, coverageOf } from "./coverage.ts";
+import { causeOf } from "./list-problems.ts";
 import { gapOf, hasFailed, hasFailedByFault, openProblemsOf, type ScenarioResult } from "./scenario-result.ts";
 
 /** The result of all scenarios. It is also the JSON report, without the verdicts. */
@@ -91,7 +92,8 @@ function dataText({ users, findings, warnings, problems = [], tolerances = [] }:
 }
 
 function resultText(result: ScenarioResult): string {
-  const [first, ...others] = openProblemsOf(result).filter(({ key }) => !result.faultless?.includes(key));
+  const open = openProblemsOf(result).filter(({ key }) => !result.faultless?.includes(key));
+  const [first, ...others] = new Map(open.map((problem) => [causeOf(problem), problem])).values();
   const reason = first?.title ?? result.verdict?.assertions.find((each) => each.result === "failed")?.actual;
   return {
     passed: "passed", accepted: "passed, with accepted problems", known: "only problems that need no fault",

@@ -17,6 +17,8 @@ export interface Coverage {
   readonly exposed: number;
   /** The routes whose responses or stored data were compared. */
   readonly checked: readonly string[];
+  /** The number of routes that the scenario `calls` gave only some of their faults. */
+  readonly incomplete: number;
   /** The number of DynamoDB calls that the scenario `calls` gave a fault; null if it did not run. */
   readonly calls: number | null;
   /** A sentence for each thing that qualifies a pass. */
@@ -46,6 +48,7 @@ export function coverageOf(results: readonly Counted[]): Coverage {
   return {
     routes: routes.length, exposed: routes.filter((route) => exposed.has(route)).length,
     checked: routes.filter((route) => compared.has(route)),
+    incomplete: single?.routes.filter(({ calls, isComplete }) => calls > 0 && !isComplete).length ?? 0,
     calls: single?.routes.reduce((sum, { calls }) => sum + calls, 0) ?? null,
     gaps: [
       ...(hasNoCalls ? ["No DynamoDB call reached the cluster. If a program uses DynamoDB, it has another endpoint."]
@@ -76,8 +79,10 @@ export function passText(results: readonly Counted[]): string {
 }
 
 /** For example "Checked 18 of 20 routes and 41 calls." */
-export function coverageText({ routes, checked, calls }: Coverage): string {
+export function coverageText({ routes, checked, calls, incomplete }: Coverage): string {
+  const rest = incomplete === 0 ? ""
+    : ` ${incomplete} ${incomplete === 1 ? "route" : "routes"} got only some faults.`;
   const ofCalls = calls === null ? "" : ` and ${calls} ${calls === 1 ? "call" : "calls"}`;
   return routes === 0 ? "Checked no route."
-    : `Checked ${checked.length} of ${routes} ${routes === 1 ? "route" : "routes"}${ofCalls}.`;
+    : `Checked ${checked.length} of ${routes} ${routes === 1 ? "route" : "routes"}${ofCalls}.${rest}`;
 }

@@ -31,6 +31,6 @@ export function listProblems(
 }
 
 /** The problems of several routes have one cause if they are of the same kind and at the same line. */
-function causeOf({ key, kind, places: [place] }: DrillProblem): string {
+export function causeOf({ key, kind, places: [place] }: DrillProblem): string {
   return place?.site === undefined ? key : `${kind} ${lineText(place.site)} ${place.table}`;
 }

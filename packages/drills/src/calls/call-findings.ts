@@ -69,10 +69,10 @@ export class CallFindings {
       cause.kind === kind && cause.subject[0] === serviceNameOf(instance)).map(({ step }) => step.route)).size;
   }
 
-  isConfirmed(step: Step, finding: CallFinding): boolean {
+  /** Several routes may share a call, such as the read of a session, which then needs one confirmation. */
+  isConfirmed(finding: CallFinding): boolean {
     return this.#all.some((other) => idOfFinding(other.finding) === idOfFinding(finding) &&
-      (slowKinds.includes(finding.cause.kind) ||
-        (other.step === step && other.finding.culprit.signature === finding.culprit.signature)));
+      (slowKinds.includes(finding.cause.kind) || other.finding.culprit.signature === finding.culprit.signature));
   }
 
   get problems(): readonly DrillProblem[] {

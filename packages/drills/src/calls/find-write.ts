@@ -4,7 +4,7 @@ import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { lastOutcome } from "@azimuth/problems/calls/call.ts";
 import { causes, type Cause, type NamedCall } from "../problems/diagnoses.ts";
 import type { SeenCall } from "./call-recorder.ts";
-import type { ItemComparison } from "./compare-items.ts";
+import { changesOf, type ItemComparison } from "./compare-items.ts";
 import { writesOf, type Sample } from "./sample.ts";
 import { keysOf } from "./usual-calls.ts";
 
@@ -14,6 +14,8 @@ interface Damage {
   readonly references: readonly Sample[];
   readonly items: ItemComparison | undefined;
 }
+
+const roundingShare = 1e-6;
 
 /** Finds the write that has taken effect more often than usual. */
 export function repeatedWrite(
@@ -54,10 +56,12 @@ export function ownRejectionIn(calls: readonly SeenCall[]): SeenCall | undefined
   return applied && calls.find((seen) => lastOutcome(seen.call) === "rejected" && keysOf(seen) === keysOf(applied));
 }
 
-/** Whether the write has lowered a number, such as a balance or a stock. */
-export function takes({ changes }: SeenCall): boolean {
-  return changes.some(({ before = {}, after }) =>
-    Object.entries(before).some(([name, { N }]) => Number(after?.[name]?.N) < Number(N)));
+/** Whether the request has lowered numbers, such as a balance or a stock, by more than usual in the end. */
+export function hasTakenMore({ sample, references }: Damage): boolean {
+  const takenBy = (own: Sample): number => changesOf(own).flatMap(({ before = {}, after }) =>
+    Object.entries(before).map(([name, { N }]) => Number(N) - Number(after?.[name]?.N)))
+    .filter((amount) => amount > 0).reduce((sum, amount) => sum + amount, 0);
+  return references.every((each) => takenBy(sample) > (1 + roundingShare) * takenBy(each));
 }
 
 export function named({ call: { operation, tableNames, request } }: SeenCall): NamedCall {

@@ -14,7 +14,7 @@ import type { FaultName } from "./call-faults.ts";
 import type { SeenCall } from "./call-recorder.ts";
 import { changesOf, compareItems, type ItemComparison } from "./compare-items.ts";
 import { compareResponses } from "./compare-responses.ts";
-import { named, ownRejectionIn, repeatedWrite, takes, writerOf } from "./find-write.ts";
+import { hasTakenMore, named, ownRejectionIn, repeatedWrite, writerOf } from "./find-write.ts";
 import { answerText, isAcknowledged, isRefusal, lastOf, writesOf, type Answer, type Sample } from "./sample.ts";
 
 export interface Comparison {
@@ -216,7 +216,7 @@ function afterRepetition(each: Case): CallFinding | undefined {
   }
   if (last.isIdempotent === true) return { ...repeated(symptom), ...twice, isWarning: !items.isInAmount };
   // Only an idempotent request promises that its user may repeat it. No request may take an amount and then fail.
-  return twice.culprit !== faulty && faulty.call.access === "write" && each.fault === "error" && takes(twice.culprit)
+  return twice.culprit !== faulty && faulty.call.access === "write" && each.fault === "error" && hasTakenMore(each)
     ? { ...repeated(symptom), cause: causes.partialRequest(route), culprit: twice.culprit }
     : { ...repeated(symptom), ...twice, isWarning: true };
 }

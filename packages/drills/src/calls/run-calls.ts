@@ -37,7 +37,9 @@ export interface CallsOptions {
   watch?(message: string): void;
 }
 
-const limitMsDefault = 300_000;
+/** The default time limit has this much for each step, but at least `limitMsMin`. */
+const stepLimitMs = 30_000;
+const limitMsMin = 300_000;
 const pollMs = 100;
 
 export class CallsRun {
@@ -115,7 +117,7 @@ export class CallsRun {
 
   async #check(): Promise<CheckedCalls> {
     const [{ clock }, kept, service] = [this.#deps, this.#kept, this.#service];
-    const { limitMs = limitMsDefault, routes } = this.#options;
+    const { routes } = this.#options;
     const traffic = this.#drill.traffic as GeneratedTraffic;
     const recorder = this.#openRecorder();
     const { environment } = await this.#start(recorder);
@@ -141,6 +143,7 @@ export class CallsRun {
     const steps = new TrafficSteps({ clock, player, instancesOf }).steps
       .filter(({ route }) => routes?.includes(route) ?? true);
     const used = new Set(steps.flatMap(({ instances }) => instances));
+    const { limitMs = Math.max(limitMsMin, stepLimitMs * steps.length) } = this.#options;
     const checked = await checkCalls({
       clock, recorder, limitMs, ending: this.#ending, timeoutMs: traffic.timeoutMs, ignore: this.#drill.ignore ?? [],
       report: this.#report, instances: () => this.#deployment?.instances() ?? [],

@@ -170,7 +170,7 @@ export class StepCheck {
       return "unclear";
     }
     if (recurring(sample, after).length === 0) return "unclear";
-    const isKnown = suspected.every((finding) => findings.isConfirmed(step, finding));
+    const isKnown = suspected.every((finding) => findings.isConfirmed(finding));
     const second = isKnown ? sample
       : await this.#sampler.take({ ...trial, isConfirming: true, isNewUser: true, at: isLasting || isCold ? 2 : 0 });
     const later = isKnown || isLasting ? []

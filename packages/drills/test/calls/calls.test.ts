@@ -5,6 +5,7 @@ import { allHtml } from "../../src/all/all-html.ts";
 import { allJunit } from "../../src/all/all-reports.ts";
 import { stateOf } from "../../src/all/all-wording.ts";
 import { findMissingCall, runCallsScenario } from "../../src/all/calls-scenario.ts";
+import { coverageOf, coverageText } from "../../src/all/coverage.ts";
 import { judgeRecheck, scenariosToRecheck } from "../../src/all/recheck.ts";
 import { scenarios } from "../../src/all/scenarios.ts";
 import { allOf } from "../all-result.ts";
@@ -55,6 +56,7 @@ test("a difference that a second run does not show is no problem", async () => {
 test("the time limit names what it has left untried, and a route that never works gives no verdict", async () => {
   const late = await runScenario({ ...correct, traffic: "requests: [GET /a, GET /b]", limitMs: 2_500 });
   assert.match(late.calls?.untried.join() ?? "", /GET \/b and GET \/a with silence and throttling: the time limit of 2.5 s/);
+  assert.equal(coverageText(coverageOf([late])), "Checked 2 of 2 routes and 2 calls. 2 routes got only some faults.");
   assert.equal(stateOf(await runScenario({ ...correct, limitMs: 1 })), "none");
   const broken = await runScenario({ traffic: read, serve: async () => [403] });
   assert.match(broken.calls?.gap?.message ?? "", /GET \/a with any fault: it got HTTP 403 without a fault/);

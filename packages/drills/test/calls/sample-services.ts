@@ -75,6 +75,11 @@ export const samples: Readonly<Record<string, Sample>> = {
     put(own, (await own.db("UpdateItem", { ...increment("a"), ReturnValues: "UPDATED_NEW" }))["Attributes"].n.N).then(ok)],
   "a transfer in two writes": [["partial-request"], post, async (own) =>
     (await transact(own, { Update: increment("a", -5) }), transact(own, { Update: increment("b", 5) }).then(ok))],
+  "a reservation that is undone after an error": [[], post, async (own, { id }) => {
+    const change = (by: number) => transact(own, { Update: increment("a", by) }, { Update: increment("changes") });
+    await change(-5);
+    return put(own, id).then(ok, () => change(5).then(() => [503]));
+  }],
   "a random key, with calls before and after it": [["duplicate"], write, async (own, { id }) =>
     (await get(own, "a"), await put(own, own.newId(), { of: { S: id } }), await get(own, "b"), put(own, id).then(ok))],
   "a condition that its own retry fails": [["own-condition"], post, (own, { id }) => put(own, id, {}, isNew).then(ok, ifRejected(409))],

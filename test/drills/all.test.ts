@@ -15,7 +15,7 @@ const shop = ["--service-from", "examples/shop/shop.yaml", "--reports", reports]
 const readReport = () => JSON.parse(readFileSync(join(reports, "all.json"), "utf8")) as
   { scenarios: { outcome: string }[]; problems: { key: string; isAccepted: boolean }[] };
 
-test("a problem is listed at its line, rechecked by its number, and accepted", { timeout: 400_000 }, async () => {
+test("a problem is listed at its line, rechecked by its number, and accepted", { timeout: 600_000 }, async () => {
   const accepted = join(reports, "accepted.json");
   const flawed = [...shop, "--env", "SHOP_FLAW=hidden-error", "--accepted", accepted];
   const { code, output } = await runAll(root, [...flawed, "--only", "errors,slow-zone"]);

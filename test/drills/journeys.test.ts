@@ -37,7 +37,10 @@ steady: 3s
 steps: [{ fault: responses, effect: AccessDeniedException, percent: 25, for: 8s }]
 recovery: 2s
 assertions: [findings: 0, lost: 0]`);
-  const { code, output, verdict } = await runWithDrill(`${role}.yaml`, folder, ["--in-memory", "--single-process"]);
+  const run = () => runWithDrill(`${role}.yaml`, folder, ["--in-memory", "--single-process"]);
+  const first = await run();
+  // A drill that has no verdict because of the machine shows nothing about the service, so it is run once more.
+  const { code, output, verdict } = first.verdict?.limitedBy === "machine" ? await run() : first;
   const users = verdict?.users ?? assert.fail(output);
   for (const name of readdirSync(join(folder, "drill-reports"))) {
     const bytes = readFileSync(join(folder, "drill-reports", name));

@@ -122,6 +122,8 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
   const checks = verdicts.flatMap(({ users }) => users?.checks ?? []);
   const covered = checkedByCalls(scenarios);
   const omitted = verdicts[0]?.drill.omittedAssertions?.map((name) => `\`${name}\``) ?? [];
+  const withoutCalls = verdicts.length > 0 ? [] : scenarios.flatMap(({ calls }) => calls?.routes ?? [])
+    .flatMap(({ route, exception }) => (exception === "no calls" ? route : []));
   const inAll = (list: "spared" | "unused"): readonly string[] => verdicts[0]?.users?.[list]
     ?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];
   return [
@@ -130,6 +132,7 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
       : `${own.length > 1 ? `${own.length} scenarios were` : `"${own[0]?.title}" was`} not tested: ${reason}.`)),
     ...(verdicts.length > 0 && covered.length === 0 && checks.every(({ subject }) => subject !== "items")
       ? ["No stored item was traced to its request, so a request that is applied twice may go unnoticed."] : []),
+    ...about(withoutCalls, (names) => `No request to ${names} waits for a DynamoDB call.`),
     ...describeLowRate({ scenarios }),
     ...scenarios.flatMap(({ calls }) => calls?.untried ?? []),
     ...scenarios.filter(hasFailedByFault).flatMap(({ title, verdict }) =>

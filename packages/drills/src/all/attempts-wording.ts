@@ -26,7 +26,7 @@ export function hasChosenRate(drill: Drill | undefined): boolean {
 }
 
 export function overloadAdvice(drill: Drill | undefined): string {
-  return hasChosenRate(drill) ? "Stop other programs, or put fewer services in the zones."
+  return drill === undefined || hasChosenRate(drill) ? "Stop other programs, or put fewer services in the zones."
     : rateOf(drill) === undefined ? "Send less traffic, or stop other programs."
     : `The given rate of ${rateOf(drill)} requests/s was kept. Give none, and Azimuth fits it to the machine.`;
 }

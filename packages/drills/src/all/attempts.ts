@@ -24,7 +24,7 @@ export interface AttemptContext {
 /** A service shows these kinds only by being late. */
 const timingKinds: readonly string[] = [
   "unfinished-work", "absent-instance", "retry-storm", "single-instance", "early-health", "capacity", "slow-removal",
-  "failed-calls", "unexplained", "hang",
+  "failed-calls", "unexplained", "unanswered-error", "hang",
 ] satisfies Diagnosis["kind"][];
 
 export function findRepeatReason(verdict: DrillVerdict, context: AttemptContext): RepeatReason | undefined {
@@ -53,7 +53,8 @@ export function wasOverloaded({ limitedBy, gap }: DrillVerdict): boolean {
 }
 
 function counts({ key, kind, severity }: DrillProblem, verdict: DrillVerdict, context: AttemptContext): boolean {
-  if (severity === "wrong data") return true;
+  // The user's own assertion may expect work that a slow machine has not finished.
+  if (severity === "wrong data" && kind !== "assertion") return true;
   if (wasOverloaded(verdict)) return false;
   return !timingKinds.includes(kind) || context.isKnown(key) || context.all.some((other) =>
     other !== verdict && !wasOverloaded(other) && other.problems?.some((each) => each.key === key));

@@ -3,6 +3,7 @@ import { hasInstances, isGenerated } from "@azimuth/zonal-service/spec.ts";
 import type { CallsResult } from "../calls/calls-result.ts";
 import type { Drill } from "../drill.ts";
 import { hasVerification } from "../service/service-drill.ts";
+import { starvedStartSecondsMin } from "../thresholds.ts";
 import { isIgnored, type ResultContext, type ScenarioResult } from "./scenario-result.ts";
 import { callsScenario, callsTitle, type Scenario } from "./scenarios.ts";
 
@@ -10,13 +11,15 @@ interface CallsContext extends Pick<ResultContext, "isAccepted"> {
   /** A clause if no further scenario runs. */
   readonly skipped: string | undefined;
   run(): Promise<CallsResult>;
+  stopService?(): Promise<void>;
+  isInterrupted?(): boolean;
 }
 
 export async function runCallsScenario(drill: Drill, context: CallsContext): Promise<ScenarioResult> {
   const named = { only: callsScenario.name, title: callsTitle };
   const untested = context.skipped ?? findUnsupported(drill);
   if (untested !== undefined) return { ...named, untested };
-  const calls = await context.run();
+  const calls = await runUpToTwice(context);
   const isEmpty = calls.runs === 0 && calls.problems.length === 0 && calls.gap === undefined;
   return {
     ...named, calls, untested: isEmpty ? "no request waits for a DynamoDB call" : undefined,

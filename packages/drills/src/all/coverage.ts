@@ -1,7 +1,7 @@
 // Counts the routes and calls that a run of `azimuth drill all` has checked, and names what a pass leaves open.
 import type { CallsResult } from "../calls/calls-result.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
-import { about, describeOpenChecks, describeRefusedRoutes } from "../report/open-checks.ts";
+import { about, describeOpenChecks, describeRefusedRoutes, refusedText } from "../report/open-checks.ts";
 import { checkedShareMin } from "../thresholds.ts";
 
 /** What the count needs of a scenario's result. */
@@ -33,17 +33,18 @@ export function coverageOf(results: readonly Counted[]): Coverage {
   const single = results.find(({ calls }) => calls !== undefined)?.calls;
   const having = (state: string) => new Set(all.flatMap((each) => (each.state === state ? each.route : [])));
   const [ignored, refused] = [having("ignored"), having("refused")];
-  const routes =
-    [...new Set([...all, ...single?.routes ?? []].map(({ route }) => route))].filter((route) => !ignored.has(route));
+  const counted = single?.routes.filter(({ exception }) => exception === undefined || exception === "redirected") ?? [];
+  const redirected = verdicts.length > 0 ? [] : counted.flatMap(({ route, exception }) => (exception ? route : []));
+  const routes = [...new Set([...all, ...counted].map(({ route }) => route))].filter((route) => !ignored.has(route));
   const compared = new Set([
     ...checkedByCalls(results), ...[...Map.groupBy(timed, ({ route }) => route)].flatMap(([route, own]) =>
       (2 * own.filter(({ state }) => state === "checked").length >= own.length ? route : [])),
   ]);
   const exposed = new Set([
     ...compared, ...having("checked"), ...having("exposed"),
-    ...single?.routes.flatMap(({ route, calls }) => (calls > 0 ? route : [])) ?? [],
+    ...counted.flatMap(({ route, calls, exception }) => (calls > 0 && !exception ? route : [])),
   ]);
-  const missed = routes.filter((route) => !exposed.has(route) && !refused.has(route));
+  const missed = routes.filter((route) => !exposed.has(route) && !refused.has(route) && !redirected.includes(route));
   const hasNoCalls = verdicts.length > 0 && verdicts.every(({ stats }) => stats.calls === 0);
   return {
     routes: routes.length, exposed: routes.filter((route) => exposed.has(route)).length,
@@ -54,13 +55,13 @@ export function coverageOf(results: readonly Counted[]): Coverage {
       ...(hasNoCalls ? ["No DynamoDB call reached the cluster. If a program uses DynamoDB, it has another endpoint."]
         : []),
       ...describeRefusedRoutes(verdicts), ...about(missed, (names) => `No fault met a request to ${names}.`),
-      ...describeOpenChecks(verdicts),
+      ...about(redirected, refusedText), ...describeOpenChecks(verdicts),
     ],
   };
 }
 
 export function checkedByCalls(results: readonly Counted[]): readonly string[] {
-  return results.flatMap(({ calls }) => calls?.routes ?? [])
+  return results.flatMap(({ calls }) => calls?.routes ?? []).filter(({ exception }) => exception === undefined)
     .filter((each) => (each.writes ? each.hasComparedItems : each.hasComparedResponses)).map(({ route }) => route);
 }
 

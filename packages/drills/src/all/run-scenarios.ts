@@ -6,10 +6,9 @@ import type { Drill } from "../drill.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { RunningDrill } from "../run-drill.ts";
 import { KeptService } from "../service/kept-service.ts";
-import { starvedStartSecondsMin } from "../thresholds.ts";
 import type { History } from "../verdict/history.ts";
 import { wasOverloaded } from "./attempts.ts";
-import { findMissingCall, runCallsScenario } from "./calls-scenario.ts";
+import { findMissingCall, hasFailedStart, mayLackTime, runCallsScenario } from "./calls-scenario.ts";
 import { resultOf, type ResultContext, type ScenarioResult } from "./scenario-result.ts";
 import { describeDamage, ScenarioRunner, type RunnerDeps } from "./scenario-runner.ts";
 import { callsScenario, chooseZone, drillOf, type Scenario } from "./scenarios.ts";
@@ -44,13 +43,14 @@ export async function runScenarios(
       if (scenario === callsScenario) {
         const result = await runCallsScenario(base, {
           isAccepted: deps.isAccepted, skipped: deps.isInterrupted() ? "the run was stopped" : stopReason,
-          run: () => deps.runCalls(kept, runner.prepare(base), position),
+          run: () => deps.runCalls(kept, runner.prepare(base), position), stopService: () => kept.stop(),
+          isInterrupted: deps.isInterrupted,
         });
         results.push(result);
         deps.onResult(result, undefined, kept);
-        if (result.calls?.gap === undefined || result.calls.routes.length > 0) continue;
+        if (result.calls === undefined || !hasFailedStart(result.calls)) continue;
         // After a slow start, the next scenario shows whether the service or the machine is at fault.
-        if (result.calls.durationMs < 1_000 * starvedStartSecondsMin) stopReason = notWorking;
+        if (!mayLackTime(result.calls)) stopReason = notWorking;
         await kept.stop();
         continue;
       }

@@ -1,6 +1,7 @@
 // The result of one scenario of `azimuth drill all`, and what it means once the accepted problems are set aside.
 import type { CallsResult } from "../calls/calls-result.ts";
 import type { DrillVerdict, NoVerdict } from "../drill-verdict.ts";
+import { ignoresRoute } from "../findings/finding.ts";
 import type { DrillProblem } from "../problems/drill-problem.ts";
 import type { Attempt } from "./attempts.ts";
 import { coverageOf, isVacuous } from "./coverage.ts";
@@ -35,9 +36,12 @@ export function resultOf(
 ): ScenarioResult {
   const { outcome, faults, problems = [] } = verdict;
   const isUntouched = outcome !== "none" && faults.every(({ touched }) => touched === 0);
+  const missing = isUntouched ? "the fault affected no request" : verdict.missingEvidence;
+  const hasFailedEarlier =
+    outcome === "failed" && named.attempts?.slice(0, -1).some((each) => each.verdict.problems?.[0]);
   const keysOf = (select: (problem: DrillProblem) => boolean) => problems.filter(select).map(({ key }) => key);
   return {
-    ...named, verdict, untested: isUntouched ? "the fault affected no request" : verdict.missingEvidence,
+    ...named, verdict, untested: hasFailedEarlier ? undefined : missing,
     accepted: keysOf((problem) => isAccepted?.(problem.key) === true || isIgnored(problem, verdict)),
     faultless: keysOf(({ key, needsNoFault }) => needsNoFault || earlier.some((each) => each.faultless?.includes(key))),
   };
@@ -47,8 +51,7 @@ export function resultOf(
 export function isIgnored(
   { severity, routes }: DrillProblem, { drill: { ignore = [] } }: Pick<DrillVerdict, "drill">,
 ): boolean {
-  return severity === "waiting" && routes.length > 0 && routes.every((route) =>
-    ignore.some((rule) => rule.route === route && (rule.type ?? rule.table ?? rule.attribute) === undefined));
+  return severity === "waiting" && routes.length > 0 && routes.every((route) => ignoresRoute(ignore, route));
 }
 
 export function problemsOf({ verdict, calls }: ScenarioResult): readonly DrillProblem[] {

@@ -24,7 +24,9 @@ export interface CheckedRoute {
   readonly route: string;
   /** The number of its calls that got a fault, with those of its `verify`. */
   readonly calls: number;
-  /** Whether it writes before it responds. */
+  /** Present if it is ignored, only ever got a redirect that it does not expect, or reads without a call. */
+  readonly exception?: "ignored" | "redirected" | "no calls";
+  /** Whether it writes, before or after its response. */
   readonly writes: boolean;
   readonly hasComparedResponses: boolean;
   readonly hasComparedItems: boolean;

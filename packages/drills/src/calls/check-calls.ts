@@ -2,8 +2,9 @@
 // says what it has left untried.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
+import { ServiceError } from "@azimuth/zonal-service/spec.ts";
 import { listText } from "../compare/comparison.ts";
-import type { IgnoreRule } from "../findings/finding.ts";
+import { ignoresRoute, type IgnoreRule } from "../findings/finding.ts";
 import { lateWriteMsMax } from "../thresholds.ts";
 import { rounds } from "./call-faults.ts";
 import { CallFindings, callText } from "./call-findings.ts";
@@ -58,8 +59,23 @@ class CallsCheck {
   }
 
   async run(): Promise<CheckedCalls> {
+    try {
+      await this.#checkAll();
+      return this.#result();
+    } catch (error) {
+      // A restart has failed. What was found before it stands.
+      if (!(error instanceof ServiceError)) throw error;
+      return { ...this.#result(), gap: { message: error.message } };
+    }
+  }
+
+  async #checkAll(): Promise<void> {
     const { clock, ending } = this.#deps;
-    await this.#prepare("Sending", (check) => check.warmUp());
+    // A request may need what a later one stores.
+    const early: StepCheck[] = [];
+    await this.#prepare("Sending", (check) =>
+      check.warmUp().catch(reasonOf).then((reason) => void (reason && early.push(check))));
+    await this.#prepare("Sending", async (check) => (early.includes(check) ? check.warmUp() : undefined));
     await this.#prepare("Learning the calls of", (check) => check.learn());
     await sleep(clock, idleMs, ending);
     await this.#prepare("Delaying the calls of", (check) => check.dropUnawaited());
@@ -71,7 +87,6 @@ class CallsCheck {
     await sleep(clock, this.#late.lastAt + lateWriteMsMax - clock.now(), ending);
     const late = unwritten.flatMap(({ step, unawaited }) => this.#late.find(step, unawaited) ?? []);
     for (const occurrence of late) this.#findings.add(occurrence);
-    return this.#result();
   }
 
   /** A step gets all its samples, and the steps before it those for comparison, only if a write follows its first. */
@@ -140,6 +155,7 @@ class CallsCheck {
     const result = await check.try(fault);
     if (result === "judged") this.#judged.push({ check, target: fault.target });
     if (result === "unclear") return "the results differed from one run to the next";
+    if (result === "no response") return "the request got no response, perhaps because its SDK was still retrying";
     const mayMiss = fault.isCold || fault.name === "stale-read" || fault.name === "short-page";
     return result === "no effect" && !mayMiss ? "the request did not make the call again" : undefined;
   }
@@ -160,7 +176,8 @@ class CallsCheck {
     const untried = [...Map.groupBy(this.#untried, ({ reason }) => reason)].map(([reason, own]) => ({
       // A verification may need a worker's time, and the timed scenarios give it that.
       isGap: own.some(({ check, fault }) => check.step.label === check.step.route &&
-        /^(any fault|error)$/.test(fault) && (this.#reasonByDropped.has(check) || reason === this.#stopReason)),
+        !ignoresRoute(this.#deps.ignore, check.step.route) &&
+        (this.#reasonByDropped.has(check) || (fault === "error" && reason === this.#stopReason))),
       text: `The scenario \`calls\` did not check ${namesText(own.map(({ check }) => check.step.label))} with ` +
         `${namesText(own.map(({ fault }) => fault))}: ${reason}.`,
     }));
@@ -177,13 +194,25 @@ class CallsCheck {
     const judged = this.#judged.filter(({ check }) => checks.includes(check));
     const compared = judged.map(({ check }) => check)
       .filter(({ step, learned }) => step.label === route && learned.map(lastOf).every(isAcknowledged));
+    const first = checks[0] as StepCheck;
+    const exception = this.#exceptionOf(first);
     return {
-      route, calls: new Set(judged.map(({ target }) => target)).size,
-      writes: checks.some((check) => check.writes || check.writesIrregularly),
+      ...(exception && { exception }), route, calls: new Set(judged.map(({ target }) => target)).size,
+      writes: checks.some((each) => each.writes || each.writesIrregularly) || this.#late.hasWrites(first.step) ||
+        first.learned.some((sample) => lastOf(sample).status === 202),
       hasComparedResponses: compared.some(({ learned }) => learned.every((each) => !lastOf(each).isCut)),
       hasComparedItems: compared.some(({ writes, learned }) => writes && learned.every(hasKnownChanges)),
       isComplete: this.#untried.every(({ check }) => !checks.includes(check)),
     };
+  }
+
+  #exceptionOf(check: StepCheck): CheckedRoute["exception"] {
+    const { step, learned, writes, hasCalls } = check;
+    if (ignoresRoute(this.#deps.ignore, step.route)) return "ignored";
+    if (this.#reasonByDropped.has(check)) return undefined;
+    const isRedirected = learned.map(lastOf).every(({ status }) => status >= 300 && status !== 304);
+    if (isRedirected && !writes && !step.hasExpectedStatus) return "redirected";
+    return step.isRead && !hasCalls ? "no calls" : undefined;
   }
 }
 

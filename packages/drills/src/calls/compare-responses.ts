@@ -1,6 +1,6 @@
 // Compares a whole response with those that the same step got without a fault: the target of a redirect, each member
 // of JSON, and each element of a page.
-import { shortened } from "@azimuth/harness/data/item.ts";
+import { digest, shortened } from "@azimuth/harness/data/item.ts";
 import { OutputModel } from "@azimuth/problems/compare/output-model.ts";
 import { withoutGenerated } from "@azimuth/problems/compare/value-forms.ts";
 import { factsOf, generalized, type FactOptions } from "@azimuth/zonal-service/traffic/facts.ts";
@@ -55,6 +55,6 @@ function comparePages(references: readonly Sample[], sample: Sample): readonly D
 function optionsOf(sample: Sample): FactOptions {
   return {
     placeholderByValue: sample.placeholders, now: lastOf(sample).ended,
-    conceal: (text, name) => (isCredentialName(name) ? "{token}" : text),
+    conceal: (text, name) => (isCredentialName(name) && text !== "" ? `#${digest(text, 8)}` : text),
   };
 }

@@ -7,6 +7,7 @@ import { checkerName } from "@azimuth/operator/request-record.ts";
 import { jsonResponse } from "@azimuth/problems/calls/responses.ts";
 import type { Deployment } from "@azimuth/zonal-service/deployment.ts";
 import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
+import { MachineWatch } from "@azimuth/zonal-service/machine-load.ts";
 import { placePrograms, programOf } from "@azimuth/zonal-service/programs.ts";
 import type { GeneratedTraffic, ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import type { SendRequest } from "@azimuth/zonal-service/traffic/exchange.ts";
@@ -23,6 +24,7 @@ import { describeError, describeStart, rejectCommand } from "../run-drill.ts";
 import type { KeptService } from "../service/kept-service.ts";
 import { liveReportOf, type LiveReport } from "../service/live-report.ts";
 import { addVariables } from "../service/service-run.ts";
+import { stalledPercentMax } from "../thresholds.ts";
 import { CallRecorder } from "./call-recorder.ts";
 import type { CallsResult } from "./calls-result.ts";
 import { checkCalls, type CheckedCalls } from "./check-calls.ts";
@@ -83,6 +85,7 @@ export class CallsRun {
   async #run(): Promise<CallsResult> {
     const { clock } = this.#deps;
     const began = clock.now();
+    const machine = new MachineWatch(clock, () => ({ busyMs: 0, totalMs: 0 }), () => {});
     let checked: CheckedCalls;
     try {
       await this.#prepare();
@@ -92,9 +95,11 @@ export class CallsRun {
       if (message === undefined) throw error;
       checked = { runs: 0, routes: [], problems: [], warnings: [], untried: [], gap: { message } };
     } finally {
+      machine.stop();
       await this.#deployment?.close();
       this.#deployment = undefined;
     }
+    checked = withOverload(checked, machine.read().stalledPercent);
     const stopped = this.#ending.isOver && { gap: { message: "The drill was stopped early." } };
     const result = { ...checked, ...stopped, seed: this.#drill.seed ?? 0, durationMs: clock.now() - began };
     return concealed(result, this.#kept.secrets);
@@ -203,4 +208,14 @@ export class CallsRun {
     }
     for (const name of instances) if (!this.#isServing(name)) instances.delete(name);
   }
+}
+
+/** On an overloaded machine only wrong data counts, and a route that has not worked is not the service's fault. */
+function withOverload(checked: CheckedCalls, stalledPercent: number): CheckedCalls {
+  const { problems = [], doubtful = [] } =
+    Object.groupBy(checked.problems, ({ severity }) => (severity === "wrong data" ? "problems" : "doubtful"));
+  const open = [checked.gap?.message ?? [], doubtful.map(({ title }) => `"${title}" was not counted.`)].flat();
+  if (stalledPercent <= stalledPercentMax || open.length === 0) return checked;
+  const message = `The machine was overloaded: Azimuth was stalled for ${Math.round(stalledPercent)}% of the time.`;
+  return { ...checked, problems, gap: { message: [message, ...open].join(" "), limitedBy: "machine" } };
 }

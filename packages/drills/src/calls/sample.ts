@@ -11,6 +11,8 @@ export interface Step {
   /** The words for it in a report. They differ from the route for a verification. */
   readonly label: string;
   readonly isRead: boolean;
+  /** Whether the traffic states its status or its redirect. */
+  readonly hasExpectedStatus: boolean;
   /** Whether it is a step of a journey, whose user keeps values and cookies for the next. */
   readonly isInJourney: boolean;
   /** The instances that can get it. */

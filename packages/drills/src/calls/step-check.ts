@@ -25,7 +25,7 @@ export interface PlannedFault {
 }
 
 /** "unclear" is a difference that did not recur. "no effect" is a fault that met no call, or changed nothing. */
-export type TrialResult = "judged" | "unclear" | "no effect";
+export type TrialResult = "judged" | "unclear" | "no effect" | "no response";
 
 const triesMax = 3;
 
@@ -47,6 +47,10 @@ export class StepCheck {
     this.#sampler = new Sampler(deps, step);
   }
 
+  get hasCalls(): boolean {
+    return this.#usual.targets.length > 0;
+  }
+
   get writes(): boolean {
     return this.#usual.targets.some(({ example }) => example.call.access === "write");
   }
@@ -62,8 +66,7 @@ export class StepCheck {
     const { verification } = this.step;
     // The verification has its own first sample, which must find its caches empty.
     this.step.verification = undefined;
-    this.#first = await this.takeClean();
-    this.step.verification = verification;
+    this.#first = await this.takeClean().finally(() => (this.step.verification = verification));
   }
 
   async learn(): Promise<void> {
@@ -153,6 +156,7 @@ export class StepCheck {
     const sample = await this.#sampler.take(trial);
     const suspected = judge(sample, []);
     if (suspected.length === 0) {
+      if (sample.hasHung) return "no response";
       if (compareItems(before, sample) === undefined) this.#sampler.release(sample, trial);
       return sample.calls.some(({ hasFault }) => hasFault) ? "judged" : "no effect";
     }

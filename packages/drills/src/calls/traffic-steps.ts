@@ -58,6 +58,7 @@ export class TrafficSteps {
     const step: Step = {
       route: name, label: verify ? `${requestName(verify)} (after ${name})` : name, earlier,
       isRead: verify !== undefined || isReadingRequest(request), isInJourney: !location.plan.isPlain && !verify,
+      hasExpectedStatus: (request.statuses ?? request.redirect) !== undefined,
       instances: this.#deps.instancesOf((verify ?? request).to), begin: () => this.#begin(),
     };
     this.#locationByStep.set(step, location);
@@ -98,7 +99,8 @@ async function verify(verifiable: Verifiable, options: StepOptions & { timeoutMs
   const { began, ended, outcome } = exchange;
   const isLoggedOut = session.login.isAskedFor(exchange) && spec.statuses?.includes(outcome.status) !== true;
   const hasContent = spec.contains === undefined || bodyContains(outcome.body, fillJson(spec.contains, values));
-  // An empty list in place of the item claims that there is none, like a response without its value.
-  const failure = failureOf(outcome, spec.statuses) ?? (hasContent ? null : "missing value");
+  const isRedirect = spec.statuses === undefined && outcome.status >= 300;
+  // A redirect or an empty list in place of the item claims that there is none, like a response without its value.
+  const failure = failureOf(outcome, spec.statuses) ?? (hasContent && !isRedirect ? null : "missing value");
   return { ...outcome, began, ended, failure, isLoggedOut };
 }

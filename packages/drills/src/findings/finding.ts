@@ -100,3 +100,8 @@ export interface IgnoreRule {
   readonly table?: string | undefined;
   readonly attribute?: string | undefined;
 }
+
+/** Whether a rule names the route and nothing else. */
+export function ignoresRoute(rules: readonly IgnoreRule[], route: string): boolean {
+  return rules.some((rule) => rule.route === route && (rule.type ?? rule.table ?? rule.attribute) === undefined);
+}

@@ -30,8 +30,11 @@ export function describeRefusedRoutes(verdicts: readonly DrillVerdict[]): readon
   const refused = [...byRoute.values()].flatMap((own) =>
     (own.every(({ state }) => state === "refused" || state === "missed")
       ? own.find(({ state }) => state === "refused") ?? [] : []));
-  return about(refused.map(({ route, status }) => `${route} (${status || "no response"})`), (names) =>
-    `Every request to ${names} failed or was redirected. Correct the request, or state its \`status\`.`);
+  return about(refused.map(({ route, status }) => `${route} (${status || "no response"})`), refusedText);
+}
+
+export function refusedText(routes: string): string {
+  return `Every request to ${routes} failed or was redirected. Correct the request, or state its \`status\`.`;
 }
 
 /** Returns a sentence about the distinct names, of which it lists the first few, or none without a name. */

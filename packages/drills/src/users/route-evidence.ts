@@ -2,6 +2,7 @@
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { allRequestsOf, isGenerated, routeNamesOf } from "@azimuth/zonal-service/spec.ts";
 import type { Drill } from "../drill.ts";
+import { ignoresRoute } from "../findings/finding.ts";
 import { commonest } from "./checks/check-context.ts";
 import type { RoutesResult } from "./checks/check-routes.ts";
 import { findFailingRoutes } from "./user-recovery.ts";
@@ -13,7 +14,7 @@ export function listRouteEvidence(
 ): readonly RouteEvidence[] {
   const { requests, times } = context;
   const declared = traffic !== undefined && isGenerated(traffic) ? [...routeNamesOf(allRequestsOf(traffic))] : [];
-  const statusesByRoute = new Map(declared.map(([{ statuses }, route]) => [route, statuses]));
+  const expectedByRoute = new Map(declared.map(([{ statuses, redirect }, route]) => [route, statuses ?? redirect]));
   const requestsByRoute = Map.groupBy(requests, ({ name }) => name);
   const failing = new Set(findFailingRoutes(counted, times).map(({ route }) => route));
   const readBack = new Set([
@@ -22,14 +23,12 @@ export function listRouteEvidence(
   ]);
   const compared = new Set(checks.filter(({ subject, checked, unchecked }) =>
     subject === "responses" && checked > 0 && unchecked.length === 0).map(({ route }) => route));
-  return [...new Set([...statusesByRoute.keys(), ...requestsByRoute.keys()])].map((route): RouteEvidence => {
-    if (ignore.some((rule) => rule.route === route && (rule.type ?? rule.table ?? rule.attribute) === undefined)) {
-      return { route, state: "ignored" };
-    }
+  return [...new Set([...expectedByRoute.keys(), ...requestsByRoute.keys()])].map((route): RouteEvidence => {
+    if (ignoresRoute(ignore, route)) return { route, state: "ignored" };
     const own = requestsByRoute.get(route) ?? [];
     // A redirect may lead to a login page, unless the traffic expects it or the request has stored something.
     const hasWorked = readBack.has(route) || own.some(({ failure, status }) =>
-      failure === null && (status < 300 || status === 304 || statusesByRoute.get(route) !== undefined));
+      failure === null && (status < 300 || status === 304 || expectedByRoute.get(route) !== undefined));
     if (!hasWorked && own.some((each) => each.failure === null || context.impairments.isCalm(each))) {
       return { route, state: "refused", status: commonest(own.map(({ status }) => status)) };
     }

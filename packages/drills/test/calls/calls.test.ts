@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allHtml } from "../../src/all/all-html.ts";
 import { allJunit } from "../../src/all/all-reports.ts";
-import { stateOf } from "../../src/all/all-wording.ts";
+import { limitsOf, stateOf } from "../../src/all/all-wording.ts";
 import { findMissingCall, runCallsScenario } from "../../src/all/calls-scenario.ts";
 import { coverageOf, coverageText } from "../../src/all/coverage.ts";
 import { judgeRecheck, scenariosToRecheck } from "../../src/all/recheck.ts";
@@ -72,7 +72,8 @@ test("a problem is reported, can be accepted or ignored, and is fixed only if it
   assert.equal(stateOf(await runScenario({ ...flawed, more: "ignore: [{ type: wrong, route: GET /a }]" })), "passed");
   const both = [{ only: "errors", title: "", seed: 1 }, ...problem.scenarios];
   assert.deepEqual(scenariosToRecheck({ ...problem, scenarios: both }), problem.scenarios);
-  for (const [service, outcome] of [[flawed, "failed"], [correct, "passed"], [{ ...correct, limitMs: 2_000 }, "none"]] as const) {
+  for (const [service, outcome] of [[flawed, "failed"], [correct, "passed"], [{ ...correct, limitMs: 2_000 }, "none"],
+    [{ traffic: read, serve: async () => [200] as const }, "none"]] as const) {
     assert.equal(judgeRecheck({ problem, earlier: [problem] }, allOf([await runScenario(service)])).outcome, outcome);
   }
 });
@@ -116,4 +117,36 @@ test("a journey whose login ends that of the previous user has no problem", asyn
     },
   });
   assert.deepEqual([problems, untried], [[], []]);
+});
+
+test("a route that is only redirected is named and not checked, and reads without calls take no verdict away", async () => {
+  const redirected = allOf([await runScenario({ traffic: read, serve: (own) => get(own, "a").then(() => [302, "", { location: "/" }]) })]);
+  assert.equal(redirected.outcome, "none");
+  assert.match(limitsOf(redirected).join(), /Every request to GET \/a failed or was redirected/);
+  const sparse = allOf([await runScenario({
+    traffic: "requests: [GET /a, GET /b, GET /c, GET /d, GET /e]",
+    serve: async (own, request) => (request.route === "a" ? correct.serve(own, request) : [200]),
+  })]);
+  assert.equal(sparse.outcome, "passed");
+  assert.match(limitsOf(sparse).join(), /No request to GET \/b, .* waits for a DynamoDB call/);
+});
+
+test("a read may precede the write that it needs, and a request without a response is not taken for correct", async () => {
+  const early = await simulateCalls({
+    traffic: 'requests: ["GET /a/{shared}", "PUT /a/{shared}"]',
+    serve: async (own, { method, id }) => [await (method === "PUT" ? put(own, id) : get(own, id)) ? 200 : 404],
+  });
+  assert.deepEqual([early.gap, early.untried], [undefined, []]);
+  const { untried } = await simulateCalls({
+    traffic: read, serve: (own) => get(own, "a").then(() => [200], ({ status }) => (status === 400 ? new Promise(() => {}) : [503])),
+  });
+  assert.match(untried.join(), /GET \/a with throttling: the request got no response/);
+});
+
+test("the scenario runs again after a slow start, but not after one that fails at once", async () => {
+  const good = await simulateCalls(correct);
+  for (const [durationMs, state] of [[60_000, "passed"], [500, "none"]] as const) {
+    const results = [{ ...good, durationMs, routes: [], gap: { message: "It did not start." } }, good];
+    assert.equal(stateOf(await runCallsScenario(drillWith(), { skipped: undefined, run: async () => results.shift()! })), state);
+  }
 });

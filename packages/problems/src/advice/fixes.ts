@@ -3,8 +3,8 @@
 
 /** The fix for an update like `ADD visits 1` that the SDK has retried. */
 export const retriedUpdateFix = "Send the update in a TransactWriteItems, whose ClientRequestToken makes a retry " +
-  "harmless, and send it again after a TransactionConflict. Or record an operation id in the item, make the update " +
-  "conditional on its absence, and treat a failure of that condition as success.";
+  "harmless, and send it again after a TransactionConflict. Or add an operation id to a set in the item, make the " +
+  "update conditional on its absence, and treat a failure of that condition as success.";
 
 /** The fix for a transaction that the application itself has retried. */
 export const repeatedTransactionFix = "Create one ClientRequestToken for the whole operation and send it with every " +

@@ -85,8 +85,7 @@ test("a service that ignores PORT, or streams without end, gets a message that s
   const fixed = script("fixed", `const { allowAws } = require(process.env.AZIMUTH_GUARD + "/settings.json");
     require("node:http").createServer().listen(0, "127.0.0.1", () => console.log(allowAws ? "unguarded" : "guarded"))`);
   const ignoring = await run("fixed", `service: { run: ${fixed}, startup: 2s }\ntraffic: { requests: [GET /] }`);
-  assert.match(ignoring.why ?? "",
-    /^instance-1 was not ready within 2 s: it refused .* to its PORT, \d+\. .*\nguarded(\sThe machine was overloaded: .*)?$/);
+  assert.match(ignoring.why ?? "", /^instance-1 was not ready within 2 s: it refused .* to its PORT, \d+\. .*\nguarded$/);
   assertAllEnded("fixed", 1);
   const stream = script("stream", `require("node:http").createServer((_, response) => setInterval(() => response.write("x"), 100))
     .listen(process.env.PORT, "localhost")`);

@@ -51,6 +51,8 @@ export interface OutsideEffects {
   readonly recoveryMs: number | null;
 }
 
+export const stoppedText = "The drill was stopped early.";
+
 /** A reason why a drill has no verdict. */
 export interface NoVerdict {
   readonly message: string;

@@ -14,7 +14,7 @@ import { listText } from "./compare/comparison.ts";
 import { lastEndMs, type Drill } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
 import type { DrillEvent, DrillPhase, Second, StepTimes, TimedEvent } from "./drill-events.ts";
-import type { DrillVerdict, NoVerdict } from "./drill-verdict.ts";
+import { stoppedText, type DrillVerdict, type NoVerdict } from "./drill-verdict.ts";
 import { FaultLog } from "./fault-log.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { LoadError } from "./load/load.ts";
@@ -318,7 +318,7 @@ class DrillRun {
   }
 
   get #stopReason(): string | undefined {
-    return this.ending.isOver ? this.#injectionError ?? "The drill was stopped early." : undefined;
+    return this.ending.isOver ? this.#injectionError ?? stoppedText : undefined;
   }
 
   get #startCommand(): DrillDeps["startApplication"] {

@@ -34,6 +34,24 @@ function findUnsupported({ service, traffic }: Drill): string | undefined {
     : "the requests of a traffic program cannot be sent one at a time";
 }
 
+async function runUpToTwice({ run, stopService, isInterrupted }: CallsContext): Promise<CallsResult> {
+  const first = await run();
+  if (!mayLackTime(first) || first.problems.length > 0 || isInterrupted?.()) return first;
+  if (hasFailedStart(first)) await stopService?.();
+  const second = await run();
+  return { ...second, warnings: [`Its first attempt had no verdict. ${first.gap?.message}`, ...second.warnings] };
+}
+
+export function hasFailedStart({ gap, routes }: CallsResult): boolean {
+  return gap !== undefined && routes.length === 0;
+}
+
+/** Whether an overloaded machine or a slow start may be why it has no verdict. */
+export function mayLackTime(calls: CallsResult): boolean {
+  return hasFailedStart(calls) ? calls.durationMs >= 1_000 * starvedStartSecondsMin
+    : calls.gap?.limitedBy === "machine";
+}
+
 /** Returns a clause if `calls` has seen all routes and workers, and none makes a call that the fault acts on. */
 export function findMissingCall(
   { name }: Scenario, drill: Drill, earlier: readonly ScenarioResult[],

@@ -15,6 +15,7 @@ import { Player } from "@azimuth/zonal-service/traffic/player.ts";
 import { setupFailure } from "../application.ts";
 import type { Drill } from "../drill.ts";
 import type { DrillDeps } from "../drill-deps.ts";
+import { stoppedText } from "../drill-verdict.ts";
 import { ServiceClient } from "../load/service-client.ts";
 import { makeGlobal } from "../regions/make-global.ts";
 import { planRegions } from "../regions/region-plan.ts";
@@ -99,8 +100,8 @@ export class CallsRun {
       await this.#deployment?.close();
       this.#deployment = undefined;
     }
-    checked = withOverload(checked, machine.read().stalledPercent);
-    const stopped = this.#ending.isOver && { gap: { message: "The drill was stopped early." } };
+    if (checked.routes.length > 0) checked = withOverload(checked, machine.read().stalledPercent);
+    const stopped = this.#ending.isOver && { gap: { message: stoppedText } };
     const result = { ...checked, ...stopped, seed: this.#drill.seed ?? 0, durationMs: clock.now() - began };
     return concealed(result, this.#kept.secrets);
   }

@@ -2,7 +2,7 @@
 // is dropped and named, and the drill then has no verdict.
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import type { UserAssertion } from "../drill.ts";
-import type { DrillVerdict } from "../drill-verdict.ts";
+import { stoppedText, type DrillVerdict } from "../drill-verdict.ts";
 import { slowMs } from "../thresholds.ts";
 import { untested, type AssertionResult } from "../verdict/assertion-result.ts";
 import type { UserOverload } from "../verdict/overload.ts";
@@ -55,7 +55,7 @@ export function blameMachine(
   { requests, problems = [] }: { requests: readonly UserRequest[]; problems: DrillVerdict["problems"] },
 ): Decision {
   const { outcome, why, gap, limitedBy = gap?.limitedBy } = decision;
-  if (outcome === "passed" || limitedBy === "machine") return decision;
+  if (outcome === "passed" || limitedBy === "machine" || why === stoppedText) return decision;
   const sentence = `The machine was overloaded: ${overload.clause}.`;
   if (limitedBy === "application") {
     const bad = requests.filter((each) => each.failure !== null || durationOf(each) > slowMs);
@@ -66,7 +66,7 @@ export function blameMachine(
     return isExplained ? { outcome, why: `${sentence} ${symptom}`, limitedBy: "machine" } : decision;
   }
   if (!overload.isSevere) return decision;
-  if (outcome === "none") return { outcome, why: `${why} ${sentence}`, limitedBy: "machine" };
+  if (outcome === "none") return { outcome, why: `${sentence} ${why}`, limitedBy: "machine" };
   if (gap === undefined && problems.every(({ severity }) => severity === "wrong data")) return decision;
   return { ...decision, gap: { message: [gap?.message ?? [], sentence].flat().join(" "), limitedBy: "machine" } };
 }

@@ -101,7 +101,8 @@ export function measureOverload(
   const slowCalls = findSlowCalls(calls.filter((call) =>
     call.status > 0 || faults.length === 0 || busy.countOverlapping(call) > 0));
   const delay = new OwnDelay([...record.delays ?? [], ...slowCalls, ...requests.filter(isUnaccepted)]);
-  const general = describeStalls(record.machine, requests) ?? describeSlowDatabase(calls, times);
+  const general = record.requests.length === 0 ? undefined
+    : describeStalls(record.machine, requests) ?? describeSlowDatabase(calls, times);
   if (general !== undefined) return { clause: general, delay, isSevere: true, explains: () => true };
   // The cluster hides the loss of one zone, unless it lacks the CPU time for the failover and the catch-up.
   const faulty = new Spans(faults.filter((fault) => !keepsQuorum(fault, faults))

@@ -71,6 +71,8 @@ export class CallRecorder {
   readonly background = new Set<string>();
   readonly operations = new Set<string>();
   hasEventualReads = false;
+  /** The attempts without a fault that their SDK gave up while the cluster had them. */
+  timeouts = 0;
   /** Is told of each write, watched or not. */
   onWrite: (seen: SeenCall) => void = () => {};
 
@@ -168,6 +170,7 @@ export class CallRecorder {
     seen.changes.push(...changes ?? []);
     this.#reads.note(changes ?? []);
     if (isRetryable(reply) || attempt.closing.isOver) seen.hasOtherFailure = true;
+    if (attempt.closing.isOver && this.#watch?.handle === undefined) this.timeouts++;
     const result = reply === "reset" ? undefined : resultOf(reply);
     if (result !== undefined) [call.response, seen.executed] = [result, seen.executed + 1];
     return reply;

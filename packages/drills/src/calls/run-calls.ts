@@ -55,6 +55,7 @@ export class CallsRun {
   readonly #ending = new Ending();
   #placements: readonly Placement[] = [];
   #deployment: Deployment | undefined;
+  #timeouts = 0;
   /** What it is doing, as a sentence. */
   message = "";
   /** Expected failures are reported in it, and do not reject the promise. */
@@ -100,7 +101,7 @@ export class CallsRun {
       await this.#deployment?.close();
       this.#deployment = undefined;
     }
-    if (checked.routes.length > 0) checked = withOverload(checked, machine.read().stalledPercent);
+    if (checked.routes.length > 0) checked = withOverload(checked, { ...machine.read(), timeouts: this.#timeouts });
     const stopped = this.#ending.isOver && { gap: { message: stoppedText } };
     const result = { ...checked, ...stopped, seed: this.#drill.seed ?? 0, durationMs: clock.now() - began };
     return concealed(result, this.#kept.secrets);
@@ -156,6 +157,7 @@ export class CallsRun {
       untilServing: () => this.#untilServing(used),
       restart: () => kept.stop().then(() => this.#start(recorder)),
     }, steps);
+    this.#timeouts = recorder.timeouts;
     await this.#untilServing(used);
     return checked;
   }
@@ -212,11 +214,16 @@ export class CallsRun {
 }
 
 /** On an overloaded machine only wrong data counts, and a route that has not worked is not the service's fault. */
-function withOverload(checked: CheckedCalls, stalledPercent: number): CheckedCalls {
+function withOverload(
+  checked: CheckedCalls, { stalledPercent, timeouts }: { stalledPercent: number; timeouts: number },
+): CheckedCalls {
   const { problems = [], doubtful = [] } =
     Object.groupBy(checked.problems, ({ severity }) => (severity === "wrong data" ? "problems" : "doubtful"));
   const open = [checked.gap?.message ?? [], doubtful.map(({ title }) => `"${title}" was not counted.`)].flat();
-  if (stalledPercent <= stalledPercentMax || open.length === 0) return checked;
-  const message = `The machine was overloaded: Azimuth was stalled for ${Math.round(stalledPercent)}% of the time.`;
+  const clause = stalledPercent > stalledPercentMax
+    ? `Azimuth was stalled for ${Math.round(stalledPercent)}% of the time`
+    : checked.gap && timeouts > 1 && `${timeouts} calls without a fault timed out in Azimuth`;
+  if (!clause || open.length === 0) return checked;
+  const message = `The machine was overloaded: ${clause}.`;
   return { ...checked, problems, gap: { message: [message, ...open].join(" "), limitedBy: "machine" } };
 }

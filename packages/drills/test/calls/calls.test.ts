@@ -150,3 +150,8 @@ test("the scenario runs again after a slow start, but not after one that fails a
     assert.equal(stateOf(await runCallsScenario(drillWith(), { skipped: undefined, run: async () => results.shift()! })), state);
   }
 });
+
+test("calls that time out in the cluster without a fault are blamed on the machine", async () => {
+  const { gap, problems } = await simulateCalls({ ...correct, sdk: { timeoutMs: 0 } });
+  assert.deepEqual([gap?.limitedBy, problems], ["machine", []]);
+});

@@ -77,6 +77,8 @@ export const caseByName: Readonly<Record<string, Case>> = {
 
   // Record these while other programs keep every CPU busy.
   "busy-before-fault": basket,
+  // Twenty programs began during the fault.
+  "busy-from-fault": shop("", ["az-2-loses-power"], { rate: 30 }),
   // The load began as the scenario ended.
   "busy-at-end": shop("", ["az-2-loses-power"]),
   "busy-throughout": shop("", ["az-1-loses-power", "az-2-loses-power", "az-3-loses-power"]),

@@ -23,10 +23,13 @@ export class RateChoice {
     return this.#step > firstStep;
   }
 
+  get mayRise(): boolean {
+    return !this.#isHeld && (this.#failuresByStep[this.#step + 1] ?? Infinity) < failuresMax;
+  }
+
   /** Returns whether the rate has changed. */
   raise({ hasIdleCpu }: { readonly hasIdleCpu: boolean }): boolean {
-    const isAllowed = !this.#isHeld && (hasIdleCpu || this.#step < firstStep) &&
-      (this.#failuresByStep[this.#step + 1] ?? Infinity) < failuresMax;
+    const isAllowed = this.mayRise && (hasIdleCpu || this.#step < firstStep);
     if (isAllowed) this.#step++;
     return isAllowed;
   }

@@ -34,7 +34,7 @@ const sampleMs = 1_000;
 const settleMsMax = 30_000;
 /** Latency has settled when it changes by less than this factor. */
 const settledFactor = 1.5;
-/** A rate is too high if this many samples in a row show no room. Fewer may show only a garbage collection. */
+/** This many samples without room lower a rate, or keep it from rising. Fewer may show only a garbage collection. */
 const samplesMax = 3;
 /** The queue of a cold start, or of a higher rate, gets this many samples to drain. */
 const drainSamplesMax = 6;
@@ -48,15 +48,16 @@ export async function warmUp(deps: WarmUpDeps, usualMs = 0): Promise<number> {
   const { choice, ending } = deps;
   let sample = await settle(deps, usualMs);
   const settledMs = Number.isFinite(sample.latencyMs) ? sample.latencyMs as number : usualMs;
-  for (let crowded = 0; choice !== undefined && !ending.isOver; sample = await measure(deps)) {
+  for (let [crowded, undecided] = [0, 0]; choice !== undefined && !ending.isOver; sample = await measure(deps)) {
     const hasRoom = !isMachineFull(sample, choice) && !isSlow(sample, settledMs);
     if (!hasRoom && ++crowded < samplesMax) continue;
     const hasChanged = hasRoom
       ? sample.delayedPercent < delayedPercentMax / 2 &&
         choice.raise({ hasIdleCpu: sample.busyPercent < idleBusyPercentMax })
       : lower(choice, sample);
+    if (!hasChanged && choice.mayRise && ++undecided < samplesMax) continue;
     if (!hasChanged) break;
-    crowded = 0;
+    [crowded, undecided] = [0, 0];
     deps.setRate(choice.rate);
     // A queue needs time to form or to drain.
     await (hasRoom ? measure(deps) : settle(deps, settledMs));

@@ -77,7 +77,7 @@ export const caseByName: Readonly<Record<string, Case>> = {
 
   // Record these while other programs keep every CPU busy.
   "busy-before-fault": basket,
-  // Twenty programs began during the fault.
+  // Twenty programs began as the zone returned.
   "busy-from-fault": shop("", ["az-2-loses-power"], { rate: 30 }),
   // The load began as the scenario ended.
   "busy-at-end": shop("", ["az-2-loses-power"]),

@@ -29,7 +29,7 @@ const untilSuccess = (call) => call().catch((error) => {
   return sleep(500).then(() => untilSuccess(call));
 });
 const flaws = parseFlaws(await untilSuccess(readFlaw) ?? SHOP_FLAW);
-const { SHOP_CAPACITY = flaws.has("no-spare-capacity") ? "12" : "40" } = process.env;
+const { SHOP_CAPACITY = flaws.has("no-spare-capacity") ? "12" : flaws.has("retry-storm") ? "20" : "40" } = process.env;
 
 // Each instance serves this many requests per second. When a zone is lost, the other two need half as much again.
 const work = createWorker(Number(SHOP_CAPACITY));
@@ -65,13 +65,13 @@ async function serve(method, path, order) {
   return found === undefined ? [404, { error: "Not found." }] : [200, found];
 }
 
-/** The flaw starts again whenever an attempt is slow. The abandoned attempts stay in the queue, and slow the next. */
+/** The flaw starts again when an attempt fails or is slow. Abandoned attempts stay in the queue, and slow the next. */
 async function serveWithRetries(...request) {
   for (let attempt = 1; attempt <= 8; attempt++) {
-    const result = await Promise.race([serve(...request), sleep(400)]);
+    const result = await Promise.race([serve(...request).catch(() => undefined), sleep(400)]);
     if (result !== undefined) return result;
   }
-  throw new Error("All attempts timed out.");
+  throw new Error("All attempts failed.");
 }
 
 async function respond(request) {

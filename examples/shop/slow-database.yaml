@@ -2,7 +2,7 @@
 name: slow-database
 description: DynamoDB is slow for five seconds. The service must recover by itself afterwards.
 setup: node examples/shop/create-table.mjs
-service: { run: node examples/shop/server.mjs, ready: /health }
+service: { run: node examples/shop/server.mjs, ready: /health, env: { SHOP_CAPACITY: 40 } }
 traffic:
   requests:
     # With fewer writes, the retries of the flaw retry-storm would barely exceed the shop's capacity.

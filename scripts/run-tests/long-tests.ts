@@ -6,6 +6,7 @@ export const longTests: readonly string[] = [
   "packages/drills/test/all-scenarios.test.ts",
   "packages/drills/test/busy-machine.test.ts",
   "packages/drills/test/calls/calls.test.ts",
+  "packages/drills/test/service-users.test.ts",
   "packages/drills/test/service-verdicts.test.ts",
   "packages/explore/test/advice.test.ts",
   "packages/explore/test/breadth.test.ts",

@@ -99,6 +99,8 @@ export const delayedShareMin = 0.1;
 export const delayedCallsShareMin = 0.4;
 /** This much delay within `aftermathMs` fails calls and health checks, whose effects outlast it. */
 export const lingeringDelayMsMin = 1_000;
+/** Delay that covers less of a drill explains only the requests of its own time. */
+export const briefDelayShareMax = 0.1;
 /** A start that has failed after so many seconds of fully busy CPUs may have lacked only time. */
 export const starvedStartSecondsMin = 10;
 

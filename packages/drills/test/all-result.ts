@@ -1,5 +1,6 @@
 // Builds the result of `drill all` from scenarios or from their verdicts, as the command does.
 import type { AllResult } from "../src/all/all-wording.ts";
+import { concludeAttempts } from "../src/all/attempts.ts";
 import { listProblems } from "../src/all/list-problems.ts";
 import { outcomeOfAll, resultOf, type ScenarioResult } from "../src/all/scenario-result.ts";
 import type { DrillVerdict } from "../src/drill-verdict.ts";
@@ -15,7 +16,9 @@ export function allOfVerdicts(verdicts: readonly DrillVerdict[], accepted: reado
   const earlier: ScenarioResult[] = [];
   for (const verdict of verdicts) {
     const { name: only, description: title } = verdict.drill;
-    earlier.push(resultOf({ only, title }, verdict, { earlier, isAccepted: (key) => accepted.includes(key) }));
+    // A case has one attempt of each scenario, so a problem of timing needs no second.
+    const concluded = concludeAttempts([{ verdict, reason: undefined }], { all: verdicts, isKnown: () => true });
+    earlier.push(resultOf({ only, title }, concluded, { earlier, isAccepted: (key) => accepted.includes(key) }));
   }
   return allOf(earlier);
 }

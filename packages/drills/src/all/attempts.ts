@@ -1,10 +1,12 @@
 // Decides whether a scenario runs again, and what its attempts show together. Wrong data counts in any attempt, because
 // no delay excuses it. A problem that rests on timing counts only if two attempts of the run have shown it, and nothing
 // else counts in an attempt on an overloaded machine.
+import { busyPercentMax } from "@azimuth/zonal-service/machine-load.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { DrillProblem } from "../problems/drill-problem.ts";
 import { mergeByKey } from "../problems/merge-problems.ts";
 import type { Diagnosis } from "../problems/problem-kinds.ts";
+import { briefDelayShareMax } from "../thresholds.ts";
 
 export type RepeatReason = "overload" | "start" | "timing" | "relapse";
 
@@ -48,8 +50,13 @@ export function concludeAttempts(attempts: readonly Attempt[], context: AttemptC
   return { ...rest, outcome: "none", why, problems, ...(gap?.limitedBy && { limitedBy: gap.limitedBy }) };
 }
 
-export function wasOverloaded({ limitedBy, gap }: DrillVerdict): boolean {
-  return (limitedBy ?? gap?.limitedBy) === "machine";
+/** A brief delay that excuses one check leaves the attempt valid if it has failed another that the delay does not. */
+export function wasOverloaded({ limitedBy, gap, problems = [], users, times }: DrillVerdict): boolean {
+  const isBrief = users !== undefined && (users.machine.busyPercent ?? 0) < busyPercentMax &&
+    (users.ownDelayMs ?? 0) < briefDelayShareMax * (times.ended - times.began);
+  // Work is awaited after the traffic, when the delay may have been longer.
+  return (limitedBy ?? gap?.limitedBy) === "machine" &&
+    !(isBrief && problems.some(({ kind }) => timingKinds.includes(kind) && kind !== "unfinished-work"));
 }
 
 function counts({ key, kind, severity }: DrillProblem, verdict: DrillVerdict, context: AttemptContext): boolean {

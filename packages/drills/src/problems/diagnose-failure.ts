@@ -8,7 +8,9 @@ import type { CauseGroup } from "../users/find-causes.ts";
 import { timeoutFailures, withoutHealthyInstance } from "../users/user-assertions.ts";
 import type { Cause } from "../users/users-summary.ts";
 import type { AssertionResult } from "../verdict/assertion-result.ts";
-import { diagnoseDatabaseHang, diagnoseDependencyHang, lackOfCapacity, limitMsOf } from "./diagnose-hang.ts";
+import {
+  diagnoseDatabaseHang, diagnoseDependencyHang, lackOfCapacity, limitMsOf, repeatsCalls,
+} from "./diagnose-hang.ts";
 import { diagnoseAbsence, diagnoseCrash, diagnoseEarlyHealth, diagnoseHealthCheck } from "./diagnose-instances.ts";
 import { callerOf, impairedBackendOf, isMost, type ProblemEvidence } from "./problem-evidence.ts";
 import { causes } from "./diagnoses.ts";
@@ -92,14 +94,19 @@ function diagnose(failure: Failure): Diagnosis {
 }
 
 /** A fault on calls takes no capacity away, so a queue then consists of requests that wait behind those calls. */
-function diagnoseWaiting({ evidence, requests, group }: Failure): Diagnosis | undefined {
+function diagnoseWaiting(failure: Failure): Diagnosis | undefined {
+  const { evidence, requests, group } = failure;
   const { cause, source } = group ?? {};
-  const haveWaited = isMost(requests, ({ failure }) => failure === null || timeoutFailures.includes(failure));
+  const haveWaited = isMost(requests, (each) => each.failure === null || timeoutFailures.includes(each.failure));
   if (!haveWaited || cause === "retry storm" || connectionCauses.includes(cause)) return undefined;
   const isOnCalls = evidence.faults.every(({ spec }) => spec.kind === "answers" || spec.kind === "endpoint");
   const isUnreachable = cause === "dead dependency" || cause === "dead instance" || cause === "slow network";
   const dependency = impairedBackendOf(evidence) ?? (isUnreachable && !isOnCalls ? source?.service : undefined);
   if (dependency !== undefined) return diagnoseDependencyHang(evidence, dependency);
+  if (isOnCalls && evidence.users.recoveryMs === null && repeatsCalls(evidence, requests)) {
+    const detail = "The service repeated its calls during the fault, and requests still waited when it was over.";
+    return { ...retryStorm(failure, evidence.drill.service?.name), detail };
+  }
   return isOnCalls || cause === "slow calls" || cause === "failed calls" ? diagnoseDatabaseHang(evidence, requests)
     : undefined;
 }
@@ -114,8 +121,7 @@ function diagnoseCause(failure: Failure): Diagnosis {
     case "dead connection": case "no reconnection": case "dead dependency":
       return { ...diagnoseDependency(evidence, group.cause, service ?? ""), detail: common.detail };
     case "retry storm":
-      return { ...common, kind: "retry-storm", places: usualPlacesOf(failure), fix: "The service starts work again " +
-        "while earlier attempts still wait. Leave retries to the SDK, or cancel an attempt before the next begins." };
+      return { ...common, ...retryStorm(failure, service) };
     case "queue":
       return { ...common, ...lackOfCapacity(service) };
     case "failover":
@@ -142,6 +148,14 @@ const callFixes = {
   "rejected calls": "Handle that error. If the retry of an applied write causes it, make the write idempotent.",
   "stale reads": "Set `ConsistentRead` to true for what was just written, or use the result of the write itself.",
 } as const;
+
+function retryStorm(failure: Failure, service: string | undefined): Diagnosis {
+  return {
+    kind: "retry-storm", subject: [service], places: usualPlacesOf(failure),
+    fix: "The service starts work again while earlier attempts still wait. Leave retries to the SDK, or cancel an " +
+      "attempt before the next begins.",
+  };
+}
 
 function lastingErrors(failure: Failure, service: string | undefined): Diagnosis {
   const { evidence: { context: { calls } }, requests } = failure;

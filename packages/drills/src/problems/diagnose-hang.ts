@@ -69,6 +69,11 @@ export function diagnoseDatabaseHang(evidence: ProblemEvidence, hung: readonly U
   };
 }
 
+/** Whether the service itself repeated its calls during the faults. */
+export function repeatsCalls(evidence: ProblemEvidence, hung: readonly UserRequest[]): boolean {
+  return measureWaits(evidence, hung).isRepeating;
+}
+
 export function lackOfCapacity(service: string | undefined): Diagnosis {
   return {
     kind: "capacity", subject: [service], places: [{ service }],

@@ -49,6 +49,7 @@ export const caseByName: Readonly<Record<string, Case>> = {
   "shop-no-spare-capacity": shop("no-spare-capacity", ["az-2-loses-power"], { rate: 30 }),
   "shop-stuck-breaker": shop("stuck-breaker", ["errors"]),
   "shop-deep-health-check": shop("deep-health-check", ["errors"]),
+  "shop-storm-after-silence": shop("retry-storm", ["silence"], { rate: 30 }),
   "shop-retry-storm": shop("retry-storm", ["slow-database"], { file: "slow-database", rate: 30 }, {
     steady: "3s", steps: [{ fault: "responses", effect: "late", ms: 500, for: "4s" }], recovery: "5s",
     assertions: [{ "user recovery": "3s" }],

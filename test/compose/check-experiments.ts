@@ -29,7 +29,7 @@ function checkShop(folder: string): Promise<void> {
     let faults: Promise<string> | undefined;
     let interruption: Promise<string> | undefined;
     // The observation ends when the zone is back, however long that takes on this machine.
-    await project.run("docker compose run --rm --name azimuth-observer azimuth drill observe --for 2min", 0, (output) => {
+    await project.run("docker compose run --rm --name azimuth-observer azimuth drill observe --rate 10 --for 2min", 0, (output) => {
       if (output.includes("Observing")) faults ??= project.run(zone);
       if (output.includes("Ended: az-2")) interruption ??= project.run("docker kill --signal INT azimuth-observer");
     });

@@ -20,7 +20,7 @@ const scripts: readonly Job[] = [
   { path: "scripts/package/try.ts", stage: "package", seconds: 200 },
   { path: "test/compose/check-one-container.ts", stage: "containers", seconds: 40 },
   { path: "test/compose/check-dynamodb-local.ts", stage: "containers", seconds: 40 },
-  { path: "test/compose/check.ts", stage: "containers", seconds: 280 },
+  { path: "test/compose/check.ts", stage: "containers", seconds: 320 },
   { path: "test/compose/check-experiments.ts", stage: "containers", seconds: 280 },
 ];
 

@@ -24,12 +24,14 @@ function checkShop(folder: string): Promise<void> {
     await project.run(up);
     assert.equal((await fetch(`http://127.0.0.1:${project.ports["AZIMUTH_SHOP_PORT"]}/products`)).status, 200);
     assert.match(await project.run("docker compose run --rm azimuth env"), /AWS_ACCESS_KEY_ID='AKIAAZIMUTHCOMPOSE00'/);
+    await project.run(drill);
+    assert.deepEqual(causesOf(reportIn(folder, "zone-loses-power"))[0], "dead instance");
 
     const zone = blockOf("docs/guides/compose.md", "docker compose kill").replace("sleep 10", "sleep 5");
     let faults: Promise<string> | undefined;
     let interruption: Promise<string> | undefined;
     // The observation ends when the zone is back, however long that takes on this machine.
-    await project.run("docker compose run --rm --name azimuth-observer azimuth drill observe --rate 10 --for 2min", 0, (output) => {
+    await project.run("docker compose run --rm --name azimuth-observer azimuth drill observe --for 2min", 0, (output) => {
       if (output.includes("Observing")) faults ??= project.run(zone);
       if (output.includes("Ended: az-2")) interruption ??= project.run("docker kill --signal INT azimuth-observer");
     });

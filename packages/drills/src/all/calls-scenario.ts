@@ -48,6 +48,7 @@ export function hasFailedStart({ gap, routes }: CallsResult): boolean {
 
 /** Whether an overloaded machine or a slow start may be why it has no verdict. */
 export function mayLackTime(calls: CallsResult): boolean {
+  if (calls.gap?.limitedBy === "application") return false;
   return hasFailedStart(calls) ? calls.durationMs >= 1_000 * starvedStartSecondsMin
     : calls.gap?.limitedBy === "machine";
 }

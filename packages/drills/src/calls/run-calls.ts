@@ -95,7 +95,9 @@ export class CallsRun {
     } catch (error) {
       const message = describeError(error, this.#drill);
       if (message === undefined) throw error;
-      checked = { runs: 0, routes: [], problems: [], warnings: [], untried: [], gap: { message } };
+      // The setup runs only once, so no later attempt may go on after its failure.
+      const gap = { message, ...(this.#placements.length === 0 && { limitedBy: "application" as const }) };
+      checked = { runs: 0, routes: [], problems: [], warnings: [], untried: [], gap };
     } finally {
       machine.stop();
       await this.#deployment?.close();

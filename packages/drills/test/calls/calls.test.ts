@@ -155,3 +155,8 @@ test("calls that time out in the cluster without a fault are blamed on the machi
   const { gap, problems } = await simulateCalls({ ...correct, sdk: { timeoutMs: 0 } });
   assert.deepEqual([gap?.limitedBy, problems], ["machine", []]);
 });
+
+test("a setup that fails slowly is not taken for a slow start", async () => {
+  const results = [{ ...await simulateCalls({ ...correct, more: "setup: seed" }), durationMs: 60_000 }, await simulateCalls(correct)];
+  assert.equal(stateOf(await runCallsScenario(drillWith(), { skipped: undefined, run: async () => results.shift()! })), "none");
+});

@@ -1,4 +1,4 @@
-// The limits of the files that are imported (docs/internals/edge-cases.md). Lengths are in characters unless stated.
+// The limits of the files that are imported (docs/reference/limits.md). Lengths are in characters unless stated.
 
 /** The maximum bytes in a CSV row. The largest item has 400 KB. */
 export const rowLengthMax = 4 * 1024 * 1024;

@@ -1,4 +1,4 @@
-// The limits of template files. docs/internals/edge-cases.md states them.
+// The limits of template files. docs/reference/limits.md states them.
 
 export const templateLimits = {
   /** CloudFormation accepts 1 MB, which is twice as much in UTF-16. */

@@ -1,4 +1,4 @@
-// The limits of tracing, which docs/internals/observability.md states.
+// The limits of tracing, which docs/reference/traces.md states.
 
 /** A router samples (traces on the nodes too) this many requests per second, after a burst of `sampledBurstMax`. */
 export const sampledPerSecond = 200;

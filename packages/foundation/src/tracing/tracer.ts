@@ -4,7 +4,7 @@
 
 export type SpanAttributes = Readonly<Record<string, string | number | boolean | undefined>>;
 
-/** The steps of a request. docs/internals/observability.md describes each. */
+/** The steps of a request. docs/reference/traces.md describes each. */
 export type SpanName =
   | "queue" | "authenticate" | "find table" | "authorize" | "write" | "read" | "attempt" | "control plane"
   | "injected delay" | "serve write" | "serve read" | "decide" | "commit" | "log write" | "follower ack" | "apply"

@@ -1,4 +1,4 @@
-# The shop as an ordinary image, which knows nothing of Azimuth. The profile `shop` of docker-compose.yml builds it.
+# The shop as an ordinary image, which knows nothing of Azimuth. compose.yaml builds it.
 FROM node:24-bookworm-slim
 WORKDIR /shop
 RUN npm install --no-audit --no-fund @aws-sdk/client-dynamodb@3.1156.0

@@ -104,7 +104,10 @@ export const areas: Readonly<Record<AreaName, Area>> = {
     affects: ["manual"],
   },
   containers: {
-    sources: ["deploy/", "docker-compose.yml", ".dockerignore", "packages/cli/src/compose/", "docs/guides/compose.md"],
+    sources: [
+      "deploy/", "docker-compose.yml", ".dockerignore", "packages/cli/src/compose/", "docs/guides/compose.md",
+      "examples/shop/compose.yaml",
+    ],
     tests: [...folders("test", "compose", "kubernetes"), "packages/cli/test/compose."],
     affects: ["drills"],
   },

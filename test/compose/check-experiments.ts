@@ -19,7 +19,7 @@ function checkShop(folder: string): Promise<void> {
   const down = "docker compose --profile shop down --volumes --timeout 0";
   return withProject({ name: "azimuth-shop-check", folder, down }, async (project) => {
     // The images are built already, and the engine may have no network.
-    const [up = ""] = blockOf("README.md", "--profile shop up").replaceAll(" --build", "").split("\n");
+    const [up = ""] = blockOf("docs/guides/compose.md", "--profile shop up").replaceAll(" --build", "").split("\n");
     const drill = "docker compose run --rm azimuth drill run zone-loses-power";
     await project.run(up);
     assert.equal((await fetch(`http://127.0.0.1:${project.ports["AZIMUTH_SHOP_PORT"]}/products`)).status, 200);

@@ -1,4 +1,4 @@
-// Runs the README's two Compose commands as they are written, and then gives the shop a flaw in the console.
+// Runs the README's Compose commands as they are written, and then gives the shop a flaw in the console.
 //   .ci/containers test/compose/check-readme.ts
 // With AZIMUTH_FLAWS=no-spare-capacity:az-2-loses-power,retry-storm it only runs those flaws from the console, each in
 // the named scenario or else in all.
@@ -14,9 +14,10 @@ import { commandLimitMs, withProject, type Project } from "./project.ts";
 import { blockOf, folderWith } from "./user-folder.ts";
 
 const files = execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], { cwd: root, encoding: "utf8" });
-const folder = folderWith("clone", files.split("\0").filter((path) => path !== "" && existsSync(join(root, path))), root);
-const [up = "", drillAll = ""] = blockOf("README.md", "--profile shop up").split("\n");
-const down = "docker compose --profile shop down --volumes --timeout 0";
+const clone = folderWith("clone", files.split("\0").filter((path) => path !== "" && existsSync(join(root, path))), root);
+const [cd = "", up = "", drillAll = ""] = blockOf("README.md", "docker compose up").split("\n");
+const folder = join(clone, cd.replace("cd ", ""));
+const down = "docker compose down --volumes --timeout 0";
 const flaws = process.env["AZIMUTH_FLAWS"]?.split(",");
 
 await withProject({ name: "azimuth-readme-check", folder, down }, async (project) => {

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { allJson } from "../src/all/all-reports.ts";
 import { limitsOf, tallyOf } from "../src/all/all-wording.ts";
 import { describeAttempts, rateOf } from "../src/all/attempts-wording.ts";
+import { passText } from "../src/all/coverage.ts";
 import { judgeRecheck } from "../src/all/recheck.ts";
 import { allOf } from "./all-result.ts";
 import { runVirtualScenarios, type Handler, type Options, type Process } from "./virtual-service.ts";
@@ -39,6 +40,7 @@ test("an idle machine gets the full rate and shows a lack of capacity, which a l
   const busy = await run(limitedTo(11), ["az-1-loses-power"], { isCpuBusy: true });
   assert.deepEqual([busy.rates, busy.all.outcome], [[[8]], "passed"]);
   assert.match(limitsOf(busy.all).join(" "), /Spare capacity and retry storms were not tested in .* at 8 requests\/s/);
+  assert.equal(passText(busy.all.scenarios), "passed, with gaps");
   assert.equal(judgeRecheck({ problem: idle.all.problems[0]!, earlier: idle.all.problems }, busy.all).conclusion,
     "Problem 1 could not be checked: it showed at 30 requests/s, and the machine now had room for only 8.");
 });

@@ -9,7 +9,7 @@ import { about } from "../report/open-checks.ts";
 import { isTimeoutText } from "../users/absent-instances.ts";
 import { assumptionText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
 import { warningTexts } from "../users/report/users-wording.ts";
-import { countFlaky, describeLowRate, overloadAdvice } from "./attempts-wording.ts";
+import { countFlaky, overloadAdvice } from "./attempts-wording.ts";
 import { checkedByCalls, coverageOf } from "./coverage.ts";
 import { causeOf } from "./list-problems.ts";
 import { gapOf, hasFailed, hasFailedByFault, openProblemsOf, type ScenarioResult } from "./scenario-result.ts";
@@ -133,7 +133,6 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     ...(verdicts.length > 0 && covered.length === 0 && checks.every(({ subject }) => subject !== "items")
       ? ["No stored item was traced to its request, so a request that is applied twice may go unnoticed."] : []),
     ...about(withoutCalls, (names) => `No request to ${names} waits for a DynamoDB call.`),
-    ...describeLowRate({ scenarios }),
     ...scenarios.flatMap(({ calls }) => calls?.untried ?? []),
     ...scenarios.filter(hasFailedByFault).flatMap(({ title, verdict }) =>
       (verdict?.gap === undefined ? [] : `"${title}" may hide further problems. ${verdict.gap.message}`)),

@@ -1,12 +1,16 @@
 // The sentences of `azimuth drill all` on its rate, and on the scenarios that ran more than once.
 import { isGenerated, rateDefault } from "@azimuth/zonal-service/spec.ts";
+import type { DrillVerdict } from "../drill-verdict.ts";
 import type { Drill } from "../drill.ts";
 import type { ListedProblem } from "../problems/drill-problem.ts";
 import type { Attempt, RepeatReason } from "./attempts.ts";
-import type { ScenarioResult } from "./scenario-result.ts";
 
 interface Run {
-  readonly scenarios: readonly ScenarioResult[];
+  readonly scenarios: readonly {
+    readonly title: string;
+    readonly verdict?: DrillVerdict | undefined;
+    readonly attempts?: readonly Attempt[];
+  }[];
   readonly problems: readonly ListedProblem[];
 }
 

@@ -3,9 +3,11 @@ import type { CallsResult } from "../calls/calls-result.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { about, describeOpenChecks, describeRefusedRoutes, refusedText } from "../report/open-checks.ts";
 import { checkedShareMin } from "../thresholds.ts";
+import { describeLowRate } from "./attempts-wording.ts";
 
 /** What the count needs of a scenario's result. */
 interface Counted {
+  readonly title: string;
   readonly verdict?: DrillVerdict | undefined;
   readonly untested?: string | undefined;
   readonly calls?: Pick<CallsResult, "routes"> | undefined;
@@ -56,6 +58,7 @@ export function coverageOf(results: readonly Counted[]): Coverage {
         : []),
       ...describeRefusedRoutes(verdicts), ...about(missed, (names) => `No fault met a request to ${names}.`),
       ...about(redirected, refusedText), ...describeOpenChecks(verdicts),
+      ...describeLowRate({ scenarios: results }),
     ],
   };
 }

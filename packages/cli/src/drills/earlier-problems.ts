@@ -47,6 +47,24 @@ export function readAccepted({ invocation }: CommandContext, file = acceptedFile
   return entries;
 }
 
+export interface ProblemFilter {
+  isAccepted(key: string): boolean;
+  /** Whether an earlier run has confirmed the problem, so that it counts without a second attempt. */
+  isKnown(key: string): boolean;
+}
+
+/** `earlier` are the problems of a run that is being rechecked. */
+export function problemFilterOf(
+  accepted: readonly Pick<AcceptedEntry, "key">[],
+  { acceptsAll, earlier = [] }: { acceptsAll: boolean; earlier?: readonly Pick<ListedProblem, "keys">[] | undefined },
+): ProblemFilter {
+  const inFile = new Set(accepted.map(({ key }) => key));
+  return {
+    isAccepted: (key) => acceptsAll || inFile.has(key),
+    isKnown: (key) => inFile.has(key) || earlier.some(({ keys }) => keys.includes(key)),
+  };
+}
+
 /** No entry is dropped, because a timed fault does not show every problem in every run. Throws a CommandError. */
 export function accept(context: CommandContext, problems: readonly ListedProblem[], file = acceptedFileDefault): void {
   const entries = problems.flatMap(({ keys, title, routes, places: [place = {}] }) =>

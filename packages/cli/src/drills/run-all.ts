@@ -27,7 +27,7 @@ import { quoteWord } from "../shell.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { onSomeCluster, inMemory } from "./choose-cluster.ts";
 import { findServiceDrill, readScenario } from "./drill-files.ts";
-import { accept, findEarlier, readAccepted } from "./earlier-problems.ts";
+import { accept, findEarlier, problemFilterOf, readAccepted, type ProblemFilter } from "./earlier-problems.ts";
 import { ScenarioPublisher } from "./publish-scenarios.ts";
 import { exitCodes, reportsFolder, writeFiles, writeHistory, writeReports } from "./report-files.ts";
 import { inComposeProject, runOnce, withCommandLine, type OpenedCluster, type RunDrill } from "./run-drill.ts";
@@ -45,14 +45,13 @@ export interface RunAll extends RunDrill {
   readonly options: NonNullable<AllResult["options"]>;
 }
 
-interface Plan {
+interface Plan extends ProblemFilter {
   readonly command: RunAll;
   readonly drill: Drill;
   readonly chosen: readonly Scenario[];
   readonly recheck: Recheck | undefined;
   /** The path of the combined reports without an extension, and of the folder with those of the scenarios. */
   readonly path: string;
-  isAccepted(key: string): boolean;
 }
 
 /** Without a terminal, the scenario `calls` prints its progress this often. */
@@ -84,12 +83,12 @@ function planAll(context: CommandContext, command: RunAll): Plan {
     command, drill, recheck, chosen: chosen.length === 0 ? all : chosen,
     // A recheck keeps the report to which the numbers of the other problems refer.
     path: join(reportsFolder(context, command.reports), recheck === undefined ? "all" : "recheck"),
-    isAccepted: (key) => command.accept !== undefined || accepted.some((entry) => entry.key === key),
+    ...problemFilterOf(accepted, { acceptsAll: command.accept !== undefined, earlier: recheck?.earlier }),
   };
 }
 
 async function runAndReport(context: CommandContext, { deps, console }: OpenedCluster, plan: Plan): Promise<number> {
-  const { command, drill, chosen, recheck, path, isAccepted } = plan;
+  const { command, drill, chosen, recheck, path, isAccepted, isKnown } = plan;
   const { print } = context;
   // The reports of an earlier run would be taken for this one's.
   if (command.only.length === 0) rmSync(path, { recursive: true, force: true });
@@ -125,7 +124,7 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
     await runScenarios({
       drillDeps: deps, readFile: readScenario, isAccepted, report: (message) => print(`${erase}  ${message}\n`),
       isInterrupted: () => isInterrupted || done.some((result) => recheck && hasRecurred(recheck.problem, result)),
-      isKnown: (key) => isAccepted(key) || recheck?.earlier.some(({ keys }) => keys.includes(key)) === true,
+      isKnown,
       start(own, each, position) {
         current = startDrill(own, each,
           { watch: ({ event }) => event.kind !== "second" && showProgress(position, each.description, event.message) });

@@ -63,7 +63,7 @@ export function judgeRecheck({ problem, earlier }: Recheck, all: AllResult): Rec
 }
 
 function findLackOfEvidence(problem: ListedProblem, all: readonly ScenarioResult[]): string | undefined {
-  const { kind, severity, routes, normal, faulty } = problem;
+  const { kind, severity, routes, normal, faulty, needsNoFault } = problem;
   const single = all.find(({ calls }) => calls)?.calls;
   const untried = single && routes.find((name) => !single.routes.some((own) =>
     own.route === name && own.isComplete && own.exception !== "redirected"));
@@ -77,6 +77,8 @@ function findLackOfEvidence(problem: ListedProblem, all: readonly ScenarioResult
     why === null && (gap === undefined || (isOfData && gap.limitedBy === "machine"));
   const open = results.find(({ verdict }) => verdict === undefined || !isSound(verdict));
   if (open !== undefined) return `"${open.title}" has no verdict on it`;
+  const untested = results.flatMap((result) => result.untested ?? []);
+  if (untested.length === all.length && !needsNoFault) return untested[0];
   const rate = Math.max(...results.map(({ verdict }) =>
     (hasChosenRate(verdict?.drill) ? rateOf(verdict?.drill) as number : Infinity)));
   if (loadKinds.includes(kind) && rate < (problem.rate ?? 0)) {

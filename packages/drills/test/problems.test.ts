@@ -6,9 +6,11 @@ import { allJson, allJunit } from "../src/all/all-reports.ts";
 import { limitsOf, stateOf } from "../src/all/all-wording.ts";
 import { judgeRecheck } from "../src/all/recheck.ts";
 import type { DrillVerdict } from "../src/drill-verdict.ts";
+import { blameMachine } from "../src/machine/excuse-overload.ts";
 import { problemsHeadline } from "../src/problems/problem-text.ts";
 import { buildVerdict } from "../src/verdict/build-verdict.ts";
 import type { History } from "../src/verdict/history.ts";
+import type { UserOverload } from "../src/verdict/overload.ts";
 import { allOfVerdicts } from "./all-result.ts";
 import { readCase } from "./recorded-histories.ts";
 
@@ -82,4 +84,11 @@ test("a recheck says fixed only if the problem could have recurred, and did not"
   const untouched = { ...flawed[3]!, faults: flawed[3]!.faults.map((fault) => ({ ...fault, touched: 0 })) };
   assert.equal(recheck(2, [untouched]), "none: Problem 2 could not be checked: the fault affected no request.");
   assert.match(recheck(2, await judge("busy-cpus")), /^none: .* has no verdict/);
+});
+
+test("an overloaded machine excuses a failed assertion of the user's file, but no wrong data", () => {
+  const overload = { clause: "it was busy", isSevere: true } as UserOverload;
+  const limitOf = (kind: string) =>
+    blameMachine({ outcome: "failed", why: null }, overload, { requests: [], problems: [{ ...problems[0]!, kind }] }).gap?.limitedBy;
+  assert.deepEqual([limitOf("assertion"), limitOf("duplicate")], ["machine", undefined]);
 });

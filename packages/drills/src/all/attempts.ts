@@ -3,7 +3,7 @@
 // else counts in an attempt on an overloaded machine.
 import { busyPercentMax } from "@azimuth/zonal-service/machine-load.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
-import type { DrillProblem } from "../problems/drill-problem.ts";
+import { countsUnderOverload, type DrillProblem } from "../problems/drill-problem.ts";
 import { mergeByKey } from "../problems/merge-problems.ts";
 import type { Diagnosis } from "../problems/problem-kinds.ts";
 import { briefDelayShareMax } from "../thresholds.ts";
@@ -60,8 +60,7 @@ export function wasOverloaded({ limitedBy, gap, problems = [], users, times }: D
 }
 
 function counts({ key, kind, severity }: DrillProblem, verdict: DrillVerdict, context: AttemptContext): boolean {
-  // The user's own assertion may expect work that a slow machine has not finished.
-  if (severity === "wrong data" && kind !== "assertion") return true;
+  if (countsUnderOverload({ severity, kind })) return true;
   if (wasOverloaded(verdict)) return false;
   return !timingKinds.includes(kind) || context.isKnown(key) || context.all.some((other) =>
     other !== verdict && !wasOverloaded(other) && other.problems?.some((each) => each.key === key));

@@ -17,6 +17,7 @@ import type { Drill } from "../drill.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 import { stoppedText } from "../drill-verdict.ts";
 import { ServiceClient } from "../load/service-client.ts";
+import { countsUnderOverload } from "../problems/drill-problem.ts";
 import { makeGlobal } from "../regions/make-global.ts";
 import { planRegions } from "../regions/region-plan.ts";
 import { concealed } from "../report/conceal.ts";
@@ -220,7 +221,7 @@ function withOverload(
   checked: CheckedCalls, { stalledPercent, timeouts }: { stalledPercent: number; timeouts: number },
 ): CheckedCalls {
   const { problems = [], doubtful = [] } =
-    Object.groupBy(checked.problems, ({ severity }) => (severity === "wrong data" ? "problems" : "doubtful"));
+    Object.groupBy(checked.problems, (problem) => (countsUnderOverload(problem) ? "problems" : "doubtful"));
   const open = [checked.gap?.message ?? [], doubtful.map(({ title }) => `"${title}" was not counted.`)].flat();
   const clause = stalledPercent > stalledPercentMax
     ? `Azimuth was stalled for ${Math.round(stalledPercent)}% of the time`

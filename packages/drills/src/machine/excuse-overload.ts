@@ -3,6 +3,7 @@
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import type { UserAssertion } from "../drill.ts";
 import { stoppedText, type DrillVerdict } from "../drill-verdict.ts";
+import { countsUnderOverload } from "../problems/drill-problem.ts";
 import { slowMs } from "../thresholds.ts";
 import { untested, type AssertionResult } from "../verdict/assertion-result.ts";
 import type { UserOverload } from "../verdict/overload.ts";
@@ -67,6 +68,6 @@ export function blameMachine(
   }
   if (!overload.isSevere) return decision;
   if (outcome === "none") return { outcome, why: `${sentence} ${why}`, limitedBy: "machine" };
-  if (gap === undefined && problems.every(({ severity }) => severity === "wrong data")) return decision;
+  if (gap === undefined && problems.every(countsUnderOverload)) return decision;
   return { ...decision, gap: { message: [gap?.message ?? [], sentence].flat().join(" "), limitedBy: "machine" } };
 }

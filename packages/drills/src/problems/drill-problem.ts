@@ -28,3 +28,8 @@ export interface ListedProblem extends DrillProblem, Problem {
   /** The lowest rate at which it showed, in requests per second. */
   readonly rate?: number | undefined;
 }
+
+/** No delay excuses wrong data. But the user's own assertion may expect work that a slow machine has not finished. */
+export function countsUnderOverload({ severity, kind }: Pick<DrillProblem, "severity" | "kind">): boolean {
+  return severity === "wrong data" && kind !== "assertion";
+}

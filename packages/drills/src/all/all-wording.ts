@@ -134,8 +134,7 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
       ? ["No stored item was traced to its request, so a request that is applied twice may go unnoticed."] : []),
     ...about(withoutCalls, (names) => `No request to ${names} waits for a DynamoDB call.`),
     ...scenarios.flatMap(({ calls }) => calls?.untried ?? []),
-    ...scenarios.filter(hasFailedByFault).flatMap(({ title, verdict }) =>
-      (verdict?.gap === undefined ? [] : `"${title}" may hide further problems. ${verdict.gap.message}`)),
+    ...scenarios.filter(hasFailedByFault).flatMap(describeGap),
     ...describeUncompared(verdicts, covered), ...scenarios.flatMap((result) => describeUnrepeated(result, covered)),
     ...about(omitted, (names) => `The scenarios have their own limits, and did not apply the file's ${names}.`),
     ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
@@ -143,6 +142,13 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
     "No fault reached a program that the drill does not list in `services`, such as a cache or another database.",
   ];
+}
+
+/** Returns a sentence if a scenario that has failed was also incomplete. */
+function describeGap({ title, verdict, calls }: ScenarioResult): readonly string[] {
+  const message = (verdict ?? calls)?.gap?.message;
+  return message === undefined || calls?.untried.includes(message) ? []
+    : [`"${title}" may hide further problems. ${message}`];
 }
 
 /** Routes whose reasons differ only in their numbers share a sentence. `covered` are those that `calls` has checked. */

@@ -2,6 +2,8 @@
 import { hasInstances, isGenerated } from "@azimuth/zonal-service/spec.ts";
 import type { CallsResult } from "../calls/calls-result.ts";
 import type { Drill } from "../drill.ts";
+import type { DrillProblem } from "../problems/drill-problem.ts";
+import { mergeByKey } from "../problems/merge-problems.ts";
 import { hasVerification } from "../service/service-drill.ts";
 import { starvedStartSecondsMin } from "../thresholds.ts";
 import { isIgnored, type ResultContext, type ScenarioResult } from "./scenario-result.ts";
@@ -19,13 +21,12 @@ export async function runCallsScenario(drill: Drill, context: CallsContext): Pro
   const named = { only: callsScenario.name, title: callsTitle };
   const untested = context.skipped ?? findUnsupported(drill);
   if (untested !== undefined) return { ...named, untested };
-  const calls = await runUpToTwice(context);
-  const isEmpty = calls.runs === 0 && calls.problems.length === 0 && calls.gap === undefined;
-  return {
-    ...named, calls, untested: isEmpty ? "no request waits for a DynamoDB call" : undefined,
-    accepted: calls.problems.filter((each) => context.isAccepted?.(each.key) || isIgnored(each, { drill }))
-      .map(({ key }) => key),
-  };
+  const isAccepted = (problem: DrillProblem) => context.isAccepted?.(problem.key) || isIgnored(problem, { drill });
+  const first = await context.run();
+  const isOpen = mayLackTime(first) && first.problems.every(isAccepted) && !context.isInterrupted?.();
+  const calls = isOpen ? await runAgain(first, context) : first;
+  const accepted = calls.problems.filter(isAccepted).map(({ key }) => key);
+  return { ...named, calls, accepted, untested: findUntested(calls) };
 }
 
 function findUnsupported({ service, traffic }: Drill): string | undefined {
@@ -34,12 +35,18 @@ function findUnsupported({ service, traffic }: Drill): string | undefined {
     : "the requests of a traffic program cannot be sent one at a time";
 }
 
-async function runUpToTwice({ run, stopService, isInterrupted }: CallsContext): Promise<CallsResult> {
-  const first = await run();
-  if (!mayLackTime(first) || first.problems.length > 0 || isInterrupted?.()) return first;
+async function runAgain(first: CallsResult, { run, stopService }: CallsContext): Promise<CallsResult> {
   if (hasFailedStart(first)) await stopService?.();
   const second = await run();
-  return { ...second, warnings: [`Its first attempt had no verdict. ${first.gap?.message}`, ...second.warnings] };
+  return {
+    ...second, problems: mergeByKey([...second.problems, ...first.problems]),
+    warnings: [`Its first attempt had no verdict. ${first.gap?.message}`, ...second.warnings],
+  };
+}
+
+function findUntested({ runs, problems, gap, untried }: CallsResult): string | undefined {
+  if (runs > 0 || problems.length > 0 || gap !== undefined) return undefined;
+  return untried.length > 0 ? "no fault had a clear result" : "no request waits for a DynamoDB call";
 }
 
 export function hasFailedStart({ gap, routes }: CallsResult): boolean {

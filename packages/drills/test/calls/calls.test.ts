@@ -160,3 +160,17 @@ test("a setup that fails slowly is not taken for a slow start", async () => {
   const results = [{ ...await simulateCalls({ ...correct, more: "setup: seed" }), durationMs: 60_000 }, await simulateCalls(correct)];
   assert.equal(stateOf(await runCallsScenario(drillWith(), { skipped: undefined, run: async () => results.shift()! })), "none");
 });
+
+test("an overload beside a problem is named, and the scenario runs again if that problem is accepted", async () => {
+  const busy = { ...await simulateCalls(flawed), gap: { message: "It was busy.", limitedBy: "machine" as const } };
+  const runWith = (isAccepted: boolean, results = [busy, { ...busy, problems: [], gap: undefined }]) =>
+    runCallsScenario(drillWith(), { skipped: undefined, isAccepted: () => isAccepted, run: async () => results.shift()! });
+  assert.match(limitsOf(allOf([await runWith(false)])).join(), /may hide further problems\. It was busy\./);
+  assert.equal(stateOf(await runWith(true)), "accepted");
+});
+
+test("a service whose faults all had unclear results is not said to make no call", async () => {
+  const calls = { seed: 1, durationMs: 1, runs: 0, routes: [], problems: [], warnings: [], untried: ["The results differed."] };
+  const { untested } = await runCallsScenario(drillWith(), { skipped: undefined, run: async () => calls });
+  assert.equal(untested, "no fault had a clear result");
+});

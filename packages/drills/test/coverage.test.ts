@@ -105,3 +105,9 @@ test("the commands of the user's file are applied, and its other assertions are 
   assert.match(limitsOf(allOfVerdicts([{ ...passed, drill: { ...passed.drill, ...chosen } }])).join(),
     /did not apply the file's `when: stopped` and `user errors`/);
 });
+
+test("a run in which no scenario was tested has a failure in JUnit", () => {
+  const all = allOfVerdicts([{ ...passed, missingEvidence: "no write lost its response" }]);
+  assert.match(allJunit(all), /<failure message="The drill has no verdict: 1 not tested/);
+  assert.doesNotMatch(allJunit(allOfVerdicts([passed])), /<failure/);
+});

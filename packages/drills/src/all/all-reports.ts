@@ -9,6 +9,7 @@ import {
 } from "./all-wording.ts";
 import { attemptFileOf, attemptText, describeAttempts, rateOf } from "./attempts-wording.ts";
 import { coverageOf, coverageText, isVacuous } from "./coverage.ts";
+import type { RecheckResult } from "./recheck.ts";
 import type { ScenarioResult } from "./scenario-result.ts";
 
 const outcomeByState =
@@ -16,14 +17,19 @@ const outcomeByState =
 
 export function allJunit(all: AllResult): string {
   const coverage = coverageOf(all.scenarios);
+  const cases: JunitCase[] = [
+    ...all.problems.map(problemCase), ...all.scenarios.map((result) => scenarioCase(all, result)),
+    ...(isVacuous(coverage) ? [{ name: "The faults meet working routes", failure: coverageText(coverage) }] : []),
+  ];
+  // A reader of JUnit takes skipped tests for a success.
+  if (all.outcome === "none" && cases.every(({ failure }) => failure === undefined)) {
+    cases.push({ name: "The drill has a verdict", failure: noVerdictText(all) });
+  }
   return junitXml({
     title: "azimuth drills", name: "all", began: all.began, durationMs: all.ended - all.began,
     properties: { seed: all.seed },
     output: [...describeAttempts(all), ...warningsOfAll(all), ...limitsOf(all)].join("\n"),
-    cases: [
-      ...all.problems.map(problemCase), ...all.scenarios.map((result) => scenarioCase(all, result)),
-      ...(isVacuous(coverage) ? [{ name: "The faults meet working routes", failure: coverageText(coverage) }] : []),
-    ],
+    cases,
   });
 }
 
@@ -41,9 +47,13 @@ function scenarioCase(all: AllResult, result: ScenarioResult): JunitCase {
   return { name: result.title, skipped: failure ? undefined : result.untested, failure, durationMs: ended - began };
 }
 
+function noVerdictText(all: AllResult & Partial<RecheckResult>): string {
+  return all.conclusion ?? `The drill has no verdict: ${tallyOf(all)}.`;
+}
+
 /** `folder` is the working directory in its repository. A problem without a line is shown at `file`. */
 export function allSarif(all: AllResult, { folder, file }: { folder: string; file: string | undefined }): string {
-  const error = all.outcome === "none" ? `The drill has no verdict: ${tallyOf(all)}.` : null;
+  const error = all.outcome === "none" ? noVerdictText(all) : null;
   return problemsSarif({ problems: all.problems.map((problem) => ({ ...problem, file })), error }, { folder });
 }
 

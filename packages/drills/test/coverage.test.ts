@@ -111,3 +111,10 @@ test("a run in which no scenario was tested has a failure in JUnit", () => {
   assert.match(allJunit(all), /<failure message="The drill has no verdict: 1 not tested/);
   assert.doesNotMatch(allJunit(allOfVerdicts([passed])), /<failure/);
 });
+
+test("a drill without an assertion about crashes warns of them, also in its last line", async () => {
+  const history = (await readCase("crash"))[0]!;
+  const text = verdictText(buildVerdict({ ...history, drill: { ...history.drill, assertions: [] } }), style);
+  assert.match(text, /Warning +instance-1, instance-2 and instance-3 crashed[^]*: passed, with gaps\..* `crashes: 0`\.\n$/);
+  assert.doesNotMatch(verdictText(buildVerdict(history), style), /`crashes: 0`/);
+});

@@ -24,6 +24,13 @@ export function describeOpenChecks(verdicts: readonly DrillVerdict[]): readonly 
   ];
 }
 
+/** Returns a sentence if instances have crashed in a drill that has no assertion about that. */
+export function describeUnlimitedCrashes({ users, drill }: DrillVerdict): readonly string[] {
+  const crashed = users?.zones.filter(({ crashes }) => crashes > 0).map(({ name }) => name) ?? [];
+  return drill.assertions.some(({ kind }) => kind === "crashes") ? []
+    : about(crashed, (names) => `${names} crashed, which fails a drill only with the assertion \`crashes: 0\`.`);
+}
+
 /** Returns a sentence for the routes that worked in none of the verdicts. */
 export function describeRefusedRoutes(verdicts: readonly DrillVerdict[]): readonly string[] {
   const byRoute = Map.groupBy(verdicts.flatMap(({ users }) => users?.routes ?? []), ({ route }) => route);

@@ -11,7 +11,7 @@ import { regionsSections } from "../regions/report/regions-text.ts";
 import { usersSections, usersSummaryText } from "../users/report/users-text.ts";
 import { callsOnlyText } from "../users/report/users-wording.ts";
 import type { Latency } from "../verdict/call-stats.ts";
-import { about, describeOpenChecks, describeRefusedRoutes } from "./open-checks.ts";
+import { about, describeOpenChecks, describeRefusedRoutes, describeUnlimitedCrashes } from "./open-checks.ts";
 import { recoveryText, timesText, touchedText, trafficTitle } from "./report-wording.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import { solutionOf } from "./solutions.ts";
@@ -81,7 +81,7 @@ function gapsText(verdict: DrillVerdict): string {
   const gaps = [
     ...(missingEvidence === undefined ? [] : [`The scenario lacks evidence: ${missingEvidence}.`]),
     ...describeRefusedRoutes([verdict]), ...about(open, (names) => `The results of ${names} were not checked.`),
-    ...describeOpenChecks([verdict]),
+    ...describeOpenChecks([verdict]), ...describeUnlimitedCrashes(verdict),
   ];
   return gaps.length === 0 ? "" : `, with gaps. ${gaps.join(" ")}`;
 }

@@ -4,6 +4,7 @@ import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { allRequestsOf, isGenerated, isReadingRequest } from "@azimuth/zonal-service/spec.ts";
 import { listText } from "../../compare/comparison.ts";
 import type { DrillVerdict } from "../../drill-verdict.ts";
+import { describeUnlimitedCrashes } from "../../report/open-checks.ts";
 import { assumptionText, sparedText } from "./assumptions.ts";
 import { hasVerification } from "../../service/service-drill.ts";
 import type { RouteFinding, ShownOperation } from "../checks/route-finding.ts";
@@ -38,7 +39,8 @@ export function summaryLines(verdict: DrillVerdict): readonly SummaryLine[] {
     ...users.causes.slice(0, causesShown).map((group): SummaryLine =>
       ({ label: "Cause", text: `${sizeText(group)}: ${group.message}`, tone: "quiet" })),
     ...otherCausesLines(users),
-    ...warningTexts(users).map((text): SummaryLine => ({ label: "Warning", text, tone: "open" })),
+    ...[...describeUnlimitedCrashes(verdict), ...warningTexts(users)]
+      .map((text): SummaryLine => ({ label: "Warning", text, tone: "open" })),
     ...uncheckedLines(users), ...limitLines(verdict),
   ];
 }

@@ -92,3 +92,12 @@ test("an overloaded machine excuses a failed assertion of the user's file, but n
     blameMachine({ outcome: "failed", why: null }, overload, { requests: [], problems: [{ ...problems[0]!, kind }] }).gap?.limitedBy;
   assert.deepEqual([limitOf("assertion"), limitOf("duplicate")], ["machine", undefined]);
 });
+
+test("accepting the crash of one service does not accept that of another", async () => {
+  const history = (await readCase("crash"))[0]!;
+  const service = history.service!;
+  const instances = [...service.instances, { ...service.instances[0]!, name: "worker@az-1" }];
+  const all = allOfVerdicts([buildVerdict({ ...history, service: { ...service, instances } })],
+    buildVerdict(history).problems!.map(({ key }) => key));
+  assert.deepEqual([all.outcome, all.problems[0]?.summary], ["failed", "worker@az-1 exited unexpectedly."]);
+});

@@ -8,8 +8,9 @@ import { impairedBackendOf, isMost, type ProblemEvidence } from "./problem-evide
 import { causes } from "./diagnoses.ts";
 import type { Diagnosis } from "./problem-kinds.ts";
 
-export function diagnoseCrash(evidence: ProblemEvidence): Diagnosis | undefined {
-  const { record: { periods, instances }, context: { calls, impairments } } = evidence;
+/** Explains the exits of the first service among `instances` that has crashed. */
+export function diagnoseCrash(evidence: ProblemEvidence, instances = evidence.record.instances): Diagnosis | undefined {
+  const { record: { periods }, context: { calls, impairments } } = evidence;
   const crashed = instances.find(({ crashes }) => crashes > 0);
   if (crashed === undefined) return undefined;
   const service = serviceNameOf(crashed.name);

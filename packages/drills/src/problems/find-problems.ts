@@ -5,6 +5,8 @@
 import { digest } from "@azimuth/harness/data/item.ts";
 import { retriedUpdateFix } from "@azimuth/problems/advice/fixes.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { listText } from "../compare/comparison.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { Finding, FindingType } from "../findings/finding.ts";
 import { groupFindings } from "../findings/group-findings.ts";
@@ -15,6 +17,7 @@ import type { ProgramCall } from "../users/program-calls.ts";
 import type { AssertionResult } from "../verdict/assertion-result.ts";
 import { diagnoseUnprocessed, type DiagnosedSymptom } from "./diagnose-data.ts";
 import { diagnoseFailure } from "./diagnose-failure.ts";
+import { diagnoseCrash } from "./diagnose-instances.ts";
 import { requestIdText } from "./diagnoses.ts";
 import type { DrillProblem } from "./drill-problem.ts";
 import { mergeByKey } from "./merge-problems.ts";
@@ -54,6 +57,7 @@ export function findProblems(
       !(isDown && type === "never completed") && !isReplaced(diagnosis)).map((each) => ofSymptom(evidence, each)),
     ...groupFindings(verdict.findings).map(({ members }) => ofFindings(evidence, members)),
     ...failed.map((assertion) => ofAssertion(evidence, assertion)),
+    ...(failed.some(({ kind }) => kind === "crashes") ? ofFurtherCrashes(evidence) : []),
     ...verdict.assertions.filter(({ isCustom, result }) => isCustom && result === "failed").map(ofCustomAssertion),
     ...verdict.guarantees.filter(({ result }) => result === "violated").map(({ name, message }): Occurrence => ({
       message, diagnosis: {
@@ -104,6 +108,15 @@ function ofAssertion(evidence: ProblemEvidence, assertion: AssertionResult): Occ
     diagnosis, message, count: requests.length, routes: requests.map(({ name }) => name),
     faulty: example && { attempts: [example] },
   };
+}
+
+/** The assertion about crashes leads only to the problem of the first service that has crashed. */
+function ofFurtherCrashes(evidence: ProblemEvidence): readonly Occurrence[] {
+  const crashed = evidence.record.instances.filter(({ crashes }) => crashes > 0);
+  return [...Map.groupBy(crashed, ({ name }) => serviceNameOf(name)).values()].slice(1).map((own) => ({
+    diagnosis: diagnoseCrash(evidence, own) as Diagnosis,
+    message: `${listText(own.map(({ name }) => name))} exited unexpectedly.`,
+  }));
 }
 
 function ofCustomAssertion({ name, actual }: AssertionResult): Occurrence {

@@ -69,8 +69,9 @@ export class CurrentReads {
 }
 
 function globalIndexOf({ definition }: Table, { IndexName: name, Statement = "" }: Json): Json | undefined {
+  const [, quoted, bare] = /\bFROM\s*(?:"[^"]*"|\w+)\s*\.\s*(?:"([^"]*)"|(\w+))/i.exec(String(Statement)) ?? [];
   return objectsIn(definition["GlobalSecondaryIndexes"])
-    .find(({ IndexName }) => IndexName === name || String(Statement).replaceAll('"', "").includes(`.${IndexName}`));
+    .find(({ IndexName }) => IndexName === name || IndexName === (quoted ?? bare));
 }
 
 function consistent(request: Json): Json {

@@ -41,7 +41,20 @@ function earlierItems(call: Call, items: readonly Item[], { table, before, after
   const hasMovedIn = call.operation === "Query" && changed.includes(String(hashKey?.["AttributeName"]));
   if (hasMovedIn) return items.filter((item) => item !== own);
   // The earlier item may not have met the conditions of the read.
-  if (!isByKey && changed.some((name) => JSON.stringify(call.request).includes(name))) return items;
+  if (!isByKey && changed.some((name) => selectingNamesOf(call, table).includes(name))) return items;
   const names = canonical(own) === canonical(after) ? Object.keys(before) : Object.keys(own);
   return items.map((item) => (item === own ? keyOf(before, names.filter((name) => name in before)) : item));
+}
+
+/** Returns names among which are all attributes that decide whether a query or a scan returns an item. */
+function selectingNamesOf({ request }: Call, { definition }: Change["table"]): readonly unknown[] {
+  const text = ["KeyConditionExpression", "FilterExpression", "Statement"].map((name) => request[name]).join(" ");
+  const names = [
+    ...text.match(/\w+/g) ?? [], ...text.split('"'), ...Object.values(request["ExpressionAttributeNames"] ?? {}),
+    ...["KeyConditions", "QueryFilter", "ScanFilter"].flatMap((name) => Object.keys(request[name] ?? {})),
+  ];
+  const indexKeys = ["GlobalSecondaryIndexes", "LocalSecondaryIndexes"].flatMap((kind) => objectsIn(definition[kind]))
+    .filter(({ IndexName }) => IndexName === request["IndexName"] || names.includes(IndexName))
+    .flatMap(({ KeySchema }) => objectsIn(KeySchema));
+  return [...names, ...indexKeys.map(({ AttributeName }) => AttributeName)];
 }

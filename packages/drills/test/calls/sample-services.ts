@@ -41,6 +41,10 @@ export const samples: Readonly<Record<string, Sample>> = {
       : put(own, id, { at: number(Math.floor(own.now() / 1000)), tag: { S: own.newId() } }).then(ok))],
   "a response with a value that changes every second": [[], read, async (own) =>
     (await get(own, "a").catch(() => {}), [200, { tick: Math.floor(own.now() / 1000) % 1000 }])],
+  "a stale query after a change of an attribute whose name is part of TableName": [["stale-read"], write, async (own, { id }) => {
+    for (const S of ["old", "new"]) await put(own, id, { Name: { S } });
+    return [200, await query(own, id, { ConsistentRead: false, Limit: 1 }).then(({ Items }) => Items[0]?.Name ?? { S: "new" })];
+  }],
   "a page that hides an error": [["hidden-error"], read, async (own) =>
     page(own, await get(own, "a").then(() => "<li>tea</li>", () => ""))],
   "a page that does without an optional read": [[], read, async (own) => (await get(own, "a").catch(() => {}), page(own, "<li>tea</li>"))],

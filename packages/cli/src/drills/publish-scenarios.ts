@@ -13,6 +13,7 @@ import type { CallsRun } from "@azimuth/drills/calls/run-calls.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { showListed, type ShowOptions } from "@azimuth/drills/problems/shown-problem.ts";
 import type { RunningDrill } from "@azimuth/drills/run-drill.ts";
+import { shortened } from "@azimuth/harness/data/item.ts";
 import { scenarioTitle } from "./drill-files.ts";
 import { Publisher, type ConsoleAddress, type PublisherDeps } from "./publish-drill.ts";
 
@@ -112,7 +113,7 @@ export class ScenarioPublisher {
 
 function firstLine(text: string): string {
   const [line = ""] = text.split("\n");
-  return line.length <= sentenceLengthMax ? line : `${line.slice(0, sentenceLengthMax)}…`;
+  return shortened(line, sentenceLengthMax);
 }
 
 /** Returns a sentence for each scenario, for clients of the control API. The failed ones come first. */

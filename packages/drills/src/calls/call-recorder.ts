@@ -13,6 +13,7 @@ import type { Next } from "@azimuth/problems/faults/call-fault.ts";
 import { lineText, type Place } from "@azimuth/problems/problem.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { InterceptedAttempt, Interception } from "@azimuth/zonal-service/network/interception.ts";
+import { placeAmong } from "../problems/call-place.ts";
 import { CurrentReads } from "./current-reads.ts";
 import { WriteObserver } from "./write-observer.ts";
 
@@ -102,17 +103,11 @@ export class CallRecorder {
     if (this.background.size < signaturesMax) this.background.add(signature);
   }
 
-  /** The site is the innermost line through which no other kind of call passes. */
   placeOf({ call, instance, signature }: SeenCall): Place {
-    const { operation, tableNames, origin: { frames: stack }, names } = call;
-    const wrappers = new Set([...this.#exampleBySignature]
-      .filter(([own, other]) => other.origin.frames !== stack && (other.names.name.shape !== names.name.shape ||
-        this.background.has(own) !== this.background.has(signature)))
-      .flatMap(([, other]) => other.origin.frames.map(lineText)));
-    return {
-      service: serviceNameOf(instance), operation, table: tableNames.toSorted().join(", ") || undefined,
-      ...(stack.length > 0 && { site: stack.find((line) => !wrappers.has(lineText(line))) ?? stack[0], stack }),
-    };
+    const { operation, tableNames: tables, origin: { frames: stack }, names } = call;
+    const others = [...this.#exampleBySignature].filter(([own, other]) =>
+      other.names.name.shape !== names.name.shape || this.background.has(own) !== this.background.has(signature));
+    return placeAmong({ instance, operation, tables, stack }, others.map(([, other]) => other.origin.frames));
   }
 
   async #receive(attempt: InterceptedAttempt, watch: OpenWatch | undefined): Promise<Reply> {

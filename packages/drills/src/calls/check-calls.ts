@@ -3,8 +3,8 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
 import { ServiceError } from "@azimuth/zonal-service/spec.ts";
-import { listText } from "../compare/comparison.ts";
 import { ignoresRoute, type IgnoreRule } from "../findings/finding.ts";
+import { namesText } from "../report/open-checks.ts";
 import { lateWriteMsMax } from "../thresholds.ts";
 import { rounds } from "./call-faults.ts";
 import { CallFindings, callText } from "./call-findings.ts";
@@ -178,8 +178,9 @@ class CallsCheck {
       isGap: own.some(({ check, fault }) => check.step.label === check.step.route &&
         !ignoresRoute(this.#deps.ignore, check.step.route) &&
         (this.#reasonByDropped.has(check) || (fault === "error" && reason === this.#stopReason))),
-      text: `The scenario \`calls\` did not check ${namesText(own.map(({ check }) => check.step.label))} with ` +
-        `${namesText(own.map(({ fault }) => fault))}: ${reason}.`,
+      text: "The scenario `calls` did not check " +
+        `${namesText(own.map(({ check }) => check.step.label), namesShown)} with ` +
+        `${namesText(own.map(({ fault }) => fault), namesShown)}: ${reason}.`,
     }));
     const gap = untried.find(({ isGap }) => isGap)?.text;
     return {
@@ -219,10 +220,4 @@ class CallsCheck {
 function reasonOf(error: unknown): string {
   if (error instanceof SampleError) return error.message;
   throw error;
-}
-
-function namesText(all: readonly string[]): string {
-  const names = [...new Set(all)];
-  const more = names.length - namesShown;
-  return listText(more <= 0 ? names : [...names.slice(0, namesShown), `${more} more`]);
 }

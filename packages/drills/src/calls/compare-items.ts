@@ -6,7 +6,7 @@ import { canonical, isEqualValue, valuesIn, type Item, type Value } from "@azimu
 import { DataModel, type ItemDifference } from "@azimuth/problems/compare/data-model.ts";
 import { findVersions, versionTest } from "@azimuth/problems/compare/versions.ts";
 import { generalized } from "@azimuth/zonal-service/traffic/facts.ts";
-import { lastOf, writesOf, type Sample } from "./sample.ts";
+import { itemIdOf, lastOf, writesOf, type Sample } from "./sample.ts";
 
 export interface ItemComparison {
   readonly differences: readonly [ItemDifference, ...ItemDifference[]];
@@ -44,7 +44,7 @@ export function hasKnownChanges({ calls }: Sample): boolean {
 export function changesOf(sample: Sample): readonly Change[] {
   const all = writesOf(sample).toSorted((one, other) => one.call.ended - other.call.ended)
     .flatMap(({ changes }) => changes);
-  return [...Map.groupBy(all, ({ table, key }) => `${table.name} ${canonical(key)}`).values()]
+  return [...Map.groupBy(all, itemIdOf).values()]
     .map((own) => own.reduce((sum, next) => ({ ...sum, after: applied(sum.after, next) })))
     .filter(({ before, after }) => canonical(before) !== canonical(after));
 }

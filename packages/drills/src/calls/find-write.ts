@@ -1,11 +1,11 @@
 // Finds the write that is responsible for a request's wrong items. It need not be the call that had the fault.
-import { canonical, isEqualValue } from "@azimuth/harness/data/item.ts";
+import { isEqualValue } from "@azimuth/harness/data/item.ts";
 import { partsOf } from "@azimuth/harness/data/request-parts.ts";
 import { lastOutcome } from "@azimuth/problems/calls/call.ts";
 import { causes, type Cause, type NamedCall } from "../problems/diagnoses.ts";
 import type { SeenCall } from "./call-recorder.ts";
 import { changesOf, type ItemComparison } from "./compare-items.ts";
-import { writesOf, type Sample } from "./sample.ts";
+import { itemIdOf, writesOf, type Sample } from "./sample.ts";
 import { keysOf } from "./usual-calls.ts";
 
 interface Damage {
@@ -36,8 +36,7 @@ export function repeatedWrite(
 /** Returns how often the request has changed one item of this write, at most. */
 function timesChanged(sample: Sample, write: SeenCall): number {
   const all = writesOf(sample).flatMap(({ changes }) => changes);
-  return Math.max(0, ...write.changes.map(({ table, key }) =>
-    all.filter((other) => other.table.name === table.name && canonical(other.key) === canonical(key)).length));
+  return Math.max(0, ...write.changes.map(itemIdOf).map((id) => all.filter((other) => itemIdOf(other) === id).length));
 }
 
 /** Prefers the write that has changed the damaged attributes, or has created the surplus items. */

@@ -1,4 +1,6 @@
 // What the scenario `calls` sends, and what it records of one request with its repetitions.
+import type { Change } from "@azimuth/harness/data/database.ts";
+import { canonical } from "@azimuth/harness/data/item.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { outcomeText, type HttpOutcome } from "@azimuth/zonal-service/traffic/exchange.ts";
 import type { SendOptions } from "@azimuth/zonal-service/traffic/session.ts";
@@ -84,4 +86,8 @@ export function writesOf({ calls }: Pick<Sample, "calls">): readonly SeenCall[] 
 export function carries({ call }: SeenCall, values: readonly string[]): boolean {
   const text = JSON.stringify(call.request);
   return values.some((value) => text.includes(value));
+}
+
+export function itemIdOf({ table, key }: Change): string {
+  return `${table.name} ${canonical(key)}`;
 }

@@ -1,7 +1,7 @@
 // The users who have completed a step of a journey in the usual way. A sample of a later step continues with one of
 // them. Otherwise each sample would repeat all earlier steps, and the time would grow with the square of their number.
 import type { Change } from "@azimuth/harness/data/database.ts";
-import type { Step, Visit } from "./sample.ts";
+import { itemIdOf, type Step, type Visit } from "./sample.ts";
 
 export interface WaitingUser {
   readonly visit: Visit;
@@ -16,7 +16,7 @@ export class WaitingUsers {
   #all: readonly { readonly user: WaitingUser; readonly items: readonly string[] }[] = [];
 
   add(user: WaitingUser): void {
-    this.#all = [...this.#all, { user, items: user.changes.map(itemOf) }].slice(-usersMax);
+    this.#all = [...this.#all, { user, items: user.changes.map(itemIdOf) }].slice(-usersMax);
   }
 
   /** Removes and returns the latest user who can go on to the step. */
@@ -28,15 +28,11 @@ export class WaitingUsers {
 
   /** Drops the users whose items another user has now changed, because their next step would find something else. */
   noteChanges(changes: readonly Change[]): void {
-    const changed = new Set(changes.map(itemOf));
+    const changed = new Set(changes.map(itemIdOf));
     this.#all = this.#all.filter(({ items }) => !items.some((item) => changed.has(item)));
   }
 
   clear(): void {
     this.#all = [];
   }
-}
-
-function itemOf({ table, key }: Change): string {
-  return JSON.stringify([table.name, Object.keys(key).sort().map((name) => key[name])]);
 }

@@ -46,7 +46,12 @@ export function refusedText(routes: string): string {
 
 /** Returns a sentence about the distinct names, of which it lists the first few, or none without a name. */
 export function about(names: readonly string[], sentenceOf: (list: string) => string): readonly string[] {
+  return names.length === 0 ? [] : [sentenceOf(namesText(names, namesShown))];
+}
+
+/** Lists the first of the distinct names, and counts the rest. */
+export function namesText(names: readonly string[], shownMax: number): string {
   const distinct = [...new Set(names)];
-  const more = distinct.length > namesShown ? [`${distinct.length - namesShown} more`] : [];
-  return distinct.length === 0 ? [] : [sentenceOf(listText([...distinct.slice(0, namesShown), ...more]))];
+  const more = distinct.length > shownMax ? [`${distinct.length - shownMax} more`] : [];
+  return listText([...distinct.slice(0, shownMax), ...more]);
 }

@@ -3,9 +3,9 @@
 // call. Calls that also occur while their instance serves no request are background work.
 //
 // The result chooses a problem's evidence and its advice. It fails a drill only together with a wrong result.
-import { lineText, type Place } from "@azimuth/problems/problem.ts";
+import type { Place } from "@azimuth/problems/problem.ts";
 import type { UserRequest, VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
-import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { placeAmong } from "../problems/call-place.ts";
 import { percentileOf } from "../verdict/percentile.ts";
 import { ValueIndex } from "./checks/value-index.ts";
 import { Spans, Times } from "./instance-activity.ts";
@@ -122,17 +122,10 @@ export class RequestCalls {
     return this.#backgroundOrigins.has(origin);
   }
 
-  /** The site is the innermost line that is no wrapper, that is, through which no other kind of call passes. */
   placeOf(call: ProgramCall): Place {
-    const { instance, operation, tables, stack } = call;
-    const lines = stack.map(lineText).join();
-    const wrappers = new Set(this.#steady
-      .filter((other) => other.shape !== call.shape || this.isBackground(other) !== this.isBackground(call))
-      .map((other) => other.stack.map(lineText)).filter((other) => other.join() !== lines).flat());
-    return {
-      service: serviceNameOf(instance ?? ""), operation, table: tables.toSorted().join(", ") || undefined,
-      ...(stack.length > 0 && { site: stack.find((line) => !wrappers.has(lineText(line))) ?? stack[0], stack }),
-    };
+    const others = this.#steady
+      .filter((other) => other.shape !== call.shape || this.isBackground(other) !== this.isBackground(call));
+    return placeAmong(call, others.map(({ stack }) => stack));
   }
 
   #candidatesOf(served: Served): readonly ProgramCall[] {

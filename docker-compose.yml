@@ -242,7 +242,8 @@ services:
           unfenced-lease, dead-worker, hidden-error, stale-read]
         value: ${SHOP_FLAW:-none}
         statement: UPDATE Shop SET flaw = ? WHERE id = 'catalog'
-    volumes: ["credentials:/credentials:ro"]
+    # The console's drills read the accepted problems from this folder.
+    volumes: [".:/work:ro", "credentials:/credentials:ro"]
     ports: ["127.0.0.1:${AZIMUTH_SHOP_PORT:-8081}:3000"]
     depends_on: [shop-1, shop-2, shop-3]
     healthcheck: &ready {<<: *health, test: [CMD, /azimuth/deploy/compose/health-check, ready]}

@@ -7,6 +7,7 @@ import type { DrillOrder, RunnerPoll, RunnerReply, ServiceSetting } from "@azimu
 import { lastLines, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import type { FetchResult } from "@azimuth/operator/http.ts";
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
+import { acceptedFileDefault } from "@azimuth/problems/accepted-file.ts";
 import type { StoredSetting } from "./read-setting.ts";
 
 export interface RunnerDeps {
@@ -42,6 +43,8 @@ export const documentFile = "drill.yaml";
 /** The console accepts 64 KB in one request, and a character takes up to six bytes in JSON. */
 const partLength = 10_000;
 const errorLines = 3;
+/** The project's folder is mounted at /work. Without that mount or that file, nothing is accepted. */
+const acceptedFlag = `--accepted=/work/${acceptedFileDefault}`;
 /** The console lists as many drills. */
 const reportsMax = 20;
 const results = ["passed", "failed"] as const;
@@ -145,7 +148,7 @@ function wordsOf(order: DrillOrder, { isRecheck }: { isRecheck: boolean }): read
     case "built-in": return ["drill", "run", order.name, ...seed];
     case "document": return ["drill", "run", documentFile, ...seed];
     case "all":
-      if (isRecheck) return ["drill", "all", `--recheck=${order.recheck?.problem}`, ...seed];
-      return ["drill", "all", ...(order.only === undefined ? [] : [`--only=${order.only}`]), ...seed];
+      if (isRecheck) return ["drill", "all", `--recheck=${order.recheck?.problem}`, ...seed, acceptedFlag];
+      return ["drill", "all", ...(order.only === undefined ? [] : [`--only=${order.only}`]), ...seed, acceptedFlag];
   }
 }

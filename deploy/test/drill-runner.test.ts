@@ -12,6 +12,7 @@ import { DrillRunner } from "../compose/drill-runner.ts";
 import { readSetting } from "../compose/read-setting.ts";
 import { readComposeServices, root } from "./compose-file.ts";
 
+const accepted = "--accepted=/work/azimuth-accepted.json";
 function setUp({ storeStatus = 200 } = {}) {
   const clock = new ManualClock();
   const { post, get } = createServiceConsole(clock);
@@ -53,7 +54,7 @@ test("a drill of the console runs on the service with the chosen value, and has 
   assert.equal((await post("drills", { name: "kill" })).status, 409);
   await poll();
   await poll();
-  assert.deepEqual(done.splice(0), ["requests write-behind", "restart", "drill all --only=errors --seed=7"]);
+  assert.deepEqual(done.splice(0), ["requests write-behind", "restart", `drill all --only=errors --seed=7 ${accepted}`]);
   await progress({ phase: "done", outcome: "failed", findings: [{ sentence: "Lost: 3", tone: "bad" }] });
   assert.partialDeepStrictEqual(await last(), { name: "all", source: "console", outcome: null, findings: [{ sentence: "Lost: 3" }] });
   const verdict = { outcome: "failed", long: "x".repeat(25_000) };
@@ -81,7 +82,7 @@ test("a problem is checked again with the report that listed it, or else by its 
   const first = await run(undefined, report);
   const second = await run({ drill: first, problem: 2 }, { problems: [{ number: 2 }, { number: 3 }] });
   for (const [drill, problem] of [[second, 2], [second, 3], ["cli-1", 1]]) await run({ drill, problem }, {});
-  const [only, again] = ["drill all --only=errors", `drill all --recheck=2 ${JSON.stringify(report)}`];
+  const [only, again] = [`drill all --only=errors ${accepted}`, `drill all --recheck=2 ${accepted} ${JSON.stringify(report)}`];
   assert.deepEqual(done.filter((line) => line.startsWith("drill")), [only, again, again, only, only]);
   assert.equal((await post("drills", { name: "all", only: "errors", recheck: { drill: first, problem: "--help" } })).status, 400);
 });

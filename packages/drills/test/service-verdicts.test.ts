@@ -140,11 +140,11 @@ test("a fault on one zone's calls fails only that zone's users, while its health
   assert.match(users.causes[0]?.message ?? "", /^\d+ of \d+ DynamoDB attempts of instance-3 failed, .* The health checks kept passing\.$/);
 });
 
-test("an instance that exits unasked is a crash, and is restarted", async () => {
+test("an instance that exits unexpectedly is a crash, and is restarted", async () => {
   const { users, causes, notes } = await runVirtual(drill("{ fault: endpoint, target: instance-1, effect: unavailable, for: 1s }"),
     shop((serve, { exit }) => async (message) => ((await serve(message)) === 503 ? (exit(3), new Promise(() => {})) : serve(message))));
   assert.deepEqual([causes, users.zones[0]?.crashes, users.zones[0]?.starts], [["crash"], 1, 2]);
-  assert.match(`${users.causes[0]?.message} ${notes.join()}`, /instance-1 exited with code 3.*instance-1 exited unasked once/);
+  assert.match(`${users.causes[0]?.message} ${notes.join()}`, /instance-1 exited with code 3.*instance-1 exited unexpectedly once/);
 });
 
 test("users have not recovered while their latency stays raised, although none fails", async () => {

@@ -63,5 +63,5 @@ test("the result has the start of a long crash report, and the output of the pro
   assert.equal(instance.result.output, report);
   clock.advance(restartDelayMs);
   await turn();
-  assert.equal(instance.result.output, `${"old\n".repeat(99)}listening\n(The process that exited unasked had printed:)\n${report}`);
+  assert.equal(instance.result.output, `${"old\n".repeat(99)}listening\n(The process that exited unexpectedly had printed:)\n${report}`);
 });

@@ -146,7 +146,7 @@ function describeLimits({ service }: Drill, users: UsersSummary): readonly strin
     ...(uncounted.failed === 0 ? [] : [`${uncounted.failed} of ${uncounted.requests} requests failed during the ` +
       "warm-up or after the end, and are not counted."]),
     ...zones.filter(({ crashes }) => crashes > 0).map(({ name, crashes }) =>
-      `${name} exited unasked ${crashes === 1 ? "once" : `${crashes} times`}.`),
+      `${name} exited unexpectedly ${crashes === 1 ? "once" : `${crashes} times`}.`),
     ...(skipped === 0 ? [] : [`${skipped} arrivals were not sent, because the machine was stalled.`]),
     ...(ownDelayMs < slowMs ? [] : [`Requests and calls waited in Azimuth for ${durationText(ownDelayMs)} in all.`]),
   ];

@@ -1,5 +1,5 @@
 // Supervises the process of one instance of a service. It brings the process into the condition that the faults ask
-// for, restarts one that exits unasked, and keeps the end of its output. At most one process runs at a time.
+// for, restarts one that exits unexpectedly, and keeps the end of its output. At most one process runs at a time.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { exitText, lastLines, type ProgramExit, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import { shutDown, type StopOptions } from "@azimuth/harness/programs/shut-down.ts";
@@ -16,14 +16,14 @@ export interface InstanceDeps {
   /** Resolves when the instance has no request in progress, or after a bounded time. */
   drain(): Promise<void>;
   readonly stop?: StopOptions;
-  /** Is told when a process has exited unasked. */
+  /** Is told when a process has exited unexpectedly. */
   onCrash(exit: ProgramExit): void;
 }
 
 export interface InstanceResult extends Placement {
   /** The number of processes that were started. */
   readonly starts: number;
-  /** The number of those that exited unasked. */
+  /** The number of those that exited unexpectedly. */
   readonly crashes: number;
   /** The last lines that its processes printed. */
   readonly output: string;
@@ -52,7 +52,7 @@ export class Instance {
   #startedAt = 0;
   #crashes = 0;
   #output = "";
-  /** The output of the last process that exited unasked. */
+  /** The output of the last process that exited unexpectedly. */
   #crashOutput = "";
 
   constructor(deps: InstanceDeps, placement: Placement) {
@@ -74,7 +74,7 @@ export class Instance {
     const start = running.length > runningOutputMax ? running.indexOf("\n", running.length - runningOutputMax) + 1 : 0;
     const [last, crash] = [this.#outputWith(running.slice(start)), this.#crashOutput];
     const output = last.endsWith(crash) ? last : crash.endsWith(last) ? crash
-      : `${last}\n(The process that exited unasked had printed:)\n${crash}`;
+      : `${last}\n(The process that exited unexpectedly had printed:)\n${crash}`;
     return { ...this.placement, starts: this.#starts, crashes: this.#crashes, output };
   }
 

@@ -73,13 +73,33 @@ export interface VerifyingRead
   extends Pick<UserRequest, "name" | "arrival" | "began" | "ended" | "instance" | "status"> {
   /**
    * It is sent right after the acknowledgement, or after the recovery. The others are controls: in the steady state,
-   * again after the first that passed, and at the end for requests that are known to be kept.
+   * again after the first that passed, and at the end for requests that are known to be kept. "latest" reads an
+   * overwritten key, and "rewrite" is the drill's own write of one.
    */
-  readonly purpose: "immediate" | "final" | "control" | "repeat" | "working";
+  readonly purpose: "immediate" | "final" | "control" | "repeat" | "working" | "latest" | "rewrite";
   /** "missing" and "different" are the service's own statements. "error" may say only that the service is failing. */
   readonly answer: "kept" | "missing" | "different" | "error" | "no response";
   /** Unless it is kept, the request and its result, for example "GET /orders/17 got HTTP 404". */
   readonly text?: string | undefined;
+  readonly latest?: LatestRead;
+}
+
+/** What the last read of an overwritten key at one instance has shown (traffic/latest-reads.ts). */
+export interface LatestRead {
+  /** The route of the read, and the instance that was asked for. */
+  readonly route: string;
+  readonly target?: string | undefined;
+  /** The unique value of the last acknowledged write, and that of the write which the response has. */
+  readonly expected: string;
+  readonly found?: string | undefined;
+  /** Whether the last write is the drill's own. */
+  readonly isRewrite: boolean;
+  /** Whether the route has ever shown two writes of one key in turn. */
+  readonly hasChanged: boolean;
+  /** Whether the write in the response may have taken effect after the last one. */
+  readonly mayBeLater: boolean;
+  /** The time that the instance was given. */
+  readonly waitedMs: number;
 }
 
 export function isDenial(answer: VerifyingRead["answer"]): boolean {

@@ -86,7 +86,7 @@ function findLackOfEvidence(problem: ListedProblem, all: readonly ScenarioResult
   }
   const users = results.flatMap(({ verdict }) => verdict?.users ?? []);
   const checks = users.flatMap((each) => each.checks);
-  const subject = normal?.items.length ? "items" : "responses";
+  const subject = kind === "lasting-stale" ? "overwritten values" : normal?.items.length ? "items" : "responses";
   const unchecked = routes.find((route) =>
     !checks.some((each) => each.route === route && each.subject === subject && (each.checked > 0 || !isOfData)));
   if (unchecked !== undefined) return `the ${subject} of ${unchecked} were not compared`;

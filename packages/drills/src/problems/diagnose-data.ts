@@ -45,7 +45,7 @@ const rulesByType: Readonly<Record<RouteFindingType, readonly [readonly Rule[], 
     [ownCondition, unprocessedItems, failedCall, staleRead, repeatedResponse, emptyAfterRestart],
     withoutOwnFailure,
   ],
-  "stale": [[earlyAcknowledgement, stoppedReader, staleRead, volatileData], staleCopy],
+  "stale": [[lastingStale, earlyAcknowledgement, stoppedReader, staleRead, volatileData], staleCopy],
   "lost": [
     [earlyAcknowledgement, stoppedReader, unprocessedItems, overwritten, skippedRepetition, failedCall, volatileData],
     lostRequest,
@@ -98,6 +98,19 @@ function earlyAcknowledgement(each: Case): Diagnosis | undefined {
 function stoppedReader({ context, symptom, own }: Case): Diagnosis | undefined {
   // A response that comes from a read of the table does not depend on the stream.
   return symptom.type === "stale" && own.length > 0 ? undefined : findStoppedReader(context);
+}
+
+function lastingStale(each: Case): Diagnosis | undefined {
+  const { example, wrong, own } = each;
+  const latest = example.reads?.at(-1)?.latest;
+  return latest && (stoppedReader(each) ?? {
+    kind: "lasting-stale", subject: [latest.route], places: [{ service: serviceNameOf(wrong.instance ?? "") }],
+    detail: own.length === 0 ? "The read made no DynamoDB call." : undefined,
+    fix: "The response comes from a cache that has missed its invalidation. Let every entry expire a few seconds " +
+      "after it was loaded. If messages invalidate the cache, subscribe again after each reconnection and then empty " +
+      "the cache, because the messages in between are lost. Invalidate also after a write that has failed, and " +
+      "repeat an invalidation that has failed. If a longer expiry is intended, set `traffic.settle` above it.",
+  });
 }
 
 function stoppedWorker({ context }: Case): Diagnosis | undefined {

@@ -40,6 +40,7 @@ export const problemKinds = {
   "assertion": ["wrong data", "Failed", "A query or a command of the drill file fails"],
   "ignored-page": ["wrong data", "Wrong", "The later pages of a result are ignored"],
   "stopped-reader": ["wrong data", "Stale", "A stream reader stops after an error"],
+  "lasting-stale": ["wrong data", "Stale", "An instance keeps showing a value that was overwritten"],
   "stale-copy": ["wrong data", "Stale", "The service denies data that DynamoDB has"],
   "stale-read": ["wrong data", "Stale", "A read misses an acknowledged write"],
   "stopped-worker": ["lasting failure", "Undone", "A background worker stops after an error"],

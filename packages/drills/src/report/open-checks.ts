@@ -13,12 +13,16 @@ export function describeOpenChecks(verdicts: readonly DrillVerdict[]): readonly 
     .filter(({ isFailing }) => isFailing).map(({ route }) => route);
   const unfinished =
     users.flatMap(({ checks }) => checks).filter((each) => each.isUnfinished).map(({ route }) => route);
+  const unconfirmed = users.flatMap(({ checks }) => checks)
+    .filter(({ subject, unchecked }) => subject === "overwritten values" && unchecked.length > 0);
   const changed = verdicts.flatMap(({ tolerances = [] }) => tolerances)
     .flatMap(({ name, subjects }) => (name === "lasting-change" ? subjects : []));
   const unknown = verdicts.flatMap(({ guarantees }) => guarantees).filter(({ result }) => result === "unknown");
   return [
     ...about(failing, (names) => `Too few requests followed a failure to show the recovery of ${names}.`),
     ...about(unfinished, (names) => `A worker had not finished the work of ${names}; raise \`traffic.settle\`.`),
+    ...about(unconfirmed.map(({ route }) => route),
+      (names) => `Not every instance was seen to show the last write of ${names}.`),
     ...about(changed, (names) => `A value changed during a fault and stayed so, for an unknown reason: ${names}.`),
     ...about(unknown.map(({ name }) => name), (names) => `The check could not decide whether ${names}.`),
   ];

@@ -13,6 +13,9 @@ import {
   type TrafficSpec,
 } from "@azimuth/zonal-service/spec.ts";
 import { Generator, type Acknowledged } from "@azimuth/zonal-service/traffic/generator.ts";
+import type { Journey } from "@azimuth/zonal-service/traffic/journey.ts";
+import { LatestReads } from "@azimuth/zonal-service/traffic/latest-reads.ts";
+import { followStep, overwritesOf } from "@azimuth/zonal-service/traffic/overwrites.ts";
 import { isCredentialName, Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { retryMs, Verifier } from "@azimuth/zonal-service/traffic/verifier.ts";
 import { isCatalogFault, type Assertion } from "../drill.ts";
@@ -72,6 +75,7 @@ export class ServiceRun {
   readonly #program: TrafficProgram | undefined;
   readonly #generator: Generator | undefined;
   readonly #verifier: Verifier | undefined;
+  readonly #latest: LatestReads | undefined;
   readonly #followed: FollowedFaults;
   #machine: MachineWatch;
   #steadyAt = Infinity;
@@ -113,12 +117,22 @@ export class ServiceRun {
     if (!isGenerated(traffic)) return;
     const isSticky = spec.service.balancer.sticky;
     const onAcknowledged = (request: Acknowledged) => this.#noteAcknowledged(request, traffic.readAfterWritePercent);
+    const overwrites = overwritesOf(traffic);
+    const onStep = (journey: Journey) => followStep(overwrites, journey, evidence.now());
     this.#generator =
-      new Generator({ clock, evidence, send, secrets, environment, isSticky, onAcknowledged }, traffic, seed);
-    if (!hasVerification({ traffic })) return;
+      new Generator({ clock, evidence, send, secrets, environment, isSticky, onAcknowledged, onStep }, traffic, seed);
     // A user with a sticky session never meets the other instances.
-    const instances = isSticky === true ? [] : this.#serving.map(({ name }) => name);
-    this.#verifier = new Verifier({ clock, evidence, secrets, instances, timeoutMs: traffic.timeoutMs, ending });
+    const instancesOf = (to = spec.service.name): readonly string[] =>
+      (to === spec.service.name ? this.#serving : spec.placements).map(({ name }) => name).filter((name) =>
+        programOf(spec.service, name).name === to && programOf(spec.service, name).balancer.sticky !== true);
+    const deps = { clock, evidence, secrets, instancesOf, overwrites, timeoutMs: traffic.timeoutMs, ending };
+    this.#latest = new LatestReads(deps, this.#settleMs);
+    if (hasVerification({ traffic })) this.#verifier = new Verifier(deps);
+  }
+
+  get #settleMs(): number {
+    const { service, traffic } = this.#spec;
+    return traffic.settleMs ?? (service.backends === undefined ? settleMsDefault : systemSettleMsDefault);
   }
 
   /** The traffic, with the rate that was chosen for it. */
@@ -272,8 +286,8 @@ export class ServiceRun {
   async check(
     deps: Pick<ItemReaderDeps, "checker" | "traffic">, input: Pick<RoutesInput, "drill" | "faults" | "times">,
   ): Promise<void> {
-    const { clock, service, traffic, ending, report } = this.#spec;
-    const { settleMs = service.backends === undefined ? settleMsDefault : systemSettleMsDefault } = traffic;
+    const { clock, ending, report } = this.#spec;
+    const settleMs = this.#settleMs;
     const { requests, periods } = await this.stopTraffic();
     const began = clock.now();
     if (input.faults.length > 0) {
@@ -284,10 +298,16 @@ export class ServiceRun {
       this.#stored = await readItems({ ...deps, clock, ending, settleMs, report }, { ...input, record });
       this.#logGaps = [...deps.traffic.gaps, ...deps.traffic.openGaps];
     }
+    await this.#latest?.awaitUsersWrites();
+    await this.#verify(retryMs - (clock.now() - began));
+    await this.#latest?.rewrite();
+  }
+
+  async #verify(forMs: number): Promise<void> {
     if (this.#verifier === undefined) return;
-    report(`Verifying ${this.#acknowledged.length} acknowledged requests.`);
+    this.#spec.report(`Verifying ${this.#acknowledged.length} acknowledged requests.`);
     const msMax = Math.max(verifyMsMin, this.evidence.now() - this.#steadyAt);
-    await this.#verifier.verify(this.#acknowledged, { forMs: retryMs - (clock.now() - began), msMax });
+    await this.#verifier.verify(this.#acknowledged, { forMs, msMax });
     this.#isVerified = true;
   }
 

@@ -164,7 +164,8 @@ function valuesOf({ sent = [], returned = [] }: UserRequest): readonly string[] 
 }
 
 function routeOf(served: Served): string {
-  return "purpose" in served ? `verify ${served.name}` : served.name;
+  if (!("purpose" in served) || served.purpose === "rewrite") return served.name;
+  return `verify ${served.latest?.route ?? served.name}`;
 }
 
 function hasSucceeded(served: Served): boolean {

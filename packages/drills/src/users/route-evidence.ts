@@ -19,7 +19,7 @@ export function listRouteEvidence(
   const failing = new Set(findFailingRoutes(counted, times).map(({ route }) => route));
   const readBack = new Set([
     ...verified.filter(({ fate }) => fate !== "unverified").map(({ request }) => request.name),
-    ...checks.filter(({ subject, checked }) => subject === "items" && checked > 0).map(({ route }) => route),
+    ...checks.filter(({ subject, checked }) => subject !== "responses" && checked > 0).map(({ route }) => route),
   ]);
   const compared = new Set(checks.filter(({ subject, checked, unchecked }) =>
     subject === "responses" && checked > 0 && unchecked.length === 0).map(({ route }) => route));

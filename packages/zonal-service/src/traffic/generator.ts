@@ -10,10 +10,12 @@ import type { Login } from "./login.ts";
 import { Player, type PlayerDeps } from "./player.ts";
 import { retryAfterMsOf } from "./responses.ts";
 import { Schedule } from "./schedule.ts";
-import type { Verifiable } from "./sender.ts";
+import type { Attempt, Verifiable } from "./sender.ts";
 
 export interface GeneratorDeps extends PlayerDeps {
   readonly clock: Clock;
+  /** Is told that a user sends their current step. The result is told of each attempt. */
+  readonly onStep?: (journey: Journey) => (attempt: Attempt) => void;
   /** Is told of each acknowledged request with `verify`. The generator's stop waits for the result. */
   readonly onAcknowledged?: (acknowledged: Acknowledged) => Promise<void> | undefined;
 }
@@ -132,8 +134,11 @@ export class Generator {
     const { journey } = visit;
     const isLast = journey.position === visit.last;
     const isVerified = isLast && journey.step?.request.verify !== undefined;
+    const onAttempt = this.#deps.onStep?.(journey);
     for (let attempt = 1; ; attempt++) {
-      const { record, exchange } = await journey.send({ isVerified, mayLogIn: true });
+      const sent = await journey.send({ isVerified, mayLogIn: true });
+      const { record, exchange } = sent;
+      onAttempt?.(sent);
       if (record.result === "ok" && isVerified) {
         const { arrival, instance } = record;
         await onAcknowledged?.({ ...journey.verifiable() as Verifiable, arrival, instance });

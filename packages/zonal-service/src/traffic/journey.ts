@@ -1,6 +1,7 @@
 // One user's way through the steps of a journey. A step keeps its values until `advance`, so that it can be sent again,
 // also several times at once. player.ts begins journeys.
-import type { JourneySpec } from "../spec.ts";
+import type { JourneySpec, MessageSpec } from "../spec.ts";
+import type { Exchange } from "./exchange.ts";
 import { placeholdersOf, type Values } from "./placeholders.ts";
 import type { Attempt, Sender, Step, StepOptions, Verifiable } from "./sender.ts";
 import type { Session } from "./session.ts";
@@ -73,6 +74,14 @@ export class Journey {
     const needed = placeholdersOf(step.request.verify);
     return this.#sender.verifiable(this.#session, step,
       { fresh: this.fresh, values: new Map([...this.values].filter(([name]) => needed.includes(name))) });
+  }
+
+  /** Sends another request as this user, in the way of a verification. */
+  sendBeside(spec: MessageSpec, values: Values, options: Pick<StepOptions, "instance">): Promise<Exchange> {
+    const { name, request } = this.plan.steps[0] as Step;
+    const step = { name, request: { ...request, verify: spec } };
+    return this.#sender.verifiable(this.#session, step, { values, fresh: this.fresh })
+      .verify(new Map([...this.#session.saved, ...values]), options);
   }
 
   /** Goes on to the next step, if an attempt of this one has succeeded. Returns whether one has. */

@@ -11,6 +11,7 @@ import { outcomeText, type HttpOutcome } from "./exchange.ts";
 import { withPlaceholders } from "./facts.ts";
 import type { Acknowledged } from "./generator.ts";
 import { sampleOf } from "./operations.ts";
+import { isOutdated, type Overwrite } from "./overwrites.ts";
 import { fillJson, placeholdersIn, placeholdersOf, type Values } from "./placeholders.ts";
 import { bodyContains } from "./responses.ts";
 import type { Secrets } from "./secrets.ts";
@@ -21,8 +22,9 @@ export interface VerifierDeps {
   readonly evidence: ServiceEvidence;
   readonly secrets: Secrets;
   readonly timeoutMs: number;
-  /** The instances that can be asked by name. There are none if the load balancer must choose. */
-  readonly instances: readonly string[];
+  /** Returns the instances of a service that can be asked by name. There are none if the load balancer must choose. */
+  instancesOf(service?: string): readonly string[];
+  readonly overwrites: readonly Overwrite[];
   readonly ending: Ending;
 }
 
@@ -114,7 +116,7 @@ export class Verifier {
 
   /** The instance that has acknowledged a request comes last, because it may have it only in memory. */
   #orderFor({ request, instance, arrival }: Acknowledged): readonly (string | undefined)[] {
-    const { instances } = this.#deps;
+    const instances = this.#deps.instancesOf();
     const isOtherService = request.verify?.to !== request.to ||
       (request.to !== undefined && !instances.includes(instance ?? ""));
     if (instances.length === 0 || isOtherService) return [undefined];
@@ -137,7 +139,7 @@ export class Verifier {
         while (waiting.length > 0 && unanswered < unansweredMax && clock.now() < giveUpAt && !ending.isOver) {
           const subject = waiting.pop() as Subject;
           const state = await ask(subject);
-          unanswered = state === "unanswered" ? unanswered + Math.max(1, this.#deps.instances.length) : 0;
+          unanswered = state === "unanswered" ? unanswered + Math.max(1, this.#deps.instancesOf().length) : 0;
           if (state === "done") open.delete(subject);
         }
       }));
@@ -196,7 +198,11 @@ export class Verifier {
     if (!(statuses?.includes(status) ?? (status >= 200 && status < 300))) {
       return inconclusive.includes(status) ? "no response" : status < 500 ? "missing" : "error";
     }
+    const overwrite = this.#deps.overwrites.find(({ read }) => read === request.verify);
+    const [shown, written] = [overwrite?.observe(values, body), overwrite?.writeWith(values)];
     if (contains === undefined || bodyContains(body, fillJson(contains, values))) return "kept";
+    // A later or a concurrent write has replaced it.
+    if (shown && written && shown !== written && !isOutdated(shown, written)) return "kept";
     const lacksOwnValue = placeholdersIn(contains).filter((each) => each in request.save || freshNames.includes(each))
       .some((each) => !body.includes(String(values.get(each))));
     return lacksOwnValue || generalBody(body, own) === this.#absenceByName.get(name) ? "missing" : "different";

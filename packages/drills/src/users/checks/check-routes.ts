@@ -10,6 +10,7 @@ import { programCallsOf, splitAtResponses } from "../program-calls.ts";
 import { RequestCalls } from "../request-calls.ts";
 import { checkFailedWrites } from "./check-failed-writes.ts";
 import { checkItems, traceItems, type ItemEvidence } from "./check-items.ts";
+import { checkLatest } from "./check-latest.ts";
 import { checkRefusals } from "./check-refusals.ts";
 import { checkResponses } from "./check-responses.ts";
 import { Impairments, type ImpairmentInput } from "./impairments.ts";
@@ -65,21 +66,26 @@ export function checkRoutes(input: RoutesInput, stored: ItemsRecord | null): Rou
   const evidence = stored && { ...stored, calls, reads };
   const items = evidence && checkItems(context, evidence, traceItems(context, evidence, evidence.readAt), evidence);
   const responses = input.faults.length === 0 ? undefined : checkResponses(context);
-  const verified = verifyRequests(context.requests, reads);
+  const latest = checkLatest(context, reads);
+  const verified = verifyRequests(context.requests, reads, latest.findings.map(({ route }) => route));
   const untraced = stored?.blindSpans.length === 0 ? items?.checks.filter(({ checked }) => checked === 0) : undefined;
   const ofItems =
     [...items?.findings ?? [], ...untraced?.flatMap(({ route }) => checkFailedWrites(context, route)) ?? []];
   // The items show more of a request that its verification found changed, too.
-  const ofReads = findVerificationFindings(context, verified, items?.immediateRoutes ?? []).filter((finding) =>
+  const ofReads = findVerificationFindings(context, verified, {
+    immediate: items?.immediateRoutes ?? [], overwriting: latest.checks.map(({ route }) => route),
+  }).filter((finding) =>
     finding.type !== "changed" || !ofItems.some(({ route, level, count }) =>
       route === finding.route && level === finding.level && count >= finding.count));
-  const found = [...ofItems, ...ofReads, ...(responses ? [...responses.findings, ...checkRefusals(context)] : [])]
-    .map((symptom) => diagnoseSymptom(context, symptom));
+  const found = [
+    ...ofItems, ...ofReads, ...latest.findings,
+    ...(responses ? [...responses.findings, ...checkRefusals(context)] : []),
+  ].map((symptom) => diagnoseSymptom(context, symptom));
   const lost = findLostRequests(verified).filter(({ route, count }) => !ofItems.some((each) =>
     each.route === route && each.level === "error" && /^(lost|never completed)$/.test(each.type) &&
     each.count >= count));
   return {
-    verified, context, checks: [...responses?.checks ?? [], ...items?.checks ?? []],
+    verified, context, checks: [...responses?.checks ?? [], ...items?.checks ?? [], ...latest.checks],
     findings: found.map((each) => findingOf(context, each)),
     symptoms: [...found, ...lost.map((symptom) => diagnoseSymptom(context, symptom))],
   };

@@ -40,8 +40,8 @@ export interface ShownOperation {
 /** What a check has found for one route. */
 export interface RouteCheck {
   readonly route: string;
-  readonly subject: "responses" | "items";
-  /** The number of requests that were compared with the steady state. */
+  readonly subject: "responses" | "items" | "overwritten values";
+  /** The number of requests that were compared with the steady state, or that of the overwritten keys. */
   readonly checked: number;
   /** A clause for each reason why requests were not. */
   readonly unchecked: readonly string[];

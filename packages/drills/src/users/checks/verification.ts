@@ -18,7 +18,11 @@ export interface Verified {
 
 const isKept = ({ answer }: VerifyingRead): boolean => answer === "kept";
 
-export function verifyRequests(requests: readonly UserRequest[], reads: readonly VerifyingRead[]): readonly Verified[] {
+/** The reads of `staleRoutes` are known to come from an old copy, so their denials show no loss. */
+export function verifyRequests(
+  requests: readonly UserRequest[], all: readonly VerifyingRead[], staleRoutes: readonly string[] = [],
+): readonly Verified[] {
+  const reads = all.filter(({ purpose }) => purpose !== "latest" && purpose !== "rewrite");
   const readsByArrival = Map.groupBy(reads, ({ arrival }) => arrival);
   const proven = new Set(reads.filter(isKept).map(({ name }) => name));
   const consuming = new Set([...Map.groupBy(reads.filter(({ purpose }) => purpose === "repeat"), ({ name }) => name)]
@@ -31,6 +35,9 @@ export function verifyRequests(requests: readonly UserRequest[], reads: readonly
     const decide = (fate: Verified["fate"], evidence: readonly VerifyingRead[]) =>
       ({ request, reads: own, fate, evidence });
     const final = own.filter(({ purpose }) => purpose === "final");
+    if (staleRoutes.includes(request.name)) {
+      return final.some(isKept) ? decide("kept", []) : decide("unverified", final);
+    }
     const isConsuming = consuming.has(request.name);
     if (isConsuming && own.some(isKept)) return decide("kept", []);
     // A read whose response was lost may have consumed it.
@@ -56,9 +63,10 @@ export function summarizeVerification(verified: readonly Verified[]): Verificati
   };
 }
 
-/** `immediateRoutes` are known to store their items before they respond. */
+/** The `immediate` routes store their items before they respond. A cache may lag behind the `overwriting` ones. */
 export function findVerificationFindings(
-  context: CheckContext, verified: readonly Verified[], immediateRoutes: readonly string[],
+  context: CheckContext, verified: readonly Verified[],
+  { immediate, overwriting }: Readonly<Record<"immediate" | "overwriting", readonly string[]>>,
 ): readonly Symptom[] {
   return [...Map.groupBy(verified, ({ request }) => request.name)].flatMap(([route, own]) => {
     const finding =
@@ -81,7 +89,7 @@ export function findVerificationFindings(
       type: "changed", level, of: own.length,
       message: `${route}${subject} are stored, but not as they were acknowledged. ${example(members)}`,
     });
-    const stale = findStaleReads(context, own, immediateRoutes.includes(route));
+    const stale = findStaleReads(context, own, immediate.includes(route));
     return [
       ...changed(single, "error", ""), ...changed(repeated, "warning", ", which their users repeated,"),
       ...finding(having("partial"), {
@@ -90,7 +98,7 @@ export function findVerificationFindings(
           `recovery. ${example(having("partial"))}`,
       }),
       ...finding(stale.members, {
-        type: "stale", level: stale.level, of: stale.of,
+        type: "stale", level: overwriting.includes(route) ? "warning" : stale.level, of: stale.of,
         message: `reads right after ${route} did not see that write${stale.cause}. ${example(stale.members)}`,
       }),
       ...finding(stale.failed, {

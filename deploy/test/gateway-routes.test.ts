@@ -21,7 +21,8 @@ async function setUp(context: TestContext) {
   return {
     routes, states, open: () => connect(gateway.port, "127.0.0.1").on("error", () => undefined),
     attach: () =>
-      routes.attach({ host: "", report: (report) => void (report.kind === "state" && states.push(`${report.state} ${report.isActive}`)) }),
+      routes.attach({ host: "", report: (report) => void (report.kind === "state" && report.state !== "idle" &&
+        states.push(`${report.state} ${report.isActive}`)) }),
   };
 }
 

@@ -39,7 +39,7 @@ const programs = {
   cart: () => serve(async (url) => (url === "/cart" ? ask() : 200)),
   store: () => createTcpServer((socket) => socket.on("error", () => {}).pipe(socket)).listen(PORT),
   mailer: () => setInterval(ask, 300),
-  keeper: () => (console.log("keeper runs"), keepConnection(),
+  keeper: () => (console.log("keeper runs"), keepConnection(), setInterval(() => kept.readyState === "open" && kept.write("?"), 300),
     serve(async (url) => (url === "/cart" && kept.readyState !== "open" ? 503 : 200))),
   idle: () => setInterval(() => {}, 1000),
 };

@@ -55,6 +55,8 @@ export const failureDeviationsMin = 3;
 export const routeCountMin = 10;
 /** A shorter wait on a dead connection may yet end by a timeout. */
 export const awaitedMsMin = 5_000;
+/** A link is recorded as idle within this time of its last data. */
+export const idleNoticeMs = 1_000;
 
 // Traffic that stops
 

@@ -118,3 +118,31 @@ test("a drill without an assertion about crashes warns of them, also in its last
   assert.match(text, /Warning +instance-1, instance-2 and instance-3 crashed[^]*: passed, with gaps\..* `crashes: 0`\.\n$/);
   assert.doesNotMatch(verdictText(buildVerdict(history), style), /`crashes: 0`/);
 });
+
+test("work that a queue may deliver again is unfinished, whereas a lost request stays lost", async () => {
+  const withQueue = async (name: string) => {
+    const { service, ...rest } = (await readCase(name))[0]!;
+    return buildVerdict({ ...rest, service: { ...service!, stored: { ...service!.stored!, mayRedeliver: true } } });
+  };
+  const verdict = await withQueue("shop-dead-worker");
+  assert.match(lastLine(allOfVerdicts([verdict])), /^all: passed, with gaps\. /);
+  assert.match(verdictText(verdict, style), /a queue may still deliver the work of \d+ of them/);
+  assert.equal((await withQueue("shop-write-behind")).outcome, "failed");
+});
+
+test("a slow or silent dependency is tested only if it was used, and the polls of a worker are no request", () => {
+  const backends = [{ name: "queue", protocol: "tcp" }, { name: "mailer", protocol: "none" }, { name: "cart" }];
+  const link = (name: string, state: string, ended = Infinity) => ({ instance: `${name}@az-1`, peer: "queue@az-1", state, began: 0, ended });
+  const [web, mailer] = [link("web", "connected"), link("mailer", "connected")];
+  for (const kind of ["delay", "cut"]) {
+    const missing = (target: string, periods: object[], serviceCalls: object[] = []) => findMissingEvidence({
+      ...correct, drill: { ...correct.drill, service: { backends }, steps: [{ fault: { kind, target } }] },
+      service: { ...correct.service, periods, serviceCalls },
+    } as never, []);
+    assert.equal(missing("queue", [web, mailer, link("web", "idle")]), "no request used queue during the fault");
+    assert.equal(missing("queue", [web, link("web", "idle", correct.times.faultsBegan + 100)]), undefined);
+    assert.equal(missing("queue", [mailer]), undefined);
+    assert.deepEqual([1, Infinity].map((ended) => missing("cart", [], [{ name: "cart", began: 0, ended }])),
+      ["no request used cart during the fault", undefined]);
+  }
+});

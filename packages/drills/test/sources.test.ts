@@ -88,7 +88,7 @@ test("a client waits on a dead connection if it has sent data, and a worker also
   assert.deepEqual(findAwaited([
     open("web@az-1", "unacknowledged data"), open("web@az-3", "unacknowledged data"), open("cart@az-1", "dead connection"),
     open("mailer@az-1", "dead connection"), open("search@az-1", "unacknowledged data", 24_000),
-  ], times.ended, ["mailer"]), [{ dependency: "cache", clients: ["mailer", "web"] }]);
+  ], times, ["mailer"]), [{ dependency: "cache", clients: ["mailer", "web"] }]);
 });
 
 test("a client that reconnects after a reset is not blamed, and one that does not is the cause from the reset's end", () => {
@@ -116,5 +116,13 @@ test("a client that has needed no connection since an earlier scenario's reset i
 
 test("only a worker is awaited for not reconnecting", () => {
   assert.deepEqual(findAwaited(["web@az-1", "mailer@az-1"].map((name) => period(name, "disconnected", 5_000, Infinity, "cache@az-2")),
-    times.ended, ["mailer"]), [{ dependency: "cache", clients: ["mailer"], wasReset: true }]);
+    times, ["mailer"]), [{ dependency: "cache", clients: ["mailer"], wasReset: true }]);
+});
+
+test("a worker that did not use its connection before the fault has not stalled", () => {
+  for (const state of ["disconnected", "dead connection"] as const) {
+    const countWith = (idleSince: number) => findAwaited([period("mailer@az-1", state, 5_000, Infinity, "cache@az-2"),
+      period("mailer@az-1", "idle", idleSince, Infinity, "cache@az-2")], times, ["mailer"]).length;
+    assert.deepEqual([countWith(0), countWith(4_000)], [0, 1]);
+  }
 });

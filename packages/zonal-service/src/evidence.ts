@@ -150,6 +150,8 @@ export type InstanceState =
 /** The states of an instance's link to a TCP dependency, which is the `peer` of their periods. */
 export type LinkState =
   | "connected" | "silent link" | "slow link"
+  /** The link has carried no data since a moment before, or has ever carried a request to an emulator of SQS. */
+  | "idle" | "using SQS"
   /** The dependency has reset the instance's connections, and the instance has since had none, or fewer than then. */
   | "disconnected" | "fewer connections"
   /** The instance keeps a connection that a failover has left silent, and may have sent data on it since. */

@@ -21,6 +21,7 @@ test("only the protocol and the library are taken from a connection, however its
   assert.deepEqual(namesIn(command("CLIENT", "SETNAME", "ioredis"), command("SET", "LIB-NAME", "ioredis")), ["redis"]);
   assert.deepEqual(namesIn("\0\0\0\x08\x04", "\xd2\x16\x2f"), ["postgresql"]);
   assert.deepEqual(namesIn("\0\0\0\x14\0\x03\0\0user\0redis\0\0"), ["postgresql"]);
+  assert.deepEqual(namesIn("GET /b HTTP/1.1\r\n", "authorization: AWS4-HMAC-SHA256 Credential=a/1/r/s3/aws4_request"), ["aws"]);
   assert.deepEqual(namesIn("GET / HTTP/1.1\r\n", announcement), []);
 });
 

@@ -42,14 +42,14 @@ async function openEcho(context: TestContext, setSilent: SetSilent | undefined) 
   const gateway = await openControlledGateway(echo.port, setSilent);
   context.after(() => Promise.all([gateway.close(), echo.close()]));
   return {
-    set: gateway.set,
+    set: gateway.set, states: gateway.seen.states,
     open() {
       const socket = connect(gateway.port, "127.0.0.1").on("error", () => {});
       context.after(() => socket.destroy());
       return socket;
     },
     async untilStates(expected: string) {
-      while ([...gateway.seen.states].sort().join() !== expected) await sleep(clock, 20);
+      while ([...gateway.seen.states].filter((state) => state !== "idle").sort().join() !== expected) await sleep(clock, 20);
     },
   };
 }
@@ -109,4 +109,15 @@ test("a reset breaks open and new connections, and the client has fewer until it
   await link.untilStates("connected,fewer connections");
   await use();
   await link.untilStates("connected");
+});
+
+test("a link is idle until it carries data, and a request to SQS is noted also after one to S3", async (context) => {
+  const link = await openEcho(context, undefined);
+  const socket = link.open();
+  for (const service of ["s3", "sqs"]) {
+    while (!link.states.has("idle")) await sleep(clock, 20);
+    socket.write(`POST / HTTP/1.1\r\nHost: a\r\nAuthorization: AWS4-HMAC-SHA256 Credential=a/20260101/us-east-1/${service}/aws4_request, `);
+    await once(socket, "data");
+    assert.deepEqual([link.states.has("idle"), link.states.has("using SQS")], [false, service === "sqs"]);
+  }
 });

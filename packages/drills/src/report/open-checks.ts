@@ -20,7 +20,8 @@ export function describeOpenChecks(verdicts: readonly DrillVerdict[]): readonly 
   const unknown = verdicts.flatMap(({ guarantees }) => guarantees).filter(({ result }) => result === "unknown");
   return [
     ...about(failing, (names) => `Too few requests followed a failure to show the recovery of ${names}.`),
-    ...about(unfinished, (names) => `A worker had not finished the work of ${names}; raise \`traffic.settle\`.`),
+    ...about(unfinished, (names) => `A worker had not finished the work of ${names}; set \`traffic.settle\` above ` +
+      "the time that it needs, and above the visibility timeout of its queue."),
     ...about(unconfirmed.map(({ route }) => route),
       (names) => `Not every instance was seen to show the last write of ${names}.`),
     ...about(changed, (names) => `A value changed during a fault and stayed so, for an unknown reason: ${names}.`),

@@ -1,12 +1,16 @@
 // Tells whether a scenario of `azimuth drill all` brought about the situation that it is meant to test. Its fault may
 // affect many calls without doing so, as when only the responses of reads are lost.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
 import type { Drill, StepFault } from "../drill.ts";
 import { injectedEffect } from "../legacy-names.ts";
-import { staleMsMax, waitedShareMin } from "../thresholds.ts";
+import { aftermathMs, staleMsMax, waitedShareMin } from "../thresholds.ts";
 import { wasResponseLost } from "../traffic/injected-effects.ts";
 import { writing } from "../traffic/traffic.ts";
 import { overlaps } from "../users/checks/impairments.ts";
+import { wasIdle } from "../users/idle-links.ts";
+import type { ServiceRecord } from "../users/measure-users.ts";
 import { isThrottled, wasApplied, type Call } from "../verdict/calls.ts";
 import { reading } from "../verdict/fault-effects.ts";
 import type { History } from "../verdict/history.ts";
@@ -34,6 +38,13 @@ export function findMissingEvidence({ drill, service, times }: History, calls: r
     !service.periods.some(({ state, began }) => state === "disconnected" && began >= times.began)) {
     return "no connection was open";
   }
+  if ((fault.kind === "cut" || fault.kind === "delay") && isUnnoticed) {
+    // A silent link drops what is sent, so that shows only when TCP repeats it afterwards.
+    const ended = span.ended + (fault.kind === "cut" ? aftermathMs : 0);
+    if (wasUnused(fault.target, { drill, service }, { ...span, ended })) {
+      return `no request used ${fault.target} during the fault`;
+    }
+  }
   if (!isSilence(fault, drill)) return undefined;
   return requests.some((each) => each.status > 0 && durationOf(each) >= waitedShareMin * durationOf(span))
     ? "the fault ended before the service or its users gave up" : undefined;
@@ -43,6 +54,24 @@ export function findMissingEvidence({ drill, service, times }: History, calls: r
 export function isSilence(fault: StepFault, { assertions }: Drill): boolean {
   return (fault.kind === "cut" || (fault.kind === "endpoint" && fault.effect === "silent")) &&
     assertions.some(({ kind }) => kind === "userTimeouts");
+}
+
+/** Returns false unless `name` is that of a backend. */
+function wasUnused(
+  name: string | undefined, { drill, service }: { drill: Drill; service: ServiceRecord }, span: Timed,
+): boolean {
+  const { periods, requests, calls, serviceCalls = [] } = service;
+  const backend = drill.service?.backends?.find((each) => each.name === name);
+  if (backend === undefined) return false;
+  if (backend.protocol === undefined) {
+    const own = [...requests, ...calls].filter(({ instance }) => serviceNameOf(instance ?? "") === name);
+    return ![...own, ...serviceCalls.filter((call) => call.name === name)].some((each) => overlaps(each, span));
+  }
+  const workers = backendNamesOf(drill.service, "none");
+  const links = periods.filter(({ state, peer = "" }) => state === "connected" && serviceNameOf(peer) === name);
+  // A worker polls also without work, so it counts only where no other program is a client.
+  const serving = links.filter(({ instance }) => !workers.includes(serviceNameOf(instance) ?? ""));
+  return (serving.length > 0 ? serving : links).every((link) => wasIdle(periods, link, span));
 }
 
 function isAppliedWrite(record: RequestRecord): boolean {

@@ -295,7 +295,11 @@ export class ServiceRun {
         requests, periods, reads: this.evidence.reads, calls: this.evidence.calls,
         serviceCalls: this.evidence.serviceCalls,
       };
-      this.#stored = await readItems({ ...deps, clock, ending, settleMs, report }, { ...input, record });
+      const stored = await readItems({ ...deps, clock, ending, settleMs, report }, { ...input, record });
+      // A visibility timeout may be hours long. A user who gives `settle` states that it is shorter than that.
+      const mayRedeliver =
+        this.#spec.traffic.settleMs === undefined && periods.some(({ state }) => state === "using SQS");
+      this.#stored = { ...stored, ...(mayRedeliver && { mayRedeliver }) };
       this.#logGaps = [...deps.traffic.gaps, ...deps.traffic.openGaps];
     }
     await this.#latest?.awaitUsersWrites();

@@ -2,7 +2,9 @@
 // reset one. They may fail no request: a pool has spare connections, and no user waits for a worker.
 import type { InstancePeriod, InstanceState } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
-import { awaitedMsMin } from "../thresholds.ts";
+import { awaitedMsMin, idleNoticeMs } from "../thresholds.ts";
+import type { Timed } from "../verdict/raised-latency.ts";
+import { wasIdle } from "./idle-links.ts";
 
 export interface AwaitedDependency {
   readonly dependency: string;
@@ -16,12 +18,15 @@ export interface AwaitedDependency {
 const workerStates: readonly InstanceState[] = ["dead connection", "disconnected"];
 
 export function findAwaited(
-  periods: readonly InstancePeriod[], drillEnded: number, workers: readonly string[],
+  periods: readonly InstancePeriod[], drill: Timed, workers: readonly string[],
 ): readonly AwaitedDependency[] {
   const nameOf = (instance = ""): string => serviceNameOf(instance) ?? instance;
-  const open = periods.filter(({ instance, state, began, ended }) =>
-    (state === "unacknowledged data" || (workerStates.includes(state) && workers.includes(nameOf(instance)))) &&
-    ended > drillEnded && began < drillEnded - awaitedMsMin);
+  // A worker that had no use for its connection before the fault may have had none since.
+  const hasStalled = (link: InstancePeriod): boolean =>
+    workerStates.includes(link.state) && workers.includes(nameOf(link.instance)) &&
+    !wasIdle(periods, link, { began: drill.began + idleNoticeMs, ended: link.began });
+  const open = periods.filter((each) => each.ended > drill.ended && each.began < drill.ended - awaitedMsMin &&
+    (each.state === "unacknowledged data" || hasStalled(each)));
   return [false, true].flatMap((wasReset) =>
     [...Map.groupBy(open.filter(({ state }) => (state === "disconnected") === wasReset), ({ peer }) => nameOf(peer))]
       .map(([dependency, own]) => ({

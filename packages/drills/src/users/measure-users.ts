@@ -98,7 +98,7 @@ export function measureUsers(
   const byPhase = Object.groupBy(requests, ({ began, ended }) =>
     (ended < times.faultsBegan || faults.length === 0 ? "before" : began >= times.faultsEnded ? "after" : "during"));
   const causes = findCauses(evidence);
-  const awaited = findAwaited(periods, times.ended, workers);
+  const awaited = findAwaited(periods, times, workers);
   const dropped = countDropped(requests, periods);
   const users = {
     ...total, ...measureRecovery(requests, times, tolerate),

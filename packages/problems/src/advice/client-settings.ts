@@ -69,6 +69,11 @@ const settings: readonly { readonly clients: RegExp; text(timeouts: Timeouts): s
       `ConnectionPool with those kwargs and \`timeout=${waitMs / 1000}\`.`,
   },
   {
+    clients: /^aws$/,
+    text: ({ waitMs }) => `In the AWS SDK, give that client a timeout of ${waitMs} ms for connecting and for each ` +
+      "attempt, and one retry. A long poll needs a client of its own, with a timeout above its WaitTimeSeconds.",
+  },
+  {
     clients: /^(node|undici)$/,
     text: ({ callMs }) => `In Node, pass \`{ signal: AbortSignal.timeout(${callMs}) }\` to each fetch.`,
   },

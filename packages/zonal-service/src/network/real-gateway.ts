@@ -3,7 +3,7 @@
 import { createServer, type Socket } from "node:net";
 import { listen, socketOptions, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import type { LinkState } from "../evidence.ts";
-import { watchClientName } from "./client-name.ts";
+import { isSqsRequest, watchClientName } from "./client-name.ts";
 import type { ChannelDeps, LinkCondition } from "./link.ts";
 import { joinOverLink } from "./real-link.ts";
 import type { ClientEnd, SetSilent } from "./real-silence.ts";
@@ -88,7 +88,16 @@ export function createGateway(deps: GatewayDeps): Gateway {
   follow();
   // This listener is added before those of the connections, so a dead one delivers nothing more.
   const subscription = link.onChange(follow);
-  const examining = clock.every(examineEveryMs, () => void examineDead(deps, connections));
+  let isUsed = false;
+  const noteUse = (): void => {
+    if (!isUsed) setState("idle", false);
+    isUsed = true;
+  };
+  const examining = clock.every(examineEveryMs, () => {
+    if (!isUsed) setState("idle", true);
+    isUsed = false;
+    void examineDead(deps, connections);
+  });
   return {
     accept(client, connect) {
       const connection: Connection =
@@ -96,13 +105,18 @@ export function createGateway(deps: GatewayDeps): Gateway {
       connections.add(connection);
       client.once("close", () => connections.delete(connection));
       setState("connected", true);
+      noteUse();
       // A socket inherits the silence of its listener.
       setSilent?.(client, isSilent);
       if (resetIfAsked()) return;
       setState("disconnected", false);
       if (lost === 0 || live().length >= lost) setLost(0);
       const own = { ...link, condition: () => (connection.isDead ? silence : link.condition()) };
-      joinOverLink({ ...deps, link: own }, client, () => (connection.destination = connect()));
+      joinOverLink({ ...deps, link: own }, client, () => (connection.destination = connect().on("data", noteUse)));
+      client.on("data", (chunk: Buffer) => {
+        noteUse();
+        if (isSqsRequest(chunk)) setState("using SQS", true);
+      });
       if (deps.setClient !== undefined) watchClientName(client, deps.setClient);
     },
     reset(isChosen) {

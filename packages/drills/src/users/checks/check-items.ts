@@ -92,13 +92,13 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
   const norm = new RouteNorm(steady);
   if (!norm.isUsable) return result(0, norm.varying.length > 0 ? norm.varying : ["later writes replace their values"]);
   const route = { name, norm, normal: steady.at(-1) as ItemState, lagMs, checked: states.length };
-  const { findings, open } = judgeRoute(input, route, states.filter((state) => !isSteady(state)));
+  const { findings, open, waiting } = judgeRoute(input, route, states.filter((state) => !isSteady(state)));
   const failed = traces.filter((trace) => trace.last.failure !== null && !traced.isOvertaken(trace))
     .flatMap((trace) => readState(trace) ?? []);
-  const waiting = input.stored.isSettled ? 0 : open;
+  const reason = input.stored.isSettled ? "a queue may still deliver the work of" : "a worker was still busy with";
   return {
     ...result(states.length - waiting, [
-      ...norm.varying, ...unchecked, ...(waiting === 0 ? [] : [`a worker was still busy with ${waiting} of them`]),
+      ...norm.varying, ...unchecked, ...(waiting === 0 ? [] : [`${reason} ${waiting} of them`]),
     ], waiting > 0),
     findings: [...findings, ...checkFailedItems(context, route, failed, traces.length)],
     hasOpenWork: open > 0, immediateRoutes: norm.isImmediate ? [name] : [],
@@ -148,12 +148,14 @@ function usableStates(
   };
 }
 
-/** `open` is the number of requests that lack an item or a write. */
+/** `open` is the number of requests that lack an item or a write, and `waiting` that of those which may yet get it. */
 function judgeRoute(
   input: Input, route: Route, states: readonly ItemState[],
-): { readonly findings: readonly Symptom[]; readonly open: number } {
+): { readonly findings: readonly Symptom[]; readonly open: number; readonly waiting: number } {
   const { context, stored } = input;
   const isOpen = ({ deviation: { type } }: Deviating): boolean => type === "lost" || type === "never completed";
+  const isWaiting = (member: Deviating): boolean =>
+    (stored.isSettled ? stored.mayRedeliver === true && member.deviation.type === "never completed" : isOpen(member));
   const members = placed(states, ({ trace }) => trace.last.instance).flatMap((state) => {
     const deviations = route.norm.deviationsOf(state)
       .filter((deviation) => !isAccepted(context, { ...deviation, route: route.name }));
@@ -161,13 +163,14 @@ function judgeRoute(
     return deviations.filter(({ path, type }, position) => position === 0 || (path && type === deviations[0]?.type))
       .map((deviation): Deviating => ({ ...state, deviation }));
   });
-  const judged = [...Map.groupBy(members.filter((member) => stored.isSettled || !isOpen(member)),
+  const judged = [...Map.groupBy(members.filter((member) => !isWaiting(member)),
     ({ deviation: { type, table, path } }) => `${type} ${table} ${path}`).values()]
     .flatMap((own) => judgeDeviation(input, route, own));
   const groups =
     Map.groupBy(judged, ({ level, member: { deviation } }) => `${level} ${deviation.type} ${deviation.table}`);
   return {
     open: new Set(members.filter(isOpen).map(({ trace }) => trace)).size,
+    waiting: new Set(members.filter(isWaiting).map(({ trace }) => trace)).size,
     findings: [...groups.values()].map((own) => describeDeviation(context, route, {
       level: own[0]?.level ?? "warning", members: own.map(({ member }) => member), writes: input.traced.writes,
     })),

@@ -67,7 +67,8 @@ export function checkRoutes(input: RoutesInput, stored: ItemsRecord | null): Rou
   const items = evidence && checkItems(context, evidence, traceItems(context, evidence, evidence.readAt), evidence);
   const responses = input.faults.length === 0 ? undefined : checkResponses(context);
   const latest = checkLatest(context, reads);
-  const verified = verifyRequests(context.requests, reads, latest.findings.map(({ route }) => route));
+  const queued = items?.checks.filter(({ isUnfinished }) => isUnfinished && stored?.mayRedeliver) ?? [];
+  const verified = verifyRequests(context.requests, reads, [...latest.findings, ...queued].map(({ route }) => route));
   const untraced = stored?.blindSpans.length === 0 ? items?.checks.filter(({ checked }) => checked === 0) : undefined;
   const ofItems =
     [...items?.findings ?? [], ...untraced?.flatMap(({ route }) => checkFailedWrites(context, route)) ?? []];

@@ -24,6 +24,8 @@ export interface StoredItems {
   readonly readAt: number;
   /** False if a worker was still making progress when the time for it was up. */
   readonly isSettled: boolean;
+  /** Present if a queue may deliver a message again after the time for which the drill has waited. */
+  readonly mayRedeliver?: true;
 }
 
 /** What a request has left in one table. */

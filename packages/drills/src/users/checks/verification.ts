@@ -18,9 +18,9 @@ export interface Verified {
 
 const isKept = ({ answer }: VerifyingRead): boolean => answer === "kept";
 
-/** The reads of `staleRoutes` are known to come from an old copy, so their denials show no loss. */
+/** The denials of `lateRoutes` show no loss, because they come from an old copy, or the work is still in a queue. */
 export function verifyRequests(
-  requests: readonly UserRequest[], all: readonly VerifyingRead[], staleRoutes: readonly string[] = [],
+  requests: readonly UserRequest[], all: readonly VerifyingRead[], lateRoutes: readonly string[] = [],
 ): readonly Verified[] {
   const reads = all.filter(({ purpose }) => purpose !== "latest" && purpose !== "rewrite");
   const readsByArrival = Map.groupBy(reads, ({ arrival }) => arrival);
@@ -35,7 +35,7 @@ export function verifyRequests(
     const decide = (fate: Verified["fate"], evidence: readonly VerifyingRead[]) =>
       ({ request, reads: own, fate, evidence });
     const final = own.filter(({ purpose }) => purpose === "final");
-    if (staleRoutes.includes(request.name)) {
+    if (lateRoutes.includes(request.name)) {
       return final.some(isKept) ? decide("kept", []) : decide("unverified", final);
     }
     const isConsuming = consuming.has(request.name);

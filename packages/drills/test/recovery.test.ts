@@ -73,18 +73,21 @@ test("a worker that dies is noticed by its table, but a table that is only used 
 
 test("a table that gets a random share of the calls is accused only if its traffic has really fallen", () => {
   const own = { began: 0, faultsBegan: 5_000, faultsEnded: 15_000, ended: 20_000 };
-  const countAccused = (shareBefore: number, shareAfter: number) => Array.from({ length: 1_000 }, (_, seed) => {
+  const countAccused = (shareBefore: number, shareAfter: number, orDoubted = false) => Array.from({ length: 1_000 }, (_, seed) => {
     const random = createSeededRandom(seed);
     const calls = Array.from({ length: 400 }, (_each, number) => ({
       began: 50 * number, ended: 50 * number + 5,
       tables: [random.chance(number < 120 ? shareBefore : shareAfter) ? "Stock" : "Products"],
     }));
-    return findTrafficLosses(calls as never, own).some(({ table }) => table === "Stock");
+    return findTrafficLosses(calls as never, own).some(({ table, mayBeChance }) => table === "Stock" && (orDoubted || !mayBeChance));
   }).filter(Boolean).length;
   // With the ratio of the rates alone, four of these seeds were accused by chance.
   assert.equal(countAccused(0.2, 0.2), 0);
   assert.equal(countAccused(0.25, 0), 1_000);
   assert.ok(countAccused(0.25, 0.025) > 700);
+  // A fall that is no proof of a loss is none of a recovery either.
+  assert.ok(countAccused(0.25, 0.025, true) > countAccused(0.25, 0.025));
+  assert.ok(countAccused(0.2, 0.2, true) < 10);
 });
 
 test("traffic that returns late recovers late, and an application that calls rarely is not silent", () => {

@@ -16,6 +16,9 @@ function callRecoveryText({ stats, times, faults }: DrillVerdict): readonly stri
   if (recoveryMs === null && faults.some(({ outside }) => outside?.hasEnded === false)) {
     return ["A fault had not ended, so the recovery was not measured."];
   }
+  if (recoveryMs !== null && stats.doubtfulLoss !== undefined) {
+    return [`The recovery is uncertain: ${lossText(stats.doubtfulLoss, times)}, which may be chance.`];
+  }
   if (recoveryMs !== null) return [`Recovered ${durationText(recoveryMs)} after the last fault ended.`];
   return [after.calls === 0 ? "No call came after the last fault." : "Not recovered when the drill ended."];
 }

@@ -189,6 +189,9 @@ function checkRecovery(msMax: number, evidence: Evidence): AssertionResult {
   if (!hasFaults) return untested(name, "there was no fault to recover from");
   if (loss !== undefined) return resultOf(name, false, lossText(loss, times));
   if (unrecorded?.hasHiddenLoss === true) return untested(name, hiddenLoss);
+  if (recoveryMs !== null && recoveryMs <= msMax && stats.doubtfulLoss !== undefined) {
+    return untested(name, `${lossText(stats.doubtfulLoss, times)}, which may be chance; raise "steady" and "recovery"`);
+  }
   if (recoveryMs !== null) return resultOf(name, recoveryMs <= msMax, durationText(recoveryMs));
   if (last !== undefined && times.ended - last.ended < msMax + quietMs) {
     return untested(name, `"${last.fault}" ${last.outside?.hasEnded ? "ended too late to tell" : "has not ended"}`);

@@ -36,6 +36,8 @@ export interface CallStats {
   readonly outages: readonly Outage[];
   /** Traffic that stopped or collapsed, and did not return. */
   readonly trafficLosses: readonly TrafficLoss[];
+  /** A fall in traffic that chance may explain. */
+  readonly doubtfulLoss?: TrafficLoss;
   /** The time from the end of the last fault; null if calls still failed or were slow at the end, or if none came. */
   readonly recoveryMs: number | null;
 }
@@ -53,7 +55,9 @@ export function computeCallStats(
   const before = seen.filter(({ ended }) => ended < times.faultsBegan);
   const after = seen.filter(({ began }) => began >= times.faultsEnded);
   const others = new Set([...before, ...after]);
-  const trafficLosses = expectsTraffic ? findTrafficLosses(seen, times) : [];
+  const falls = expectsTraffic ? findTrafficLosses(seen, times) : [];
+  const trafficLosses = falls.filter(({ mayBeChance }) => !mayBeChance);
+  const doubtfulLoss = falls.find(({ mayBeChance }) => mayBeChance);
   const silentMs = (expectsTraffic ? findReturn(seen, times) ?? 0 : 0) - times.faultsEnded;
   const recoveryMs = trafficLosses.length > 0 || after.length === 0 ? null : recoveryOf(seen, before, times, tolerate);
   return {
@@ -64,7 +68,7 @@ export function computeCallStats(
     during: latencyOf(seen.filter((call) => !others.has(call))),
     after: latencyOf(after),
     outages: findOutages(seen, unserved),
-    trafficLosses,
+    trafficLosses, ...(doubtfulLoss && { doubtfulLoss }),
     recoveryMs: recoveryMs === null ? null : Math.max(recoveryMs, silentMs),
   };
 }

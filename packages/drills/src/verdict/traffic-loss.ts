@@ -18,13 +18,15 @@ export interface TrafficLoss {
   /** The rates before the faults and at the end, in calls/s. */
   readonly rateBefore: number;
   readonly rateAfter: number;
+  /** Present if too few calls are missing to rule out chance. It then shows neither a loss nor a recovery. */
+  readonly mayBeChance?: true;
 }
 
 /** `calls` are in the order in which they began. */
 export function findTrafficLosses(calls: readonly Call[], times: DrillTimes): readonly TrafficLoss[] {
   const whole = lossOf(calls, times, null);
-  if (whole !== undefined) return [whole];
-  return [...new Set(calls.flatMap(({ tables }) => tables))].flatMap((table) => {
+  if (whole !== undefined && !whole.mayBeChance) return [whole];
+  const ofTables = [...new Set(calls.flatMap(({ tables }) => tables))].flatMap((table) => {
     const own = calls.filter(({ tables }) => tables.includes(table));
     const before = own.filter(({ began }) => began < times.faultsBegan);
     // A table that was only used at the start has not gone silent because of a fault.
@@ -32,6 +34,7 @@ export function findTrafficLosses(calls: readonly Call[], times: DrillTimes): re
       (before.at(-1) as Call).began > (times.began + times.faultsBegan) / 2;
     return (isRegular ? lossOf(own, times, table) : undefined) ?? [];
   });
+  return whole === undefined ? ofTables : [whole, ...ofTables];
 }
 
 /** Returns when traffic came back after a silence that reached past the faults; undefined if there was none. */
@@ -58,19 +61,23 @@ function lossOf(calls: readonly Call[], times: DrillTimes, table: string | null)
     const variance = irregularityOf(calls, times) * (usual + actual) * share * (1 - share);
     return (usual + actual) * share - actual >= shortfallDeviationsMin * Math.sqrt(variance);
   };
+  let doubtful: TrafficLoss | undefined;
   // An application that still calls other tables may have had no request for this one.
-  if (ended - lastHeard > silenceMsOf(calls, times) && (table === null || isBeyondChance(lastHeard))) {
-    return { kind: "stopped", table, since: lastHeard, lastHeard, rateBefore, rateAfter: 0 };
+  if (ended - lastHeard > silenceMsOf(calls, times)) {
+    const silence = { kind: "stopped", table, since: lastHeard, lastHeard, rateBefore, rateAfter: 0 } as const;
+    if (table === null || isBeyondChance(lastHeard)) return silence;
+    if (lastHeard < faultsEnded) doubtful = { ...silence, mayBeChance: true };
   }
   const tail = (faultsEnded + ended) / 2;
   const rateAfter = rateIn(tail, ended);
   const spanMs = ended - tail;
   // Traffic that comes in bursts may have none in a short span.
   const isMeasurable = (rateBefore * spanMs) / 1_000 >= expectedCallsMin && spanMs >= silenceMsOf(calls, times) / 2;
-  if (!isMeasurable || rateAfter >= collapsedShare * rateBefore) return undefined;
+  if (!isMeasurable || rateAfter >= collapsedShare * rateBefore) return doubtful;
   let since = tail;
   while (since - spanMs >= faultsBegan && rateIn(since - spanMs, since) < collapsedShare * rateBefore) since -= spanMs;
-  return isBeyondChance(since) ? { kind: "collapsed", table, since, lastHeard, rateBefore, rateAfter } : undefined;
+  const loss = { kind: "collapsed", table, since, lastHeard, rateBefore, rateAfter } as const;
+  return isBeyondChance(since) ? loss : { ...loss, mayBeChance: true };
 }
 
 /** Returns the squared coefficient of variation of the gaps before the faults: 0 for a fixed period, at most 1. */

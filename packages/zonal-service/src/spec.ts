@@ -78,6 +78,11 @@ export function removalMsOf(
   return [longestMs - intervalMs, longestMs];
 }
 
+/** Returns the time in which a new process must pass a periodic health check, which may be rarer than by default. */
+export function restartMsOf({ startupMs, balancer }: ServiceSpec): number {
+  return startupMs + Math.max(0, balancer.intervalMs - balancerDefaults.intervalMs);
+}
+
 /** The cookie of sticky sessions has the name that an Application Load Balancer gives it. */
 export const stickyCookie = "AWSALB";
 export const startupMsDefault = 60_000;

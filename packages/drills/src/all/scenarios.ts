@@ -10,6 +10,7 @@ import {
 } from "../service/service-drill.ts";
 import { silenceTimeoutFactor } from "../thresholds.ts";
 import type { History } from "../verdict/history.ts";
+import { withPresetTimes } from "./preset-times.ts";
 
 export interface Scenario {
   /** The name for --only. */
@@ -90,10 +91,10 @@ export function drillOf(file: Drill, place: Pick<Scenario, "zone" | "dependency"
     retries: traffic.retries ?? retriesDefault,
     readAfterWritePercent: traffic.readAfterWritePercent ?? readPercent,
   };
-  return withServiceAssertions({
+  return withPresetTimes(withServiceAssertions({
     ...base, isScenario: true, name: fillIn(file.name, place), description, steps,
     steadyMs: file.steadyMs, recoveryMs: file.recoveryMs, assertions, traffic: { ...traffic, ...users },
-  });
+  }));
 }
 
 function outlastingUsers(step: DrillStep, { traffic }: Drill): DrillStep {

@@ -9,8 +9,8 @@ import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import { MachineWatch } from "@azimuth/zonal-service/machine-load.ts";
 import { programOf, programsOf } from "@azimuth/zonal-service/programs.ts";
 import {
-  isGenerated, ServiceError, settleMsDefault, stickyCookie, systemSettleMsDefault, userRequestsMax, type ServiceSpec,
-  type TrafficSpec,
+  isGenerated, restartMsOf, ServiceError, settleMsDefault, stickyCookie, systemSettleMsDefault, userRequestsMax,
+  type ServiceSpec, type TrafficSpec,
 } from "@azimuth/zonal-service/spec.ts";
 import { Generator, type Acknowledged } from "@azimuth/zonal-service/traffic/generator.ts";
 import type { Journey } from "@azimuth/zonal-service/traffic/journey.ts";
@@ -219,6 +219,9 @@ export class ServiceRun {
       // A client that has not reconnected may fail no user, and only a longer wait shows that it will not.
       const isDisconnected = this.evidence.periods.some(({ state, began, ended }) =>
         state === "disconnected" && began >= times.began && ended === Infinity);
+      // A preset takes so long to return an instance that the next scenario would begin without it.
+      if (this.evidence.periods.some(({ instance, state, began, ended }) => state === "unhealthy" &&
+        began >= times.began && ended === Infinity && programOf(service, instance).balancer.preset)) return false;
       return recoveryMs !== null && times.ended - times.faultsEnded - recoveryMs >= recoveredMs && !isDisconnected &&
         isWarm(earlier, service.balancer.sticky ? 1 : this.#activeCount);
     };
@@ -238,7 +241,7 @@ export class ServiceRun {
     const { clock, service, ending, report } = this.#spec;
     const absent = () => findAbsentInstances(this.evidence.periods, faultsBegan).map(({ instance }) => instance);
     const crashes = (): number => this.deployment.instances().reduce((sum, each) => sum + each.crashes, 0);
-    const [crashesBefore, startupMs] = [crashes(), Math.max(...programsOf(service).map((each) => each.startupMs))];
+    const [crashesBefore, startupMs] = [crashes(), Math.max(...programsOf(service).map(restartMsOf))];
     if (absent().length === 0 || ending.isOver) return;
     report(`Waiting until ${absent().join(" and ")} can serve again.`);
     while (absent().length > 0 && clock.wallNow() < faultsEnded + startupMs && !ending.isOver &&

@@ -62,8 +62,9 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   const hasFaults = faults.length > 0;
   const routes = checkRoutes(isComplete ? input : { ...input, faults: [] }, record.stored);
   const workers = backendNamesOf(drill.service, "none");
+  const isKubernetes = drill.service?.balancer.preset === "kubernetes";
   const { users, causeByRequest, groups, describe } =
-    measureUsers(record, times, { faults, routes, records, tolerate, workers });
+    measureUsers(record, times, { faults, routes, records, tolerate, workers, isKubernetes });
   const requests = countedRequests(record, times);
   const absent = findAbsentInstances(record.periods, times.faultsBegan);
   // What an outside fault has taken, only its author can bring back.

@@ -74,9 +74,9 @@ export function countedRequests(
 
 export function measureUsers(
   record: ServiceRecord, times: DrillTimes,
-  { faults, routes, records, tolerate, workers }: {
+  { faults, routes, records, tolerate, workers, isKubernetes }: {
     faults: readonly LoggedFault[]; routes: RoutesResult; records: readonly RequestRecord[]; tolerate?: Tolerate;
-    workers: readonly string[];
+    workers: readonly string[]; isKubernetes?: boolean;
   },
 ): MeasuredUsers {
   const { instances, machine, trafficOutput, skipped } = record;
@@ -100,6 +100,9 @@ export function measureUsers(
   const causes = findCauses(evidence);
   const awaited = findAwaited(periods, times, workers);
   const dropped = countDropped(requests, periods);
+  // A terminated instance stays in rotation until its health checks fail, which no delay of its exit can bridge.
+  const refusedAtStop = isKubernetes && faults.every(({ spec }) => spec.kind !== "terminate")
+    ? countRefusedAtStop(requests, periods) : 0;
   const users = {
     ...total, ...measureRecovery(requests, times, tolerate),
     before: countsOf(byPhase.before), during: countsOf(byPhase.during), after: countsOf(byPhase.after),
@@ -120,6 +123,7 @@ export function measureUsers(
       failed: record.requests.filter(({ failure }) => failure !== null).length - total.failed,
     },
     machine, trafficOutput, skipped, ...(awaited.length > 0 && { awaited }), ...(dropped > 0 && { dropped }),
+    ...(refusedAtStop > 0 && { refusedAtStop }),
   };
   return { ...causes, users, describe: (group) => describeGroup(evidence, causes, group) };
 }
@@ -128,6 +132,12 @@ function countDropped(requests: readonly UserRequest[], periods: readonly Instan
   const stops = periods.filter(({ state }) => state === "stopped");
   return requests.filter(({ instance, failure, began, ended }) => (failure === "bad gateway" || failure === "broken") &&
     stops.some((stop) => stop.instance === instance && began + acceptMs < stop.began && stop.began <= ended)).length;
+}
+
+function countRefusedAtStop(requests: readonly UserRequest[], periods: readonly InstancePeriod[]): number {
+  const stops = periods.filter(({ state }) => state === "stopped");
+  return requests.filter(({ instance, failure, began }) => failure === "bad gateway" &&
+    stops.some((stop) => stop.instance === instance && stop.began <= began && began < stop.ended)).length;
 }
 
 function statusesOf(requests: readonly UserRequest[]): Readonly<Record<string, number>> {

@@ -34,6 +34,8 @@ export interface UsersSummary extends UserCounts, UserRecovery {
   readonly awaited?: readonly AwaitedDependency[];
   /** The number of requests in progress whose connections broke when their instance was asked to exit. */
   readonly dropped?: number;
+  /** The number of requests that an instance refused between SIGTERM and its deregistration. */
+  readonly refusedAtStop?: number;
   /** The instances that did not return after the faults. */
   readonly absent?: readonly string[];
   /** A sentence for each way in which an Application Load Balancer would treat the service differently. */

@@ -36,6 +36,8 @@ interface Failover {
 const pollMs = 100;
 /** The longest wait for the requests in progress before an instance is stopped. */
 const drainMsMax = 5_000;
+/** Kubernetes sends SIGTERM while it removes a pod's endpoint, and kube-proxy follows that at most once a second. */
+const deregistrationMs = 1_000;
 
 export class Fleet {
   readonly #deps: FleetDeps;
@@ -46,6 +48,8 @@ export class Fleet {
   readonly #readiness: Readiness;
   readonly #faults = new Set<ActiveFault>();
   readonly #failoverByName = new Map<string, Failover>();
+  /** The instances that are being stopped, and whose load balancer does not know that yet. */
+  readonly #deregistering = new Set<string>();
   readonly #linkListeners = new Set<() => void>();
   #phase: "starting" | "running" | "closed" = "starting";
 
@@ -134,6 +138,7 @@ export class Fleet {
     const spared = moving.map(({ name }) => name);
     const active = { fault, since: clock.wallNow(), isPending: killKinds.includes(fault.kind), spared };
     this.#faults.add(active);
+    const deregistered = /^(stop|restart)$/.test(fault.kind) ? this.#deregisterLate(staying) : [];
     for (const member of moving) this.#failOver(member);
     this.#apply();
     const complete = (): void => {
@@ -150,6 +155,7 @@ export class Fleet {
         // What a killed process has just sent must not get through, and a stopped one must be gone before the next.
         await Promise.all(staying.filter(({ instance }) => !instance.isAlive && endsProcess(fault.kind))
           .map(({ instance }) => instance.untilExited()));
+        await Promise.all(deregistered);
         this.#faults.delete(active);
         this.#apply();
         if (fault.kind === "restart") await Promise.all(staying.map((each) => this.#readiness.until(each, ending)));
@@ -220,7 +226,7 @@ export class Fleet {
         evidence.setState(name, condition, true);
       }
       // An orchestrator deregisters an instance before it stops it, and registers the next as a new target.
-      const isDeregistered = condition === "stopped" && !hasFault(faults, placement, ["terminate"]);
+      const isDeregistered = condition === "stopped" && !this.#staysInRotation(placement);
       if (isDeregistered) balancer.register(name);
       balancer.setDrained(name, isDeregistered);
       balancer.setShifted(name, isShifted);
@@ -236,9 +242,23 @@ export class Fleet {
     for (const listener of this.#linkListeners) listener();
   }
 
+  #deregisterLate(members: readonly Member[]): readonly Promise<void>[] {
+    return members.filter(({ program, instance }) => program.balancer.preset === "kubernetes" && instance.isAlive)
+      .map(async ({ name }) => {
+        this.#deregistering.add(name);
+        await sleep(this.#deps.clock, deregistrationMs);
+        this.#deregistering.delete(name);
+        this.#apply();
+      });
+  }
+
+  #staysInRotation(placement: Placement): boolean {
+    return this.#deregistering.has(placement.name) || hasFault([...this.#faults], placement, ["terminate"]);
+  }
+
   async #drain(balancer: Balancer, placement: Placement): Promise<void> {
     const { clock } = this.#deps;
-    const giveUpAt = clock.now() + (hasFault([...this.#faults], placement, ["terminate"]) ? 0 : drainMsMax);
+    const giveUpAt = clock.now() + (this.#staysInRotation(placement) ? 0 : drainMsMax);
     while (balancer.inFlight(placement.name) > 0 && clock.now() < giveUpAt && this.#phase === "running") {
       await sleep(clock, pollMs);
     }

@@ -7,7 +7,7 @@ import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import type { Balancer } from "../balancer/balancer.ts";
 import { isRefusal } from "../balancer/target-health.ts";
 import type { ServiceEvidence } from "../evidence.ts";
-import { ServiceError, type ServiceSpec } from "../spec.ts";
+import { restartMsOf, ServiceError, type ServiceSpec } from "../spec.ts";
 import type { Instance } from "./instance.ts";
 import type { Placement } from "./placement.ts";
 
@@ -131,7 +131,7 @@ export class Readiness {
   /** Resolves when a later process is ready or a standby, or its time for that is up. */
   async until(member: Member, ending: Ending | undefined): Promise<void> {
     const { clock, isOver } = this.#deps;
-    const giveUpAt = clock.now() + member.program.startupMs;
+    const giveUpAt = clock.now() + restartMsOf(member.program);
     const isBack = (): boolean => this.#ready.has(member.name) || this.#isStandby(member);
     while (!isBack() && clock.now() < giveUpAt && ending?.isOver !== true && !isOver()) {
       await sleep(clock, pollMs, ending);

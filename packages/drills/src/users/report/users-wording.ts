@@ -47,10 +47,15 @@ export function summaryLines(verdict: DrillVerdict): readonly SummaryLine[] {
 
 /** Returns the weaknesses of the instances that fail no assertion. */
 export function warningTexts(users: UsersSummary | undefined): readonly string[] {
-  const { dropped = 0 } = users ?? {};
-  return [...deadConnectionTexts(users), ...(dropped === 0 ? []
+  const { dropped = 0, refusedAtStop = 0 } = users ?? {};
+  const refusals = refusedAtStop === 0 ? []
+    : [`Instances refused ${refusedAtStop === 1 ? "a request" : `${refusedAtStop} requests`} after SIGTERM, because ` +
+      "Kubernetes deregisters a pod only while it stops. Keep serving for five seconds after the signal, or give the " +
+      "pod a `preStop` hook that sleeps, which a drill does not run."];
+  return [...deadConnectionTexts(users), ...refusals, ...(dropped === 0 ? []
     : [`An instance that was asked to exit dropped ${dropped === 1 ? "a request" : `${dropped} requests`} in ` +
-      "progress. On SIGTERM, stop accepting connections and finish the open requests."])];
+      "progress. On SIGTERM, stop accepting connections and finish the open requests. In Kubernetes, first keep " +
+      "serving for five seconds."])];
 }
 
 /** A pool with spare connections hides a dead one from users, until further failovers have used them up. */

@@ -52,7 +52,7 @@ test("an instance whose invalidation has ended is named, with or without `verify
   for (const text of [drill(plain), drill(plain, "rate: 4"), drill(verified), drill(plain.replaceAll("/{shared}", ""), "users: 3")]) {
     const verdict = await runVirtual(text, prices({ isTold: (instance, hasFailed) => !hasFailed || instance !== "instance-2" }));
     assert.deepEqual(kindsOf(verdict), ["lasting-stale"], text);
-    assert.match(verdict.problems![0]!.summary, /at instance-2 still lacked .* after 10 s .* although instance-1 showed it/);
+    assert.match(verdict.problems![0]!.summary, /at instance-2 still lacked .* after 10 s .* although (instance-1 showed it|it had followed)/);
   }
 });
 

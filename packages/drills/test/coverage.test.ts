@@ -132,7 +132,8 @@ test("work that a queue may deliver again is unfinished, whereas a lost request 
 
 test("a slow or silent dependency is tested only if it was used, and the polls of a worker are no request", () => {
   const backends = [{ name: "queue", protocol: "tcp" }, { name: "mailer", protocol: "none" }, { name: "cart" }];
-  const link = (name: string, state: string, ended = Infinity) => ({ instance: `${name}@az-1`, peer: "queue@az-1", state, began: 0, ended });
+  const link = (name: string, state: string, ended = Infinity) =>
+    ({ instance: `${name}@az-1`, peer: "queue@az-1", state, began: 0, ended });
   const [web, mailer] = [link("web", "connected"), link("mailer", "connected")];
   for (const kind of ["delay", "cut"]) {
     const missing = (target: string, periods: object[], serviceCalls: object[] = []) => findMissingEvidence({

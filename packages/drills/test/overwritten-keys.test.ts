@@ -52,7 +52,8 @@ test("an instance whose invalidation has ended is named, with or without `verify
   for (const text of [drill(plain), drill(plain, "rate: 4"), drill(verified), drill(plain.replaceAll("/{shared}", ""), "users: 3")]) {
     const verdict = await runVirtual(text, prices({ isTold: (instance, hasFailed) => !hasFailed || instance !== "instance-2" }));
     assert.deepEqual(kindsOf(verdict), ["lasting-stale"], text);
-    assert.match(verdict.problems![0]!.summary, /at instance-2 still lacked .* after 10 s .* although (instance-1 showed it|it had followed)/);
+    assert.match(verdict.problems![0]!.summary,
+      /at instance-2 still lacked .* after 10 s .* although (instance-1 showed|the route had)/);
   }
 });
 
@@ -91,7 +92,9 @@ test("the order of DynamoDB's writes decides whether the value of a failed reque
   const read: VerifyingRead = {
     name: "PUT /a", arrival: 1, purpose: "latest", began: start + 11_000, ended: start + 11_005, instance: "instance-1", status: 200,
     answer: "different",
-    latest: { route: "GET /a", expected: "22222222", found: "11111111", isRewrite: true, hasChanged: true, mayBeLater: true, waitedMs: 10_000 },
+    latest: {
+      route: "GET /a", expected: "22222222", found: "11111111", isRewrite: true, hasChanged: true, mayBeLater: true, waitedMs: 10_000,
+    },
   };
   const countWith = (...times: number[]) => checkLatest({
     records: times.map((at, position) => request(at, "PutItem", put(11_111_111 * (position + 1)))), requests: [], ignore: [],

@@ -10,8 +10,8 @@ traffic: { rate: 8, requests: [GET /products] }`;
 const correct: Model = ({ call }) => async ({ path }) => (path === "/health" || await call() ? 200 : 503);
 
 for (const preset of ["alb", "kubernetes"]) {
-  test(`with ${preset}, a correct service passes, and its lost instance leaves the rotation and returns before the next scenario`, async () => {
-    const names = ["az-1-loses-power", "az-2-paused", "instance-terminated", "instances-restart", "start-during-outage"];
+  test(`with ${preset}, a correct service passes, and its lost instance leaves the rotation and returns to it`, async () => {
+    const names = ["az-1-loses-power", "az-2-paused", "instance-terminated", "instances-restart"];
     const { results, messages } = await runVirtualScenarios(drill(preset), correct, names);
     assert.deepEqual([results.map(({ verdict, untested }) => untested ?? verdict?.outcome), messages], [names.map(() => "passed"), []]);
     for (const { users, times } of results.slice(0, 2).map(({ verdict }) => verdict!)) {

@@ -29,7 +29,7 @@ const rows: readonly Row[] = [
   ["accuse a repeated POST", `${checks}/check-items.ts`,
     "isProven && !isAllowed", "isProven", scripted],
   ["accuse a worker that is still making progress", `${checks}/check-items.ts`,
-    "stored.isSettled || !isOpen(member)", "member !== undefined", scripted],
+    "!isWaiting(member)", "member !== undefined", scripted],
   ["call an item lost that a later request has deleted", `${checks}/check-items.ts`,
     "if (traced.isOvertaken(trace))", "if (false)", scripted],
   ["judge requests whose writes were not recorded", `${checks}/check-items.ts`,

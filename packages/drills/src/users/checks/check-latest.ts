@@ -50,7 +50,8 @@ function checkRoute(
     checks, findings: [{
       type: "stale", level: "error", route, table: null, attributes: [], count, of,
       message: `For ${count} of ${of} keys, ${readRoute} at ${instances} still lacked the last acknowledged ${route} ` +
-        `after ${durationText(waitedMs)} without a fault, although ${first.proof}. For example, ${first.text}.`,
+        `after ${durationText(waitedMs)} without a fault. For example, ${first.text} at ` +
+        `${first.instance ?? "the service"}, although ${first.proof}.`,
       normal: normal && partsOf(normal), examples: stale.map(partsOf),
     }],
   };
@@ -75,10 +76,10 @@ function findProof({ arrival, began, latest }: Read, reads: readonly Read[], wri
   if (pairs.some(({ own, old }) => old.began > own.began) ||
     newer.some(({ ended }) => ended > began - latest.waitedMs / 2)) return undefined;
   const witness = reads.find((each) => each.arrival === arrival && each.latest.found === latest.expected);
-  if (witness !== undefined && !latest.mayBeLater) return `${witness.instance ?? "another read"} showed it`;
-  if (pairs.length > 0) return "DynamoDB had stored it";
+  if (witness !== undefined && !latest.mayBeLater) return `${witness.instance ?? "another read"} showed the new value`;
+  if (pairs.length > 0) return "DynamoDB had stored the new value";
   const isUnstored = older.length > 0 && newer.length === 0;
-  return latest.hasChanged && !latest.mayBeLater && !isUnstored ? "it had followed earlier writes" : undefined;
+  return latest.hasChanged && !latest.mayBeLater && !isUnstored ? "the route had shown earlier changes" : undefined;
 }
 
 /** Returns a clause unless every instance that serves users has shown the drill's own write. */

@@ -83,9 +83,9 @@ function dataText({ users, findings, warnings, problems = [], tolerances = [] }:
   ];
   if (counts.length > 0) return counts.join(", ");
   const isChecked = (users?.verification?.acknowledged ?? 0) > (users?.verification?.unverified ?? 0) ||
-    users?.checks.some(({ subject, checked }) => subject === "items" && checked > 0) === true;
+    users?.checks.some(({ subject, checked }) => subject !== "responses" && checked > 0) === true;
   if (warnings.length > 0 || users?.findings.length) return "has warnings";
-  const isPartial = users?.checks.some(({ subject, unchecked }) => subject === "items" && unchecked.length > 0) ||
+  const isPartial = users?.checks.some(({ subject, unchecked }) => subject !== "responses" && unchecked.length > 0) ||
     users?.routes?.some(({ state }) => state !== "checked" && state !== "ignored") ||
     tolerances.some(({ name }) => name === "lasting-change");
   return !isChecked ? "not checked" : isPartial ? "partly checked" : "correct";

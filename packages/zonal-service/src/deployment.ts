@@ -27,6 +27,8 @@ export interface DeploymentRequest {
    * ended.
    */
   onRequest(headers: Readonly<Record<string, string>>): (exchange: Exchange) => void;
+  /** Whether those exchanges have their whole bodies. */
+  readonly isRecording?: boolean;
   /** While it returns an interception, that gets the instances' DynamoDB calls, and the evidence does not. */
   readonly currentInterception?: (() => Interception | undefined) | undefined;
   /** Whether instances that are already running start anew. */

@@ -44,6 +44,8 @@ export interface UserRequest {
   readonly status: number;
   /** Null if the user got what they expected. */
   readonly failure: UserFailure | null;
+  /** Present if the "wrong content" is a missing redirect, or one to another path. */
+  readonly lacksRedirect?: true;
   /** "ok" is an acknowledgement, "failed" a refusal, and "unknown" may have had any effect. */
   readonly result: "ok" | "failed" | "unknown";
   /** Whether its method only reads, and whether its method or its key promises that a repetition changes nothing. */

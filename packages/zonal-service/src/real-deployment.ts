@@ -68,7 +68,7 @@ async function deploy(deps: CommandDeps, targets: Targets, request: DeploymentRe
     return targets.close();
   };
   try {
-    const common = { ...targets, evidence, onRequest, onTagged };
+    const common = { ...targets, evidence, onRequest, onTagged, isRecording: request.isRecording };
     serverByName.set(undefined, await openBalancerServer(common, service.balancer));
     for (const backend of service.backends?.filter(({ protocol }) => protocol === undefined) ?? []) {
       const route = (preferred?: string) => targets.route(preferred, backend);

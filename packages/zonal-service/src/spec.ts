@@ -127,8 +127,8 @@ export interface JourneySpec {
 }
 
 export interface FreshSpec {
-  readonly form: "uuid" | "email" | "number" | "text" | "hex" | "digits" | "password";
-  /** The number of characters, for the last four forms. */
+  readonly form: "uuid" | "email" | "number" | "text" | "capitals" | "hex" | "digits" | "password";
+  /** The number of characters, for the last five forms. */
   readonly length?: number | undefined;
 }
 

@@ -8,6 +8,7 @@ import { completionCommand } from "./completion.ts";
 import { compose } from "./compose.ts";
 import { drill, drillJudge, drillCompare, drillList, drillNew, drillObserve, drillRun } from "./drill.ts";
 import { drillAll } from "./drill-all.ts";
+import { drillRecord } from "./drill-record.ts";
 import { drillLimit } from "./drill-limit.ts";
 import { exercise, exerciseCommands } from "./exercise.ts";
 import { explain } from "./explain.ts";
@@ -27,7 +28,8 @@ const commands = [
   ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,
   locate, split, addNode, drain, removeNode, encrypt, scrub, recover, exportTable, importTable, replicate,
   explainAccess, trail, certificate, replaceRootKey, drillList, withSettings(drillRun), withSettings(drillLimit),
-  withSettings(drillAll), drillJudge, drillCompare, drillObserve, drillNew, init, compose, withSettings(serve),
+  withSettings(drillAll), withSettings(drillRecord),
+  drillJudge, drillCompare, drillObserve, drillNew, init, compose, withSettings(serve),
   withSettings(run),
   completionCommand((): CommandSet => commandSet),
   ...exerciseCommands,

@@ -200,7 +200,7 @@ function report(context: CommandContext, plan: Plan, result: AllResult): AllResu
   return all;
 }
 
-function lineOf({ invocation }: CommandContext, options: RunAll["options"]): string {
+export function lineOf({ invocation }: CommandContext, options: RunAll["options"]): string {
   const words = Object.entries(options).flatMap(([name, value]) =>
     [value].flat().flatMap((each) => (each === true ? `--${name}` : [`--${name}`, each])));
   return invocation.line(["drill all", ...words.map((word) => quoteWord(invocation.shell, word))].join(" "),

@@ -74,6 +74,8 @@ interface Plan extends Pick<RunDrill, "reports"> {
   readonly options: DrillOptions;
   readonly interrupt: (running: RunningDrill) => void;
   readonly report?: ((verdict: DrillVerdict) => void) | undefined;
+  /** Whether the console shows nothing of it. */
+  readonly isUnwatched?: boolean;
   /** Runs instead of the drill, with its commands and its service. Returns the exit code. */
   readonly replacement?: (cluster: OpenedCluster) => Promise<number>;
 }
@@ -128,7 +130,7 @@ export async function runOnce(
   const opened = await openDeps(context, command);
   if (drill.service !== undefined) optimizeOnlyHotCode();
   // No data directory in this folder leads `azimuth status` to a temporary cluster.
-  if (command.temporary !== undefined) {
+  if (command.temporary !== undefined && !given.isUnwatched) {
     const { controlUrl: url } = command.temporary;
     const status = context.invocation.line(`status --console ${url}`, context.invocation.defaultData);
     print(`Watch the drill at ${url}, or with \`${status}\`.\n`);

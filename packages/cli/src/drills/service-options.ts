@@ -35,7 +35,7 @@ export function isReading(message: { readonly method: string } | undefined): boo
   return isReadingMethod(message?.method);
 }
 
-function serviceOf(own: ServiceSpec | undefined, options: ServiceOptions): ServiceSpec | undefined {
+export function serviceOf(own: ServiceSpec | undefined, options: ServiceOptions): ServiceSpec | undefined {
   const url = checked("--service-url", options.serviceUrl, "an http or https URL without a login or a query",
     readServiceUrl);
   const ready = checked("--ready", options.ready, "a path, such as /health", readPath) ?? own?.ready;

@@ -35,7 +35,7 @@ export interface Visit {
 
 export interface Answer
   extends Pick<UserRequest, "began" | "ended" | "instance" | "status" | "failure" | "isIdempotent" | "returned">,
-  Pick<HttpOutcome, "headers" | "body" | "isCut"> {
+  Pick<UserRequest, "lacksRedirect">, Pick<HttpOutcome, "headers" | "body" | "isCut"> {
   /** Whether it unexpectedly asks the user to log in. */
   readonly isLoggedOut?: boolean;
 }
@@ -67,7 +67,8 @@ export function lastOf({ attempts }: Pick<Sample, "attempts">): Answer {
 
 export function answerText(answer: Answer): string {
   const lacksContent = answer.failure === "missing value" || answer.failure === "wrong content";
-  return lacksContent ? `HTTP ${answer.status} without the expected content` : outcomeText(answer);
+  return lacksContent && !answer.lacksRedirect ? `HTTP ${answer.status} without the expected content`
+    : outcomeText(answer);
 }
 
 export function isAcknowledged({ failure, status }: Answer): boolean {

@@ -4,8 +4,8 @@ import type { FreshSpec, JourneySpec } from "@azimuth/zonal-service/spec.ts";
 import { readLogin, readRequest, readWeight, requireValues, type RequestContext } from "./request-fields.ts";
 import { readText, type Fields } from "./yaml-fields.ts";
 
-const journeysMax = 50;
-const stepsMax = 200;
+export const journeysMax = 50;
+export const stepsMax = 200;
 /** A global secondary index and a replica lag behind a write even without a fault, and no person is faster. */
 const pauseMsDefault = 100;
 const pauseMsMax = 60_000;
@@ -52,14 +52,14 @@ function readFresh(journey: Fields, known: ReadonlySet<string>): JourneySpec["fr
     const spec = parseFresh(readText(fields.value(name))?.toLowerCase() ?? "");
     if (spec !== undefined) return [name, spec];
     // The message leaves out the value, which may be a password.
-    throw fields.error(name, `the form of {${name}} must be uuid, email or number, or else text, hex, digits or ` +
-      `password with an optional length of up to ${freshLengthMax}, such as "text 12"; a password has at least ` +
-      `${passwordLengthMin} characters`);
+    throw fields.error(name, `the form of {${name}} must be uuid, email or number, or else text, capitals, hex, ` +
+      `digits or password with an optional length of up to ${freshLengthMax}, such as "text 12"; a password has ` +
+      `at least ${passwordLengthMin} characters`);
   }) ?? []);
 }
 
 function parseFresh(text: string): FreshSpec | undefined {
-  if (!/^(uuid|email|number|(text|hex|digits|password)(\s+\d+)?)$/.test(text)) return undefined;
+  if (!/^(uuid|email|number|(text|capitals|hex|digits|password)(\s+\d+)?)$/.test(text)) return undefined;
   const [form, digits] = text.split(/\s+/) as [FreshSpec["form"], string?];
   if (digits === undefined) return { form };
   const length = Number(digits);

@@ -144,7 +144,7 @@ export function readStatuses(fields: Fields): readonly number[] | undefined {
 
 function readSave(fields: Fields): RequestSpec["save"] {
   const sources = 'a path in the JSON, "header NAME", "cookie NAME", "field NAME", "html SELECTOR", ' +
-    'or "redirect" or "body" and a pattern with a *';
+    'or "link", "redirect" or "body" and a pattern with a *';
   return fields.read("save", `names other than id and number, each with ${sources}`,
     (value) => (isJson(value) && Object.entries(value).every(([name, source]) =>
       /^[A-Za-z_]\w*$/.test(name) && !arrivalNames.includes(name) && readText(source) !== undefined &&

@@ -22,6 +22,8 @@ export interface BalancerServerDeps {
   readonly evidence: Pick<ServiceEvidence, "now" | "addDelay">;
   /** The address on which the server listens; 127.0.0.1 by default. */
   readonly listenHost?: string;
+  /** Whether `onRequest` gets whole bodies, and that of the request also as bytes. */
+  readonly isRecording?: boolean | undefined;
   route(preferred?: string): Route | undefined;
   upstreamOf(target: string): Upstream;
   /** Is told the target of a request that has the header `tagHeader`. Its sender records such a request itself. */
@@ -44,6 +46,7 @@ const timerSlackMs = 50;
 /** The part of a program's request, and of its response, that is examined. */
 const requestBytesMax = 16 << 10;
 const responseBytesMax = 256 << 10;
+const recordedBytesMax = 16 << 20;
 const stickyPattern = new RegExp(`^.*(?:^|;) *${stickyCookie}=([^;]*)`);
 
 /** Throws a ServiceError if the port is taken. */
@@ -77,7 +80,8 @@ function serve(
   const onEnd = (result: Forwarded): void => {
     route?.release();
     record?.({
-      began, ended: deps.evidence.now(), message: { method, path, headers, body: result.request.body },
+      began, ended: deps.evidence.now(),
+      message: { method, path, headers, body: result.request.body, ...(deps.isRecording && result.request) },
       outcome: {
         ...result.response, instance: route?.target ?? null, headers: result.headers,
         status: own === undefined ? result.status : statusByFailure[own], failure: own ?? failureOf(result),
@@ -98,8 +102,8 @@ function serve(
     // A target that is a proxy passes on the responses of another load balancer, which are not this one's own.
     removedHeader: failureHeader,
     cookie: sticky === true ? `${stickyCookie}=${route.target}; Path=/` : undefined,
-    requestBytes: record === undefined ? 0 : requestBytesMax,
-    responseBytes: () => (record === undefined ? 0 : responseBytesMax),
+    requestBytes: record === undefined ? 0 : deps.isRecording ? recordedBytesMax : requestBytesMax,
+    responseBytes: () => (record === undefined ? 0 : deps.isRecording ? recordedBytesMax : responseBytesMax),
     onError: (hasLargeHeaders) =>
       fail(hasLargeHeaders ? "large headers" : hasTimedOut() ? "gateway timeout" : "bad gateway"),
   });

@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import * as zlib from "node:zlib";
 import type { HttpOutcome } from "../traffic/exchange.ts";
 
-export type Body = Pick<HttpOutcome, "body" | "size" | "isCut">;
+export type Body = Pick<HttpOutcome, "body" | "size" | "isCut"> & { readonly bytes?: Uint8Array };
 
 type Decompress = (bytes: Buffer, options: zlib.ZlibOptions) => Buffer;
 
@@ -18,7 +18,7 @@ const decompressByEncoding: ReadonlyMap<string, Decompress | undefined> = new Ma
 ]);
 
 /** Returns a function that gives the body so far. A body of more than `bytesMax` is cut. */
-export function collectBody(message: IncomingMessage, bytesMax: number): () => Body {
+export function collectBody(message: IncomingMessage, bytesMax: number, keepsBytes = false): () => Body {
   const chunks: Buffer[] = [];
   let size = 0;
   message.on("data", (chunk: Buffer) => {
@@ -28,7 +28,8 @@ export function collectBody(message: IncomingMessage, bytesMax: number): () => B
   return () => {
     const bytes = size === 0 ? Buffer.alloc(0) : decompress(Buffer.concat(chunks.splice(0)), message, bytesMax);
     if (bytes === undefined) return { body: "", size, isCut: true };
-    return { body: decode(bytes, message), size: Math.max(size, bytes.length), isCut: size > bytesMax };
+    const body = { body: decode(bytes, message), size: Math.max(size, bytes.length), isCut: size > bytesMax };
+    return keepsBytes ? { ...body, bytes } : body;
   };
 }
 

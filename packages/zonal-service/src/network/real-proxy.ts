@@ -76,7 +76,7 @@ export function forward(request: IncomingMessage, response: ServerResponse, forw
     request.headers["x-forwarded-for"] = `${forwardedFor}, ${request.socket.remoteAddress}`;
   }
   // The request stays paused until the proxy has a connection.
-  const readRequest = requestBytes > 0 ? collectBody(request.pause(), requestBytes) : noBody;
+  const readRequest = requestBytes > 0 ? collectBody(request.pause(), requestBytes, true) : noBody;
   response.once("close", () => {
     const end = progress.isBroken ? "broken" : response.writableFinished ? "complete" : "abandoned";
     const { statusCode: status = 0, headers = {} } = progress.incoming ?? {};

@@ -1,8 +1,8 @@
 // Keeps one user's cookies by name, path and expiry (RFC 6265). All requests go to one host over loopback, so `Domain`,
 // `Secure` and `SameSite` restrict nothing.
+import { defaultPath, parse, pathMatch } from "tough-cookie";
 import { stickyCookie } from "../spec.ts";
 import type { Exchange } from "./exchange.ts";
-import { cookiesOf } from "./responses.ts";
 
 export interface Cookie {
   readonly name: string;
@@ -17,15 +17,18 @@ const cookiesMax = 180;
 
 /** Returns the cookies that a response sets, except the load balancer's. */
 export function cookiesSetBy({ message, outcome, ended }: Exchange): readonly Cookie[] {
-  const lines = [outcome.headers["set-cookie"] ?? []].flat();
-  return cookiesOf(outcome).map(([name, value], position) => {
-    const attribute = (pattern: RegExp): string | undefined => pattern.exec(lines[position] ?? "")?.[1]?.trim();
-    const seconds = attribute(/;\s*max-age=(-?\d+)/i);
-    const at = seconds === undefined ? Date.parse(attribute(/;\s*expires=([^;]+)/i) ?? "")
-      : ended + 1_000 * Number(seconds);
-    const path = attribute(/;\s*path=(\/[^;]*)/i) ?? (withoutQuery(message.path).replace(/\/[^/]*$/, "") || "/");
-    return { name, value, path, expiresAt: Number.isNaN(at) ? Infinity : at };
-  }).filter(({ name }) => name !== "" && name !== stickyCookie);
+  return parseCookies(outcome.headers["set-cookie"], message.path, ended);
+}
+
+/** Parses the Set-Cookie headers of a response to `target`, which arrived at `now`. */
+export function parseCookies(
+  lines: string | readonly string[] | undefined, target: string, now: number,
+): readonly Cookie[] {
+  return [lines ?? []].flat().flatMap((line) => parse(line) ?? []).filter(({ key }) => key !== stickyCookie)
+    .map((cookie) => ({
+      name: cookie.key, value: cookie.value, path: cookie.path ?? defaultPath(withoutQuery(target)),
+      expiresAt: cookie.expiryTime(new Date(now)) ?? Infinity,
+    }));
 }
 
 export function mergeCookies(older: readonly Cookie[], newer: readonly Cookie[]): readonly Cookie[] {
@@ -37,7 +40,7 @@ export function mergeCookies(older: readonly Cookie[], newer: readonly Cookie[])
 export function cookiesFor(cookies: readonly Cookie[], target: string, now: number): readonly Cookie[] {
   const own = withoutQuery(target);
   return cookies
-    .filter(({ path, expiresAt }) => expiresAt > now && (own === path || own.startsWith(path.replace(/\/?$/, "/"))))
+    .filter(({ path, expiresAt }) => expiresAt > now && pathMatch(own, path))
     .sort((one, other) => other.path.length - one.path.length);
 }
 

@@ -1,6 +1,6 @@
 // The interface by which the generator and the verification send HTTP requests to a service. real-client.ts implements
 // it; tests supply their own.
-import type { UserFailure } from "../evidence.ts";
+import type { UserFailure, UserRequest } from "../evidence.ts";
 
 export interface HttpMessage {
   readonly method: string;
@@ -52,6 +52,9 @@ const textByFailure: Readonly<Record<UserFailure, string>> = {
 };
 
 /** Returns what a request got, for example "HTTP 500" or "no response in time". */
-export function outcomeText({ status, failure }: Pick<HttpOutcome, "status" | "failure">): string {
+export function outcomeText(
+  { status, failure, lacksRedirect }: Pick<UserRequest, "status" | "failure" | "lacksRedirect">,
+): string {
+  if (failure === "wrong content" && lacksRedirect) return `HTTP ${status} without the expected redirect`;
   return textByFailure[failure ?? "status"] || `HTTP ${status}`;
 }

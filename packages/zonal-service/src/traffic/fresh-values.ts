@@ -14,6 +14,7 @@ export function freshValueOf({ form, length = 16 }: FreshSpec, random: Random): 
     // It has ten digits, and fits a signed 32-bit integer.
     case "number": return 1e9 + random.integer(1e9);
     case "text": return draw(letters, length);
+    case "capitals": return draw(letters.toUpperCase(), length);
     case "hex": return draw(`${digits}abcdef`, length);
     case "digits": return draw(digits.slice(1), 1) + draw(digits, length - 1);
     case "password": return `${draw(letters.toUpperCase(), 1)}${draw(letters, length - 3)}${draw(digits, 1)}!`;

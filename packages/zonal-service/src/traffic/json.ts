@@ -4,6 +4,7 @@ import { isLosslessNumber, isSafeNumber, LosslessNumber, parse, stringify } from
 
 /** A double holds every number with fewer digits. */
 const manyDigits = /[\d.]{16}/;
+const leafDepthMax = 32;
 
 /** Throws a SyntaxError. A number that a double cannot hold becomes a LosslessNumber. */
 export function parseExactly(text: string): unknown {
@@ -53,4 +54,20 @@ export function stringsIn(json: unknown): readonly (readonly [name: string, text
   const found: (readonly [string, string])[] = [];
   mapStrings(json, (text, name) => found.push([name, text]));
   return found;
+}
+
+export interface Leaf {
+  readonly path: readonly (string | number)[];
+  readonly value: string | number | boolean | LosslessNumber;
+}
+
+export function isValue(json: unknown): json is Leaf["value"] {
+  return ["string", "number", "boolean"].includes(typeof json) || isLosslessNumber(json);
+}
+
+/** Returns each string, number and boolean with its path, down to `leafDepthMax`. */
+export function leavesOf(json: unknown, path: Leaf["path"] = []): readonly Leaf[] {
+  if (isValue(json)) return [{ path, value: json }];
+  const members = Array.isArray(json) ? [...json.entries()] : Object.entries(json ?? {});
+  return path.length >= leafDepthMax ? [] : members.flatMap(([name, each]) => leavesOf(each, [...path, name]));
 }

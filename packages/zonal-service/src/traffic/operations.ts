@@ -16,7 +16,7 @@ export interface Intent extends Pick<UserRequest, "name" | "arrival" | "attempt"
   /** Those, and the other values of its user that the response may contain. */
   readonly knownByValue?: ReadonlyMap<string, string> | undefined;
   /** What is wrong with a response that has an expected status. */
-  readonly problem?: { readonly failure: UserFailure; readonly text: string } | undefined;
+  readonly problem?: { readonly failure: UserFailure; readonly text: string; readonly lacksRedirect?: true } | undefined;
 }
 
 /** A shorter value could occur in another request's data by chance. */
@@ -51,7 +51,8 @@ export class OperationRecorder {
       isRead, isIdempotent: intent.isIdempotent === true || message.method === "PUT" || message.method === "DELETE",
     };
     if (failure !== null) {
-      return { ...request, body: own === null ? problem?.text : sampleOf(outcome.body, this.#secrets) };
+      const body = own === null ? problem?.text : sampleOf(outcome.body, this.#secrets);
+      return { ...request, body, ...(problem?.lacksRedirect && { lacksRedirect: true }) };
     }
     const placeholderByValue = intent.placeholderByValue ?? new Map(sent.map((value) => [value, "{id}"]));
     const response = this.#summarize(name, outcome, intent.knownByValue ?? placeholderByValue, ended);

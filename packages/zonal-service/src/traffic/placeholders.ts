@@ -35,8 +35,14 @@ export function placeholdersOf(spec: MessageSpec): readonly string[] {
 /** Returns the placeholders that must have values before the request is sent. */
 export function placeholdersNeededBy(request: RequestSpec): readonly string[] {
   const { contains, redirect, ...sent } = request;
-  return [...placeholdersOf(sent),
+  return [...placeholdersOf(sent), ...placeholdersIn(Object.values(request.save).map((each) => splitSource(each).near)),
     ...placeholdersIn([contains, redirect]).filter((name) => !Object.hasOwn(request.save, name))];
+}
+
+/** Splits a source of `save` at "near". Only the text after that word has placeholders. */
+export function splitSource(source: string): { readonly list: string; readonly near: string | undefined } {
+  const [, list = source, near] = /^((?:html|field|link) .+?|\S*\*\S*) near (.+)$/s.exec(source) ?? [];
+  return { list, near };
 }
 
 /** A string that is only a placeholder takes the type of its value. */

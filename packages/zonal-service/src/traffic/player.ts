@@ -11,7 +11,7 @@ import { outcomeText } from "./exchange.ts";
 import { freshValueOf } from "./fresh-values.ts";
 import { Journey, type JourneyPlan } from "./journey.ts";
 import { Lifetime, Login } from "./login.ts";
-import { arrivalNames, environmentPrefix, placeholdersOf, type Values } from "./placeholders.ts";
+import { arrivalNames, environmentPrefix, placeholdersNeededBy, placeholdersOf, type Values } from "./placeholders.ts";
 import { Sender, type Attempt, type SenderDeps, type Verifiable } from "./sender.ts";
 import { Session } from "./session.ts";
 
@@ -59,7 +59,7 @@ export class Player {
    */
   async prepare(logins?: readonly Login[]): Promise<readonly Login[]> {
     const names = [...this.#traffic.before, ...allRequestsOf(this.#traffic)]
-      .flatMap((request) => [request, request.verify ?? []].flat()).flatMap(placeholdersOf);
+      .flatMap((request) => [...placeholdersNeededBy(request), ...request.verify ? placeholdersOf(request.verify) : []]);
     for (const name of names.filter((each) => each.startsWith(environmentPrefix))) {
       const value = this.#deps.environment[name.slice(environmentPrefix.length)];
       if (value === undefined) throw new ServiceError(`The traffic uses {${name}}, but that variable is not set.`);

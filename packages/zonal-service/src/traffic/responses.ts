@@ -1,37 +1,34 @@
 // Reads from a response the values that `save` names, and checks what `contains` and `redirect` expect.
 import { unescape } from "node:querystring";
 import { isLosslessNumber } from "lossless-json";
-import { parse as parseHtml } from "node-html-parser";
 import type { Exchange, HttpOutcome } from "./exchange.ts";
 import { isObject, parseJson } from "./json.ts";
-import { fillText, type Value, type Values } from "./placeholders.ts";
+import { fillText, splitSource, type Value, type Values } from "./placeholders.ts";
+import { escapePattern, findRow, rowsOf, withoutOrigin } from "./rows.ts";
 
 type Response = Pick<HttpOutcome, "headers" | "body">;
 
 /**
- * `source` is "header NAME", "cookie NAME", "field NAME", "html SELECTOR", "redirect PATTERN", "body PATTERN", or a
- * path in the JSON body such as "items.0.id". Returns undefined if the value is absent.
+ * `source` is "header NAME", "cookie NAME", "decoded cookie NAME", "redirect PATTERN", "body PATTERN", or one of
+ * rows.ts with an optional "near TEXT", whose placeholders `values` fills. Returns undefined if the value is absent.
  */
-export function readValue(source: string, response: Response): Value | undefined {
-  const [, kind, name = ""] = /^(header|cookie|html|field|redirect|body) (.+)$/.exec(source) ?? [];
+export function readValue(source: string, response: Response, values: Values = new Map()): Value | undefined {
+  const [, kind, name = ""] = /^(header|cookie|decoded cookie|redirect|body) (.+)$/.exec(source) ?? [];
   if (kind === "body") return readBetween(name, response.body);
   if (kind === "redirect") return readRedirect(name, response);
-  if (kind === "field") {
-    return parseHtml(response.body).querySelectorAll("input").find((each) => each.getAttribute("name") === name)
-      ?.getAttribute("value");
-  }
-  if (kind === "cookie") return cookiesOf(response).findLast(([own]) => own === name)?.[1] || undefined;
-  if (kind === "html") return readElement(name, response.body);
   if (kind === "header") return readHeader(name.toLowerCase(), response);
-  const value = source.split(/[.[\]]+/).filter((part) => part !== "" && part !== "$").reduce<unknown>((json, part) =>
-    (isObject(json) || Array.isArray(json) ? (json as Record<string, unknown>)[part] : undefined),
-  parseJson(response.body));
-  return ["string", "number", "boolean"].includes(typeof value) || isLosslessNumber(value) ? value as Value : undefined;
+  if (kind !== undefined) {
+    const value = cookiesOf(response).findLast(([own]) => own === name)?.[1] ?? "";
+    return (kind === "cookie" ? value : unescape(value)) || undefined;
+  }
+  const { list, near } = splitSource(source);
+  const rows = rowsOf(list, response.body);
+  return (near === undefined ? rows[0] : findRow(rows, fillText(near, values)))?.value;
 }
 
 /** Whether a source has a valid form. A CSS selector can be invalid, and a pattern needs a *. */
 export function isValidSource(source: string): boolean {
-  if (/^(redirect|body) [^*]*$/.test(source)) return false;
+  if (/^(redirect|body|link) [^*]*$/.test(source)) return false;
   try {
     readValue(source, { headers: {}, body: "<p></p>" });
     return true;
@@ -71,7 +68,7 @@ function readBetween(pattern: string, body: string): string | undefined {
 
 /** Returns the segment or the value in place of the pattern's last *. */
 function readRedirect(pattern: string, response: Response): string | undefined {
-  const target = (readHeader("location", response) ?? "").replace(/^(https?:)?\/\/[^/]*/, "");
+  const target = withoutOrigin(readHeader("location", response) ?? "");
   const match = new RegExp(pattern.split("*").map(escapePattern).join("([^/?&#]+)")).exec(target);
   if (match === null) return undefined;
   const value = match.at(-1) as string;
@@ -103,10 +100,6 @@ export function isRedirectTo(exchange: Exchange, expected: string, values: Value
       target.searchParams.getAll(name).some((value) => matches(pattern, value, ".*")));
 }
 
-function escapePattern(text: string): string {
-  return text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
-}
-
 /** Returns the time that `Retry-After` asks for, as seconds or as a date (RFC 9110, 10.2.3); 0 without one. */
 export function retryAfterMsOf({ outcome, ended }: Exchange): number {
   const text = readHeader("retry-after", outcome) ?? "";
@@ -117,14 +110,6 @@ export function retryAfterMsOf({ outcome, ended }: Exchange): number {
 export function hasGraphqlErrors(body: string): boolean {
   const json = parseJson(body);
   return isObject(json) && Array.isArray(json["errors"]) && json["errors"].length > 0;
-}
-
-/** The selector may end with " @ATTRIBUTE". By default the value is that of a field or a meta tag, or else the text. */
-function readElement(source: string, body: string): string | undefined {
-  const [, selector = source, attribute] = /^(.+) @([\w:-]+)$/.exec(source) ?? [];
-  const element = parseHtml(body).querySelector(selector);
-  if (attribute !== undefined) return element?.getAttribute(attribute);
-  return element?.getAttribute("value") ?? element?.getAttribute("content") ?? (element?.text.trim() || undefined);
 }
 
 /** Whether a body contains the text, or its JSON has a value at any depth with the expected members. */

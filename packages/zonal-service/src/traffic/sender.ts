@@ -207,15 +207,16 @@ export class Sender {
       ({ problem: { failure: "wrong content", text: sampleOf(text, secrets) ?? "" } } as const);
     const saved = new Map<string, Value>();
     for (const [name, source] of Object.entries(request.save)) {
-      const value = readValue(source, outcome);
+      const value = readValue(source, outcome, values);
       if (value !== undefined) saved.set(name, value);
       if (this.secretNames.has(name)) secrets.add(String(value ?? ""));
     }
     const all = new Map([...values, ...saved]);
     if (request.redirect !== undefined && !isRedirectTo(exchange, request.redirect, all)) {
       const target = redirectOf(exchange)?.pathname;
-      return wrong(`it ${target === undefined ? "does not redirect" : `redirects to ${target}, and not`} to ` +
+      const { problem } = wrong(`it ${target === undefined ? "does not redirect" : `redirects to ${target}, and not`} to ` +
         request.redirect.replace(/\?.*/s, "?…"));
+      return { problem: { ...problem, lacksRedirect: true } };
     }
     if (request.graphql !== undefined && request.contains === undefined && hasGraphqlErrors(outcome.body)) {
       return wrong(`it has the error ${String(readValue("errors.0.message", outcome) ?? "of GraphQL")}`);

@@ -35,7 +35,7 @@ export function credentialsOf(traffic: GeneratedTraffic): TrafficCredentials {
   ]);
   const savedNames = [...before, ...requests].flatMap((request) => Object.entries(request.save)
     .filter(([name, source]) => used.includes(name) || isCredentialName(name) || isCredentialName(source) ||
-      /^cookie |^header set-cookie$/i.test(source) || (logins.includes(request) && !inPaths.includes(name)))
+      /^(decoded )?cookie |^header set-cookie$/i.test(source) || (logins.includes(request) && !inPaths.includes(name)))
     .map(([name]) => name));
   // The text beside a placeholder is a prefix such as "Bearer", or a cookie of its own.
   const literals = sensitive.flatMap(([name, text]) => (placeholdersIn(text).length === 0 ? [text] : text.split(/;\s*/))

@@ -1,0 +1,162 @@
+// Runs `azimuth drill record`. The service starts twice: for the recording, and for the rehearsal, which on a temporary
+// cluster finds the tables as `drill all` will. Whatever can be refused is refused before the user records.
+import { setupFailure } from "@azimuth/drills/application.ts";
+import type { Drill } from "@azimuth/drills/drill.ts";
+import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
+import { draftJourneys } from "@azimuth/drills/record/draft.ts";
+import { Recorder, RecordingError, type Recorded } from "@azimuth/drills/record/recording.ts";
+import { Rehearsal, type RehearsalDeps } from "@azimuth/drills/record/rehearsal.ts";
+import { rehearsalText } from "@azimuth/drills/record/rehearsal-report.ts";
+import type { Draft } from "@azimuth/drills/record/steps.ts";
+import { visibleLines } from "@azimuth/drills/report/report-text.ts";
+import { runToEnd } from "@azimuth/drills/run-commands.ts";
+import { describeError, describeStart, rejectCommand } from "@azimuth/drills/run-drill.ts";
+import { addVariables } from "@azimuth/drills/service/service-run.ts";
+import { Ending } from "@azimuth/harness/sleep.ts";
+import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
+import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
+import { placePrograms, programOf } from "@azimuth/zonal-service/programs.ts";
+import type { ServiceSpec } from "@azimuth/zonal-service/spec.ts";
+import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { CommandError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+import { onInterrupt } from "../terminal/on-interrupt.ts";
+import { inMemory, onSomeCluster } from "./choose-cluster.ts";
+import { findServiceDrill } from "./drill-files.ts";
+import { keepRecording, openOutput, readHarFile, type Output, type RecordDrill } from "./record-files.ts";
+import { exitCodes } from "./report-files.ts";
+import { lineOf } from "./run-all.ts";
+import { inComposeProject, runOnce } from "./run-drill.ts";
+import { serviceOf } from "./service-options.ts";
+
+interface Plan {
+  readonly context: CommandContext;
+  readonly command: RecordDrill;
+  readonly drill: Drill & { readonly service: ServiceSpec };
+  /** It gets the user's requests, if this start is for the recording. */
+  readonly recorder?: Recorder;
+}
+
+type Work = (running: RehearsalDeps & { readonly url: string }) => Promise<void>;
+
+/** The first request to a development server may compile the application. */
+const recordingIdleMs = 60_000;
+
+/** Returns the exit code. */
+export async function recordDrill(context: CommandContext, given: RecordDrill): Promise<number> {
+  const command = inMemory(await inComposeProject(context, given));
+  const found = findServiceDrill(context.invocation.folder, command);
+  const service = serviceOf(found.service, command);
+  if (service === undefined || service.url !== undefined) {
+    throw new CommandError("`drill record` needs a service that it can start: give --service or --service-from FILE.");
+  }
+  const plan = { context, command, drill: { ...found, service, setup: command.setup ?? found.setup } };
+  const output = await openOutput(context, command, service);
+  const recorder = new Recorder();
+  let isDone = false;
+  try {
+    const requests = command.har === undefined ? await record({ ...plan, recorder })
+      : readHarFile(context, command.har, command.origin);
+    isDone = requests !== undefined && await rehearse(plan, draftJourneys(requests), output);
+    return isDone ? exitCodes.passed : exitCodes.none;
+  } catch (error) {
+    throw error instanceof RecordingError ? new CommandError(visibleLines(error.message)) : error;
+  } finally {
+    if (!isDone && recorder.requests.length > 0) keepRecording(context, recorder.requests);
+  }
+}
+
+/** Returns undefined if the service did not start. */
+async function record(plan: Required<Plan>): Promise<readonly Recorded[] | undefined> {
+  const { context: { print }, command, drill, recorder } = plan;
+  const { balancer: own, compose, port } = drill.service;
+  // The user stays logged in even if each instance has its own sessions. The rehearsal finds that out.
+  const balancer = { ...own, sticky: true, idleTimeoutMs: recordingIdleMs, port: command.listen ?? own.port };
+  const hasRun = await withService({ ...plan, drill: { ...drill, service: { ...drill.service, balancer } } },
+    async ({ url, ending }) => {
+      const address = compose === undefined ? url
+        : `the usual address of ${compose}: the port that your compose file publishes, or http://${compose}:${port}`;
+      print(`\nRecording at ${address}\nUse the service there as a new user would, in a browser or with your tests. ` +
+        "Then press Ctrl-C once.\n");
+      await ending.over;
+      const { length } = recorder.requests;
+      print(`\nRecorded ${length} request${length === 1 ? "" : "s"}${recorder.isFull ? ", which is the limit" : ""}.\n`);
+    });
+  return hasRun ? recorder.requests : undefined;
+}
+
+/** Returns whether the file has rehearsed journeys. */
+async function rehearse(plan: Plan, draft: Draft, output: Output): Promise<boolean> {
+  const { context, context: { print }, command: { file, options, har } } = plan;
+  // This version remains even if the process is killed.
+  if (har === undefined) output.write(draft, { isRehearsed: false });
+  let warnings: readonly string[] | undefined;
+  await withService(plan, async (running) => {
+    print("Rehearsing the journeys.\n");
+    const result = await new Rehearsal(running, draft).run();
+    if (!running.ending.isOver) warnings = result;
+  });
+  if (warnings === undefined) throw new CommandError("The journeys were not rehearsed.");
+  const useByVariable = output.write(draft, { isRehearsed: true });
+  print(rehearsalText(draft, warnings));
+  if (useByVariable === undefined) return false;
+  print(`Wrote ${file}.\n\n`);
+  const place = plan.drill.service.compose === undefined ? "" : ", and pass it to `run` with -e";
+  for (const [variable, { name, visit }] of useByVariable) {
+    const field = name.startsWith("/") ? "token" : JSON.stringify(name);
+    print(visibleLines(`First set the environment variable ${variable} to the ${field} of ${visit.route}${place}.\n`));
+  }
+  print(`Next: ${lineOf(context, { "service-from": file, ...options })}\n`);
+  return true;
+}
+
+/** Returns whether the service became ready, so that `work` has run. */
+async function withService(plan: Plan, work: Work): Promise<boolean> {
+  const { context, command, drill, recorder } = plan;
+  return await onSomeCluster(context, drill, command, (own) => {
+    const isSetUp = own.temporary === undefined && recorder === undefined && command.har === undefined;
+    const once = { ...plan, drill: { ...drill, setup: isSetUp ? undefined : drill.setup } };
+    return runOnce(context, drill, own, { isUnwatched: true, replacement: ({ deps }) => serve(deps, once, work) });
+  }) === exitCodes.passed;
+}
+
+async function serve(deps: DrillDeps, { context, drill, recorder }: Plan, work: Work): Promise<number> {
+  const { clock, random, service: { region }, startApplication: start = rejectCommand } = deps;
+  const { service, setup } = drill;
+  const [ending, secrets, evidence] = [new Ending(), new Secrets(), new ServiceEvidence(clock)];
+  addVariables(secrets, service);
+  const report = (message: string): void => context.print(`${visibleLines(secrets.removeFrom(message))}\n`);
+  const removeHandlers = onInterrupt(() => ending.end());
+  try {
+    if (setup !== undefined) {
+      const { exit } = await runToEnd({ clock, start, ending }, setup);
+      if (exit.code !== 0) throw setupFailure(setup, exit);
+    }
+    const placements = placePrograms(service, [region], region);
+    report(describeStart(drill, placements));
+    const deployment = await (deps.openDeployment as OpenDeployment)({
+      service, placements, evidence, report, isRecording: recorder !== undefined, onLost: () => ending.end(),
+      onRequest: () => (exchange) => {
+        recorder?.add(exchange);
+        if (recorder?.isFull) ending.end();
+      },
+    });
+    try {
+      await deployment.start(ending);
+      if (ending.isOver) return exitCodes.none;
+      const names = placements.map(({ name }) => name).filter((name) => programOf(service, name) === service);
+      const instances = service.balancer.sticky ? names.slice(0, 1) : names;
+      await work({ clock, random, ending, report, instances, send: deployment.send, url: deployment.url });
+      return exitCodes.passed;
+    } finally {
+      await deployment.close();
+    }
+  } catch (error) {
+    const message = describeError(error, drill);
+    if (message === undefined) throw error;
+    report(message);
+    return exitCodes.none;
+  } finally {
+    removeHandlers();
+  }
+}

@@ -1,0 +1,118 @@
+// Reads and writes the files of `azimuth drill record`. The commands in the written drill come from the command line or
+// from --service-from, and never from the recording.
+import { accessSync, constants, existsSync, mkdtempSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, parse as parsePath, resolve } from "node:path";
+import { excessOfYaml } from "@azimuth/drills/file/yaml-limits.ts";
+import { harText, readHar } from "@azimuth/drills/record/har.ts";
+import { drillText, type DrillHead, type DrillText } from "@azimuth/drills/record/journey-text.ts";
+import { recordingMegabytesMax, type Recorded } from "@azimuth/drills/record/recording.ts";
+import { remainingSteps, type Draft } from "@azimuth/drills/record/steps.ts";
+import { encodingOf } from "@azimuth/transfer/decode-text.ts";
+import { startupMsDefault, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
+import { parse as parseYaml } from "yaml";
+import { CommandError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+import type { RunAll } from "./run-all.ts";
+import type { RunDrill } from "./run-drill.ts";
+
+/** `file` is the drill file to write. */
+export interface RecordDrill extends RunDrill, Pick<RunAll, "options"> {
+  readonly har: string | undefined;
+  readonly origin: string | undefined;
+  readonly listen: number | undefined;
+  readonly force: boolean;
+}
+
+export interface Output {
+  /** Returns the variables that the file needs. Without any step it writes nothing, and returns undefined. */
+  write(draft: Draft, state: { readonly isRehearsed: boolean }): DrillText["useByVariable"] | undefined;
+}
+
+type Fields = Readonly<Record<string, object | undefined>>;
+
+/** Throws a CommandError if the file cannot or must not be written. */
+export async function openOutput(context: CommandContext, command: RecordDrill, service: ServiceSpec): Promise<Output> {
+  const [{ file, force, serviceFrom }, { folder }] = [command, context.invocation];
+  const path = resolve(folder, file);
+  let mayOverwrite = existsSync(path);
+  if (mayOverwrite && statSync(path).isDirectory()) throw new CommandError(`${file} is a folder.`);
+  if (mayOverwrite && !force && !/^y/i.test(await context.ask?.(`Overwrite ${file}? [y/N] `) ?? "")) {
+    throw new CommandError(`${file} already exists: name another file, or give --force.`);
+  }
+  attempt(`${file} cannot be written`, () => accessSync(mayOverwrite ? path : dirname(path), constants.W_OK));
+  const base = serviceFrom === undefined ? {} : parseYaml(readText(resolve(folder, serviceFrom))) as Fields;
+  return {
+    write(draft, { isRehearsed }) {
+      const remark = isRehearsed ? "docs/reference/journeys.md describes the fields." : "It has not been rehearsed.";
+      const head = headOf(base, command, service, draft.sticky.chosen > 0);
+      for (;;) {
+        const journeys = draft.journeys.map(remainingSteps);
+        const last = journeys.flat().at(-1);
+        if (last === undefined) return undefined;
+        const { text, useByVariable } = drillText(draft.index, journeys, head);
+        const whole = `# \`azimuth drill record\` wrote this file. ${remark}\n${text}`;
+        last.omission = isRehearsed ? excessOfYaml(whole) : undefined;
+        if (last.omission !== undefined) continue;
+        attempt(`${file} cannot be written`, () => writeFileSync(path, whole, { flag: mayOverwrite ? "w" : "wx" }));
+        mayOverwrite = true;
+        return useByVariable;
+      }
+    },
+  };
+}
+
+function headOf(base: Fields, command: RecordDrill, service: ServiceSpec, isSticky: boolean): DrillHead {
+  const { name = "", run, compose, ready, startupMs } = service;
+  const services = base["services"] as Fields | undefined;
+  const given = (services?.[name] ?? base["service"]) as Fields | undefined;
+  const front = {
+    ...(startupMs !== startupMsDefault && { startup: `${startupMs / 1_000}s` }), ...given, run, compose, ready,
+    ...(compose === undefined && { port: undefined }), url: undefined,
+    ...((isSticky || service.balancer.sticky) && { balancer: { ...given?.["balancer"], sticky: true } }),
+  };
+  const { to, rate, timeout, retries, settle } = base["traffic"] as Fields | undefined ?? {};
+  return {
+    name: parsePath(command.file).name, setup: command.setup ?? base["setup"], globalTables: base["globalTables"],
+    ...services === undefined ? { service: front } : { services: { ...services, [name]: front } },
+    traffic: { to, rate, timeout, retries, settle },
+  };
+}
+
+export function readHarFile(
+  { invocation, print }: CommandContext, file: string, asked: string | undefined,
+): readonly Recorded[] {
+  const path = resolve(invocation.folder, file);
+  const status = attempt(`${file} cannot be read`, () => statSync(path));
+  if (!status.isFile()) throw new CommandError(`${file} is not a file.`);
+  if (status.size > recordingMegabytesMax * 2 ** 20) {
+    throw new CommandError(`${file} is larger than the limit of ${recordingMegabytesMax} MB.`);
+  }
+  const { origin, requests, otherOrigins } =
+    readHar(attempt(`${file} cannot be read`, () => readText(path)), { file, origin: asked });
+  const others = otherOrigins.length === 0 ? ""
+    : ` Other origins, such as ${otherOrigins[0]}, are ignored; --origin chooses one.`;
+  print(`The requests to ${origin} in ${file} will be sent to the drill's own service.${others}\n`);
+  return requests;
+}
+
+/** Saves a recording that did not become a rehearsed file. It has credentials, so it stays outside the project. */
+export function keepRecording({ warn }: CommandContext, requests: readonly Recorded[]): void {
+  const path = join(mkdtempSync(join(tmpdir(), "azimuth-recording-")), "recording.har");
+  writeFileSync(path, harText(requests), { mode: 0o600 });
+  warn(`The recording is kept, with its passwords. To use it, repeat the command with --force --har ${path}`);
+}
+
+function readText(path: string): string {
+  const bytes = readFileSync(path);
+  return new TextDecoder(encodingOf(bytes)).decode(bytes);
+}
+
+function attempt<Result>(clause: string, work: () => Result): Result {
+  try {
+    return work();
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new CommandError(`${clause}: ${code === "ENOENT" ? "there is no such file or folder" : code ?? message}.`);
+  }
+}

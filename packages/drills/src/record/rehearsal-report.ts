@@ -1,0 +1,31 @@
+// Says which of the recorded routes replay, and why the others do not.
+import { visibleLines } from "../report/report-text.ts";
+import type { Draft } from "./steps.ts";
+
+const routesShownMax = 200;
+
+export function rehearsalText({ index, journeys, sticky }: Draft, warnings: readonly string[]): string {
+  const stepsByRoute = Map.groupBy(journeys.flat(), ({ visit }) => visit.route);
+  const routes = new Set(index.visits.map(({ route }) => route));
+  const rows = [...routes].map((route) => {
+    const steps = stepsByRoute.get(route) ?? [];
+    const reason = steps.find(({ omission }) => omission)?.omission;
+    return steps.some(({ omission }) => omission === undefined)
+      ? { replays: true, text: `replays   ${route}${reason ? `, but not each time: ${reason}` : ""}` }
+      : { replays: false, text: `left out  ${route}: ${reason ?? "the file has no room for more steps"}` };
+  });
+  const refused = [...index.refusalByRoute].filter(([route]) => !routes.has(route))
+    .map(([route, refusal]) => `ignored   ${route}: it got ${refusal} in the recording`);
+  const lines = [...rows.map(({ text }) => text), ...refused];
+  const count = rows.filter(({ replays }) => replays).length;
+  const lacking = index.visits.filter(({ lacksBody }) => lacksBody).length;
+  return visibleLines(index.secrets.removeFrom([
+    "", ...lines.slice(0, routesShownMax).map((line) => `  ${line}`),
+    ...lines.length > routesShownMax ? [`  and ${lines.length - routesShownMax} more`] : [],
+    "", `${count} of ${routes.size} routes replay.`, ...warnings,
+    ...count < routes.size && lacking > 0
+      ? [`The recording lacks the body of ${lacking} of its responses, which may have had values for later steps.`] : [],
+    ...sticky.chosen > 0 ? ["A user's requests work only at one instance, so the file turns on sticky sessions. The " +
+      "service may keep its sessions or their key in memory."] : [], "",
+  ].join("\n")));
+}

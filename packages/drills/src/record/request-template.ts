@@ -1,0 +1,196 @@
+// Writes a recorded request as the fields of a step. Every value passes through one function, which may put
+// placeholders in its place. All other text is escaped, so recorded text never becomes a placeholder.
+import { isUtf8 } from "node:buffer";
+import { unescape } from "node:querystring";
+import { isObject, isValue, parseJson } from "@azimuth/zonal-service/traffic/json.ts";
+import { mediaTypeOf, type Recorded } from "./recording.ts";
+
+export interface Field {
+  /** A "file" is the content of an upload or a binary body. If it is replaced at all, a sample takes its place. */
+  readonly place: "path" | "query" | "header" | "body" | "file";
+  /** For a segment of the path, the path before it. */
+  readonly name: string;
+  readonly text: string;
+  readonly isNumber?: boolean;
+}
+
+/** Literal texts and placeholders, in order. */
+export type Template = readonly (string | { readonly placeholder: string })[];
+/** Returns undefined to keep the recorded value. */
+export type Replace = (field: Field) => Template | undefined;
+
+export interface StepFields {
+  readonly send: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly [field: string]: unknown;
+}
+
+/** The headers that the client, the connection, a cache or tracing has added. */
+const incidentalHeader = new RegExp("^(accept(-(encoding|language|charset))?|content-(length|type|encoding)|host|te|" +
+  "(proxy-)?connection|keep-alive|transfer-encoding|user-agent|origin|referer|cookie|cache-control|pragma|priority|" +
+  "dnt|expect|range|purpose|via|alt-used|upgrade.*|http2-settings|sec-.*|if-(none-match|modified-since|range)|" +
+  "(x-)?forwarded.*|x-azimuth-.*|trace(parent|state)|baggage|sentry-trace|postman-token|hx-current-url)$");
+/** A quoted value after its name, or the text of an XML element. */
+const namedText = /(?<=\b(\w{1,60})"? ?[:=] ?")(?:[^"\\]|\\.)+(?=")|(?<=<([\w:]{1,60})(?: [^<>]{0,200})?>)[^<>]+(?=<\/)/g;
+const graphqlPart = /(?:\b(\w+)\s*:\s*)?(?:"""(.*?)"""|("(?:[^"\\\n]|\\.)*")|\b(\d+)\b)|\{([\w.]+)\}/gs;
+/** A drill file is short, so a larger upload is replaced by a sample. */
+const fileBytesMax = 4_096;
+const depthMax = 40;
+const samplePng = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
+
+export function stepFieldsOf(request: Recorded, replace: Replace): StepFields {
+  const send = `${request.method} ${targetOf(request.path, replace)}`;
+  const headers = Object.entries(request.headers).filter(([name]) => !incidentalHeader.test(name))
+    .sort(([one], [other]) => one.localeCompare(other)).map(([name, value]) => {
+      const scheme = /^(bearer|token|basic|jwt) /i.exec(value)?.[0] ?? "";
+      return [name, scheme + textOf({ place: "header", name, text: String(value).slice(scheme.length) }, replace)];
+    });
+  const { type, ...body } = bodyOf(request, replace);
+  return { send, headers: Object.fromEntries(type ? [...headers, ["content-type", escaped(type)]] : headers), ...body };
+}
+
+export function fieldsOf(request: Recorded): readonly Field[] {
+  const fields: Field[] = [];
+  stepFieldsOf(request, (field) => void (field.text !== "" && fields.push(field)));
+  return fields;
+}
+
+export function templateText(template: Template, escape = escaped): string {
+  return template.map((part) => (typeof part === "string" ? escape(part) : `{${part.placeholder}}`)).join("");
+}
+
+/** Returns the GraphQL document of a request, if it has one. */
+export function graphqlOf(json: unknown): string | undefined {
+  const query = isObject(json) ? json["query"] : undefined;
+  return typeof query === "string" && /^\s*((query|mutation|fragment)\b[^{]*|#[^{]*)?\{\s*[^"\s]/.test(query) ? query
+    : undefined;
+}
+
+function escaped(text: string): string {
+  return text.replaceAll("{", "{lbrace}");
+}
+
+function textOf(field: Field, replace: Replace): string {
+  return templateText(/^\s*(\[?\{\s*"|<\?xml)/.test(field.text) ? documentOf(field.text, replace)
+    : replace(field) ?? [field.text]);
+}
+
+function targetOf(target: string, replace: Replace): string {
+  const [path = "", query] = target.split(/\?(.*)/s);
+  const plain = (raw: string): string => raw.replaceAll(/[{}\s]/g, encodeURIComponent);
+  const part = (raw: string, field: Field): string => {
+    const template = replace(field);
+    return template ? templateText(template, (text) => encodeURIComponent(text.toWellFormed())) : plain(raw);
+  };
+  // A servlet container adds the session to a link until it has seen its cookie.
+  const segments = path.replace(/;jsessionid=[^/]*/i, "").replaceAll(/[^/]+/g, (raw, offset: number) =>
+    part(raw, { place: "path", name: path.slice(0, offset), text: unescape(raw) }));
+  return !query ? segments : `${segments}?${query.split("&").map((pair) => {
+    const start = pair.indexOf("=") + 1;
+    const [name, raw] = [pair.slice(0, start), pair.slice(start)];
+    return plain(name) + part(raw, { place: "query", name: name.slice(0, -1), text: unescape(raw.replaceAll("+", " ")) });
+  }).join("&")}`;
+}
+
+function bodyOf(request: Recorded, replace: Replace): { type?: string | undefined; [field: string]: unknown } {
+  const [{ body, headers: { "content-type": type } }, media] = [request, mediaTypeOf(request)];
+  if (body.length === 0) return { type: media.includes("json") && request.method !== "GET" ? media : undefined };
+  if (media === "multipart/form-data") return { multipart: multipartOf(body, type ?? "", replace) };
+  if (!isText(body)) return { type, ...bytesOf(body, media, replace) };
+  const text = body.toString();
+  const json = parseJson(text);
+  if (isObject(json) || Array.isArray(json)) {
+    const [own, mapped] = [{ type: media === "application/json" ? undefined : type }, jsonOf(json, "", replace)];
+    const document = graphqlOf(json);
+    // A document with several operations needs its operationName.
+    if (document === undefined || /\}\s*(query|mutation)\b/.test(document)) return { ...own, json: mapped };
+    const { query, variables } = mapped as Record<string, unknown>;
+    return { ...own, graphql: query, variables: isObject(variables) ? variables : undefined };
+  }
+  if (media === "application/x-www-form-urlencoded" || /^\w+=[^\s"]*$/.test(text)) {
+    const fields = [...new URLSearchParams(text)]
+      .map(([name, value]) => [name, textOf({ place: "body", name, text: value }, replace)] as const);
+    return { type: media.endsWith("urlencoded") ? undefined : type, form: grouped(fields) };
+  }
+  return { type, body: templateText(documentOf(text, replace)) };
+}
+
+function jsonOf(json: unknown, name: string, replace: Replace, depth = 0): unknown {
+  if (typeof json === "string") return textOf({ place: "body", name, text: json }, replace);
+  if (typeof json === "boolean") return json;
+  if (isValue(json)) {
+    const template = replace({ place: "body", name, text: String(json), isNumber: true });
+    return template === undefined ? json : templateText(template);
+  }
+  // The drill file's own limit is lower, and rejects this step.
+  if (json === null || depth > depthMax) return null;
+  if (Array.isArray(json)) return json.map((each) => jsonOf(each, name, replace, depth + 1));
+  const document = graphqlOf(json);
+  return Object.fromEntries(Object.entries(json as object).map(([own, each]) => {
+    if (document !== undefined && own === "query") return [own, graphqlText(document, replace)];
+    return [own, jsonOf(each, own, own === "operationName" ? () => undefined : replace, depth + 1)];
+  }));
+}
+
+function graphqlText(document: string, replace: Replace): string {
+  return document.replaceAll(graphqlPart, (whole, ...[name = "", block, quoted, digits, selection]: string[]) => {
+    if (selection !== undefined) return `{ ${selection} }`;
+    const text = digits ?? block ?? String(parseJson(quoted ?? "") ?? "");
+    const [start, template] = [name && `${name}: `, replace({ place: "body", name, text, isNumber: Boolean(digits) })];
+    if (digits === undefined) return start + JSON.stringify(templateText(template ?? [text]));
+    return template === undefined ? whole : start + templateText(template);
+  });
+}
+
+/** Finds the values in XML, or in JSON that is itself a value. */
+function documentOf(text: string, replace: Replace): Template {
+  const matches = [...text.matchAll(namedText)];
+  if (matches.length === 0) return replace({ place: "body", name: "text", text }) ?? [text];
+  let end = 0;
+  const parts = matches.flatMap(({ 0: value, 1: name, 2: tag, index }) => {
+    const before = text.slice(end, index);
+    end = index + value.length;
+    return [before, ...replace({ place: "body", name: name ?? tag ?? "", text: value }) ?? [value]];
+  });
+  return [...parts, text.slice(end)];
+}
+
+/** Unlike a server, this accepts the parts of a HAR file, which may lack their content. */
+function multipartOf(body: Buffer, contentType: string, replace: Replace): object {
+  const boundary = /boundary="?([^";]+)/i.exec(contentType)?.[1] ?? "";
+  return grouped(`\r\n${body.toString("latin1")}`.split(`\r\n--${boundary}`).flatMap((part): [string, unknown][] => {
+    const [rawHead = "", raw = ""] = part.split(/\r\n\r\n(.*)/s);
+    const [head, content] = [Buffer.from(rawHead, "latin1").toString(), Buffer.from(raw, "latin1")];
+    const [name, given, type] = [/; *name="?([^";\r]*)/i, /; *filename="?([^"\r]*)/i, /content-type: *([^\r]+)/i]
+      .map((pattern) => pattern.exec(head)?.[1]);
+    if (name === undefined) return [];
+    const filename = given && escaped(given);
+    if ((!filename || type?.includes("json")) && isText(content)) {
+      const text = textOf({ place: "body", name, text: content.toString() }, replace);
+      return [[name, (filename ?? type) === undefined ? text : { filename, type, text }]];
+    }
+    const bytes = bytesOf(content, type ?? "", replace);
+    return [[name, { filename: bytes.type ? "sample.png" : filename, type, ...bytes }]];
+  }));
+}
+
+function bytesOf(bytes: Buffer, type: string, replace: Replace): { type?: string; base64: string } {
+  // Whole lines keep a CSV file valid.
+  const start = bytes.length <= fileBytesMax ? bytes
+    : bytes.subarray(0, bytes.lastIndexOf("\n", fileBytesMax) + 1 || fileBytesMax);
+  const isUsable = start.length > 0 && replace({ place: "file", name: "", text: start.toString() }) === undefined;
+  // A HAR file stores an image as text, which damages it.
+  const isIntact = isUsable && start === bytes && (!isUtf8(bytes) || type.includes("svg"));
+  if (type.startsWith("image/") && !isIntact) return { type: "image/png", base64: samplePng };
+  return { base64: (isUsable ? start : Buffer.from("sample\n")).toString("base64") };
+}
+
+function isText(bytes: Buffer): boolean {
+  return isUtf8(bytes) && bytes.every((byte) => byte >= 0x20 || (byte >= 0x09 && byte <= 0x0d));
+}
+
+/** A name that is repeated gets a list. */
+function grouped(fields: readonly (readonly [string, unknown])[]): object {
+  return Object.fromEntries([...Map.groupBy(fields, ([name]) => name)]
+    .map(([name, own]) => [name, own.length === 1 ? own[0]?.[1] : own.map(([, value]) => value)]));
+}

@@ -22,6 +22,7 @@
 //   npm run bench -- --drill [--against COMMIT] [--rounds 3]   the CPU time of a drill of the example shop
 //   npm run bench -- --calls [--rounds 3]                    the time of `drill all --only calls`, by routes
 //   npm run bench -- --long-drill                            the cost of judging 10,000 and 100,000 requests
+//   npm run bench -- --long-recording                        the cost of converting 1,000 and 10,000 requests
 //
 // The systems run side by side and take turns, operation by operation and round by round, so that other load on the
 // machine affects them all. Every other round runs in reverse order. The output has the medians of the rounds and their
@@ -86,7 +87,7 @@ const flagTypes = {
   suite: { type: "boolean", default: false },
   service: { type: "boolean", default: false },
   drill: { type: "boolean", default: false },
-  "long-drill": { type: "boolean", default: false },
+  "long-drill": { type: "boolean", default: false }, "long-recording": { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text, repair: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
   json: text, profile: text, directory: text, against: text, failover: text, idle: text,
@@ -94,7 +95,7 @@ const flagTypes = {
 /** The flags that replace the comparison of systems with another measurement. */
 const otherModes = [
   "record", "access", "encryption", "tls", "traces", "equal", "regions", "search", "suite", "soak", "repair",
-  "service", "long-drill",
+  "service", "long-drill", "long-recording",
 ] as const;
 const flags = readFlags();
 
@@ -203,6 +204,7 @@ async function bench(): Promise<void> {
   if (flags.suite) return reportSuite();
   if (flags.search) return (await import("./suite/search-cost.ts")).measureSearchCost(directory);
   if (flags["long-drill"]) return (await import("./service/long-drill.ts")).measureLongDrill(directory, say);
+  if (flags["long-recording"]) return (await import("./service/long-recording.ts")).measureLongRecording(say);
   if (flags.service) {
     const turns = { rounds, seconds: Math.ceil(seconds), isInterrupted: () => interrupted };
     return (await import("./service/balancers.ts")).measureBalancers({ ...turns, directory, say });

@@ -14,6 +14,8 @@ export const fileBytesMax = {
   /** A key, or a bundle of certificates. */
   key: 16 * megabyte,
   testResults: 64 * megabyte,
+  /** A HAR file. */
+  recording: 200 * megabyte,
   /** Any other file that is read whole, such as a saved report. */
   other: 256 * megabyte,
 } as const;

@@ -13,7 +13,7 @@ export function measureLongRecording(say: (line: string) => void): void {
   const [, short = 0, long = 0] = [1_000, 1_000, 10_000].map((count, position) => {
     const text = harText(Array.from({ length: count / requestsPerUser }, (_, user) => requestsOf(user)).flat());
     const ms = Math.min(...Array.from({ length: rounds }, () => convertMs(text)));
-    if (position > 0) say(`${count} requests, ${Math.round(text.length / 2 ** 20)} MB: ${Math.round(ms)} ms of CPU time`);
+    if (position > 0) say(`${count} requests, ${Math.round(text.length / 2 ** 20)} MB: ${Math.round(ms)} CPU ms`);
     return ms;
   });
   say(`ratio ${(long / short).toFixed(1)}; peak memory ${Math.round(process.resourceUsage().maxRSS / 1_024)} MB`);

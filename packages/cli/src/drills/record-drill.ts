@@ -80,7 +80,7 @@ async function record(plan: Required<Plan>): Promise<readonly Recorded[] | undef
         "Then press Ctrl-C once.\n");
       await ending.over;
       const { length } = recorder.requests;
-      print(`\nRecorded ${length} request${length === 1 ? "" : "s"}${recorder.isFull ? ", which is the limit" : ""}.\n`);
+      print(`\nRecorded ${length} request${length === 1 ? "" : "s"}${recorder.isFull ? ", the limit" : ""}.\n`);
     });
   return hasRun ? recorder.requests : undefined;
 }

@@ -1,18 +1,19 @@
 // Reads and writes the files of `azimuth drill record`. The commands in the written drill come from the command line or
 // from --service-from, and never from the recording.
-import { accessSync, constants, existsSync, mkdtempSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { accessSync, constants, existsSync, mkdtempSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, parse as parsePath, resolve } from "node:path";
 import { excessOfYaml } from "@azimuth/drills/file/yaml-limits.ts";
 import { harText, readHar } from "@azimuth/drills/record/har.ts";
 import { drillText, type DrillHead, type DrillText } from "@azimuth/drills/record/journey-text.ts";
-import { recordingMegabytesMax, type Recorded } from "@azimuth/drills/record/recording.ts";
+import type { Recorded } from "@azimuth/drills/record/recording.ts";
 import { remainingSteps, type Draft } from "@azimuth/drills/record/steps.ts";
-import { encodingOf } from "@azimuth/transfer/decode-text.ts";
+import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
 import { startupMsDefault, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import { parse as parseYaml } from "yaml";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
+import { readTextFile } from "../read-file.ts";
 import type { RunAll } from "./run-all.ts";
 import type { RunDrill } from "./run-drill.ts";
 
@@ -40,8 +41,9 @@ export async function openOutput(context: CommandContext, command: RecordDrill, 
   if (mayOverwrite && !force && !/^y/i.test(await context.ask?.(`Overwrite ${file}? [y/N] `) ?? "")) {
     throw new CommandError(`${file} already exists: name another file, or give --force.`);
   }
-  attempt(`${file} cannot be written`, () => accessSync(mayOverwrite ? path : dirname(path), constants.W_OK));
-  const base = serviceFrom === undefined ? {} : parseYaml(readText(resolve(folder, serviceFrom))) as Fields;
+  tryWriting(file, () => accessSync(mayOverwrite ? path : dirname(path), constants.W_OK));
+  const base = serviceFrom === undefined ? {}
+    : parseYaml(readTextFile(resolve(folder, serviceFrom), serviceFrom, fileBytesMax.drill)) as Fields;
   return {
     write(draft, { isRehearsed }) {
       const remark = isRehearsed ? "docs/reference/journeys.md describes the fields." : "It has not been rehearsed.";
@@ -54,7 +56,7 @@ export async function openOutput(context: CommandContext, command: RecordDrill, 
         const whole = `# \`azimuth drill record\` wrote this file. ${remark}\n${text}`;
         last.omission = isRehearsed ? excessOfYaml(whole) : undefined;
         if (last.omission !== undefined) continue;
-        attempt(`${file} cannot be written`, () => writeFileSync(path, whole, { flag: mayOverwrite ? "w" : "wx" }));
+        tryWriting(file, () => writeFileSync(path, whole, { flag: mayOverwrite ? "w" : "wx" }));
         mayOverwrite = true;
         return useByVariable;
       }
@@ -82,14 +84,8 @@ function headOf(base: Fields, command: RecordDrill, service: ServiceSpec, isStic
 export function readHarFile(
   { invocation, print }: CommandContext, file: string, asked: string | undefined,
 ): readonly Recorded[] {
-  const path = resolve(invocation.folder, file);
-  const status = attempt(`${file} cannot be read`, () => statSync(path));
-  if (!status.isFile()) throw new CommandError(`${file} is not a file.`);
-  if (status.size > recordingMegabytesMax * 2 ** 20) {
-    throw new CommandError(`${file} is larger than the limit of ${recordingMegabytesMax} MB.`);
-  }
-  const { origin, requests, otherOrigins } =
-    readHar(attempt(`${file} cannot be read`, () => readText(path)), { file, origin: asked });
+  const text = readTextFile(resolve(invocation.folder, file), file, fileBytesMax.recording);
+  const { origin, requests, otherOrigins } = readHar(text, { file, origin: asked });
   const others = otherOrigins.length === 0 ? ""
     : ` Other origins, such as ${otherOrigins[0]}, are ignored; --origin chooses one.`;
   print(`The requests to ${origin} in ${file} will be sent to the drill's own service.${others}\n`);
@@ -103,16 +99,12 @@ export function keepRecording({ warn }: CommandContext, requests: readonly Recor
   warn(`The recording is kept, with its passwords. To use it, repeat the command with --force --har ${path}`);
 }
 
-function readText(path: string): string {
-  const bytes = readFileSync(path);
-  return new TextDecoder(encodingOf(bytes)).decode(bytes);
-}
-
-function attempt<Result>(clause: string, work: () => Result): Result {
+function tryWriting(file: string, work: () => void): void {
   try {
-    return work();
+    work();
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    throw new CommandError(`${clause}: ${code === "ENOENT" ? "there is no such file or folder" : code ?? message}.`);
+    const cause = code === "ENOENT" ? "its folder is missing" : code ?? message;
+    throw new CommandError(`${file} cannot be written: ${cause}.`);
   }
 }

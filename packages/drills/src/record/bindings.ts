@@ -42,9 +42,11 @@ export class Bindings {
   partsOf(visit: Visit, field: Field): readonly (string | Binding)[] {
     const isOffered = (text: string): boolean => this.#offersBefore({ ...field, text, visit }).length > 0;
     const isSecret = this.#index.isPassword(field) || isCredential(field) || this.#index.hasSecret(field.text);
-    const ids = isSecret || isOffered(field.text) || /[\s@]/.test(field.text) ? [] : partsOf(field.text).filter(isOffered);
+    const ids = isSecret || isOffered(field.text) || /[\s@]/.test(field.text) ? []
+      : partsOf(field.text).filter(isOffered);
     if (ids.length === 0) return [this.#bind({ ...field, visit })];
-    return field.text.split(/([\w-]{8,})/).map((text) => (ids.includes(text) ? this.#bind({ ...field, text, visit }) : text));
+    return field.text.split(/([\w-]{8,})/)
+      .map((text) => (ids.includes(text) ? this.#bind({ ...field, text, visit }) : text));
   }
 
   #bind(given: Use): Binding {

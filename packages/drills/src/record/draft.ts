@@ -5,6 +5,7 @@ import { Bindings, optionOf, withUnderlying, type Binding } from "./bindings.ts"
 import { addCredentials } from "./implied-headers.ts";
 import { isRedirect, RecordingError, type Recorded } from "./recording.ts";
 import { RecordingIndex, type Visit } from "./recording-index.ts";
+import type { Field } from "./request-template.ts";
 import { bindingsOf, keyOf, type Draft, type DraftStep } from "./steps.ts";
 import { isOpaque, looksInvented } from "./value-forms.ts";
 
@@ -51,12 +52,14 @@ function mayWrite({ isRead, response, setCookies }: Visit): boolean {
   return !isRead || isRedirect(response) || setCookies.some(({ value }) => value === "");
 }
 
-function chooseVisits({ visits }: RecordingIndex): readonly Visit[] {
+function chooseVisits({ visits, usesByText }: RecordingIndex): readonly Visit[] {
   const isByHand = visits.filter(mayWrite).length <= handWritesMax;
+  const isChoice = (field: Field): boolean => /^[a-z_]+$/i.test(field.text) && !looksInvented(field) &&
+    (isByHand || (usesByText.get(field.text)?.length ?? 0) > 1);
   // The choices in a write, such as BUY or SELL, and the parameters of a read select what the route does.
   const variantOf = ({ fields, isRead }: Visit): string => (isRead
     ? fields.filter(({ place }) => place === "query").map(({ name }) => name)
-    : fields.filter((each) => /^[a-z_]+$/i.test(each.text) && !looksInvented(each)).map(({ text }) => text)).join();
+    : fields.filter(isChoice).map(({ text }) => text)).join();
   const fullest = (own: readonly Visit[]): Visit =>
     own.reduce((best, each) => (each.response.body.length > best.response.body.length ? each : best));
   return [...Map.groupBy(visits, (each) => `${each.route} ${mayWrite(each)}`).values()].flatMap((own) => {
@@ -70,7 +73,8 @@ function chooseVisits({ visits }: RecordingIndex): readonly Visit[] {
 function providersOf(step: DraftStep): readonly Visit[] {
   return bindingsOf(step).flatMap(withUnderlying).flatMap((binding) => {
     const option = optionOf(binding);
-    return option?.kind === "saved" ? [option.visit] : option?.kind === "fresh" && isKey(binding) ? [binding.use.visit] : [];
+    return option?.kind === "saved" ? [option.visit]
+      : option?.kind === "fresh" && isKey(binding) ? [binding.use.visit] : [];
   });
 }
 
@@ -88,10 +92,11 @@ function preparationsOf(index: RecordingIndex, step: DraftStep): readonly Visit[
     .filter((each) => each.position < position && each.route !== route && mayWrite(each)).reverse()
     .map((each) => [each.route, each])).values()];
   const login = client.findLast((each) => each.position < position && each.fields.some((own) => index.isPassword(own)));
-  return [...client.slice(0, 1), ...login ? [login] : [], ...[client.slice(0, relatedMax), ...sharing].flatMap(firstOfEach)];
+  return [...client.slice(0, 1), ...login ? [login] : [],
+    ...[client.slice(0, relatedMax), ...sharing].flatMap(firstOfEach)];
 }
 
-/** A journey ends where no later step needs its cookies or its values. Steps that only read stay with the one before. */
+/** A journey ends where no later step needs its cookies or its values. Each journey has a write. */
 function divide(steps: readonly DraftStep[]): readonly (readonly DraftStep[])[] {
   const parts: DraftStep[][] = [[]];
   let needed = Infinity;

@@ -36,7 +36,6 @@ export function readHar(text: string, { file, origin: asked }: { file: string; o
 
 function entriesOf(text: string, file: string): readonly Entry[] {
   if (text.trim() === "") throw new RecordingError(`${file} is empty.`);
-  if (text.startsWith("PK")) throw new RecordingError(`${file} is a ZIP archive: save the recording as a .har file.`);
   let entries: unknown;
   try {
     entries = (JSON.parse(text.trim()) as Partial<Har> | null)?.log?.entries;
@@ -56,7 +55,8 @@ function readEntry({ request, response, startedDateTime }: Entry): Located {
   const [sent, received] = [headersOf(request.headers), headersOf(response?.headers)];
   const status = Math.max(0, Number(response?.status) || 0);
   return {
-    origin, began: Date.parse(startedDateTime) || 0, method: request.method.toUpperCase(), path: pathname + search, body,
+    origin, began: Date.parse(startedDateTime) || 0, method: request.method.toUpperCase(), path: pathname + search,
+    body,
     headers: {
       ...(request.postData?.mimeType && { "content-type": String(request.postData.mimeType) }), ...sent,
       ...(type && { "content-type": type }),

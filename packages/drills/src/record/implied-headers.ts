@@ -11,7 +11,8 @@ export function addCredentials(index: RecordingIndex, steps: readonly DraftStep[
   const returned = new Set(steps.flatMap(({ visit }) => visit.cookies.map(nameOf)));
   const visits = steps.map(({ visit }) => visit);
   const tokens = !mayBeSanitized ? []
-    : index.tokens.filter(({ kind, name, visit }) => kind === "json" && !/refresh|srf/i.test(name) && visits.includes(visit));
+    : index.tokens.filter(({ kind, name, visit }) =>
+      kind === "json" && !/refresh|srf/i.test(name) && visits.includes(visit));
   for (const [position, { visit, implied }] of steps.entries()) {
     const add = (name: string, text: string, options: readonly Option[]): void => {
       const binding = bindingByText.get(text) ?? { use: { place: "header", name, text, visit }, options, chosen: 0 };

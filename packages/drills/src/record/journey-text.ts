@@ -31,9 +31,12 @@ const exactNumber: ScalarTag = {
   resolve: (text) => text, stringify: ({ value }) => String(value),
 };
 
-export function drillText(index: RecordingIndex, journeys: readonly (readonly DraftStep[])[], head: DrillHead): DrillText {
+export function drillText(
+  index: RecordingIndex, journeys: readonly (readonly DraftStep[])[], head: DrillHead,
+): DrillText {
   const useByVariable = new Map<string, Use>();
-  const writers = journeys.filter(({ length }) => length > 0).map((steps) => new JourneyWriter(index, steps, useByVariable));
+  const writers = journeys.filter(({ length }) => length > 0)
+    .map((steps) => new JourneyWriter(index, steps, useByVariable));
   const traffic = { ...head.traffic, journeys: writers.map((writer) => writer.write()) };
   const document = new Document({ ...head, traffic }, { aliasDuplicateObjects: false, customTags: [exactNumber] });
   walk(document, {
@@ -144,7 +147,8 @@ class JourneyWriter {
       const inventsValue = own.some((each) => optionOf(each)?.kind === "fresh" && !seen.has(each));
       for (const each of own) seen.add(each);
       if (inventsValue || step.visit.method !== "POST" || !own.some(({ isPassword }) => isPassword)) return [];
-      return [step.visit, ...own.map(optionOf).flatMap((each) => (each?.kind === "saved" && each.visit.isRead ? [each.visit] : []))];
+      return [step.visit, ...own.map(optionOf)
+        .flatMap((each) => (each?.kind === "saved" && each.visit.isRead ? [each.visit] : []))];
     }));
   }
 }
@@ -154,7 +158,7 @@ function baseNameOf({ use, isPassword }: Binding): string {
   if (use.name === "authorization") return "token";
   const name = use.place === "path" ? subjectOf({ ...use, name: use.name.replaceAll(/[^/]*\d[^/]*/g, "") })
     : /^_?id$/i.test(use.name) ? subjectOf(use) : use.name.replace(/^x-/, "");
-  return name.match(/[A-Za-z][A-Za-z\d]*/g)?.join("_").slice(0, 30) ?? "value";
+  return name.match(/[A-Za-z][A-Za-z\d]*/g)?.join("_").replace(/(?<=[rtnl])ie$/, "y").slice(0, 30) ?? "value";
 }
 
 function unusedName(base: string, isUsed: (name: string) => boolean): string {

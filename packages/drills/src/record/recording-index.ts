@@ -34,6 +34,8 @@ export type Offered = Offer & { readonly visit: Visit };
 /** A value that every page repeats needs only its first offers. */
 const offersMax = 200;
 const recentMax = 50;
+/** A name in camel case has no capitals so close together. */
+const codeLike = /[\d@ ]|^(?=\w{1,8}$).*[A-Z]([a-z]?[A-Z]|$)/;
 const pathStart = /^\/((api|rest|v\d+)\/)*$/;
 
 export class RecordingIndex {
@@ -70,7 +72,8 @@ export class RecordingIndex {
   }
 
   isPassword({ place, name, text }: Field): boolean {
-    return place !== "path" && (isPasswordName(name) || this.#passwordNames.has(name)) && !/^(on|true|false)$/.test(text);
+    return place !== "path" && (isPasswordName(name) || this.#passwordNames.has(name)) &&
+      !/^(on|true|false)$/.test(text);
   }
 
   hasSecret(text: string): boolean {
@@ -80,7 +83,7 @@ export class RecordingIndex {
   /** Whether a part of a path may differ between users. */
   readonly isParameter = (text: string): boolean => {
     if (/^(v[\d.]+|oauth2|2fa|s3|i18n)$/.test(text)) return false;
-    if (/[\d@ ]/.test(text) || isOpaque(text) || this.#words.has(text.toLowerCase())) return true;
+    if (codeLike.test(text) || isOpaque(text) || this.#words.has(text.toLowerCase())) return true;
     const slug = `${slugOf(text)}-`;
     return this.#recentSlugs.some((each) => slug.startsWith(each));
   };
@@ -96,7 +99,8 @@ export class RecordingIndex {
   /** A user may be called "admin", like a part of the service. */
   #isVariable({ name, text }: Pick<Field, "name" | "text">): boolean {
     const isFirstWord = pathStart.test(name) && /^[a-z_-]{1,19}$/.test(text);
-    return !isFirstWord && !this.#fixedPaths.has(name + text) && this.isParameter(text);
+    const followsVerb = /(delete|remove|edit|update)[\w-]*\/$/i.test(name) && !/^[a-z_-]+$/.test(text);
+    return !isFirstWord && !this.#fixedPaths.has(name + text) && (followsVerb || this.isParameter(text));
   }
 
   #learn(fields: readonly Field[], offers: readonly Offer[]): void {

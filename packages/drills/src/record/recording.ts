@@ -20,7 +20,8 @@ export class RecordingError extends Error {
   override readonly name = "RecordingError";
 }
 
-export const recordingMegabytesMax = 200;
+/** As a HAR file, a recording of this size is still within the limit of `--har`. */
+const recordedBytesMax = 100 * 2 ** 20;
 export const recordedRequestsMax = 100_000;
 
 const assetType = /^(image|font|audio|video)\/|css|javascript|wasm|font-|manifest|event-stream/;
@@ -31,7 +32,7 @@ export class Recorder {
   #bytes = 0;
 
   get isFull(): boolean {
-    return this.#bytes > recordingMegabytesMax * 2 ** 20 || this.requests.length >= recordedRequestsMax;
+    return this.#bytes > recordedBytesMax || this.requests.length >= recordedRequestsMax;
   }
 
   add({ message: { method, path, headers, bytes, body }, outcome }: Exchange): void {
@@ -48,9 +49,7 @@ export class Recorder {
 export function isApplicationRequest({ method, path, headers, response }: Recorded): boolean {
   if (!/^[A-Z]+$/.test(method) || /^(OPTIONS|CONNECT|TRACE)$/.test(method) || !path.startsWith("/")) return false;
   if (response.status === 101 || headers["sec-websocket-key"] !== undefined) return false;
-  const type = mediaTypeOf(response);
-  return method !== "GET" || !(assetType.test(type) ||
-    (assetPath.test(path.replace(/\?.*/s, "")) && !(type.includes("json") && response.status === 200)));
+  return method !== "GET" || !(assetType.test(mediaTypeOf(response)) || assetPath.test(path.replace(/\?.*/s, "")));
 }
 
 export function mediaTypeOf({ headers }: Pick<HttpOutcome, "headers">): string {

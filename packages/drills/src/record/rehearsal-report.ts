@@ -24,7 +24,7 @@ export function rehearsalText({ index, journeys, sticky }: Draft, warnings: read
     ...lines.length > routesShownMax ? [`  and ${lines.length - routesShownMax} more`] : [],
     "", `${count} of ${routes.size} routes replay.`, ...warnings,
     ...count < routes.size && lacking > 0
-      ? [`The recording lacks the body of ${lacking} of its responses, which may have had values for later steps.`] : [],
+      ? [`The recording lacks the body of ${lacking} of its responses, which later steps may need.`] : [],
     ...sticky.chosen > 0 ? ["A user's requests work only at one instance, so the file turns on sticky sessions. The " +
       "service may keep its sessions or their key in memory."] : [], "",
   ].join("\n")));

@@ -12,11 +12,12 @@ import { Player } from "@azimuth/zonal-service/traffic/player.ts";
 import { readValue, redirectOf } from "@azimuth/zonal-service/traffic/responses.ts";
 import type { Attempt } from "@azimuth/zonal-service/traffic/sender.ts";
 import { readDrillFile } from "../file/drill-file.ts";
-import type { Binding } from "./bindings.ts";
+import { optionOf, type Binding } from "./bindings.ts";
+import { findDamage } from "./damage.ts";
 import { drillText } from "./journey-text.ts";
 import { isRedirect } from "./recording.ts";
 import { apply, repairsOf } from "./repairs.ts";
-import { bindingsOf, findDamage, remainingSteps, type Draft, type DraftStep } from "./steps.ts";
+import { bindingsOf, remainingSteps, type Draft, type DraftStep } from "./steps.ts";
 
 export interface RehearsalDeps {
   readonly clock: Clock;
@@ -49,12 +50,14 @@ export class Rehearsal {
   readonly #draft: Draft;
   readonly #giveUpAt: number;
   readonly #repairsByStep = new Map<DraftStep, number>();
+  /** The fresh values that a recorded response showed, and whether a replayed one has shown them too. */
+  readonly #isShownByBinding = new Map<Binding, boolean>();
 
   constructor(deps: RehearsalDeps, draft: Draft) {
     [this.#deps, this.#draft, this.#giveUpAt] = [deps, draft, deps.clock.now() + repairMsMax];
   }
 
-  /** Changes the draft. Returns a sentence for each journey that fails only beside another user. */
+  /** Changes the draft. Returns a sentence for each doubt that remains. */
   async run(): Promise<readonly string[]> {
     const warnings: string[] = [];
     for (const journey of this.#draft.journeys) {
@@ -64,7 +67,10 @@ export class Rehearsal {
       warnings.push(`${failure.step.visit.route} fails when two users overlap: ${failure.reason}. For the scenarios ` +
         "under load, record a user who signs up and creates their own data.");
     }
-    return warnings;
+    const fresh = [...this.#isShownByBinding].filter(([binding]) => optionOf(binding)?.kind === "fresh");
+    const unseen = [...Map.groupBy(fresh, ([{ use }]) => use.visit)].filter(([, own]) => own.every(([, is]) => !is));
+    return [...warnings, ...unseen.map(([{ route }]) =>
+      `${route} may have had no effect: unlike in the recording, no response showed its values.`)];
   }
 
   async #settle(journey: readonly DraftStep[]): Promise<void> {
@@ -88,7 +94,8 @@ export class Rehearsal {
     const works = async (): Promise<boolean> => {
       const failure = await this.#playTwice(steps, step);
       // One response may lack several values, which are repaired in turn.
-      return failure === undefined || (failure.step === step && missing !== undefined && (failure.missing ?? missing) !== missing);
+      return failure === undefined ||
+        (failure.step === step && missing !== undefined && (failure.missing ?? missing) !== missing);
     };
     // A failure by chance must not be credited to a repair.
     if (count === 1 && await works()) return true;
@@ -138,11 +145,26 @@ export class Rehearsal {
         const attempt = await journey.send({ timeoutMs, instance, isRecorded: false });
         const failure = this.#judge(step, attempt, bindingByName);
         if (failure !== undefined) return failure;
+        this.#noteShown(step, attempt, bindingByName);
         journey.advance();
       }
       if (step === last) break;
     }
     return undefined;
+  }
+
+  /** A rejected form may get the same status and the same redirect as an accepted one. */
+  #noteShown({ visit }: DraftStep, { values, exchange }: Attempt, bindingByName: ReadonlyMap<string, Binding>): void {
+    const body = exchange.outcome.body.toLowerCase();
+    for (const [name, binding] of bindingByName) {
+      const { text, visit: { position } } = binding.use;
+      // A short word may be in any page.
+      if (binding.isPassword || text.length < 6 || position > visit.position) continue;
+      if (body.includes(String(values.get(name)).toLowerCase())) this.#isShownByBinding.set(binding, true);
+      else if (visit.response.body.includes(text) && !this.#isShownByBinding.has(binding)) {
+        this.#isShownByBinding.set(binding, false);
+      }
+    }
   }
 
   #findInvalid(steps: readonly DraftStep[], message: string): Failure {
@@ -168,7 +190,8 @@ export class Rehearsal {
     const isLogin = bindingsOf(step).some(({ isPassword }) => isPassword) && setCookies.length > 0;
     if (isLogin && outcome.headers["set-cookie"] === undefined) return { step, reason: "its response set no cookie" };
     if (attempt.isOk) return undefined;
-    const [name = ""] = Object.entries(request.save).find(([, source]) => readValue(source, outcome, values) === undefined) ?? [];
+    const [name = ""] = Object.entries(request.save)
+      .find(([, source]) => readValue(source, outcome, values) === undefined) ?? [];
     return { step, reason: record.body ?? "it is not a valid request", missing: bindingByName.get(name) };
   }
 }
@@ -177,6 +200,7 @@ export class Rehearsal {
 function isOtherJson(recorded: unknown, replayed: unknown): boolean {
   if (!isObject(recorded)) return Array.isArray(recorded) && !Array.isArray(replayed);
   const reportsError = (json: Readonly<Record<string, unknown>>): boolean => Boolean(json["error"]) ||
-    [json["success"], json["ok"], json["status"]].some((value) => /^(false|error|fail\w*)$/.test(JSON.stringify(value)?.replaceAll('"', "")));
+    [json["success"], json["ok"], json["status"]]
+      .some((value) => /^(false|error|fail\w*)$/.test(JSON.stringify(value)?.replaceAll('"', "")));
   return !isObject(replayed) || (reportsError(replayed) && !reportsError(recorded));
 }

@@ -5,7 +5,7 @@ import { bindingsOf, isAvailable, type Choice, type DraftStep } from "./steps.ts
 export type Repair = readonly (readonly [Choice, number])[];
 
 /** The last of `steps` has failed. `missing` is the value that its response lacked. */
-export function repairsOf(steps: readonly DraftStep[], sticky: Choice, missing: Binding | undefined): readonly Repair[] {
+export function repairsOf(steps: readonly DraftStep[], sticky: Choice, missing?: Binding): readonly Repair[] {
   const step = steps.at(-1) as DraftStep;
   const { headers } = step.visit;
   const used = [...new Set([...missing ? [missing] : [], ...bindingsOf(step)].flatMap(withUnderlying))];
@@ -21,6 +21,7 @@ export function repairsOf(steps: readonly DraftStep[], sticky: Choice, missing: 
   const earlier = [steps.slice(0, -1).findLast(hasPassword), steps.slice(0, -1).findLast(({ visit }) => !visit.isRead)]
     .flatMap((each) => (each ? [introducedBy(each)] : []));
   const words = fresh.filter(({ use, isPassword }) => !isPassword && !/@|\d/.test(use.text));
+  const invented = changed(recorded.filter(({ use }) => !/^\d{1,5}$/.test(use.text)), ["fresh"]);
   const hasBrowser = (headers["origin"] ?? headers["referer"]) !== undefined;
   const repairs: readonly Repair[] = [
     restored(hasPassword(step) ? bindingsOf(step) : []),
@@ -29,7 +30,7 @@ export function repairsOf(steps: readonly DraftStep[], sticky: Choice, missing: 
     hasBrowser || (headers["accept"] ?? "*/*") !== "*/*" ? [[step.browser, 1]] : [],
     ...alternatives(missing ? [missing] : []), restored(fresh), ...alternatives(fresh),
     ...alternatives(Object.values(others).flat()), ...alternatives(recorded),
-    changed(recorded.filter(({ use }) => !/^\d{1,5}$/.test(use.text)), ["fresh"]), restored(words),
+    invented, restored(words), [...invented, ...restored(words)],
     ...fresh.map((kept) => restored(fresh.filter((each) => each !== kept && !each.isPassword))),
     hasBrowser ? [[step.browser, 2]] : [], ...earlier.map(restored), steps.length > 1 ? [[step.pause, 1]] : [],
     ...alternatives(used.filter((each) => !own.includes(each) && !each.isPassword)),

@@ -31,7 +31,8 @@ const incidentalHeader = new RegExp("^(accept(-(encoding|language|charset))?|con
   "dnt|expect|range|purpose|via|alt-used|upgrade.*|http2-settings|sec-.*|if-(none-match|modified-since|range)|" +
   "(x-)?forwarded.*|x-azimuth-.*|trace(parent|state)|baggage|sentry-trace|postman-token|hx-current-url)$");
 /** A quoted value after its name, or the text of an XML element. */
-const namedText = /(?<=\b(\w{1,60})"? ?[:=] ?")(?:[^"\\]|\\.)+(?=")|(?<=<([\w:]{1,60})(?: [^<>]{0,200})?>)[^<>]+(?=<\/)/g;
+const namedText =
+  /(?<=\b(\w{1,60})"? ?[:=] ?")(?:[^"\\]|\\.)+(?=")|(?<=<([\w:]{1,60})(?: [^<>]{0,200})?>)[^<>]+(?=<\/)/g;
 const graphqlPart = /(?:\b(\w+)\s*:\s*)?(?:"""(.*?)"""|("(?:[^"\\\n]|\\.)*")|\b(\d+)\b)|\{([\w.]+)\}/gs;
 /** A drill file is short, so a larger upload is replaced by a sample. */
 const fileBytesMax = 4_096;
@@ -88,7 +89,8 @@ function targetOf(target: string, replace: Replace): string {
   return !query ? segments : `${segments}?${query.split("&").map((pair) => {
     const start = pair.indexOf("=") + 1;
     const [name, raw] = [pair.slice(0, start), pair.slice(start)];
-    return plain(name) + part(raw, { place: "query", name: name.slice(0, -1), text: unescape(raw.replaceAll("+", " ")) });
+    return plain(name) +
+      part(raw, { place: "query", name: name.slice(0, -1), text: unescape(raw.replaceAll("+", " ")) });
   }).join("&")}`;
 }
 

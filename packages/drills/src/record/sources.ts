@@ -55,18 +55,19 @@ export function guessSources(index: RecordingIndex, use: Use): readonly Source[]
 export function subjectOf({ name, visit }: Pick<Use, "name" | "visit">): string {
   const lastNoun = (text: string): string | undefined => text.match(/[A-Z]?[a-z]{3,}/g)
     ?.findLast((word) => !/^(ids|edit|update|delete|remove|view|new|add|create|api)$/i.test(word));
-  return (lastNoun(name) ?? lastNoun(visit.route) ?? "").toLowerCase().replace(/(?<!s)s$/, "").replace(/ie$/, "y");
+  return (lastNoun(name) ?? lastNoun(visit.route) ?? "").toLowerCase().replace(/(?<!s)s$/, "");
 }
 
 /** A word or a small number is the same value only if both sides treat it as an id, preferably of the same thing. */
 function rankShort(use: Use, offers: readonly Offered[]): readonly Offered[] {
   const isKey = use.place === "path" || isIdentifierName(use.name) || isCredential(use);
-  const subject = subjectOf(use).replace(/y$/, "");
+  const subject = subjectOf(use).replace(/(y|ie)$/, "");
   const scoreOf = ({ kind, name, source, visit }: Offered): number => {
     if (kind === "choice" && name === use.name) return isKey || /\d/.test(use.text) ? 2 : 0;
     if (kind === "link" ? !isKey : !isIdentifierName(name) && !(isKey && name === use.name)) return 0;
     const isAlike = name === use.name && name !== "id";
-    const place = kind === "json" && /^(_?id|slug)$/i.test(name) ? `${source} ${subjectOf({ name: "", visit })}` : source;
+    const place = kind === "json" && /^(_?id|slug)$/i.test(name) ? `${source} ${subjectOf({ name: "", visit })}`
+      : source;
     return isAlike || place.toLowerCase().includes(subject) ? 2 : Number(isKey);
   };
   return offers.filter((each) => scoreOf(each) > 0).sort((one, other) => scoreOf(other) - scoreOf(one));
@@ -107,12 +108,14 @@ function sentUntil(index: RecordingIndex, { position }: Visit): readonly Use[] {
 }
 
 /** Finds a value in a script or a sentence, by the words before it. */
-function findInText(index: RecordingIndex, { text, visit: { position } }: Use): readonly Source[] {
-  return (isOpaque(text) ? recentOf(index, position).toReversed() : []).flatMap((visit) => {
+function findInText(index: RecordingIndex, { text, place, visit: { position } }: Use): readonly Source[] {
+  const isCode = place === "path" && text.length >= 5 && /\d|.[A-Z]/.test(text);
+  return (isOpaque(text) || isCode ? recentOf(index, position).toReversed() : []).flatMap((visit) => {
     const { body } = visit.response;
     const at = body.indexOf(text);
     if (at < 0) return [];
-    const before = /(?<!\w)[^\d\n\r*]*$/.exec(body.slice(Math.max(0, at - 24), at))?.[0].trimStart() ?? "";
+    const start = body.slice(Math.max(0, at - 200), at).replace(/\/\/[\w.:-]+(?=\/[\w/-]*$)/, "//*").slice(-30);
+    const before = /(?<!\w)[^\d\n\r,]*$/.exec(start)?.[0].trimStart() ?? "";
     const after = /^ ?[^\s*]/.exec(body.slice(at + text.length))?.[0] ?? "";
     const source = `body ${before}*${after}`;
     return isPlain(index, source) && readValue(source, visit.response) === text

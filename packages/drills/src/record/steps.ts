@@ -1,8 +1,7 @@
-// The journeys of a recording while the rehearsal still changes them, and the rules by which a step is left out.
+// The journeys of a recording while the rehearsal still changes them.
 import { optionOf, withUnderlying, type Binding, type Option } from "./bindings.ts";
 import type { RecordingIndex, Visit } from "./recording-index.ts";
 import type { Field } from "./request-template.ts";
-import { isCredential, isIdentifierName } from "./value-forms.ts";
 
 /** Something that the rehearsal can change. Except for a binding, 0 means off. */
 export interface Choice {
@@ -62,35 +61,4 @@ function findMissingValue(step: DraftStep, earlier: readonly DraftStep[]): strin
     return `it needs a value that ${first?.kind === "saved" ? first.visit.route : "an earlier step"} did not give`;
   }
   return undefined;
-}
-
-/** Returns a clause if the step would take from later users what they need. Such a step is never sent. */
-export function findDamage(step: DraftStep, earlier: readonly DraftStep[]): string | undefined {
-  const own = bindingsOf(step);
-  const passwordsOf = (each: DraftStep) =>
-    bindingsOf(each).filter(({ isPassword }) => isPassword).map((binding) => optionOf(binding)?.kind);
-  const isExistingAccount = earlier.map(passwordsOf).findLast(({ length }) => length > 0)?.includes("variable") === true;
-  const { route, fields } = step.visit;
-  if (isExistingAccount && (passwordsOf(step).length > 1 || (passwordsOf(step).length > 0 && /passw/i.test(route)))) {
-    return "it changes the password of an account that the journey has not created";
-  }
-  if (!/delete|remove|destroy|purge/i.test(`${route} ${fields.find(({ name }) => name === "_method")?.text}`)) return undefined;
-  const ids = fields.filter((field) => field.place === "path" || (isIdentifierName(field.name) && !isCredential(field)));
-  // The user may remove an existing product from their cart, after they have added it.
-  const wasAdded = (text: string): boolean => earlier.some(({ visit }) =>
-    (!visit.isRead || /add/i.test(visit.route)) && !/^PATCH|^PUT .*\*$|edit|update/i.test(visit.route) &&
-    visit.fields.some((field) => field.text === text && (text.length > 2 || field.place === "path" || isIdentifierName(field.name))));
-  const isOwn = own.filter(({ use }) => ids.some(({ text }) => text.includes(use.text))).flatMap(withUnderlying)
-    .some((binding) => binding.isCreated || optionOf(binding)?.kind === "fresh" || isOwnedRow(binding, earlier));
-  const isShared = ids.length > 0 ? !isOwn && !ids.some(({ text }) => wasAdded(text))
-    : isExistingAccount && /\b(me|account|user|profile)\b/.test(route);
-  return isShared ? "it deletes data that the journey has not created" : undefined;
-}
-
-/** A row that is first seen directly after a write, other than a login, is probably that write's. */
-function isOwnedRow(binding: Binding, earlier: readonly DraftStep[]): boolean {
-  const option = optionOf(binding);
-  return option?.kind === "saved" && earlier.some((step) => !step.visit.isRead &&
-    [0, 1, 2].includes(option.visit.position - step.visit.position) && !bindingsOf(step).some((each) => each.isPassword) &&
-    (option.near === undefined || bindingsOf(step).some((each) => optionOf(each)?.kind === "saved" && !isCredential(each.use))));
 }

@@ -13,9 +13,9 @@ export interface FreshOption {
 
 const uuid = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 const email = /^[^\s@]+(@[\w.-]+)$/;
-/** Dates, times, amounts, switches, colours, URLs, paths and media types, which a service parses. */
-const structured =
-  /^(\d{4}-\d\d(-\d\d.*)?|\d\d?[/.-]\d\d?([/.-]\d+)?|\d\d?:\d\d.*|-?\d*[.,]\d+|-\d+|true|false|on|null|#\w+|\w*:?\/\S*|data:.*)$/is;
+const dateOrTime = /^(\d{4}-\d\d(-\d\d.*)?|\d\d?[/.-]\d\d?([/.-]\d+)?|\d\d?:\d\d.*|\w{3},? \w+,? [\w ]*\d{4}\b.*)$/;
+/** Amounts, switches, colours, URLs, paths and media types, which a service parses. */
+const structured = /^(-?\d*[.,]\d+|-\d+|true|false|on|null|#\w+|\w*:?\/\S*|data:.*)$/is;
 const freeTextName = /name|title|user|login|text|body|content|comment|descr|message|note|subject|slug|nonce|task|bio/i;
 const choiceName = /(status|state|type|kind|role|method|mode|action|category|priority|country|currency|encoding)$/i;
 
@@ -50,7 +50,7 @@ export function freshOptionsOf({ text, isNumber }: Field): readonly FreshOption[
   const fresh = (form: string, around = {}): FreshOption => ({ kind: "fresh", form, ...around });
   const length = Math.min(text.length, 200);
   if (uuid.test(text)) return [fresh("uuid")];
-  if (structured.test(text)) return [];
+  if (dateOrTime.test(text) || structured.test(text)) return [];
   if (email.test(text)) return [fresh("email"), fresh("text 12", { suffix: email.exec(text)?.[1] })];
   if (/^\d+$/.test(text)) return [fresh(isNumber ? "number" : `digits ${Math.max(length, 8)}`)];
   if (/^[\da-f]{12,}$/.test(text)) return [fresh(`hex ${length}`)];

@@ -81,6 +81,21 @@ test("a form that no longer redirects is reported as such", async () => {
   assert.match((await rehearse(requests, () => page(""))).report, /POST \/pay: it got HTTP 200 without the expected redirect/);
 });
 
+test("a write whose values no longer appear gets a warning", async () => {
+  const { send, requests } = userOf(() => page("<li>Green tea</li>"));
+  send("POST /items", form({ title: "Green tea" }));
+  assert.match((await rehearse(requests, () => page("<p>Invalid</p>"))).report, /POST \/items may have had no effect/);
+});
+
+test("a short code is taken from a URL in a response", async () => {
+  const modelOf = (host: string, code: string): Model => ({ method, path }) =>
+    (method === "POST" ? json({ short: `http://${host}/${code}` }) : { status: path === `/${code}` ? 200 : 404 });
+  const { send, requests } = userOf(modelOf("127.0.0.1:4000", "aBxYkq"));
+  send("POST /links", { url: "https://example.org/" });
+  send("GET /aBxYkq");
+  assert.match((await rehearse(requests, modelOf("localhost", "Zz9abc"))).report, /2 of 2/);
+});
+
 test("a token comes from a meta tag, a script or an encoded cookie, and Origin is sent if it is required", async () => {
   for (const offer of [
     (token: string) => page(`<meta name="csrf-token" content="${token}">`),

@@ -47,7 +47,9 @@ test("the files of Chrome, Firefox and Playwright give the journeys of the recor
 
 test("a bearer token is sent although Chrome has left out the header", async () => {
   const requests = useTaskApi(taskApi());
-  assert.equal((await rehearse(saved(requests, asChrome), taskApi())).text, (await rehearse(requests, taskApi())).text);
+  const { text } = await rehearse(saved(requests, asChrome), taskApi());
+  assert.match(text, /Bearer \{token\}/);
+  assert.equal(text, (await rehearse(requests, taskApi())).text);
 });
 
 test("tokens and ids are found in pages whose bodies the browser has not saved", async () => {

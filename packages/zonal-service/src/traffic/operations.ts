@@ -16,7 +16,7 @@ export interface Intent extends Pick<UserRequest, "name" | "arrival" | "attempt"
   /** Those, and the other values of its user that the response may contain. */
   readonly knownByValue?: ReadonlyMap<string, string> | undefined;
   /** What is wrong with a response that has an expected status. */
-  readonly problem?: { readonly failure: UserFailure; readonly text: string; readonly lacksRedirect?: true } | undefined;
+  readonly problem?: Readonly<{ failure: UserFailure; text: string; lacksRedirect?: true }> | undefined;
 }
 
 /** A shorter value could occur in another request's data by chance. */

@@ -59,7 +59,8 @@ export class Player {
    */
   async prepare(logins?: readonly Login[]): Promise<readonly Login[]> {
     const names = [...this.#traffic.before, ...allRequestsOf(this.#traffic)]
-      .flatMap((request) => [...placeholdersNeededBy(request), ...request.verify ? placeholdersOf(request.verify) : []]);
+      .flatMap((request) =>
+        [...placeholdersNeededBy(request), ...request.verify ? placeholdersOf(request.verify) : []]);
     for (const name of names.filter((each) => each.startsWith(environmentPrefix))) {
       const value = this.#deps.environment[name.slice(environmentPrefix.length)];
       if (value === undefined) throw new ServiceError(`The traffic uses {${name}}, but that variable is not set.`);

@@ -214,8 +214,8 @@ export class Sender {
     const all = new Map([...values, ...saved]);
     if (request.redirect !== undefined && !isRedirectTo(exchange, request.redirect, all)) {
       const target = redirectOf(exchange)?.pathname;
-      const { problem } = wrong(`it ${target === undefined ? "does not redirect" : `redirects to ${target}, and not`} to ` +
-        request.redirect.replace(/\?.*/s, "?…"));
+      const found = target === undefined ? "does not redirect" : `redirects to ${target}, and not`;
+      const { problem } = wrong(`it ${found} to ${request.redirect.replace(/\?.*/s, "?…")}`);
       return { problem: { ...problem, lacksRedirect: true } };
     }
     if (request.graphql !== undefined && request.contains === undefined && hasGraphqlErrors(outcome.body)) {

@@ -2,13 +2,13 @@
 // (network/real-gateway.ts), on the link that the claim's holder describes. When a holder leaves, so do its faults.
 //
 // A listening socket cannot drop the packets of only some callers, so it is silent when the backend is silent for all
-// that are outside its zone. A caller in no zone meets no other fault.
+// that are outside its zone. A caller in no zone meets only that fault and a refusal.
 import type { Socket } from "node:net";
 import { joinSockets } from "@azimuth/harness/guard/real-listeners.ts";
 import { outsider, type GatewayLinks, type GatewayReport } from "@azimuth/zonal-service/containers/protocol.ts";
 import type { LinkState } from "@azimuth/zonal-service/evidence.ts";
 import { betterClientName } from "@azimuth/zonal-service/network/client-name.ts";
-import type { Link } from "@azimuth/zonal-service/network/link.ts";
+import type { Link, LinkCondition } from "@azimuth/zonal-service/network/link.ts";
 import { createGateway, type Gateway, type GatewayDeps } from "@azimuth/zonal-service/network/real-gateway.ts";
 import type { ContainerRun } from "./containers.ts";
 
@@ -64,9 +64,9 @@ export class GatewayRoutes {
     else this.#gatewayOf(caller).accept(client, connect);
   }
 
-  /** Calls the listener with whether new connections must go unanswered. */
-  onSilence(listener: (isSilent: boolean) => void): void {
-    this.#listeners.add(() => listener(this.#links[outsider]?.condition?.isSilent === true));
+  /** Calls the listener with the condition that new connections meet. */
+  onCondition(listener: (condition: LinkCondition | undefined) => void): void {
+    this.#listeners.add(() => listener(this.#links[outsider]?.condition));
   }
 
   attach(holder: AttachedHolder): void {

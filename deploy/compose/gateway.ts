@@ -4,16 +4,16 @@
 // namespace, where it sees which container has an address. It listens only once the first instance is ready, so that a
 // script that waits for the port still waits for the service.
 //   node deploy/compose/gateway.ts --service cache --first cache@az-2 --protocol tcp --port 6379
-import { connect, createServer, type Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseFlags, wholeNumber } from "@azimuth/foundation/flags.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
-import { listen, socketOptions } from "@azimuth/harness/guard/real-listeners.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { checkConnection, checkHealth } from "@azimuth/zonal-service/balancer/real-health-check.ts";
 import type { GatewayLinks, Holder } from "@azimuth/zonal-service/containers/protocol.ts";
 import { connectTo, readMessages, sendMessage } from "@azimuth/zonal-service/containers/real-messages.ts";
+import { openGatewayPort } from "@azimuth/zonal-service/network/real-gateway-port.ts";
 import { loadSilence, readClientEnds } from "@azimuth/zonal-service/network/real-silence.ts";
 import { balancerDefaults } from "@azimuth/zonal-service/spec.ts";
 import { Containers } from "./containers.ts";
@@ -51,9 +51,9 @@ await runMain("gateway", async () => {
     callerAt: (address) => containers.runAt(address), connectTo, firstAddress,
   });
   for (const port of new Set(ports)) {
-    const server = createServer(socketOptions, (client) => routes.accept(client));
-    await listen(server, "0.0.0.0", port);
-    routes.onSilence((isSilent) => setSilent?.(server, isSilent));
+    const { follow } =
+      await openGatewayPort({ clock, setSilent }, { host: "0.0.0.0", port }, (client) => routes.accept(client));
+    routes.onCondition(follow);
   }
   markReady();
   say(`${flags.first} is ready.`);

@@ -112,6 +112,8 @@ export interface DrillStep {
   readonly preferredRegion?: string;
   /** Whether the drill can have a verdict although the step affected no request. */
   readonly isOptional?: boolean;
+  /** Whether instances are replaced during the fault, whose duration then counts from their start. */
+  readonly replaces?: boolean;
 }
 
 /** A condition that must hold for the drill to pass. */
@@ -184,7 +186,8 @@ export function describeStepFault(fault: StepFault): string {
   const { kind, target } = fault;
   return {
     shift: `traffic is shifted away from ${target}`, terminate: `${target} is terminated`,
-    disconnect: `${target} resets its connections`,
+    disconnect: `${target} resets its connections`, refuse: `${target} refuses connections`,
+    reboot: `${target} is down for a restart`,
   }[kind];
 }
 

@@ -9,6 +9,7 @@ import { affects } from "@azimuth/zonal-service/instances/conditions.ts";
 import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import type { StepFault } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
+import type { Replacement } from "./starts/replacement.ts";
 import { estimateClockOffset } from "./traffic/router-clock.ts";
 
 export interface LoggedFault {
@@ -19,6 +20,8 @@ export interface LoggedFault {
   /** The cluster's processes that it affected, and the instances of the drill's service. */
   readonly processes: readonly string[];
   readonly instances?: readonly string[];
+  /** Present for a step with `replace`. */
+  readonly replacements?: readonly Replacement[];
   /** When the fault had certainly begun, if the drill injected it. */
   readonly injectedAt?: number;
   /** Milliseconds since 1970, by this process's clock. */

@@ -29,6 +29,7 @@ import { runAssertionCommands, runToEnd } from "./run-commands.ts";
 import { randomSeeds, runSteps } from "./run-steps.ts";
 import type { LiveReport } from "./service/live-report.ts";
 import { ServiceRun } from "./service/service-run.ts";
+import { replaceMsMax } from "./starts/replace-instances.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { inferRetries } from "./traffic/inferred-retries.ts";
 import { TrafficReader } from "./traffic-reader.ts";
@@ -331,9 +332,10 @@ class DrillRun {
 
   /** Makes the routers record request and response bodies, which the checks need. */
   #keepRequests(): Promise<readonly string[]> {
-    const { steadyMs, steps, recoveryMs } = this.#drill;
+    const { steadyMs, steps, recoveryMs, service } = this.#drill;
     const lastMs = this.#options.meanwhile === undefined ? lastEndMs(steps) : recordingMsMax;
-    const neededMs = steadyMs + lastMs + recoveryMs + recordingReserveMs;
+    const startsMs = service ? steps.filter(({ replaces }) => replaces).length * replaceMsMax(service) : 0;
+    const neededMs = steadyMs + lastMs + startsMs + recoveryMs + recordingReserveMs;
     return this.#deps.keepRequests(Math.min(recordingMsMax, neededMs));
   }
 
@@ -349,6 +351,7 @@ class DrillRun {
     await runSteps({
       deps: this.#deps, drill: this.#drill, plan: this.#plan as RegionPlan, seed: this.seed, checker: this.#checker,
       traffic: this.#traffic, faults: this.#faults, stepTimes: this.stepTimes, ending: this.#faultsEnding,
+      evidence: this.#service?.evidence,
       deployment: this.#service?.deployment, placements: this.#placements, startCommand: this.#startCommand,
       emitNote: (message) => this.#emitNote(message), addNote: (message) => this.#addNote(message),
       abort: (reason) => this.#abort(reason),

@@ -4,6 +4,7 @@ import { seedMax } from "@azimuth/faults/catalog.ts";
 import { nameOf } from "@azimuth/faults/fault-names.ts";
 import { rampOf } from "@azimuth/faults/ramp.ts";
 import type { Deployment } from "@azimuth/zonal-service/deployment.ts";
+import type { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import type { InstanceFault } from "@azimuth/zonal-service/instances/conditions.ts";
 import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import type { StartApplication } from "./application.ts";
@@ -17,6 +18,7 @@ import type { ServiceClient } from "./load/service-client.ts";
 import { withRegionNames, type RegionPlan } from "./regions/region-plan.ts";
 import { commandMsMax, runToEnd } from "./run-commands.ts";
 import { byCaller, splitFault } from "./service/split-fault.ts";
+import { replaceInstances, replaceMsMax, untilServing, type ReplaceContext } from "./starts/replace-instances.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import type { TrafficReader } from "./traffic-reader.ts";
 
@@ -31,6 +33,7 @@ export interface StepContext {
   readonly faults: FaultLog;
   /** The drill's service and its instances, if it has one. */
   readonly deployment: Deployment | undefined;
+  readonly evidence: ServiceEvidence | undefined;
   readonly placements: readonly Placement[];
   readonly startCommand: StartApplication | undefined;
   /** Receives the times of each step, by its index. */
@@ -100,7 +103,8 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   const isSingle = (fault.kind === "answers" || fault.kind === "endpoint") &&
     (fault.nth ?? fault.times) !== undefined;
   const span = isSingle ? ` (if it comes within ${durationText(forMs)})` : ` for ${durationText(forMs)}`;
-  const description = `${describeStepFault(fault)}${forMs === 0 ? "" : span}`;
+  const replacing = step.replaces === true ? replaceContextOf(context) : undefined;
+  const description = `${describeStepFault(fault)}${replacing ? " while instances start" : forMs === 0 ? "" : span}`;
   // A killed region loses the records that have not been read, and they show what had not been replicated.
   if (context.plan.regions.includes(fault.target ?? "") && /^(kill|stop|restart)$/.test(fault.kind)) {
     await Promise.race([context.traffic.read(), sleep(clock, lastReadMsMax, context.ending)]);
@@ -108,7 +112,8 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   const began = clock.wallNow();
   const onService = onInstances && context.deployment?.inject(onInstances);
   if (onCluster !== undefined) context.faults.own(nameOf(onCluster));
-  const { hasBegun = true, faults = [], problems = [] } = (onCluster && await context.deps.inject(onCluster)) ?? {};
+  const held = onCluster && replacing ? { ...onCluster, forMs: forMs + replaceMsMax(replacing.service) } : onCluster;
+  const { hasBegun = true, faults = [], problems = [] } = (held && await context.deps.inject(held)) ?? {};
   const injectedAt = clock.wallNow();
   if (!hasBegun) {
     context.abort(problems.join(" "));
@@ -118,14 +123,25 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   const others = [...processes, ...instances].filter((name) => name !== fault.target);
   context.emitNote(`${description}${others.length === 0 ? "" : ` (${others.join(", ")})`}.`);
   for (const problem of problems) context.addNote(problem);
+  const replacements = replacing && await replaceInstances(replacing, { dependency: onInstances?.target, forMs });
   await sleep(clock, forMs - (clock.wallNow() - began), context.ending);
+  // The same fault with another duration replaces the first, which ends it and leaves all others active.
+  if (onCluster && replacing) await context.deps.inject({ ...onCluster, forMs: 1 });
   await onService?.end(context.ending);
   const ended = clock.wallNow();
   // A sync fails at the next write, whenever that comes.
   const until = fault.kind === "failed-sync" && forMs === 0 ? Infinity : ended + faultSlackMs;
   context.faults.add({
     fault: description, spec: fault, processes, instances, began, injectedAt, ended, until, isOptional, action,
+    ...(replacements && { replacements }),
   });
+  if (replacing && replacements) await untilServing(replacing, replacements);
+}
+
+function replaceContextOf(
+  { deps: { clock }, drill: { service }, deployment, evidence, ending, emitNote }: StepContext,
+): ReplaceContext | undefined {
+  return service && deployment && evidence && { clock, service, deployment, evidence, ending, report: emitNote };
 }
 
 /** The fault lasts until its command has exited, its time is up, and `undo` has exited. */

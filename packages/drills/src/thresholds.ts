@@ -230,6 +230,19 @@ export const clearFailuresMin = 10;
 /** Fewer slow requests do not show that a limit on latency is exceeded without a fault. */
 export const steadySlowCountMin = 3;
 
+// A start during an outage
+
+/** A service needs what is down if this many requests fail. It can run without it if it serves this many instead. */
+export const neededFailuresMin = 2;
+export const independentRequestsMin = 10;
+/** The longest wait for either, before an instance is replaced. */
+export const needMsMax = 8_000;
+/** One exit may be chance. */
+export const failedStartsMin = 2;
+/** A process that shows nothing has met the outage after this multiple of the slowest first start, or this time. */
+export const silentStartFactor = 2;
+export const silentStartMsMin = 4_000;
+
 // The scenario `calls`
 
 /** What is equal in this many samples without a fault is expected. A finding is compared with up to three more. */

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { setImmediate as turn } from "node:timers/promises";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { nameOf } from "@azimuth/faults/fault-names.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { ProgramExit, RunningProgram } from "@azimuth/harness/programs/program.ts";
@@ -72,6 +73,7 @@ function createWorld(model: Model, { callMsAt = () => 5, isBusyAt = () => false,
     fetchJson: async () => ({ kind: "reply", status: 200, body: table }),
     service: { endpoint: "http://cluster", region: "us-east-1", credentials: { accessKeyId: "a", secretAccessKey: "b" } },
     async inject(spec) {
+      for (const each of world.faults) if (nameOf(each.spec) === nameOf(spec)) each.until = 0;
       world.faults.push({ spec, until: clock.now() + (spec.forMs ?? 0) });
       return { hasBegun: true, faults: [], problems: [] };
     },
@@ -130,7 +132,7 @@ interface World extends Required<Pick<Options, "callMsAt" | "isBusyAt" | "isCpuB
   readonly model: Model;
   readonly items: Set<string>;
   readonly records: RequestRecord[];
-  readonly faults: { readonly spec: FaultSpec; readonly until: number }[];
+  readonly faults: { readonly spec: FaultSpec; until: number }[];
   readonly alive: Map<string, { readonly handle: Handler; readonly exit: Promise<ProgramExit> }>;
   /** Each command of a step or an assertion, with the number of instances that ran at its start. */
   readonly commands: string[];
@@ -165,7 +167,7 @@ function deploy(world: World, { service, placements, evidence, report }: Deploym
     url: "http://balancer", environment: { TOKEN: "s3cr3t-token" },
     readCpu: () => (world.isCpuBusy ? { busyMs: Math.max(0, clock.now() - 3_000), totalMs: clock.now() } : { busyMs: 0, totalMs: 0 }),
     start: (ending) => fleet.start(ending), inject: (fault) => fleet.inject(fault), close: () => fleet.close(),
-    instances: () => fleet.results,
+    instances: () => fleet.results, statuses: () => fleet.statuses,
     async send(message, timeoutMs) {
       if (world.isBusyAt(clock.now())) {
         await sleep(clock, timeoutMs);

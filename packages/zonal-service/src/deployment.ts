@@ -4,7 +4,7 @@ import type { CommandLine, Environment, RunningProgram } from "@azimuth/harness/
 import type { Ending } from "@azimuth/harness/sleep.ts";
 import type { ServiceEvidence } from "./evidence.ts";
 import type { InstanceFault } from "./instances/conditions.ts";
-import type { InjectedFault } from "./instances/fleet.ts";
+import type { InjectedFault, InstanceStatus } from "./instances/fleet.ts";
 import type { InstanceResult } from "./instances/instance.ts";
 import type { Placement } from "./instances/placement.ts";
 import type { CpuTimes } from "./machine-load.ts";
@@ -52,6 +52,8 @@ export interface Deployment {
   readCpu(): CpuTimes;
   /** Returns the instances as they are now. */
   instances(): readonly InstanceResult[];
+  /** Unlike `instances`, it reads no output, and so may be polled. */
+  statuses(): readonly InstanceStatus[];
   /** Returns a sentence for each way in which an Application Load Balancer would treat the service differently. */
   readonly notes?: (() => readonly string[]) | undefined;
   /** Returns a clause if faults may not have reached the instances. */

@@ -146,7 +146,7 @@ export type InstanceState =
   | "losing power" | "killed" | "stopped" | "paused" | "cut off" | "crashed" | "slow network" | "shifted" | "unhealthy"
   /** An instance that stopped responding together with its zone, without an injected fault. */
   | "unreachable"
-  /** A TCP dependency whose standby accepts no connection yet, or that has the fault "disconnect". */
+  /** A TCP dependency whose standby accepts no connection yet, or that has "disconnect", "refuse" or "reboot". */
   | "failing over" | "resetting connections" | LinkState;
 
 /** The states of an instance's link to a TCP dependency, which is the `peer` of their periods. */

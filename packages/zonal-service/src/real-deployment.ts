@@ -57,7 +57,7 @@ export async function openContainerDeployment(
 
 async function deploy(deps: CommandDeps, targets: Targets, request: DeploymentRequest): Promise<Deployment> {
   const { service, evidence, onRequest } = request;
-  const { inject, findGap, instances } = targets;
+  const { inject, findGap, instances, statuses } = targets;
   const instanceByTag = new Map<string, string | null>();
   const onTagged = (tag: string, target: string): void =>
     void (instanceByTag.has(tag) && instanceByTag.set(tag, target));
@@ -86,7 +86,7 @@ async function deploy(deps: CommandDeps, targets: Targets, request: DeploymentRe
   let count = 0;
   let keepAliveSeconds = Infinity;
   return {
-    url, environment: deps.environment, inject, findGap, instances, readCpu,
+    url, environment: deps.environment, inject, findGap, instances, statuses, readCpu,
     start: (ending) => targets.start(ending, server.port),
     notes: () =>
       [...targets.notes?.() ?? [], ...(service.url !== undefined || keepAliveSeconds >= albIdleSeconds ? [] : [
@@ -128,7 +128,7 @@ async function openExternal(deps: RealDeploymentDeps, { service }: DeploymentReq
   return {
     route: () => ({ target: externalTarget, release() {} }),
     upstreamOf: () => ({ target, agent, changeOrigin: true }),
-    inject: () => ({ instances: [], async end() {} }), instances: () => [],
+    inject: () => ({ instances: [], async end() {} }), instances: () => [], statuses: () => [],
     async start(ending: Ending) {
       const giveUpAt = clock.now() + service.startupMs;
       while (!ending.isOver) {

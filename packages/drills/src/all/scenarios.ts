@@ -1,5 +1,5 @@
 // The scenarios of `azimuth drill all`, in their order. A timed one is a drill file in drills/all. A file whose name
-// begins with az-1 stands for the same fault in any zone, and one that begins with "dependency" for any backend.
+// begins with az-1 stands for the same fault in any zone, and one whose name has "dependency" for any backend.
 import { defaultZones } from "@azimuth/model/topology.ts";
 import { isGenerated, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
 import { isCustomAssertion, type Drill, type DrillStep } from "../drill.ts";
@@ -33,7 +33,7 @@ const plain = (needsInstances: boolean, ...names: readonly string[]): readonly S
 export const callsScenario: Scenario = { name: "calls", file: "", needsInstances: true };
 export const callsTitle = "Each call of each route fails";
 
-/** The timed scenarios. Those that find the most problems in real services come first. */
+/** The first timed scenarios. Those that find the most problems in real services come first. */
 export const scenarios: readonly Scenario[] = [
   ...plain(false, "silence", "stale-reads", "lost-responses", "errors", "access-denied", "throttling"),
   ...plain(false, "partial-batches"),
@@ -48,11 +48,21 @@ const readAfterWritePercentDefault = 10;
 const harmFactor = 2;
 const callsFactor = 1.3;
 
-/** Returns the scenarios for a service, with those of each program that it may call. */
+/**
+ * Returns the scenarios for a service, with those of each program that it may call. A scenario's seed follows from its
+ * position, so new ones are added at the end.
+ */
 export function scenariosOf({ backends = [] }: Pick<ServiceSpec, "backends"> = {}): readonly Scenario[] {
-  const own = backends.flatMap(({ name = "", protocol }) => kindsByProtocol[protocol ?? "http"]
-    .map((kind) => ({ name: `${name}-${kind}`, file: `dependency-${kind}`, dependency: name, needsInstances: true })));
-  return [callsScenario, ...scenarios, ...own];
+  const of = ({ name: dependency = "" }: ServiceSpec, file: string): Scenario =>
+    ({ name: fillIn(file, { dependency }), file, dependency, needsInstances: true });
+  return [
+    callsScenario, ...scenarios,
+    ...backends.flatMap((each) =>
+      kindsByProtocol[each.protocol ?? "http"].map((kind) => of(each, `dependency-${kind}`))),
+    ...plain(true, "start-during-outage"),
+    ...backends.filter(({ protocol }) => protocol !== "none").map((each) => of(each, "start-without-dependency")),
+    ...backends.filter(({ protocol }) => protocol === "tcp").map((each) => of(each, "dependency-restarts")),
+  ];
 }
 
 /** Returns undefined for an unknown name. Besides the usual ones, `az-3-paused` and the like name a zone. */

@@ -31,7 +31,7 @@ const durationExample = "a duration like 500ms, 10s or 2min";
 /** The longest drill. A longer one records more requests than can be checked. */
 export const drillMsMax = 3_600_000;
 /** The fields of a step that are not parameters of its fault. */
-const stepFields = ["at", "for", "fault", "rampUp", "rampDown", "if", "optional"];
+const stepFields = ["at", "for", "fault", "rampUp", "rampDown", "if", "optional", "replace"];
 const perSecondMax = 2_000;
 
 export function readDrillFile(text: string): DrillFile {
@@ -134,8 +134,15 @@ function readStep(fields: Fields): DrillStep {
     (value === "regions" || value === "service" ? value : undefined));
   const [needsRegions, needsInstances] = [condition === "regions" || undefined, condition === "service" || undefined];
   const isOptional = fields.read("optional", "true or false", readBoolean);
+  const replaces = fields.read("replace", "true or false", readBoolean);
   const fault = fields.names().includes("command") ? readCommandFault(fields, forMs) : readFault(fields, forMs);
-  return { atMs, fault, ...withoutUndefined({ needsRegions, needsInstances, isOptional }) };
+  const isOutage = fault.kind === "refuse" || ((fault.kind === "answers" || fault.kind === "endpoint") &&
+    !fields.names().some((name) => ["target", "rampUp", "rampDown", "nth", "times"].includes(name)));
+  if (replaces === true && !isOutage) {
+    throw fields.error("replace",
+      '"replace" needs the fault refuse, or responses or endpoint without a target, a ramp or a count');
+  }
+  return { atMs, fault, ...withoutUndefined({ needsRegions, needsInstances, isOptional, replaces }) };
 }
 
 /** `- { command: ./drain.sh, for: 20s, undo: ./uncordon.sh }` */

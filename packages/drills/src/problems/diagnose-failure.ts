@@ -12,6 +12,7 @@ import {
   diagnoseDatabaseHang, diagnoseDependencyHang, lackOfCapacity, limitMsOf, repeatsCalls,
 } from "./diagnose-hang.ts";
 import { diagnoseAbsence, diagnoseCrash, diagnoseEarlyHealth, diagnoseHealthCheck } from "./diagnose-instances.ts";
+import { diagnoseBrokenStart, diagnoseLostState } from "./diagnose-starts.ts";
 import { callerOf, impairedBackendOf, isMost, type ProblemEvidence } from "./problem-evidence.ts";
 import { causes } from "./diagnoses.ts";
 import type { Diagnosis } from "./problem-kinds.ts";
@@ -89,7 +90,9 @@ function diagnose(failure: Failure): Diagnosis {
   const mayHaveCrashed = kind === "crashes" || isAbsence || exitCauses.includes(group?.cause);
   // An instance with a backlog or without its connection fails its health check as a consequence.
   const isOwnAbsence = isAbsence && group?.cause !== "retry storm" && !connectionCauses.includes(group?.cause);
-  return (mayHaveCrashed ? diagnoseCrash(evidence) : undefined) ?? diagnoseEarlyHealth(evidence, requests) ??
+  return (mayHaveCrashed ? diagnoseCrash(evidence) : undefined) ??
+    (kind === "userRecovery" ? diagnoseBrokenStart(evidence, requests) : undefined) ??
+    diagnoseEarlyHealth(evidence, requests) ??
     diagnoseWaiting(failure) ?? (isOwnAbsence ? diagnoseAbsence(evidence) : diagnoseCause(failure));
 }
 
@@ -160,7 +163,7 @@ function retryStorm(failure: Failure, service: string | undefined): Diagnosis {
 function lastingErrors(failure: Failure, service: string | undefined): Diagnosis {
   const { evidence: { context: { calls } }, requests } = failure;
   const skipsCalls = isMost(requests, (each) => calls.callsOf(each).length < calls.usualCallsOf(each).length);
-  return {
+  return diagnoseLostState(failure.evidence, requests) ?? {
     ...causes.lastingErrors(service), places: usualPlacesOf(failure),
     detail: `${exampleOf(requests)}, ${skipsCalls ? "without its usual DynamoDB calls" : "although no call failed"}.`,
   };
@@ -193,7 +196,8 @@ function usualPlacesOf({ evidence: { context: { calls } }, requests }: Failure):
 function messageOf(failure: Failure, diagnosis: Diagnosis): string {
   const { evidence: { users, context: { times } }, assertion, requests } = failure;
   const { kind, name, actual } = assertion;
-  if (kind === "crashes" || diagnosis.kind === "absent-instance") return `${actual}.`;
+  const isAbsence = diagnosis.kind === "absent-instance" || (diagnosis.kind === "broken-start" && users.absent?.[0]);
+  if (kind === "crashes" || isAbsence) return `${actual}.`;
   if (kind === "userTimeouts") return `${requests.length} requests got no response in time.`;
   if (kind === "noHealthyInstance") return `${requests.length} requests found no healthy instance.`;
   return kind !== "userRecovery" ? `The service missed the limit "${name}": ${actual}.`

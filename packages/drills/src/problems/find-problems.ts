@@ -10,6 +10,7 @@ import { listText } from "../compare/comparison.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { Finding, FindingType } from "../findings/finding.ts";
 import { groupFindings } from "../findings/group-findings.ts";
+import { describeBlockedStart, findBlockedStarts } from "../starts/judge-starts.ts";
 import type { OperationParts } from "../users/checks/check-context.ts";
 import { overlaps } from "../users/checks/impairments.ts";
 import { showOperation } from "../users/checks/show-operation.ts";
@@ -18,6 +19,7 @@ import type { AssertionResult } from "../verdict/assertion-result.ts";
 import { diagnoseUnprocessed, type DiagnosedSymptom } from "./diagnose-data.ts";
 import { diagnoseFailure } from "./diagnose-failure.ts";
 import { diagnoseCrash } from "./diagnose-instances.ts";
+import { diagnoseBlockedStart, refineSymptom } from "./diagnose-starts.ts";
 import { requestIdText } from "./diagnoses.ts";
 import type { DrillProblem } from "./drill-problem.ts";
 import { mergeByKey } from "./merge-problems.ts";
@@ -54,7 +56,10 @@ export function findProblems(
     verdict.findings.some(({ type, table }) => type === "applied twice" && subject.includes(table));
   return mergeByKey([
     ...evidence.symptoms.filter(({ symptom: { level, type }, diagnosis }) => level === "error" &&
-      !(isDown && type === "never completed") && !isReplaced(diagnosis)).map((each) => ofSymptom(evidence, each)),
+      !(isDown && type === "never completed") && !isReplaced(diagnosis))
+      .map((each) => ofSymptom(evidence, { ...each, diagnosis: refineSymptom(evidence, each) })),
+    ...findBlockedStarts(evidence).map((each) =>
+      ({ diagnosis: diagnoseBlockedStart(evidence, each), message: `${describeBlockedStart(each)}.` })),
     ...groupFindings(verdict.findings).map(({ members }) => ofFindings(evidence, members)),
     ...failed.map((assertion) => ofAssertion(evidence, assertion)),
     ...(failed.some(({ kind }) => kind === "crashes") ? ofFurtherCrashes(evidence) : []),

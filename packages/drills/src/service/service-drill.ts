@@ -126,7 +126,10 @@ export function findServiceProblem(drill: Drill): string | undefined {
     : undefined;
 }
 
-function findStepProblem({ service }: Drill, { fault }: DrillStep): string | undefined {
+function findStepProblem({ service }: Drill, { fault, replaces }: DrillStep): string | undefined {
+  if (replaces === true && !hasInstances(service)) {
+    return '"replace" needs a service that the drill starts: give "service.run" or --service.';
+  }
   const placements = service === undefined ? [] : placementsOf(service);
   const { target = "" } = fault;
   const isUnknown = /^[\w.@-]+$/.test(target) && !isClusterName(target) && instancesIn(placements, target).length === 0;
@@ -135,8 +138,12 @@ function findStepProblem({ service }: Drill, { fault }: DrillStep): string | und
     return `The target ${target} names nothing; there are ${names.join(", ")}.`;
   }
   const dependencies = backendNamesOf(service, "tcp");
-  if (fault.kind === "disconnect" && !dependencies.includes(serviceNameOf(target) ?? target)) {
-    return `The fault disconnect applies to a TCP dependency in "services", and not to ${target}; ` +
+  if (fault.kind === "refuse" && !service?.backends?.some((each) => each.name === target && each.protocol !== "none")) {
+    return `The fault refuse applies to a TCP dependency or a further HTTP service, and not to ${target}.`;
+  }
+  const isOfDependency = fault.kind === "disconnect" || fault.kind === "reboot";
+  if (isOfDependency && !dependencies.includes(serviceNameOf(target) ?? target)) {
+    return `The fault ${fault.kind} applies to a TCP dependency in "services", and not to ${target}; ` +
       `the drill has ${dependencies.join(", ") || "none"}.`;
   }
   const isInstance = namesProgram(target, placements.map(({ name }) => name));

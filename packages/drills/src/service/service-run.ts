@@ -240,7 +240,7 @@ export class ServiceRun {
   async untilInstancesReturn({ faultsBegan, faultsEnded }: DrillTimes): Promise<void> {
     const { clock, service, ending, report } = this.#spec;
     const absent = () => findAbsentInstances(this.evidence.periods, faultsBegan).map(({ instance }) => instance);
-    const crashes = (): number => this.deployment.instances().reduce((sum, each) => sum + each.crashes, 0);
+    const crashes = (): number => this.deployment.statuses().reduce((sum, each) => sum + each.crashes, 0);
     const [crashesBefore, startupMs] = [crashes(), Math.max(...programsOf(service).map(restartMsOf))];
     if (absent().length === 0 || ending.isOver) return;
     report(`Waiting until ${absent().join(" and ")} can serve again.`);

@@ -8,6 +8,7 @@ import { busyPercentMax } from "@azimuth/zonal-service/machine-load.ts";
 import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
 import type { Drill } from "../drill.ts";
 import type { LoggedFault } from "../fault-log.ts";
+import { checkStarts, withoutFailedStarts } from "../starts/judge-starts.ts";
 import { beforeFaultMs, slowMs } from "../thresholds.ts";
 import type { ProblemEvidence } from "../problems/problem-evidence.ts";
 import { resultOf, type AssertionResult } from "../verdict/assertion-result.ts";
@@ -57,7 +58,7 @@ export interface UsersJudgment {
 }
 
 export function judgeUsers(given: UsersInput): UsersJudgment {
-  const input = { ...given, ...withOutsidePeriods(given.record, given.faults) };
+  const input = { ...given, ...withOutsidePeriods(withoutFailedStarts(given.record, given.faults), given.faults) };
   const { drill, record, records, faults, times, isComplete, tolerate } = input;
   const hasFaults = faults.length > 0;
   const routes = checkRoutes(isComplete ? input : { ...input, faults: [] }, record.stored);
@@ -100,6 +101,7 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
     evidence: { drill, record, faults, users: summary, context, symptoms, groups, describe, checkedInstances },
     assertions: [
       ...judged.map(({ result }) => result), ...checkRouteFindings(users, drill.assertions),
+      ...(isComplete ? checkStarts(input) : []),
       ...(absence === undefined || assertsRecovery ? []
         : [{ ...resultOf("every instance returns", false, absence), kind: "userRecovery" as const }]),
     ],

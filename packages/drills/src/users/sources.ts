@@ -112,8 +112,7 @@ export class Sources {
       used.includes(period.instance) && unavailableStates.includes(period.state) && isRecent(period));
     // The links of an instance are also silent while it is itself down.
     const cut = own.filter((link) => link.state === "silent link" && used.includes(link.peer) && isRecent(link) &&
-      !periods.some((each) =>
-        each.instance === link.instance && downStates.includes(each.state) && overlaps(each, link)));
+      !this.#wasIn(downStates, link));
     return this.#deadConnection(during("unacknowledged data").filter(outlasts)) ??
       this.#noReconnection(during("disconnected"), request) ?? this.#deadDependency(down) ??
       this.#source("dead dependency", cut, (names) => `a network partition separated it from ${names}.`) ??
@@ -142,12 +141,16 @@ export class Sources {
       each.ended <= request.began)?.ended ?? Infinity;
     const waitOf = (period: InstancePeriod): number => Math.min(period.ended, times.ended) - resetEndOf(period);
     // An instance that has crashed or was down could not reconnect.
-    const wasDown = (link: InstancePeriod): boolean => all.some((each) => each.instance === link.instance &&
-      (each.state === "crashed" || downStates.includes(each.state)) && overlaps(each, link));
-    const late = periods.filter((period) => waitOf(period) > reconnectMs && !wasDown(period));
+    const late = periods.filter((link) => waitOf(link) > reconnectMs && !this.#wasIn(["crashed", ...downStates], link));
     const verb = late[0]?.state === "disconnected" ? "reconnect" : "replace all its connections";
     return this.#source("no reconnection", late, (names) =>
       `it did not ${verb} to ${names} for ${durationText(Math.max(...late.map(waitOf)))} after the reset.`);
+  }
+
+  /** Whether the link's own instance had one of these states in that period. */
+  #wasIn(states: readonly InstanceState[], link: InstancePeriod): boolean {
+    return this.#all.periods.some((each) =>
+      each.instance === link.instance && states.includes(each.state) && overlaps(each, link));
   }
 
   #deadDependency(periods: readonly InstancePeriod[]): Source | undefined {

@@ -8,7 +8,9 @@ import { instancesIn, namesProgram, type Placement } from "./placement.ts";
 /**
  * A fault that only a service has. With "shift" the load balancer sends no new requests to the target, as in a zonal
  * shift. With "terminate" the target is asked to exit while it is still in rotation, and is then replaced. With
- * "disconnect" a TCP dependency resets its open connections and all new ones, but keeps running.
+ * "disconnect" a TCP dependency resets its open connections and all new ones, but keeps running. With "refuse" its
+ * port is closed too, and an HTTP service has no instance in rotation. With "reboot" a TCP dependency is killed, and
+ * refuses connections until its next process is ready.
  */
 export interface ServiceFault {
   readonly kind: (typeof serviceFaultKinds)[number];
@@ -18,7 +20,7 @@ export interface ServiceFault {
 
 export type InstanceFault = FaultSpec | ServiceFault;
 
-export const serviceFaultKinds = ["shift", "terminate", "disconnect"] as const;
+export const serviceFaultKinds = ["shift", "terminate", "disconnect", "refuse", "reboot"] as const;
 
 export function isServiceFaultKind(kind: unknown): kind is ServiceFault["kind"] {
   return serviceFaultKinds.some((each) => each === kind);
@@ -50,6 +52,8 @@ export const instanceFaultKinds: readonly string[] =
   ["kill", "wipe", "stop", "restart", "pause", "cut", "delay", "loss", ...serviceFaultKinds];
 
 export const killKinds: readonly string[] = ["kill", "wipe"];
+const refusalKinds: readonly string[] = ["refuse", "reboot"];
+export const resetKinds: readonly string[] = ["disconnect", ...refusalKinds];
 const stopKinds: readonly string[] = ["stop", "restart", "terminate"];
 
 /**
@@ -76,7 +80,7 @@ export function startsFailover(fault: InstanceFault, instance: Placement): boole
 
 export function processCondition(faults: readonly ActiveFault[], instance: Placement): ProcessCondition {
   const has = (...kinds: readonly string[]): boolean => hasFault(withoutPending(faults), instance, kinds);
-  if (has(...killKinds)) return "killed";
+  if (has(...killKinds, "reboot")) return "killed";
   if (has(...stopKinds)) return "stopped";
   return has("pause") ? "paused" : "running";
 }
@@ -113,8 +117,12 @@ export function linkCondition(
     delayMs += level * fault.ms;
     jitterMs += level * (fault.jitterMs ?? 0);
   }
-  const isResetting = !isSilent && peer.kind === "instance" && hasFault(faults, peer.instance, ["disconnect"]);
-  return { isSilent, delayMs, jitterMs, lossShare: 1 - deliveredShare, ...(isResetting && { isResetting }) };
+  const [isResetting, isRefusing] = [resetKinds, refusalKinds].map((kinds) =>
+    !isSilent && peer.kind === "instance" && hasFault(faults, peer.instance, kinds));
+  return {
+    isSilent, delayMs, jitterMs, lossShare: 1 - deliveredShare, ...(isResetting && { isResetting }),
+    ...(isRefusing && { isRefusing }),
+  };
 }
 
 /** Whether a network fault lies between the instance and the peer. */

@@ -8,7 +8,7 @@ import type { Link } from "../network/link.ts";
 import { calleesOf, programOf, programsOf } from "../programs.ts";
 import type { ServiceSpec } from "../spec.ts";
 import {
-  affects, endsProcess, hasFault, killKinds, linkCondition, powerLossMs, processCondition, startsFailover,
+  affects, endsProcess, hasFault, killKinds, linkCondition, powerLossMs, processCondition, resetKinds, startsFailover,
   type ActiveFault, type InstanceFault, type Peer,
 } from "./conditions.ts";
 import { Instance, type InstanceResult } from "./instance.ts";
@@ -26,6 +26,8 @@ export interface InjectedFault {
   /** Ends the fault. After a restart it resolves when the instances are ready again, or their time for that is up. */
   end(ending?: Ending): Promise<void>;
 }
+
+export interface InstanceStatus extends Pick<InstanceResult, "name" | "crashes">, ReturnType<Readiness["statusOf"]> {}
 
 interface Failover {
   readonly count: number;
@@ -111,6 +113,11 @@ export class Fleet {
     return this.#members.map(({ instance }) => instance.result);
   }
 
+  get statuses(): readonly InstanceStatus[] {
+    return this.#members.map(({ name, instance }) =>
+      ({ name, crashes: instance.crashes, ...this.#readiness.statusOf(name) }));
+  }
+
   linkOf(instance: Placement, peer: Peer): Link {
     const failover = (): Failover | undefined =>
       (peer.kind === "instance" ? this.#failoverByName.get(peer.instance.name) : undefined);
@@ -119,7 +126,8 @@ export class Fleet {
         const isFailingOver = failover()?.timer !== undefined;
         if (this.#faults.size === 0 && !isFailingOver) return undefined;
         const condition = linkCondition([...this.#faults], instance, peer, this.#deps.clock.wallNow());
-        return isFailingOver ? { ...condition, isSilent: true, isResetting: undefined } : condition;
+        return isFailingOver ? { ...condition, isSilent: true, isResetting: undefined, isRefusing: undefined }
+          : condition;
       },
       failovers: () => failover()?.count ?? 0,
       onChange: (listener): Timer => {
@@ -130,6 +138,17 @@ export class Fleet {
   }
 
   inject(fault: InstanceFault): InjectedFault {
+    if (fault.kind !== "reboot") return this.#inject(fault);
+    const refusal = this.#inject({ ...fault, kind: "refuse" });
+    // SQS and S3 lose nothing, so their emulator keeps running.
+    const isDurable = this.#deps.evidence.periods.some(({ peer = "", client }) =>
+      client === "aws" && refusal.instances.includes(peer));
+    if (isDurable) return refusal;
+    const { instances, end } = this.#inject(fault);
+    return { instances, end: (ending) => end(ending).then(() => refusal.end(ending)) };
+  }
+
+  #inject(fault: InstanceFault): InjectedFault {
     const { clock } = this.#deps;
     const members = this.#members.filter(({ instance }) => affects(fault, instance.placement));
     const moving = members.filter(({ program, instance }) =>
@@ -152,13 +171,14 @@ export class Fleet {
       instances: members.map(({ name }) => name),
       end: async (ending) => {
         complete();
+        const restarts = fault.kind === "restart" || fault.kind === "reboot";
         // What a killed process has just sent must not get through, and a stopped one must be gone before the next.
-        await Promise.all(staying.filter(({ instance }) => !instance.isAlive && endsProcess(fault.kind))
+        await Promise.all(staying.filter(({ instance }) => !instance.isAlive && (restarts || endsProcess(fault.kind)))
           .map(({ instance }) => instance.untilExited()));
         await Promise.all(deregistered);
         this.#faults.delete(active);
         this.#apply();
-        if (fault.kind === "restart") await Promise.all(staying.map((each) => this.#readiness.until(each, ending)));
+        if (restarts) await Promise.all(staying.map((each) => this.#readiness.until(each, ending)));
       },
     };
   }
@@ -223,17 +243,17 @@ export class Fleet {
         linkCondition(faults, placement, { kind: "users" }, clock.wallNow()).isSilent;
       if (condition === "killed" || condition === "stopped") {
         this.#readiness.noteEnd(name);
-        evidence.setState(name, condition, true);
+        evidence.setState(name, hasFault(faults, placement, ["reboot"]) ? "stopped" : condition, true);
       }
       // An orchestrator deregisters an instance before it stops it, and registers the next as a new target.
       const isDeregistered = condition === "stopped" && !this.#staysInRotation(placement);
       if (isDeregistered) balancer.register(name);
-      balancer.setDrained(name, isDeregistered);
+      balancer.setDrained(name, isDeregistered || hasFault(faults, placement, ["refuse"]));
       balancer.setShifted(name, isShifted);
       evidence.setState(name, "losing power", condition !== "killed" && hasFault(faults, placement, killKinds));
       evidence.setState(name, "paused", condition === "paused");
       evidence.setState(name, "shifted", isShifted);
-      evidence.setState(name, "resetting connections", hasFault(faults, placement, ["disconnect"]));
+      evidence.setState(name, "resetting connections", hasFault(faults, placement, resetKinds));
       evidence.setState(name, "cut off", isCutOff);
       evidence.setState(name, "slow network", hasFault(faults, placement, ["delay", "loss"]));
       // A frozen process looks the same from outside as one that is cut off.

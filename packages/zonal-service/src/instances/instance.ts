@@ -34,7 +34,7 @@ export const restartDelayMs = 2_000;
 const outputLines = 100;
 /** Node prints an unhandled error first, and then all objects that it refers to. */
 const crashOutputLines = 1_000;
-/** The result is polled, so it reads only the lines within this many characters of a running process's output. */
+/** The result has only the lines within this many characters of a running process's output. */
 const runningOutputMax = 100_000;
 
 export class Instance {
@@ -67,6 +67,10 @@ export class Instance {
 
   get uptimeMs(): number {
     return this.isAlive ? this.#deps.clock.now() - this.#startedAt : 0;
+  }
+
+  get crashes(): number {
+    return this.#crashes;
   }
 
   get result(): InstanceResult {

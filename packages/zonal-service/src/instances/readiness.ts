@@ -66,10 +66,16 @@ export class Readiness {
   /** When a launched worker was last seen without a process. */
   readonly #absentAtByName = new Map<string, number>();
   readonly #exitByName = new Map<string, ProgramExit>();
+  readonly #startMsByName = new Map<string, number>();
 
   constructor(deps: ReadinessDeps, members: readonly Member[]) {
     this.#deps = deps;
     this.#members = members;
+  }
+
+  /** Returns whether the current process has passed a check, and how long the first one needed for that. */
+  statusOf(name: string): { readonly isReady: boolean; readonly startMs: number } {
+    return { isReady: this.#ready.has(name), startMs: this.#startMsByName.get(name) ?? 0 };
   }
 
   /** Notes that the process of an instance has ended or will, with its exit if that came unasked. */
@@ -105,6 +111,7 @@ export class Readiness {
     let hasReported = false;
     while (!ending.isOver && !isOver()) {
       const problem = await this.check(name, firstCheckMs);
+      this.#startMsByName.set(name, clock.now() - began);
       if (problem === undefined) return balancer.noteCheck(name, undefined);
       if (this.#isStandby(member)) {
         report(`${name} counts as a standby, and gets no requests until it passes its health check.`);

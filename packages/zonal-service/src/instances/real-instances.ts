@@ -59,7 +59,7 @@ export interface HostedInstance extends Closable {
 /** The targets of the load balancer. */
 export interface Targets
   extends Pick<BalancerServerDeps, "upstreamOf" | "listenHost">,
-  Pick<Deployment, "inject" | "close" | "findGap" | "instances" | "notes"> {
+  Pick<Deployment, "inject" | "close" | "findGap" | "instances" | "statuses" | "notes"> {
   /** Chooses an instance of `program`, which is by default the service that gets the traffic. */
   route(preferred?: string, program?: ServiceSpec): ReturnType<BalancerServerDeps["route"]>;
   start(ending: Ending, balancerPort: number): Promise<void>;
@@ -112,7 +112,7 @@ export async function openInstances(
   return {
     route: (preferred, program) => fleet.balancerOf(program).route(preferred),
     start: (ending) => fleet.start(ending, host.awaitsBackends),
-    inject: (fault) => fleet.inject(fault), instances: () => fleet.results,
+    inject: (fault) => fleet.inject(fault), instances: () => fleet.results, statuses: () => fleet.statuses,
     notes: () => [...gateways.notes(), ...(otherStatus === undefined ? [] : [
       `The health check got HTTP ${otherStatus}, which an Application Load Balancer by default counts as a failure.`,
     ])],

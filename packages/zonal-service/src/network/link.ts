@@ -11,6 +11,8 @@ export interface LinkCondition {
   readonly lossShare: number;
   /** Set while the other end resets every connection. Only a gateway (real-gateway.ts) acts on it. */
   readonly isResetting?: true | undefined;
+  /** Set with `isResetting` if its port is closed too. */
+  readonly isRefusing?: true | undefined;
 }
 
 export interface Link {

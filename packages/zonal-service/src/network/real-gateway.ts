@@ -1,10 +1,11 @@
 // The port through which one instance reaches another program. It is a link (real-link.ts) that its client sees
 // directly, so its silence must be real (real-silence.ts). A failover silences its open connections permanently.
-import { createServer, type Socket } from "node:net";
-import { listen, socketOptions, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
+import type { Socket } from "node:net";
+import type { Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import type { LinkState } from "../evidence.ts";
 import { isSqsRequest, watchClientName } from "./client-name.ts";
 import type { ChannelDeps, LinkCondition } from "./link.ts";
+import { openGatewayPort } from "./real-gateway-port.ts";
 import { joinOverLink } from "./real-link.ts";
 import type { ClientEnd, SetSilent } from "./real-silence.ts";
 
@@ -40,11 +41,11 @@ const silence: LinkCondition = { isSilent: true, delayMs: 0, jitterMs: 0, lossSh
 
 /** Opens a gateway on a loopback port. */
 export async function openGateway(deps: GatewayDeps & { connect(): Socket }, port = 0): Promise<Listener> {
-  const { link, setSilent, connect } = deps;
+  const { link, connect } = deps;
   const gateway = createGateway(deps);
-  const server = createServer(socketOptions, (client) => gateway.accept(client, connect));
-  const listener = await listen(server, "127.0.0.1", port);
-  const subscription = link.onChange(() => setSilent?.(server, link.condition()?.isSilent === true));
+  const listener =
+    await openGatewayPort(deps, { host: "127.0.0.1", port }, (client) => gateway.accept(client, connect));
+  const subscription = link.onChange(() => listener.follow(link.condition()));
   return {
     port: listener.port,
     close() {

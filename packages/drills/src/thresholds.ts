@@ -235,7 +235,7 @@ export const steadySlowCountMin = 3;
 /** A service needs what is down if this many requests fail. It can run without it if it serves this many instead. */
 export const neededFailuresMin = 2;
 export const independentRequestsMin = 10;
-/** The longest wait for either, before an instance is replaced. */
+/** The longest wait for either, before an instance is replaced, and again if it does not start. */
 export const needMsMax = 8_000;
 /** One exit may be chance. */
 export const failedStartsMin = 2;

@@ -13,6 +13,7 @@ import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { refusalText } from "@azimuth/zonal-service/balancer/target-health.ts";
 import type { Deployment, DeploymentRequest } from "@azimuth/zonal-service/deployment.ts";
 import { Fleet } from "@azimuth/zonal-service/instances/fleet.ts";
+import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import { Channel, type Link } from "@azimuth/zonal-service/network/link.ts";
 import type { HttpMessage, HttpOutcome } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { runScenarios } from "../src/all/run-scenarios.ts";
@@ -35,6 +36,8 @@ export interface Process {
   call(): Promise<boolean>;
   /** Records a call whose condition has failed. */
   reject(): void;
+  /** Calls the instance of a TCP dependency, and returns whether that accepted the connection. */
+  reach(dependency: string, client?: string): boolean;
   exit(code: number): void;
 }
 
@@ -109,7 +112,7 @@ export async function runVirtualScenarios(text: string, model: Model, names: rea
     drillDeps: { ...deps, startApplication }, start: (own, drill) => startDrill(own, drill), onResult() {}, isInterrupted: () => false,
     readFile: (name) => parse(readFileSync(new URL(`../../../drills/all/${name}.yaml`, import.meta.url), "utf8")),
     report: (message) => messages.push(message),
-  }, { ...parse(text), seed: 1 }, names.map((name) => findScenario(name) ?? assert.fail(name))));
+  }, { ...parse(text), seed: 1 }, names.map((name) => findScenario(name, parse(text).service) ?? assert.fail(name))));
   return { results, messages };
 }
 
@@ -155,9 +158,16 @@ function deploy(world: World, { service, placements, evidence, report }: Deploym
       channel.send(() => (status === undefined ? end(502, "bad gateway") : end(status, null, body)));
     });
   });
+  const reachFrom = (own: Placement): Process["reach"] => (peer, client = "redis") => {
+    const link = fleet.linkOf(own, { kind: "instance", instance: placements.find(({ name }) => name === peer)! });
+    if (link.condition()?.isRefusing) return false;
+    evidence.setLinkState(own.name, peer, "connected", true);
+    evidence.setLinkClient(own.name, peer, client);
+    return true;
+  };
   const fleet: Fleet = new Fleet({
     clock, evidence, report, launch: async (own) =>
-      launch(world, own.name, evidence, fleet.linkOf(own, { kind: "database", region: own.region })),
+      launch(world, own.name, evidence, fleet.linkOf(own, { kind: "database", region: own.region }), reachFrom(own)),
     async check(name, timeoutMs) {
       const { status } = await exchange(name, { method: "GET", path: "/health", headers: {}, body: undefined }, timeoutMs);
       return status === 200 ? undefined : status === 0 || status === 502 ? "it got no response" : refusalText("/health", status);
@@ -184,7 +194,7 @@ function deploy(world: World, { service, placements, evidence, report }: Deploym
   };
 }
 
-function launch(world: World, name: string, evidence: DeploymentRequest["evidence"], link: Link): RunningProgram {
+function launch(world: World, name: string, evidence: DeploymentRequest["evidence"], link: Link, reach: Process["reach"]): RunningProgram {
   const { clock, alive, records } = world;
   const { promise: exit, resolve } = Promise.withResolvers<ProgramExit>();
   let hasEnded = false;
@@ -212,7 +222,7 @@ function launch(world: World, name: string, evidence: DeploymentRequest["evidenc
   };
   const reject = (): void => evidence.addCall(
     { instance: name, began: evidence.now(), ended: evidence.now(), status: 400, error: "ConditionalCheckFailedException" });
-  const process = { name, items: world.items, now: () => clock.now(), sleep: wait, call, reject, exit: end };
+  const process = { name, items: world.items, now: () => clock.now(), sleep: wait, call, reject, reach, exit: end };
   alive.set(name, { handle: world.model(process), exit });
   return { exit, signal: (signal) => void (signal === "SIGKILL" || signal === "SIGTERM" ? end(null) : undefined) };
 }

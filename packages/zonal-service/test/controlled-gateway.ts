@@ -9,7 +9,7 @@ import { readClientEnds, type SetSilent } from "../src/network/real-silence.ts";
 export async function openControlledGateway(port: number, setSilent: SetSilent | undefined) {
   const [listeners, states] = [new Set<() => void>(), new Set<string>()];
   const seen = { states, clients: [] as string[], connections: 0 };
-  let now: { isSilent: boolean; failovers: number; isResetting?: true } = { isSilent: false, failovers: 0 };
+  let now: { isSilent: boolean; failovers: number; isResetting?: true; isRefusing?: true } = { isSilent: false, failovers: 0 };
   const gateway = await openGateway({
     clock: createRealClock(), random: createSeededRandom(1), setSilent, readClientEnds,
     connect: () => (seen.connections++, connect({ ...socketOptions, host: "127.0.0.1", port })),

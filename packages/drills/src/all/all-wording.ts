@@ -7,7 +7,7 @@ import { groupFindings } from "../findings/group-findings.ts";
 import type { ListedProblem } from "../problems/drill-problem.ts";
 import { about } from "../report/open-checks.ts";
 import { isTimeoutText } from "../users/absent-instances.ts";
-import { assumptionText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
+import { assumptionText, failoverText, sparedProgramsText, unusedText } from "../users/report/assumptions.ts";
 import { warningTexts } from "../users/report/users-wording.ts";
 import { countFlaky, overloadAdvice } from "./attempts-wording.ts";
 import { checkedByCalls, coverageOf } from "./coverage.ts";
@@ -138,6 +138,7 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     ...describeUncompared(verdicts, covered), ...scenarios.flatMap((result) => describeUnrepeated(result, covered)),
     ...about(omitted, (names) => `The scenarios have their own limits, and did not apply the file's ${names}.`),
     ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
+    ...[failoverText(verdicts) ?? []].flat(),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),
     ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
     "No fault reached a program that the drill does not list in `services`, such as a cache or another database.",

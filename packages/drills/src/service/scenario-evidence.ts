@@ -5,6 +5,7 @@ import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
 import type { Drill, StepFault } from "../drill.ts";
 import { injectedEffect } from "../legacy-names.ts";
+import { findUntestedStart } from "../starts/judge-starts.ts";
 import { aftermathMs, staleMsMax, waitedShareMin } from "../thresholds.ts";
 import { wasResponseLost } from "../traffic/injected-effects.ts";
 import { writing } from "../traffic/traffic.ts";
@@ -17,9 +18,12 @@ import type { History } from "../verdict/history.ts";
 import { durationOf, type Timed } from "../verdict/raised-latency.ts";
 
 /** Returns a clause if the evidence is missing. `calls` are those of the application. */
-export function findMissingEvidence({ drill, service, times }: History, calls: readonly Call[]): string | undefined {
+export function findMissingEvidence(
+  { drill, service, times, faults }: History, calls: readonly Call[],
+): string | undefined {
   const fault = drill.steps[0]?.fault;
   if (!drill.isScenario || service === undefined || fault === undefined) return undefined;
+  if (drill.steps[0]?.replaces === true) return findUntestedStart({ drill, record: service, faults });
   const span = { began: times.faultsBegan, ended: times.faultsEnded };
   const records = calls.flatMap(({ attempts }) => attempts);
   const requests = service.requests.filter((request) => overlaps(request, span));

@@ -97,10 +97,12 @@ async function replaceOne(
     const next = isReady && protocol !== "none" ? "ready" : exits > 0 ? "exited"
       : hasTried(evidence, { instance, dependency, began }) ? "tried" : "waited";
     if (next !== outcome) [outcome, changedAt] = [next, evidence.now()];
-    if (outcome !== "ready" && need().kind === "optional") return exits >= failedStartsMin;
+    const kind = outcome === "ready" ? undefined : need().kind;
+    if (kind === "optional") return exits >= failedStartsMin;
+    if (kind === "unknown" && evidence.now() - began < needMsMax) return false;
     return outcome === "exited" || evidence.now() - changedAt >= forMs + (outcome === "waited" ? silentMs : 0);
   });
-  return { instance, dependency, began, outcome, need: need() };
+  return { instance, dependency, began, outcome, need: ending.isOver ? { kind: "unknown" } : need() };
 }
 
 /** A connection that is refused leaves no record. */

@@ -2,6 +2,7 @@
 // without what was down. replace-instances.ts makes the records, and judge-starts.ts reads them.
 import type { ServiceEvidence, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { withRoutes } from "../service/program-routes.ts";
 import { independentRequestsMin, neededFailuresMin } from "../thresholds.ts";
 import { isFailedCall, Times } from "../users/instance-activity.ts";
 
@@ -33,7 +34,8 @@ export function findNeed(
   { requests, serviceCalls, calls }: Pick<ServiceEvidence, "requests" | "serviceCalls" | "calls">,
   { instance, dependency, since, stoppedAt }: Outage,
 ): Need {
-  const own = [...requests, ...serviceCalls].filter((each) =>
+  const routed = requests.some(({ user }) => user !== undefined) ? requests : withRoutes(requests);
+  const own = [...routed, ...serviceCalls].filter((each) =>
     each.instance !== null && serviceNameOf(each.instance) === serviceNameOf(instance));
   const during = own.filter((each) => each.began >= since && (each.instance !== instance || each.ended < stoppedAt));
   const served = during.filter(({ failure }) => failure === null);

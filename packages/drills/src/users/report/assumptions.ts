@@ -20,6 +20,17 @@ export function assumptionText({ drill: { service }, users }: DrillVerdict): str
     `would fail for ${alb}, and with those of Kubernetes for ${kubernetes}; \`balancer: { preset: alb }\` tests that.`;
 }
 
+/** Returns undefined unless a dependency has failed over or restarted. */
+export function failoverText(verdicts: readonly DrillVerdict[]): string | undefined {
+  const names = new Set(verdicts.flatMap(({ drill, users }) => [
+    ...users?.states.filter(({ state }) => state === "failing over").map(({ instance }) => instance) ?? [],
+    ...drill.steps.flatMap(({ fault }) => (fault.kind === "reboot" ? fault.target : [])),
+  ]).map((name) => serviceNameOf(name) ?? name));
+  return names.size === 0 ? undefined : `${listText([...names])} kept ${names.size > 1 ? "their addresses"
+    : "its address"}. A real failover does more: RDS takes 60 to 120 s and changes a DNS record, Aurora's old writer ` +
+    "becomes read-only, and ElastiCache may lose recent writes. None of that was tested.";
+}
+
 /** Returns undefined unless the faults have reached some zones but not all, or have spared a program. */
 export function sparedText({ users, faults }: DrillVerdict): string | undefined {
   const { zones = [], states = [], spared: programs = [] } = users ?? {};

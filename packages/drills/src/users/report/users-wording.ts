@@ -5,7 +5,7 @@ import { allRequestsOf, isGenerated, isReadingRequest } from "@azimuth/zonal-ser
 import { listText } from "../../compare/comparison.ts";
 import type { DrillVerdict } from "../../drill-verdict.ts";
 import { describeUnlimitedCrashes } from "../../report/open-checks.ts";
-import { assumptionText, sparedText } from "./assumptions.ts";
+import { assumptionText, failoverText, sparedText } from "./assumptions.ts";
 import { hasVerification } from "../../service/service-drill.ts";
 import type { RouteFinding, ShownOperation } from "../checks/route-finding.ts";
 import type { FailureGroup, RouteUsers, UserCounts, UsersSummary, ZoneUsers } from "../users-summary.ts";
@@ -81,7 +81,8 @@ function exitLines({ states }: UsersSummary): readonly SummaryLine[] {
 /** `drill all` states these once for all its scenarios. */
 function limitLines(verdict: DrillVerdict): readonly SummaryLine[] {
   if (verdict.outcome !== "passed" || verdict.drill.isScenario) return [];
-  return ([["Assumed", assumptionText(verdict)], ["Spared", sparedText(verdict)]] as const)
+  const assumed = [assumptionText(verdict), failoverText([verdict])].filter(Boolean).join(" ") || undefined;
+  return ([["Assumed", assumed], ["Spared", sparedText(verdict)]] as const)
     .flatMap(([label, text]) => (text === undefined ? [] : { label, text, tone: "open" }));
 }
 

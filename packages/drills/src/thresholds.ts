@@ -239,7 +239,7 @@ export const independentRequestsMin = 10;
 export const needMsMax = 8_000;
 /** One exit may be chance. */
 export const failedStartsMin = 2;
-/** A process that shows nothing has met the outage after this multiple of the slowest first start, or this time. */
+/** A process that shows nothing has met the outage after this multiple of the slowest start, or this time. */
 export const silentStartFactor = 2;
 export const silentStartMsMin = 4_000;
 

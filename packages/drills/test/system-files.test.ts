@@ -64,6 +64,8 @@ test("a step may name a service or one of its instances, and an unknown name is 
   }
   assert.equal(problemOf("fault: kill, target: cahce"), "The target cahce names nothing; there are web, mailer, cart, cache.");
   assert.match(problemOf("fault: kill, target: cache@az-1") ?? "", /names nothing; there are .*cache@az-2\.$/);
+  assert.match(problemOf("fault: reboot, target: cart") ?? "", /^The fault reboot applies to a TCP dependency/);
+  assert.deepEqual(["cache", "cart", "mailer", "web"].filter((target) => problemOf(`fault: refuse, target: ${target}`)), ["mailer", "web"]);
   assert.match(problemOf("fault: full-disk, target: cache") ?? "", /applies to the database/);
   assert.deepEqual(["cache", "cache@az-2", "cart", "az-2"].map((target) => problemOf(`fault: disconnect, target: ${target}`)), [
     undefined, undefined, 'The fault disconnect applies to a TCP dependency in "services", and not to cart; the drill has cache.',

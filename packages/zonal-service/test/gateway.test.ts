@@ -72,6 +72,19 @@ test("a silent link accepts no connection and acknowledges nothing, and both con
   assert.equal(String(reply), "b");
 });
 
+test("a refusal breaks the open connections and closes the port, which then opens again", async (context) => {
+  const link = await openEcho(context, undefined);
+  for (let round = 0; round < 2; round++) {
+    const old = link.open();
+    old.write("a");
+    await once(old, "data");
+    link.set({ isSilent: false, failovers: 0, isResetting: true, isRefusing: true });
+    const errors = await Promise.all([old, link.open()].map((socket) => once(socket, "error")));
+    assert.deepEqual(errors.map(([{ code }]) => code), ["ECONNRESET", "ECONNREFUSED"]);
+    link.set({ isSilent: false, failovers: 0 });
+  }
+});
+
 for (const isReal of [true, false]) {
   test(`a failover leaves a connection dead until its client closes it, ${isReal ? "with" : "without"} real silence`, async (context) => {
     const link = await openEcho(context, isReal ? await loadSilence() : undefined);

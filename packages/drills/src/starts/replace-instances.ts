@@ -88,7 +88,9 @@ async function replaceOne(
 
   const [began, before] = [evidence.now(), statusOf(context, instance)];
   const usualMs = Math.max(...deployment.statuses().map(({ startMs }) => startMs));
-  const silentMs = Math.max(silentStartMsMin, silentStartFactor * usualMs) + balancer.intervalMs;
+  // The relays show each call to DynamoDB, so its time need not be estimated.
+  const silentMs = dependency === undefined && !mayWait && evidence.calls.length > 0 ? Infinity
+    : Math.max(silentStartMsMin, silentStartFactor * usualMs) + balancer.intervalMs;
   let [outcome, changedAt] = ["waited" as Replacement["outcome"], began];
   await until(context, startupMs + forMs, () => {
     const { isReady, crashes } = statusOf(context, instance);
@@ -110,9 +112,9 @@ function hasTried(
   { calls, serviceCalls }: ServiceEvidence,
   { instance, dependency, began }: Pick<Replacement, "instance" | "dependency" | "began">,
 ): boolean {
-  return dependency === undefined
-    ? calls.some((call) => call.instance === instance && call.began >= began && isFailedCall(call))
-    : serviceCalls.some((call) => call.caller === instance && call.began >= began && call.name === dependency);
+  return (dependency === undefined &&
+    calls.some((call) => call.instance === instance && call.began >= began && isFailedCall(call))) ||
+    serviceCalls.some((call) => call.caller === instance && call.began >= began && call.failure !== null);
 }
 
 function statusOf({ deployment }: ReplaceContext, instance: string): InstanceStatus {

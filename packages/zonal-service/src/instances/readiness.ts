@@ -73,7 +73,7 @@ export class Readiness {
     this.#members = members;
   }
 
-  /** Returns whether the current process has passed a check, and how long the first one needed for that. */
+  /** Returns whether the current process has passed a check, and how long the last awaited start took. */
   statusOf(name: string): { readonly isReady: boolean; readonly startMs: number } {
     return { isReady: this.#ready.has(name), startMs: this.#startMsByName.get(name) ?? 0 };
   }
@@ -143,6 +143,7 @@ export class Readiness {
     while (!isBack() && clock.now() < giveUpAt && ending?.isOver !== true && !isOver()) {
       await sleep(clock, pollMs, ending);
     }
+    this.#startMsByName.set(member.name, member.instance.uptimeMs);
   }
 
   async #probe({ name, program: { protocol }, instance }: Member, timeoutMs: number): Promise<string | undefined> {

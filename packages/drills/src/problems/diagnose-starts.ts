@@ -8,8 +8,8 @@ import type { DiagnosedSymptom } from "./diagnose-data.ts";
 import { callerOf, isMost, type ProblemEvidence } from "./problem-evidence.ts";
 import type { Diagnosis } from "./problem-kinds.ts";
 
-/** The other rules give these kinds when no call explains a wrong response, or missing data. */
-const unexplainedResponses: readonly Diagnosis["kind"][] = ["volatile-data", "changed-response"];
+/** The other rules give these kinds to a default that was kept, and to data that is missing. */
+const unexplainedResponses: readonly Diagnosis["kind"][] = ["volatile-data", "changed-response", "hidden-error"];
 const unexplainedLosses: readonly Diagnosis["kind"][] = ["volatile-data", "unfinished-work", "lost-request"];
 
 export function diagnoseBlockedStart(evidence: ProblemEvidence, replacement: Replacement): Diagnosis {
@@ -67,8 +67,9 @@ export function refineSymptom(evidence: ProblemEvidence, { symptom, diagnosis }:
   }
   if (symptom.type !== "wrong" || !unexplainedResponses.includes(diagnosis.kind)) return diagnosis;
   const requests = symptom.examples.flatMap(({ attempts }) => attempts.slice(-1));
-  const broken = replacementsOf(evidence).find(({ instance, began }) =>
-    isMost(requests, (each) => each.instance === instance && each.began >= began));
+  const broken = replacementsOf(evidence).find(({ instance, began, ended }) =>
+    requests.every((each) => each.instance === instance && each.began >= began) &&
+    requests.some((each) => each.began > ended));
   return broken === undefined ? diagnosis : brokenStart(evidence, broken, "passed its health check");
 }
 

@@ -49,7 +49,7 @@ export function findNeed(
 
 function withFailedCall(requests: readonly UserRequest[], calls: ServiceEvidence["calls"]): readonly UserRequest[] {
   return [...Map.groupBy(calls.filter(isFailedCall), ({ instance }) => instance)].flatMap(([instance, failed]) => {
-    const starts = new Times(failed.map(({ began }) => began));
-    return requests.filter((request) => request.instance === instance && starts.countIn(request) > 0);
+    const ends = new Times(failed.map(({ ended }) => ended));
+    return requests.filter((request) => request.instance === instance && ends.countIn(request) > 0);
   });
 }

@@ -8,6 +8,7 @@ export const longTests: readonly string[] = [
   "packages/drills/test/calls/calls.test.ts",
   "packages/drills/test/service-users.test.ts",
   "packages/drills/test/service-verdicts.test.ts",
+  "packages/drills/test/starts.test.ts",
   "packages/explore/test/advice.test.ts",
   "packages/explore/test/breadth.test.ts",
   "packages/explore/test/races.test.ts",

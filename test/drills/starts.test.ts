@@ -21,4 +21,5 @@ test("a kept error, a start that needs the cache and a lost script are three pro
   const { problems } = JSON.parse(readFileSync(join(reports, "all.json"), "utf8")) as { problems: { kind: string }[] };
   assert.deepEqual(problems.map(({ kind }) => kind).sort(), ["blocked-start", "broken-start", "lost-state"], output);
   for (const evidence of [/ECONNREFUSED/, /NOSCRIPT/, /server\.mjs:\d+, GetItem on Things/]) assert.match(output, evidence);
+  assert.doesNotMatch(output, /where nothing listened/);
 });

@@ -237,6 +237,8 @@ export const neededFailuresMin = 2;
 export const independentRequestsMin = 10;
 /** The longest wait for either, before an instance is replaced, and again if it does not start. */
 export const needMsMax = 8_000;
+/** The service must also have used the dependency in this time before the outage. */
+export const lastUseMsMax = 2_000;
 /** One exit may be chance. */
 export const failedStartsMin = 2;
 /** A process that shows nothing has met the outage after this multiple of the slowest start, or this time. */

@@ -86,6 +86,19 @@ test("a start that has missed the outage is not tested", async () => {
   assert.equal(shown, "not tested: web@az-1 may not have called cache before it returned");
 });
 
+test("a start is not judged by traffic that never uses the dependency", async () => {
+  let starts = 0;
+  const model = web(async (process) => ++starts <= 3 || exiting(cache)(process), async ({ call }) => (await call() ? 200 : 503));
+  assert.equal((await run("start-without-cache", model)).shown, "not tested: no request shows whether cache is needed");
+});
+
+for (const preset of ["alb", "kubernetes"]) {
+  test(`an instance that waits for what it needs passes with the preset ${preset}`, async () => {
+    const text = systemWith(`balancer: { preset: ${preset} }`).replace("rate: 15", "rate: 4");
+    assert.equal((await run("start-without-cache", web(waiting(cache), needing(cache)), text)).shown, "passed");
+  });
+}
+
 /** The instances put a key into the cache at their start. */
 function preloading({ reloads = false, client = "ioredis" }): Model {
   let hasKey = false;

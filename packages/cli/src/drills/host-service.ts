@@ -37,8 +37,13 @@ export function hostService(
 ): ServiceHost {
   const { allowAws, redirect, allowRemote = false, env = [], composed, restartsInstances: restarts = false } = command;
   const events: GuardEvents[] = [];
+  // A fault closes these ports, so a refusal there does not show a wrong endpoint.
+  const backendPorts = new Set<number>();
   let hasFailedStart = false;
-  const openOwnGuard = async (spec: Pick<GuardSpec, "target" | "env" | "variables">): Promise<Guard> => {
+  const openOwnGuard = async (
+    spec: Pick<GuardSpec, "target" | "env" | "variables">, knownPorts: readonly number[],
+  ): Promise<Guard> => {
+    for (const port of knownPorts) backendPorts.add(port);
     const own = await openGuard({
       ...spec, environment, allowAws, redirect, programs: planned, env: [...spec.env ?? [], ...env],
     });
@@ -64,7 +69,7 @@ export function hostService(
       const all = [guard.takeEvents(), ...events.splice(0)];
       return {
         refusedHosts: [...new Set(all.flatMap(({ refusedHosts }) => refusedHosts))],
-        closedPorts: [...new Set(all.flatMap(({ closedPorts }) => closedPorts))],
+        closedPorts: [...new Set(all.flatMap(({ closedPorts }) => closedPorts))].filter((port) => !backendPorts.has(port)),
       };
     },
   };

@@ -49,6 +49,11 @@ export function findMissingEvidence(
       return `no request used ${fault.target} during the fault`;
     }
   }
+  // A refused connection leaves no record, and a reconnection needs no request.
+  const steady = { began: times.began, ended: times.faultsBegan };
+  if (fault.kind === "reboot" && isUnnoticed && wasUnused(fault.target, { drill, service }, steady)) {
+    return `no request used ${fault.target}`;
+  }
   if (!isSilence(fault, drill)) return undefined;
   return requests.some((each) => each.status > 0 && durationOf(each) >= waitedShareMin * durationOf(span))
     ? "the fault ended before the service or its users gave up" : undefined;

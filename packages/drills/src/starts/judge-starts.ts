@@ -64,7 +64,7 @@ export function findUntestedStart(evidence: StartEvidence): string | undefined {
     if (outcome === "waited" && readyAt(record, replacement) - ended > durationOf(replacement)) {
       return `${instance} may not have called ${dependency} before it returned`;
     }
-    if (outcome !== "ready" && need.kind === "unknown") return `too few requests show whether ${dependency} is needed`;
+    if (outcome !== "ready" && need.kind === "unknown") return `no request shows whether ${dependency} is needed`;
     if (!own.some((each) => each.instance === instance && each.began >= ended && each.failure === null)) {
       return `${instance} served no request after its start`;
     }

@@ -7,7 +7,7 @@ import type { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import type { InstanceStatus } from "@azimuth/zonal-service/instances/fleet.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { calleesOf, programOf, programsOf } from "@azimuth/zonal-service/programs.ts";
-import type { ServiceSpec } from "@azimuth/zonal-service/spec.ts";
+import { restartMsOf, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import { failedStartsMin, needMsMax, silentStartFactor, silentStartMsMin } from "../thresholds.ts";
 import { isFailedCall } from "../users/instance-activity.ts";
 import { findNeed, type Need, type Replacement } from "./replacement.ts";
@@ -44,14 +44,14 @@ export async function replaceInstances(
 /** Returns a bound on the time that `replaceInstances` adds to a fault. */
 export function replaceMsMax(service: ServiceSpec): number {
   return needMsMax + stopReserveMs +
-    Math.max(...programsOf(service).map(({ startupMs, stopGraceMs = 0 }) => startupMs + stopGraceMs));
+    Math.max(...programsOf(service).map((each) => restartMsOf(each) + (each.stopGraceMs ?? 0)));
 }
 
 /** Waits for each instance that is the only one of its program, so that its start does not count as recovery time. */
 export async function untilServing(context: ReplaceContext, replacements: readonly Replacement[]): Promise<void> {
-  for (const [{ startupMs }, [name = "", other]] of instancesByProgram(context)) {
+  for (const [program, [name = "", other]] of instancesByProgram(context)) {
     if (other !== undefined || replacements.every(({ instance }) => instance !== name)) continue;
-    await until(context, startupMs, () => statusOf(context, name).isReady);
+    await until(context, restartMsOf(program), () => statusOf(context, name).isReady);
   }
 }
 
@@ -75,7 +75,8 @@ async function replaceOne(
 ): Promise<Omit<Replacement, "ended">> {
   const { service, deployment, evidence, ending } = context;
   const [instance = ""] = names;
-  const { protocol, startupMs, balancer } = programOf(service, instance);
+  const program = programOf(service, instance);
+  const { protocol, balancer } = program;
   const outage = { instance, dependency, since: evidence.now(), stoppedAt: Infinity };
   // No request shows what a worker needs, and the successor of a leader may be a standby.
   const mayWait = protocol === "none" || evidence.periods.some((each) =>
@@ -92,7 +93,7 @@ async function replaceOne(
   const silentMs = dependency === undefined && !mayWait && evidence.calls.length > 0 ? Infinity
     : Math.max(silentStartMsMin, silentStartFactor * usualMs) + balancer.intervalMs;
   let [outcome, changedAt] = ["waited" as Replacement["outcome"], began];
-  await until(context, startupMs + forMs, () => {
+  await until(context, restartMsOf(program) + forMs, () => {
     const { isReady, crashes } = statusOf(context, instance);
     const exits = crashes - before.crashes;
     // A worker counts as ready before it has done anything.

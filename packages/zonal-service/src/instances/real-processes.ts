@@ -16,8 +16,8 @@ import { withJavaAgent } from "./real-java-stacks.ts";
 export interface ProcessDeps extends NetworkDeps {
   readonly folder: string;
   readonly target: GuardSpec["target"];
-  /** Opens the guard of one instance. `env` has the service's own variables. */
-  openGuard(spec: Pick<GuardSpec, "target" | "env" | "variables">): Promise<Guard>;
+  /** Opens the guard of one instance. `env` has the service's own variables. `knownPorts` lead to its backends. */
+  openGuard(spec: Pick<GuardSpec, "target" | "env" | "variables">, knownPorts: readonly number[]): Promise<Guard>;
 }
 
 /** These ports lie below those that systems give to outgoing connections, so none is taken while a process starts. */
@@ -37,7 +37,9 @@ export function hostInProcesses(deps: ProcessDeps, service: ServiceSpec): Instan
       const endpoint = `http://127.0.0.1:${relayPort}`;
       const regions = deps.target.regions?.map((each) => ({ name: each.name, endpoint }));
       const env = withAddresses(program.env, urlByService);
-      const guard = await deps.openGuard({ target: { ...deps.target, endpoint, region, regions }, env, variables })
+      const knownPorts = [...urlByService.values()].map(({ port }) => Number(port));
+      const target = { ...deps.target, endpoint, region, regions };
+      const guard = await deps.openGuard({ target, env, variables }, knownPorts)
         .catch((error: unknown) => {
           throw error instanceof GuardError ? new ServiceError(error.message) : error;
         });

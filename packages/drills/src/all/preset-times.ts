@@ -10,7 +10,9 @@ export function withPresetTimes(drill: Drill): Drill {
   const { service, steps, assertions, recoveryMs } = drill;
   const balancers = (service === undefined ? [] : programsOf(service)).map(({ balancer }) => balancer)
     .filter(({ preset }) => preset !== undefined);
-  if (balancers.length === 0 || !steps.some(isOutage)) return drill;
+  // A start or a restart sets its own length, but may leave an instance unhealthy too.
+  const hasStart = steps.some(({ fault, replaces }) => replaces === true || fault.kind === "reboot");
+  if (balancers.length === 0 || !(hasStart || steps.some(isOutage))) return drill;
   const extraMs = (msOf: (balancer: BalancerSpec) => number): number =>
     Math.max(0, ...balancers.map((each) => msOf(each) - msOf(balancerDefaults)));
   const removalMs = extraMs((each) => removalMsOf(each)[1]);
@@ -27,7 +29,8 @@ export function withPresetTimes(drill: Drill): Drill {
 }
 
 /** Whether the fault fails every health check that depends on its target. */
-function isOutage({ fault }: DrillStep): boolean {
+function isOutage({ fault, replaces }: DrillStep): boolean {
+  if (replaces === true) return false;
   if (fault.kind === "answers") return injectedEffect(fault) === "InternalServerError";
   return fault.kind === "endpoint" ? fault.effect === "silent" : /^(kill|pause|cut)$/.test(fault.kind);
 }

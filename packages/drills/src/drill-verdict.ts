@@ -71,7 +71,7 @@ export interface DrillVerdict {
   readonly limitedBy?: NoVerdict["limitedBy"];
   /** Present in a failed drill that would have no verdict without its failures. */
   readonly gap?: NoVerdict;
-  /** A clause if a scenario of `drill all` passed without the situation that it is meant to test. */
+  /** A clause if a scenario of `drill all` ran without the situation that it is meant to test. */
   readonly missingEvidence?: string;
   readonly times: DrillTimes;
   readonly faults: readonly InjectedFault[];

@@ -112,6 +112,13 @@ test("a run in which no scenario was tested has a failure in JUnit", () => {
   assert.doesNotMatch(allJunit(allOfVerdicts([passed])), /<failure/);
 });
 
+test("a problem is evidence for its scenario only if it needs the fault", async () => {
+  const failed = { ...buildVerdict((await readCase("crash"))[0]!), missingEvidence: "no write lost its response" };
+  const faultless = { ...failed, problems: failed.problems!.map((problem) => ({ ...problem, needsNoFault: true })) };
+  assert.deepEqual(allOfVerdicts([failed, faultless]).scenarios.map(({ untested }) => untested),
+    [undefined, "no write lost its response"]);
+});
+
 test("a drill without an assertion about crashes warns of them, also in its last line", async () => {
   const history = (await readCase("crash"))[0]!;
   const text = verdictText(buildVerdict({ ...history, drill: { ...history.drill, assertions: [] } }), style);

@@ -209,7 +209,7 @@ export function lineOf({ invocation }: CommandContext, options: RunAll["options"
 
 /** Returns the command with only the options that lead to its report, which has the others. */
 function shortLineOf(context: CommandContext, options: RunAll["options"]): string {
-  const kept = Object.entries(options).filter(([name]) => /^(reports|(no-)?config)$/.test(name));
+  const kept = Object.entries(options).filter(([name]) => /^(reports|accepted|(no-)?config)$/.test(name));
   return lineOf(context, Object.fromEntries(kept));
 }
 

@@ -77,7 +77,7 @@ function findLackOfEvidence(problem: ListedProblem, all: readonly ScenarioResult
     why === null && (gap === undefined || (isOfData && gap.limitedBy === "machine"));
   const open = results.find(({ verdict }) => verdict === undefined || !isSound(verdict));
   if (open !== undefined) return `"${open.title}" has no verdict on it`;
-  const untested = results.flatMap((result) => result.untested ?? []);
+  const untested = results.flatMap((result) => result.untested ?? result.verdict?.missingEvidence ?? []);
   if (untested.length === all.length && !needsNoFault) return untested[0];
   const rate = Math.max(...results.map(({ verdict }) =>
     (hasChosenRate(verdict?.drill) ? rateOf(verdict?.drill) as number : Infinity)));

@@ -36,14 +36,17 @@ export function resultOf(
 ): ScenarioResult {
   const { outcome, faults, problems = [] } = verdict;
   const isUntouched = outcome !== "none" && faults.every(({ touched }) => touched === 0);
-  const missing = isUntouched ? "the fault affected no request" : verdict.missingEvidence;
   const hasFailedEarlier =
     outcome === "failed" && named.attempts?.slice(0, -1).some((each) => each.verdict.problems?.[0]);
   const keysOf = (select: (problem: DrillProblem) => boolean) => problems.filter(select).map(({ key }) => key);
+  const faultless =
+    keysOf(({ key, needsNoFault }) => needsNoFault || earlier.some((each) => each.faultless?.includes(key)));
+  // A problem that the fault has caused is evidence enough.
+  const missing = isUntouched ? "the fault affected no request"
+    : problems.length > faultless.length ? undefined : verdict.missingEvidence;
   return {
-    ...named, verdict, untested: hasFailedEarlier ? undefined : missing,
+    ...named, verdict, faultless, untested: hasFailedEarlier ? undefined : missing,
     accepted: keysOf((problem) => isAccepted?.(problem.key) === true || isIgnored(problem, verdict)),
-    faultless: keysOf(({ key, needsNoFault }) => needsNoFault || earlier.some((each) => each.faultless?.includes(key))),
   };
 }
 

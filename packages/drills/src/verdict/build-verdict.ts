@@ -104,7 +104,7 @@ export function buildVerdict(history: History): DrillVerdict {
   const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
   const problems = users && decision.outcome === "failed"
     ? findProblems(users.evidence, { assertions, findings, guarantees }) : [];
-  const missingEvidence = decision.outcome === "passed" ? findMissingEvidence(run, calls) : undefined;
+  const missingEvidence = decision.outcome === "none" ? undefined : findMissingEvidence(run, calls);
   return {
     version: 1, drill, seed, ...(run.scope && { scope: run.scope }), ...(users && { users: users.summary, problems }),
     ...(users ? blameMachine(decision, users.overload, { requests: users.requests, problems }) : decision),

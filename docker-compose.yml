@@ -51,10 +51,10 @@ x-node: &node
     # The script waits by itself, so a check starts about twice a minute.
     test: [CMD, /azimuth/deploy/compose/health-check, "7201"]
     interval: 1s
-    timeout: 45s
+    timeout: 330s
     retries: 2
-    # `up --wait` fails if a container is unhealthy once. A router is healthy only when a majority of the zones is up.
-    start_period: 300s
+    # Since version 25, Docker ignores `interval` during this period, and older versions reject `start_interval`.
+    start_period: 1ms
 
 x-router: &router
   <<: *process

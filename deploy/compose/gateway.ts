@@ -14,6 +14,8 @@ import { checkConnection, checkHealth } from "@azimuth/zonal-service/balancer/re
 import type { GatewayLinks, Holder } from "@azimuth/zonal-service/containers/protocol.ts";
 import { connectTo, readMessages, sendMessage } from "@azimuth/zonal-service/containers/real-messages.ts";
 import { openGatewayPort } from "@azimuth/zonal-service/network/real-gateway-port.ts";
+import { explainCheck } from "@azimuth/zonal-service/instances/real-protocol-probe.ts";
+import { placeHint, wrongProtocolText } from "@azimuth/zonal-service/instances/wrong-protocol.ts";
 import { loadSilence, readClientEnds } from "@azimuth/zonal-service/network/real-silence.ts";
 import { balancerDefaults } from "@azimuth/zonal-service/spec.ts";
 import { Containers } from "./containers.ts";
@@ -44,7 +46,7 @@ await runMain("gateway", async () => {
     const check = isTcp ? checkConnection(connectTo(address, mainPort), checkMs) : checkHealth(
       new URL(`http://${address}:${mainPort}`), { ready: flags.ready || undefined, balancer: balancerDefaults },
       checkMs);
-    return (await check).problem;
+    return explainCheck(await check, () => connectTo(address, mainPort), flags.ready || undefined);
   });
   const routes = new GatewayRoutes({
     clock, random, setSilent, readClientEnds, balancedPort: isTcp ? undefined : mainPort,
@@ -61,10 +63,13 @@ await runMain("gateway", async () => {
 });
 
 async function untilReady(name: string, findProblem: () => Promise<string | undefined>): Promise<void> {
+  const subject = { isFront: false, placedAt: process.env["AZIMUTH_PLACED_AT"] };
   let reportAt = performance.now() + slowStartMs;
   for (let problem; (problem = await findProblem()) !== undefined; await wait(pollMs)) {
+    const mismatch = wrongProtocolText(name, problem, subject);
+    if (mismatch !== undefined) throw new Error(mismatch);
     if (performance.now() < reportAt) continue;
-    say(`${name} is not ready yet: ${problem}.`);
+    say(`${name} is not ready yet: ${problem}.${placeHint(subject)}`);
     reportAt += slowStartMs;
   }
 }

@@ -11,6 +11,12 @@ export interface ServiceSpec {
   readonly zones?: readonly string[] | undefined;
   /** For a TCP dependency, the time from the loss of its zone until new connections reach its standby. */
   readonly failoverMs?: number | undefined;
+  /** Set for a TCP dependency that stands for a regional service, such as SQS. No fault of a zone reaches it. */
+  readonly isRegional?: true | undefined;
+  /** Set for the emulator that gets the calls of other AWS services which the instances send to DynamoDB's endpoint. */
+  readonly isViaEndpoint?: true | undefined;
+  /** The file and line in which `azimuth compose` has recorded its port and protocol. */
+  readonly placedAt?: string | undefined;
   /** For the service that gets the traffic, the other programs of `services`. */
   readonly backends?: readonly ServiceSpec[] | undefined;
   /** The command of one instance. A service has either this, `url` or `compose`. */

@@ -61,7 +61,8 @@ export function scenariosOf({ backends = [] }: Pick<ServiceSpec, "backends"> = {
       kindsByProtocol[each.protocol ?? "http"].map((kind) => of(each, `dependency-${kind}`))),
     ...plain(true, "start-during-outage"),
     ...backends.filter(({ protocol }) => protocol !== "none").map((each) => of(each, "start-without-dependency")),
-    ...backends.filter(({ protocol }) => protocol === "tcp").map((each) => of(each, "dependency-restarts")),
+    ...backends.filter(({ protocol, isRegional }) => protocol === "tcp" && !isRegional)
+      .map((each) => of(each, "dependency-restarts")),
   ];
 }
 

@@ -18,6 +18,7 @@ export function readService(fields: Fields): ServiceSpec {
     url: fields.read("url", "an http or https URL without a login or a query", readServiceUrl),
     ...(fields.node("compose") && { compose: fields.read("compose", "the name of a Compose service", readText) }),
     ...(fields.node("port") && { port: fields.read("port", "a port number", readPort) }),
+    ...(fields.node("placedAt") && { placedAt: fields.read("placedAt", "a file and a line", readText) }),
     ready: fields.read("ready", "a path, such as /health", readPath),
     startupMs: fields.read("startup", durationExample, readPositiveDuration) ?? startupMsDefault,
     ...(fields.node("stopSignal") && {

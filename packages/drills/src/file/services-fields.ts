@@ -5,7 +5,7 @@ import { isRegionName } from "@azimuth/regions/region-names.ts";
 import { findCallProblem, programsMax } from "@azimuth/zonal-service/programs.ts";
 import type { ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import { readPositiveDuration, readService } from "./service-fields.ts";
-import { DrillFileError, readText, type Fields } from "./yaml-fields.ts";
+import { DrillFileError, readBoolean, readText, type Fields } from "./yaml-fields.ts";
 
 /** The targets of faults in the cluster have these names. */
 const clusterName = /^((az|node|router|instance)-\d+|console)$/;
@@ -56,12 +56,18 @@ function readProgram(all: Fields, name: string): ServiceSpec {
   const zones = fields.read("zones", `a list of zones out of ${defaultZones.join(", ")}`, readZones) ??
     (protocol === "tcp" ? defaultZones.slice(0, 1) : undefined);
   const failoverMs = fields.read("failover", "a duration like 5s", readPositiveDuration);
+  const [isRegional, isViaEndpoint] =
+    ["regional", "viaEndpoint"].map((field) => fields.read(field, "true or false", readBoolean));
   const service = readService(fields);
   const problems = [
     ["url", service.url !== undefined, 'each of "services" runs in the zones, so it has no "url"'],
     ["zones", protocol === "tcp" && zones?.length !== 1,
       'a TCP dependency lives in one zone, because Azimuth does not replicate it; "failover" gives it a standby'],
     ["failover", protocol !== "tcp" && failoverMs !== undefined, '"failover" needs "protocol: tcp"'],
+    ["regional", isRegional && (protocol !== "tcp" || failoverMs !== undefined),
+      '"regional" needs "protocol: tcp", and no "failover"'],
+    ["viaEndpoint", isViaEndpoint && (protocol !== "tcp" || service.compose === undefined),
+      '"viaEndpoint" needs "protocol: tcp" and "compose"'],
     ...["ready", "balancer"].map((field) => [field, (protocol ?? "http") !== "http" && fields.names().includes(field),
       `only an HTTP service has "${field}"`] as const),
   ] as const;
@@ -69,7 +75,8 @@ function readProgram(all: Fields, name: string): ServiceSpec {
   if (field !== undefined) throw fields.error(field, clause as string);
   return {
     name, ...service, ...(protocol !== undefined && protocol !== "http" && { protocol }), ...(zones && { zones }),
-    ...(failoverMs !== undefined && { failoverMs }),
+    ...(failoverMs !== undefined && { failoverMs }), ...(isRegional && { isRegional }),
+    ...(isViaEndpoint && { isViaEndpoint }),
   };
 }
 

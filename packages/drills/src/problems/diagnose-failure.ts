@@ -180,10 +180,11 @@ function diagnoseDependency(evidence: ProblemEvidence, cause: Cause, dependency:
     return { ...common, kind: "no-reconnection", fix: `Open a new connection to ${dependency} after a connection ` +
       "error, or use a pool that replaces broken connections." };
   }
-  const { protocol, failoverMs, zones } =
+  const { protocol, failoverMs, zones, isRegional } =
     evidence.drill.service?.backends?.find(({ name }) => name === dependency) ?? {};
   const redundancy = protocol !== "tcp" ? (zones?.length === 1 ? " Otherwise run it in more `zones`." : "")
-    : failoverMs === undefined ? " Otherwise give it a standby, and state its `failover` time in the drill." : "";
+    : failoverMs !== undefined || isRegional ? ""
+    : " Otherwise give it a standby, and state its `failover` time in the drill.";
   return { ...common, kind: "essential-dependency",
     fix: `Catch the errors of ${dependency}, and serve without it if you can.${redundancy}` };
 }

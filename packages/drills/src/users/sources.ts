@@ -194,7 +194,7 @@ export class Sources {
     const isLost = this.#all.periods.some((period) => period.instance === only?.name &&
       takenStates.includes(period.state) && overlaps(period, { began, ended }) &&
       Math.min(period.ended, this.#all.times.faultsEnded) <= ended + leadMs);
-    return isLost && others.length === 0 ? ` ${service} runs only in ${only?.zone}, so it is a single point of failure.`
-      : "";
+    return isLost && others.length === 0 && !only?.isRegional
+      ? ` ${service} runs only in ${only?.zone}, so it is a single point of failure.` : "";
   }
 }

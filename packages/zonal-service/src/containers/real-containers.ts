@@ -67,8 +67,9 @@ function isDependency({ protocol, isDirect }: ServiceSpec): boolean {
 }
 
 /** `position` is that of the instance among those of its program. The first worker has the service's own name. */
-function startHint({ compose, protocol, port }: ServiceSpec, position: number): string {
-  const name = protocol === "none" && position === 0 ? compose : `${compose}-${position + 1}`;
+function startHint({ compose, protocol, port, isViaEndpoint }: ServiceSpec, position: number): string {
+  const name = protocol === "none" && position === 0 ? compose
+    : `${compose}-${isViaEndpoint ? "others" : position + 1}`;
   const check = protocol === "tcp" ? "" : ", and respond to its `ready` path";
   const need = protocol === "none" ? "keep running" : `listen on 0.0.0.0:${port}${check}`;
   return `Its container must ${need}. Compose's command \`logs ${name}\` shows its output.`;

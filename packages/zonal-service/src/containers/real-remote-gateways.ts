@@ -54,7 +54,7 @@ export class RemoteGateways {
       // Nothing sees the connections to a dependency without a gateway, so every instance counts as its client.
       const clients = program.isDirect ? callers : [];
       for (const { name } of clients) evidence.setLinkState(name, instance.name, "connected", true);
-      if (program.protocol === "none") continue;
+      if (program.protocol === "none" || program.isViaEndpoint) continue;
       const callee: Callee = { program, instance, routeByCaller: new Map() };
       this.#callees.push(callee);
       for (const caller of [...callers, { name: outsider, zone: outsider, region: instance.region }]) {

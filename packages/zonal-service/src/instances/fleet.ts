@@ -14,6 +14,7 @@ import {
 import { Instance, type InstanceResult } from "./instance.ts";
 import type { Placement } from "./placement.ts";
 import { Readiness, type CheckDeps, type Member } from "./readiness.ts";
+import { placeHint } from "./wrong-protocol.ts";
 
 export interface FleetDeps extends CheckDeps {
   /** Starts a process of the instance, on a new port. It never rejects. */
@@ -286,6 +287,9 @@ export class Fleet {
 
   #noteCrash(name: string, exit: ProgramExit): void {
     this.#readiness.noteEnd(name, exit);
-    if (this.#phase === "running") this.#deps.report(`${name} ${exitText(exit)}, and will be restarted.`);
+    const program = programOf(this.#service, name);
+    const hint =
+      program.protocol === "none" && this.#faults.size === 0 ? placeHint({ ...program, isFront: false }) : "";
+    if (this.#phase === "running") this.#deps.report(`${name} ${exitText(exit)}, and will be restarted.${hint}`);
   }
 }

@@ -10,6 +10,7 @@ import type { ServiceEvidence } from "../evidence.ts";
 import { restartMsOf, ServiceError, type ServiceSpec } from "../spec.ts";
 import type { Instance } from "./instance.ts";
 import type { Placement } from "./placement.ts";
+import { placeHint, wrongProtocolText } from "./wrong-protocol.ts";
 
 /** One instance with its program. */
 export interface Member {
@@ -106,13 +107,16 @@ export class Readiness {
     const { clock, report, startHint, isOver } = this.#deps;
     const { name, program, balancer, instance } = member;
     const position = this.#members.filter((each) => each.program === program).indexOf(member);
-    const hint = startHint?.(program, position) ?? hintByProtocol[program.protocol ?? "http"];
+    const subject = { ...program, isFront: program === this.#members[0]?.program };
+    const hint = (startHint?.(program, position) ?? hintByProtocol[program.protocol ?? "http"]) + placeHint(subject);
     const [began, limit] = [clock.now(), durationText(program.startupMs)];
     let hasReported = false;
     while (!ending.isOver && !isOver()) {
       const problem = await this.check(name, firstCheckMs);
       this.#startMsByName.set(name, clock.now() - began);
       if (problem === undefined) return balancer.noteCheck(name, undefined);
+      const mismatch = wrongProtocolText(name, problem, subject);
+      if (mismatch !== undefined) throw new ServiceError(mismatch);
       if (this.#isStandby(member)) {
         report(`${name} counts as a standby, and gets no requests until it passes its health check.`);
         for (let count = 0; count < program.balancer.unhealthyThreshold; count++) balancer.noteCheck(name, problem);

@@ -34,9 +34,9 @@ export const heldSilenceNote = "This system cannot drop packets without privileg
   "accepted connections and acknowledged data. TCP keepalive, user timeouts and connect timeouts were not tested.";
 
 export async function openGateways(
-  { clock, random }: Pick<GatewayDeps, "clock" | "random">, { service, placements, evidence }: DeploymentRequest,
-  { fleet, wiringOf }: Wired,
+  { clock, random }: Pick<GatewayDeps, "clock" | "random">, request: DeploymentRequest, { fleet, wiringOf }: Wired,
 ): Promise<Gateways> {
+  const { service, placements, evidence } = request;
   const hasDependency = service.backends?.some(({ protocol }) => protocol === "tcp") === true;
   const setSilent = service.backends === undefined ? undefined : await loadSilence();
   const opened: Listener[] = [];
@@ -45,15 +45,6 @@ export async function openGateways(
   const readShared = (): ReturnType<typeof readClientEnds> => {
     if (clock.now() - table.readAt > examineEveryMs / 2) table = { readAt: clock.now(), ends: undefined };
     return (table.ends ??= readClientEnds());
-  };
-  const toDependency = (caller: Placement, callee: ServiceSpec): Destination => {
-    const instance = placements.find(({ name }) => programOf(service, name) === callee) as Placement;
-    return {
-      link: fleet.linkOf(caller, { kind: "instance", instance }),
-      connect: () => wiringOf(instance.name).hosted.connect(),
-      setState: (state, isActive) => evidence.setLinkState(caller.name, instance.name, state, isActive),
-      setClient: (client) => evidence.setLinkClient(caller.name, instance.name, client),
-    };
   };
   const toBalancer = async (caller: Placement, callee: ServiceSpec): Promise<Destination> => {
     const server = await openCalleeBalancer({ fleet, wiringOf }, { evidence, callee, caller });
@@ -69,7 +60,8 @@ export async function openGateways(
     async openFor(caller) {
       const urlByName = new Map<string, URL>();
       for (const callee of calleesOf(service, programOf(service, caller.name))) {
-        const destination = callee.protocol === "tcp" ? toDependency(caller, callee) : await toBalancer(caller, callee);
+        const destination = callee.protocol === "tcp" ? toDependency(request, { fleet, wiringOf }, caller, callee)
+          : await toBalancer(caller, callee);
         const gateway = await openGateway({ ...destination, clock, random, setSilent, readClientEnds: readShared });
         opened.push(gateway);
         urlByName.set(callee.name as string, new URL(`${callee.protocol ?? "http"}://127.0.0.1:${gateway.port}`));
@@ -77,6 +69,32 @@ export async function openGateways(
       return urlByName;
     },
     close: async () => void await Promise.all(opened.map((each) => each.close())),
+  };
+}
+
+/**
+ * Opens the gateway from an instance's relay to the emulator that shares DynamoDB's endpoint, if there is one. Its
+ * client is the relay, so a silence only holds the data back.
+ */
+export async function openEndpointGateway(
+  deps: Pick<GatewayDeps, "clock" | "random">, request: DeploymentRequest, wired: Wired, caller: Placement,
+): Promise<Listener | undefined> {
+  const callee = request.service.backends?.find(({ isViaEndpoint }) => isViaEndpoint);
+  if (callee === undefined || callee === programOf(request.service, caller.name)) return undefined;
+  const destination = toDependency(request, wired, caller, callee);
+  return openGateway({ ...deps, ...destination, setSilent: undefined, readClientEnds });
+}
+
+function toDependency(
+  { service, placements, evidence }: DeploymentRequest, { fleet, wiringOf }: Wired, caller: Placement,
+  callee: ServiceSpec,
+): Destination {
+  const instance = placements.find(({ name }) => programOf(service, name) === callee) as Placement;
+  return {
+    link: fleet.linkOf(caller, { kind: "instance", instance }),
+    connect: () => wiringOf(instance.name).hosted.connect(),
+    setState: (state, isActive) => evidence.setLinkState(caller.name, instance.name, state, isActive),
+    setClient: (client) => evidence.setLinkClient(caller.name, instance.name, client),
   };
 }
 

@@ -22,7 +22,8 @@ import { programOf } from "../programs.ts";
 import type { ServiceSpec } from "../spec.ts";
 import { Fleet } from "./fleet.ts";
 import type { Placement } from "./placement.ts";
-import { openGateways, type Gateways, type Wired } from "./real-gateways.ts";
+import { openEndpointGateway, openGateways, type Gateways, type Wired } from "./real-gateways.ts";
+import { explainCheck } from "./real-protocol-probe.ts";
 
 export interface NetworkDeps {
   readonly clock: Clock;
@@ -81,6 +82,7 @@ export async function openInstances(
   const wiringByName = new Map<string, Wiring>();
   const wiringOf = (name: string): Wiring => wiringByName.get(name) as Wiring;
   const opened: Closable[] = [];
+  const provenPrograms = new Set<ServiceSpec>();
   let otherStatus: number | undefined;
   const fleet = new Fleet({
     clock: deps.clock, evidence, report, startHint: host.startHint, isRunning: host.isRunning,
@@ -88,8 +90,12 @@ export async function openInstances(
     async check(name, timeoutMs) {
       const { target, hosted } = wiringOf(name);
       const program = programOf(service, name);
-      const { problem, status = 200 } = program.protocol === "tcp" ? await checkConnection(hosted.connect(), timeoutMs)
+      const result = program.protocol === "tcp" ? await checkConnection(hosted.connect(), timeoutMs)
         : await checkHealth(target, program, timeoutMs);
+      const { status = 200 } = result;
+      const problem =
+        provenPrograms.has(program) ? result.problem : await explainCheck(result, hosted.connect, program.ready);
+      if (problem === undefined) provenPrograms.add(program);
       if (problem === undefined && status !== 200 && program.ready !== undefined) otherStatus = status;
       return problem?.replace(/the connection$/, `the connection to ${hosted.addressText()}`);
     },
@@ -103,7 +109,7 @@ export async function openInstances(
   };
   try {
     for (const instance of placements) {
-      wiringByName.set(instance.name, await wire(deps, request, { host, fleet, gateways, instance, opened }));
+      wiringByName.set(instance.name, await wire(deps, request, { host, fleet, wiringOf, gateways, instance, opened }));
     }
   } catch (error) {
     await close();
@@ -123,18 +129,21 @@ export async function openInstances(
 
 /** Adds all that must be closed to `opened`. */
 async function wire(
-  { clock, random, target: cluster }: NetworkDeps, { evidence, currentInterception }: DeploymentRequest,
-  { host, fleet, gateways, instance, opened }: {
-    host: InstanceHost; fleet: Fleet; gateways: Gateways; instance: Placement; opened: Closable[];
+  { clock, random, target: cluster }: NetworkDeps, request: DeploymentRequest,
+  { host, fleet, wiringOf, gateways, instance, opened }: Wired & {
+    host: InstanceHost; gateways: Gateways; instance: Placement; opened: Closable[];
   },
 ): Promise<Wiring> {
+  const { evidence, currentInterception } = request;
   const keep = <Each extends Closable>(each: Each): Each => (opened.push(each), each);
   const linkPortByRegion = new Map<string, number>();
   for (const region of cluster.regions?.map(({ name }) => name) ?? [instance.region]) {
     const back = { clock, random, link: fleet.linkOf(instance, { kind: "database", region }) };
     linkPortByRegion.set(region, keep(await openLink(back, () => connectTo(new URL(cluster.endpoint)))).port);
   }
-  const relay = keep(await openRelay(evidence, instance, linkPortByRegion, { ...host, currentInterception }));
+  const others = await openEndpointGateway({ clock, random }, request, { fleet, wiringOf }, instance);
+  const relay = keep(await openRelay(evidence, instance, linkPortByRegion,
+    { ...host, currentInterception, otherServicesPort: others && keep(others).port }));
   const hosted = keep(await host.open(instance, relay.port, await gateways.openFor(instance)));
   const front =
     keep(await openLink({ clock, random, link: fleet.linkOf(instance, { kind: "users" }) }, hosted.connect));

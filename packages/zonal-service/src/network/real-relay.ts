@@ -6,6 +6,7 @@ import { connect, createServer as createTcpServer, type Socket } from "node:net"
 import { instanceHeader } from "@azimuth/faults/instance-header.ts";
 import { Agent, createServer } from "@azimuth/foundation/real-http.ts";
 import { joinSockets, listen, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
+import { missingServiceOf, type RequestHead } from "@azimuth/aws-protocol/requested-service.ts";
 import type { DeploymentRequest } from "../deployment.ts";
 import type { ServiceEvidence } from "../evidence.ts";
 import type { Placement } from "../instances/placement.ts";
@@ -18,6 +19,8 @@ import { forward } from "./real-proxy.ts";
 interface RelayOptions extends Pick<DeploymentRequest, "currentInterception"> {
   readonly listenHost: string;
   readonly stacks?: CallStacks;
+  /** The port of the gateway for the AWS services that the cluster lacks. Without one, the cluster gets those calls. */
+  readonly otherServicesPort?: number | undefined;
 }
 
 const signedRegion = /\/\d{8}\/([\w-]+)\/[\w-]+\/aws4_request/;
@@ -33,13 +36,15 @@ const queue = new ConnectionQueue();
 /** `linkPortByRegion` has the port of the instance's link to each region. */
 export function openRelay(
   evidence: ServiceEvidence, instance: Placement, linkPortByRegion: ReadonlyMap<string, number>,
-  { listenHost, stacks, currentInterception }: RelayOptions,
+  { listenHost, stacks, currentInterception, otherServicesPort }: RelayOptions,
 ): Promise<Listener> {
   const ownPort = linkPortByRegion.get(instance.region) as number;
   const agentBySocket = new WeakMap<Socket, HttpAgent>();
   const relay = (request: IncomingMessage, response: ServerResponse): void => {
     const { headers, socket } = request;
-    const port = linkPortByRegion.get(signedRegion.exec(headers.authorization ?? "")?.[1] ?? "") ?? ownPort;
+    const isOther = otherServicesPort !== undefined && missingServiceOf(request as RequestHead) !== undefined;
+    const port = isOther ? otherServicesPort
+      : linkPortByRegion.get(signedRegion.exec(headers.authorization ?? "")?.[1] ?? "") ?? ownPort;
     const began = evidence.now();
     headers[instanceHeader] = instance.name;
     const [service = "", operation = ""] = String(headers["x-amz-target"]).split(".");

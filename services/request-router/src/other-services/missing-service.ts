@@ -1,9 +1,9 @@
-// Recognises a request for an AWS service that Azimuth lacks, and builds an error in that service's protocol, because
-// an SDK shows the message only if it can decode the response.
+// Builds the error for a request to an AWS service that Azimuth lacks. It uses that service's protocol, because an SDK
+// shows the message only if it can decode the response.
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { encodeCbor } from "@azimuth/aws-protocol/wire-values.ts";
 import type { ReceivedRequest } from "@azimuth/http/exchange.ts";
-import { allAwsApis } from "@azimuth/model/aws-apis.ts";
+import { missingServiceOf } from "@azimuth/aws-protocol/requested-service.ts";
 
 export type Head = ReceivedRequest["head"];
 
@@ -16,33 +16,8 @@ export interface ServiceError {
 /** The size limit of a forwarded request, and of its response. Each is held in memory. */
 export const forwardedBytesMax = 256 << 20;
 
-/** Matches the service in a credential scope, whose slashes are escaped in the query of a presigned request. */
-const scopePattern = /(?:\/|%2F)([\w-]{1,64})(?:\/|%2F)aws4_request/i;
 /** The REST services that use XML with the errors of the query protocol. */
 const xmlServices = ["route53", "cloudfront"];
-
-/** Returns the name of the service that a request is for, unless Azimuth has it or the request does not name one. */
-export function missingServiceOf(head: Head): string | undefined {
-  const { url, headers } = head;
-  const target = headers["x-amz-target"]?.split(".").at(-2);
-  if (target !== undefined && allAwsApis.some((api) => api.target === target)) return undefined;
-  const signed = signingNameOf(head);
-  if (signed !== undefined) return allAwsApis.some((api) => api.signingName === signed) ? undefined : signed;
-  // boto3 presigns S3's URLs with Signature Version 2 by default.
-  if (/[?&]AWSAccessKeyId=/.test(url) && /[?&]Expires=/.test(url)) return "s3";
-  // Some operations, such as Cognito's sign-in, are not signed.
-  return headers["content-type"] === "application/x-amz-json-1.1" ? target?.match(/^\w{1,64}$/)?.[0] : undefined;
-}
-
-/** Returns whether a request names no service at all, like that for a public object in S3. */
-export function isAnonymous(head: Head): boolean {
-  const { "x-amz-target": target, "smithy-protocol": protocol } = head.headers;
-  return (target ?? protocol ?? signingNameOf(head)) === undefined;
-}
-
-function signingNameOf({ url, headers }: Head): string | undefined {
-  return scopePattern.exec(headers["authorization"] ?? url)?.[1];
-}
 
 export function notServed(service: string): ServiceError {
   // Short signing names are acronyms.

@@ -108,7 +108,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
       "deploy/", "docker-compose.yml", ".dockerignore", "packages/cli/src/compose/", "docs/guides/compose.md",
       "examples/shop/compose.yaml",
     ],
-    tests: [...folders("test", "compose", "kubernetes"), "packages/cli/test/compose."],
+    tests: [...folders("test", "compose", "kubernetes"), "packages/cli/test/compose"],
     affects: ["drills"],
   },
   package: {

@@ -1,37 +1,10 @@
 // Tests the override files of `azimuth compose`, and how a drill finds their service. test/compose runs one in Docker.
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
 import { test } from "node:test";
-import { parse } from "yaml";
-import { runCommandLine } from "../src/command-line.ts";
 import { readComposeService } from "../src/compose/compose-service.ts";
 import { findDrill } from "../src/drills/drill-files.ts";
-import { findInvocation } from "../src/invocation.ts";
-
-/** `given` is docker-compose.yml, or all files by their paths. */
-async function compose(given: string | Buffer | Readonly<Record<string, string>>, ...words: readonly string[]) {
-  const folder = mkdtempSync(join(tmpdir(), "azimuth-compose-"));
-  const files = Object.entries(typeof given === "string" || Buffer.isBuffer(given) ? { "docker-compose.yml": given } : given);
-  const read = (name: string): string => (existsSync(join(folder, name)) ? readFileSync(join(folder, name), "utf8") : "");
-  try {
-    for (const [name, content] of files) {
-      mkdirSync(dirname(join(folder, name)), { recursive: true });
-      writeFileSync(join(folder, name), content);
-    }
-    let output = "";
-    const print = (text: string): void => void (output += text);
-    const invocation = findInvocation({ root: folder, isCheckout: false, workingDirectory: folder, environment: {} });
-    const context = { invocation, environment: {}, print, warn: print, ask: undefined, colour: false, columns: undefined, now: () => 0 };
-    const code = await runCommandLine(context, ["compose", ...words]);
-    for (const [name, content] of files) assert.deepEqual(readFileSync(join(folder, name)), Buffer.from(content));
-    const text = read("compose.azimuth.yaml");
-    return { code, output, text, places: read("compose.azimuth.zones.yaml"), services: parse(text, { logLevel: "error" })?.services };
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-}
+import { compose } from "./compose-folder.ts";
 
 const project = `services:
   web:
@@ -114,6 +87,8 @@ test("a request that cannot work gets one sentence, and writes nothing", async (
     [{ "compose.yaml": project, "compose.azimuth.zones.yaml": "services: { gone: {} }" }, ["web"], /places gone, but/],
     [{ "compose.yaml": project, "compose.azimuth.zones.yaml": "services: { queue: { protocol: tcp, port: 1, failover: soon } }" },
       ["web"], /^compose.azimuth.zones.yaml: failover must be a duration/],
+    [{ "compose.yaml": project, ".env": "A=1\nB='open" }, ["web"], /\.env:2 must have the form NAME=VALUE/],
+    ["services:\n  web: { extends: gone }", ["web"], /web extends gone, which is not in docker-compose.yml/],
     ["services: [", ["web"], /^docker-compose.yml cannot be read: [^\n]*$/],
   ] as const) {
     const { code, output, text } = await compose(file, ...words);
@@ -149,7 +124,8 @@ test("includes, override files and .env are resolved as by Compose", async () =>
   assert.deepEqual([services["cache-1"].extends, services["cache-1"].image], [undefined, "redis:7"]);
   assert.match(text, /volumes: !override/);
   const second =
-    await compose({ "a.yml": api, "more/b.yml": "services:\n  worker: { build: ./w }" }, "api", "-f", "a.yml", "-f", "more/b.yml");
+    await compose({ "a.yml": api, "more/b.yml": "services:\n  worker: { build: ./w, restart: always }" },
+      "api", "-f", "a.yml", "-f", "more/b.yml");
   assert.deepEqual([second.services["worker-2"].extends, second.services["worker-2"].image], [undefined, "${COMPOSE_PROJECT_NAME}-worker"]);
 });
 
@@ -193,9 +169,9 @@ test("only the load balancer has the service's names, ports and routing labels, 
 const system = `services:
   api: { build: ., expose: [80], environment: { CART: "http://cart:8080" }, depends_on: { db: { condition: service_healthy } } }
   cart: { build: ./cart }
-  stock-grpc: { build: ./stock, expose: [6001] }
-  mail-worker: { build: . }
-  migrate: { build: . }
+  stock-grpc: { build: ./stock, expose: [6001], healthcheck: { test: grpc_health_probe -addr=:6001 } }
+  mail-worker: { build: ., depends_on: [kafka] }
+  migrate: { build: ., command: alembic upgrade head }
   db: { image: "postgres:17" }
   kafka: { image: apache/kafka, ports: ["9092:9092"] }
   adminer: { image: adminer, ports: ["8081:8080"] }
@@ -206,7 +182,7 @@ test("a service that is called gets a place, whatever its name suggests", async 
     const { services } = await compose(`services:
   api: { build: ., expose: [80], environment: { OTHER: "http://${name}:8080" }, depends_on: [db-init] }
   ${name}: { build: ./other }
-  db-init: { build: ., expose: [80] }
+  db-init: { build: . }
 `, "api");
     const { backends } = readComposeService(services.azimuth.environment)!.service;
     assert.deepEqual(backends?.map((each) => `${each.name} ${each.port}`), [`${name} 8080`]);

@@ -3,6 +3,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { parseMessage } from "@azimuth/drills/file/request-fields.ts";
+import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
 import { shellWord } from "@azimuth/harness/programs/program.ts";
 import { readTableFiles } from "@azimuth/harness/tables/real-table-files.ts";
 import { TemplateError } from "@azimuth/harness/templates/template-error.ts";
@@ -11,7 +12,7 @@ import { CommandError } from "../command-error.ts";
 import type { ServiceOptions } from "../commands/service-flags.ts";
 import type { CommandContext } from "../context.ts";
 import { checkServiceOptions, isReading } from "../drills/service-options.ts";
-import { choicesOf, warningsOf } from "./compose-messages.ts";
+import { choicesOf, sizeText, warningsOf } from "./compose-messages.ts";
 import { placeServices, type PlacementRequest } from "./place-services.ts";
 import { placementText, readEditedPlacement } from "./placement-file.ts";
 import { readOwnServices, type OwnService } from "./plan/cluster-services.ts";
@@ -19,9 +20,10 @@ import { overrideText } from "./plan/override-text.ts";
 import { planOverride } from "./plan/plan-override.ts";
 import type { OverrideRequest, PlannedService } from "./plan/planned-service.ts";
 import { asEmulator, findEmulator, type Emulator } from "./project/find-emulator.ts";
+import { readOptional } from "./project/optional-file.ts";
 import { readProject, slashed, type Project, type UserService } from "./project/read-project.ts";
 import { listOf, portsOf } from "./project/service-fields.ts";
-import { asLiteral, readOptional } from "./project/variables.ts";
+import { asLiteral } from "./project/variables.ts";
 
 export interface ComposeCommand
   extends ServiceOptions, Pick<OverrideRequest, "env" | "isSingleProcess">, Pick<PlacementRequest, "port" | "zones"> {
@@ -51,9 +53,10 @@ export async function writeOverride(context: CommandContext, command: ComposeCom
   checkServiceOptions(command);
   const { front, emulator, active, profiles } = findRoles(project, command);
   const file = slashed(join(dirname(written), basename(written).replace(/(\.ya?ml)?$/, ".zones.yaml")));
-  const edited = readEditedPlacement(readOptional(resolve(folder, file)), file);
+  const text = readOptional(resolve(folder, file), fileBytesMax.zones);
+  const edited = readEditedPlacement(text, file);
   const others = active.filter((each) => each !== front && each !== emulator?.service);
-  const placement = placeServices(project, { ...command, front, active, others, edited, file });
+  const placement = placeServices(project, { ...command, front, active, others, emulator, edited, file, text });
   const compose = ["docker compose", ...[...project.files, written].map((each) => `-f ${shellWord(each)}`),
     ...envFiles.map((each) => `--env-file ${shellWord(each)}`),
     ...profiles.map((profile) => `--profile ${shellWord(profile)}`)].join(" ");
@@ -73,7 +76,7 @@ export async function writeOverride(context: CommandContext, command: ComposeCom
   const choices = choicesOf(request, placement).map((line) => `  ${line}\n`).join("");
   const source = edited === undefined ? `To change these places, edit ${file} and repeat this command with --force.`
     : `These places follow your changes in ${file}; delete it for a new proposal.`;
-  print(`Wrote ${written}.\n${choices}${source}\n\nNext:\n${next}`);
+  print(`Wrote ${written}.\n${choices}${source}\n${sizeText(request, planned)}\n\nNext:\n${next}`);
   for (const warning of warningsOf(request, { hasTraffic: command.requests !== undefined })) warn(warning);
 }
 

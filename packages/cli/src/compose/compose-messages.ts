@@ -2,9 +2,11 @@
 // that faults will not reach.
 import { listText } from "@azimuth/drills/compare/comparison.ts";
 import type { Placement, Program } from "./place-services.ts";
-import { copiesTables, type OverrideRequest } from "./plan/planned-service.ts";
+import { memberCount } from "./plan/plan-cluster.ts";
+import { copiesTables, type OverrideRequest, type PlannedService } from "./plan/planned-service.ts";
+import { isFastCgi } from "./project/known-programs.ts";
 import { healthCheckOf, isGrpc, isPort, stopOf } from "./project/service-facts.ts";
-import { containerPortsOf, sharedFieldsOf } from "./project/service-fields.ts";
+import { containerPortsOf, replicasOf, sharedFieldsOf } from "./project/service-fields.ts";
 import { fillVariables } from "./project/variables.ts";
 
 type Warning = readonly [applies: boolean, text: string];
@@ -16,27 +18,53 @@ export function choicesOf(request: OverrideRequest, { proposalByName }: Placemen
   const inactive =
     [...project.services.values()].filter((each) => !active.includes(each) && each !== emulator?.service);
   return [
-    ...programs.flatMap(programLines),
+    ...programs.flatMap((program) => programLines(program, proposalByName.get(program.service.name)?.reason)),
     emulator === undefined ? "The instances get their endpoint in AWS_ENDPOINT_URL_DYNAMODB (--env, --replace)."
       : `The cluster replaces ${emulator.name}, on port ${emulator.port} (--replace).`,
     ...(copiesTables(request) ? [`It gets a copy of the tables that the scripts of ${emulator?.name} create.`] : []),
-    ...[...proposalByName].flatMap(([name, { reason }]) => (reason ? `${name} is in no zone, because ${reason}.` : [])),
+    ...[...proposalByName].filter(([, { place }]) => place.zones?.length === 0).map(([name, { reason }]) =>
+      `${name} ${name === emulator?.name ? "gets no faults of its own" : "is in no zone"}, because ${reason}.`),
     ...inactive.map(({ name }) => `${name} is not started, because its profile is not active (--profile).`),
     `The console will be at http://127.0.0.1:${consolePort}.`,
   ];
 }
 
-function programLines({ service: { name }, kind, instances, port, place: { ready = "/", failover } }: Program) {
+/** Says how many containers `up` starts, and what would save some. */
+export function sizeText(
+  { active, programs, isSingleProcess }: OverrideRequest, planned: readonly PlannedService[],
+): string {
+  const count = (services: OverrideRequest["active"]): number =>
+    services.reduce((sum, { fields }) => sum + replicasOf(fields), 0);
+  const own = planned.filter(({ fields, existing }) =>
+    !fields["profiles"] && (existing !== "merge" || "tmpfs" in fields));
+  const total = own.length + count(active.filter(({ name }) => !own.some((each) => each.name === name)));
+  const spread = programs.slice(1).filter(({ instances }) => instances.length > 1);
+  const spare = spread.reduce((sum, { instances }) => sum + instances.length - 1, 0);
+  const names = listText(spread.map(({ service }) => service.name));
+  return [
+    `The project will have ${total} containers instead of ${count(active)}.`,
+    ...(isSingleProcess ? [] : [`--single-process saves ${memberCount}.`]),
+    ...(spare === 0 ? [] : [`\`zones: [az-1]\` for ${names} saves ${spare}, but leaves no instance in another zone.`]),
+  ].join(" ");
+}
+
+function programLines({ service: { name }, kind, instances, port, place }: Program, reason: string | undefined) {
+  const { ready = "/", failover, regional } = place;
+  const because = reason === undefined ? "" : `, because ${reason}`;
   const zones = listText(instances.map(({ zone }) => zone));
   const balanced = `${name} becomes a load balancer for ${listText(instances.map(({ container }) => container))}`;
   switch (kind) {
     case "front": return [`${balanced}, which listen on port ${port} (--port).`,
       `Its health check is GET ${ready} (--ready).`];
     case "http": return [`${balanced}, on port ${port}, with the health check GET ${ready}.`];
-    case "worker": return [`${name} is a worker in ${zones}.`];
-    case "direct": return [`${name} fails with ${zones}. It has no gateway, so no delay or loss reaches it.`];
-    case "tcp": return [`${name} is a TCP dependency on port ${port} in ${zones}, and ` +
-      `${failover === undefined ? "fails with that zone" : `fails over in ${failover}`}.`];
+    case "worker": return [`${name} is a worker in ${zones}${because}.`];
+    case "direct": return [`${name} fails with ${zones}. It has no gateway${because}, so no delay or loss reaches it.`];
+    case "emulator": case "tcp": {
+      const role = kind === "tcp" ? `a TCP dependency on port ${port}` : "a dependency for its other AWS services";
+      return [regional ? `${name} is ${role}. It can be slow, silent or reset, and survives the loss of any zone.`
+        : `${name} is ${role} in ${zones}, and ` +
+          `${failover === undefined ? "fails with that zone" : `fails over in ${failover}`}.`];
+    }
   }
 }
 
@@ -45,7 +73,10 @@ export function warningsOf(request: OverrideRequest, { hasTraffic }: { hasTraffi
   const name = programs[0]?.service.name;
   const suspect = active.find((each) => /dynamo|localstack/i.test(each.name) && each.name !== name);
   const dropped = containerPortsOf(emulator?.service.fields ?? {}).filter((port) => port !== emulator?.port);
+  const missing = [...new Set(active.flatMap(({ missingFiles }) => missingFiles))];
   const warnings: readonly Warning[] = [
+    [missing.length > 0, `The places may be wrong without the variables of ${listText(missing)}. ` +
+      "Provide each `env_file`, and repeat this command with --force."],
     [!hasTraffic, `${name} has no traffic, so each drill needs its own, such as --request 'GET /path'.`],
     [emulator === undefined && tableFlags.length === 0, `The cluster starts without tables, unless ${name} creates ` +
       "them; see --tables. If its code names an endpoint or a profile, it may still reach AWS."],
@@ -76,13 +107,15 @@ function programWarnings(request: OverrideRequest, program: Program): readonly W
   return [
     [isHttp && otherPorts.length > 0, `${name} passes ${portsText(otherPorts)} to ${first?.container} alone.`],
     [isHttp && isGrpc(service, port), `${name} seems to serve gRPC, but its load balancer serves only HTTP/1.1.`],
+    [isHttp && isFastCgi(service), `${name} seems to serve FastCGI, but its load balancer serves only HTTP/1.1.`],
     [dropped.length > 0, `${name} no longer has ${portsText(dropped)}.`],
     [program.port !== "" && port === "",
       `The port of ${name}, ${program.port}, has no value here; Compose must have one.`],
     [isHttp && place.ready === undefined && check !== undefined,
       `The health check of ${name} uses port ${check?.port}, so its load balancer checks GET / instead.`],
     [unknownSignal !== undefined, `A drill stops ${name} with SIGTERM, because it cannot send ${unknownSignal}.`],
-    [bypass !== undefined && emulator !== undefined, `${bypass} of ${name} does not name ${emulator?.name}, so ` +
+    [bypass !== undefined && emulator !== undefined && (isHttp || kind === "worker" || "build" in fields),
+      `${bypass} of ${name} does not name ${emulator?.name}, so ` +
       `its calls would bypass the zones; give --env '${bypass}={endpoint}'.`],
     [isUnconfined,
       `Where Docker uses AppArmor, no fault can signal ${name}, because it is privileged or has its own profile.`],

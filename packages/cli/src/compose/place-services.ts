@@ -8,11 +8,15 @@ import { programsMax } from "@azimuth/zonal-service/programs.ts";
 import { stringify } from "yaml";
 import { CommandError } from "../command-error.ts";
 import { programName } from "./compose-service.ts";
+import { locationOf, placementText } from "./placement-file.ts";
+import type { Emulator } from "./project/find-emulator.ts";
 import type { Project, UserService } from "./project/read-project.ts";
-import { imageOf, isPort, listeningPortsOf, stopOf } from "./project/service-facts.ts";
+import { isPort, listeningPortsOf, stopOf } from "./project/service-facts.ts";
 import { containerPortsOf } from "./project/service-fields.ts";
 import { asLiteral, fillVariables } from "./project/variables.ts";
-import { asDependency, asHttpService, proposePlace, type Place, type Proposal } from "./propose-placement.ts";
+import {
+  asDependency, asHttpService, proposeOtherServices, proposePlace, unplaced, type Place, type Proposal,
+} from "./propose-placement.ts";
 
 export interface PlacementRequest {
   readonly front: UserService;
@@ -20,8 +24,10 @@ export interface PlacementRequest {
   readonly active: readonly UserService[];
   readonly others: readonly UserService[];
   readonly edited: ReadonlyMap<string, Place> | undefined;
-  /** The name of the placement file. */
+  readonly emulator: Emulator | undefined;
+  /** The name of the placement file, and its present text. */
   readonly file: string;
+  readonly text: string;
   readonly port: number | undefined;
   readonly ready?: string | undefined;
   readonly zones: readonly { readonly name: string; readonly zone: string }[];
@@ -30,14 +36,18 @@ export interface PlacementRequest {
 export interface Program {
   readonly service: UserService;
   readonly place: Place;
-  /** The front gets the traffic. A direct dependency has no gateway. */
-  readonly kind: "front" | "http" | "tcp" | "direct" | "worker";
+  /** The front gets the traffic. A direct dependency has no gateway. The emulator shares the cluster's address. */
+  readonly kind: "front" | "http" | "tcp" | "direct" | "worker" | "emulator";
+  /** The file and line in which the user can correct its place. */
+  readonly placedAt: string;
   /** Its containers. `mark` is the name under which the agent knows one. */
   readonly instances: readonly { readonly container: string; readonly zone: string; readonly mark: string }[];
   /** Its port, as the file has it, and the other ports that its name must serve. */
   readonly port: string;
   readonly otherPorts: readonly string[];
 }
+
+type Placed = Pick<Program, "service" | "place" | "kind" | "placedAt">;
 
 export interface Placement {
   readonly proposalByName: ReadonlyMap<string, Proposal>;
@@ -49,23 +59,27 @@ export interface Placement {
 
 /** Throws a CommandError. */
 export function placeServices(project: Project, request: PlacementRequest): Placement {
-  const { front, others, edited, zones, file } = request;
+  const { front, emulator, edited, zones, file } = request;
+  const others = [...request.others, ...(emulator?.servesOthers ? [emulator.service] : [])];
   const unknown = [...edited?.keys() ?? []].find((name) => !project.services.has(name));
   if (unknown !== undefined) throw new CommandError(`${file} places ${unknown}, but the project has no such service.`);
   const proposalByName = new Map<string, Proposal>([[front.name, { place: placeFront(project, request) }]]);
   for (const service of others) {
     const [zone, own] = [zones.find(({ name }) => name === service.name)?.zone, edited?.get(service.name)];
     const isFull = [...proposalByName.values()].filter(({ place }) => place.zones?.length !== 0).length >= programsMax;
-    const proposal = proposePlace(project, service, request);
-    proposalByName.set(service.name, zone !== undefined ? { place: asDependency(project, service, zone) }
+    const proposal = service !== emulator?.service ? proposePlace(project, service, request)
+      : edited === undefined ? proposeOtherServices(project, emulator) : unplaced(`${file} does not list it`);
+    proposalByName.set(service.name, zone !== undefined ? asDependency(project, service, zone)
       : own !== undefined ? { place: own, ...(own.zones?.length === 0 && { reason: `${file} says so` }) }
-      : isFull && proposal.reason === undefined
-        ? { place: { zones: [] }, reason: `a drill has at most ${programsMax} programs` } : proposal);
+      : isFull && proposal.place.zones?.length !== 0
+        ? unplaced(`a drill has at most ${programsMax} programs`) : proposal);
   }
-  const placed = [front, ...others].flatMap((service) => {
+  const text = edited === undefined ? placementText(proposalByName) : request.text;
+  const placed = [front, ...others].flatMap((service): readonly Placed[] => {
     const { place } = proposalByName.get(service.name) as Proposal;
-    return place.zones?.length === 0 ? []
-      : { service, place, kind: service === front ? "front" as const : kindOf(place) };
+    const kind = service === front ? "front" : service === emulator?.service ? "emulator" : kindOf(place);
+    const placedAt = locationOf(service.name, { file, text });
+    return place.zones?.length === 0 ? [] : [{ service, place, kind, placedAt }];
   });
   const isShort = placed.every(({ kind, place }) => kind === "direct" || (kind === "front" && !place.zones));
   const programs = placed.map((each) => programOf(project, each, isShort));
@@ -92,7 +106,7 @@ function kindOf({ protocol, port }: Place): Program["kind"] {
   return protocol === "none" ? "worker" : protocol !== "tcp" ? "http" : port === undefined ? "direct" : "tcp";
 }
 
-function programOf(project: Project, placed: Pick<Program, "service" | "place" | "kind">, isShort: boolean): Program {
+function programOf(project: Project, placed: Placed, isShort: boolean): Program {
   const { service, place, kind } = placed;
   const zones = place.zones ?? (place.protocol === "tcp" ? defaultZones.slice(0, 1) : defaultZones);
   const instances =
@@ -101,7 +115,7 @@ function programOf(project: Project, placed: Pick<Program, "service" | "place" |
       zone, mark: kind === "direct" ? dependencyName(service.name) : name,
       // Without a load balancer or a gateway, the service itself is the first instance.
       container: position === 0 && (kind === "direct" || kind === "worker") ? service.name
-        : `${service.name}-${position + 1}`,
+        : `${service.name}-${kind === "emulator" ? "others" : position + 1}`,
     }));
   const port = String(place.port ?? "");
   const filled = fillVariables(port, project.variables);
@@ -110,11 +124,11 @@ function programOf(project: Project, placed: Pick<Program, "service" | "place" |
 }
 
 function definitionOf(programs: readonly Program[], isShort: boolean): string {
-  const entries = programs.filter(({ kind }) => kind !== "direct").map(({ service, place, port }) => {
-    // The image of PostgreSQL has this signal, and would wait for its clients after SIGTERM.
-    const usual = /postgres|postgis/.test(imageOf(service)) && { stopSignal: "SIGINT" };
-    const fields =
-      { compose: service.name, startup: "2min", ...usual, ...stopOf(service).fields, ...place, port: undefined };
+  const entries = programs.filter(({ kind }) => kind !== "direct").map(({ service, kind, place, port, placedAt }) => {
+    const fields = {
+      compose: service.name, startup: "2min", ...stopOf(service).fields, ...place, port: undefined, placedAt,
+      ...(kind === "emulator" && { viaEndpoint: true }),
+    };
     const text = `${asLiteral(stringify(fields, { lineWidth: 0 }))}${port === "" ? "" : `port: ${port}\n`}`;
     return `${isShort ? "service" : JSON.stringify(programName(service.name))}:\n${indented(text)}`;
   });
@@ -128,6 +142,9 @@ function indented(text: string): string {
 function check({ variables }: Project, { programs, definition }: Omit<Placement, "proposalByName">, source: string) {
   for (const { kind, service: { name }, port, place, instances } of programs) {
     if (kind === "http" && port === "") throw new CommandError(`${source}: the HTTP service ${name} needs "port".`);
+    if ((kind === "emulator" || place.regional) && kindOf(place) !== "tcp") {
+      throw new CommandError(`${source}: ${name} stands for a service of AWS, so it needs "protocol: tcp" and "port".`);
+    }
     if (kind !== "direct" || (instances.length === 1 && place.failover === undefined)) continue;
     throw new CommandError(`${source}: ${name} has no "port", so it lives in one zone and cannot fail over.`);
   }

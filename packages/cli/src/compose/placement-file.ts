@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { isJson } from "@azimuth/harness/data/item.ts";
 import { defaultZones } from "@azimuth/model/topology.ts";
-import { Document, parse, type Node, type YAMLMap } from "yaml";
+import { Document, isMap, isScalar, parse, parseDocument, type Node, type YAMLMap } from "yaml";
 import { CommandError } from "../command-error.ts";
 import { listOf } from "./project/service-fields.ts";
 import type { Place, Proposal } from "./propose-placement.ts";
@@ -44,6 +44,13 @@ export function readEditedPlacement(text: string, shown: string): ReadonlyMap<st
     }
     return [name, { ...place, ...("zones" in place && { zones }) } as Place];
   }));
+}
+
+/** Returns FILE:LINE of a service's entry, or only the file if it has none. */
+export function locationOf(name: string, { file, text }: Record<"file" | "text", string>): string {
+  const services = parseDocument(text).get("services");
+  const key = isMap(services) ? services.items.find((pair) => String(pair.key) === name)?.key : undefined;
+  return isScalar(key) ? `${file}:${text.slice(0, key.range?.[0]).split("\n").length}` : file;
 }
 
 function firstLineOf(body: string): string {

@@ -1,11 +1,16 @@
 // Proposes a place for each service of a project. A wrong place breaks the project, as when a job that exits is
-// restarted as a worker, so a service of an uncertain kind stays in no zone, with the reason.
-import { asEmulator } from "./project/find-emulator.ts";
+// restarted as a worker, so a service of an uncertain kind stays in no zone, with the reason. The evidence is the
+// structure of the project and its public programs (project/known-programs.ts), and never the name of a service.
+import { asEmulator, type Emulator } from "./project/find-emulator.ts";
+import { commandRoleOf, isFastCgi, knownImageOf } from "./project/known-programs.ts";
 import type { Project, UserService } from "./project/read-project.ts";
 import {
-  calls, hasAddressOf, healthCheckOf, imageOf, isGrpc, listeningPortsOf, namesItself, writtenPort,
+  calledPortsOf, calls, configuredPortOf, findOwnNameSetting, hasAddressOf, healthCheckOf, isGrpc, isShownToListen,
+  listeningPortsOf, writtenPort,
 } from "./project/service-facts.ts";
-import { commandOf, conditionsOf, sharedFieldsOf } from "./project/service-fields.ts";
+import {
+  commandOf, conditionsOf, containerPortsOf, mappingOf, replicasOf, sharedFieldsOf,
+} from "./project/service-fields.ts";
 
 /** An entry of `services` in a drill file. With no zones it is left alone. A TCP one has a gateway if it has a port. */
 export interface Place {
@@ -14,67 +19,108 @@ export interface Place {
   readonly ready?: string | undefined;
   readonly zones?: readonly string[] | undefined;
   readonly failover?: string | undefined;
+  readonly regional?: boolean | undefined;
 }
 
 export interface Proposal {
   readonly place: Place;
-  /** Why it is in no zone, as a clause. */
+  /** Why it is in no zone, has no gateway, or is a worker, as a clause. */
   readonly reason?: string;
+}
+
+interface Roles {
+  readonly front: UserService;
+  /** The services that `up` starts. */
+  readonly active: readonly UserService[];
 }
 
 /** The zone that the built-in drills take away. */
 const singleZone = "az-2";
-/** AWS offers these stores with a standby in another zone. */
-const managedStores = [
-  [/redis|valkey|keydb|dragonfly/, "6379"], [/postgres|postgis|pgvector|timescale/, "5432"], [/mysql|mariadb/, "3306"],
-  [/mongo/, "27017"], [/rabbitmq/, "5672"], [/mssql/, "1433"], [/elasticsearch|opensearch/, "9200"],
-] as const;
-const otherStores = [[/memcached/, "11211"], [/(^|\/)nats\b/, "4222"], [/cassandra|scylla/, "9042"]] as const;
-/** These tell their clients their own name, so they can have no gateway. */
-const selfNamingStores = /kafka|zookeeper|redpanda/;
-const tools = new RegExp("admin|commander|insight|dashboard|kibana|grafana|prometheus|exporter|jaeger|zipkin|otel|" +
-  "opentelemetry|xray|datadog|loki|swagger|mailhog|mailpit|mailcatcher|mongo-express|kafdrop|portainer|devcontainer|" +
-  "(\\b|_)(ui|gui|docs|viewer|manager)(\\b|_)");
-const awsStandIns = /minio|elasticmq|s3mock|s3rver|goaws|cognito|kinesalite|stepfunctions/;
-const jobs = /(\b|_)(init|migrat|seed|create|provision|(setup|bootstrap|tests?|e2e|lint|aws-?cli|terraform|k6)(\b|_))/i;
-const workers = /worker|consumer|processor|listener|subscriber|celery|sidekiq|queue|poller/i;
-const schedulers = /schedul|cron|\bbeat\b/i;
+const fastCgiPort = "9000";
 
-/** `active` are the services that `up` starts. */
-export function proposePlace(
-  project: Project, service: UserService, { front, active }: { front: UserService; active: readonly UserService[] },
-): Proposal {
-  const { name, fields } = service;
-  const reason = findRestriction(project, service) ?? findOtherRole(service, front, active);
-  if (reason !== undefined) return { place: { zones: [] }, reason };
-  const [port] = listeningPortsOf(project, service);
-  const image = imageOf(service);
-  if (managedStores.some(([pattern]) => pattern.test(image))) {
-    return { place: withStandby(asDependency(project, service, singleZone)) };
+export function proposePlace(project: Project, service: UserService, roles: Roles): Proposal {
+  const reason = findRestriction(project, service) ?? findOtherRole(service, roles);
+  if (reason !== undefined) return unplaced(reason);
+  switch (knownImageOf(service)?.role) {
+    case "regional": return { place: { protocol: "tcp", port: dependencyPortOf(project, service), regional: true } };
+    case "managed": return withStandby(asDependency(project, service, singleZone));
+    case "store": case "advertising": return asDependency(project, service, singleZone);
+    default: return proposeProgram(project, service, roles);
   }
-  const isUsed = isReached(front, service, active);
-  const isOwn = fields["build"] !== undefined || active.some((each) => asEmulator(each) && calls(service, each));
-  const words = `${name} ${commandOf(fields)}`;
-  if (otherStores.some(([pattern]) => pattern.test(image)) || selfNamingStores.test(image)) {
-    return { place: asDependency(project, service, singleZone) };
-  }
-  if (schedulers.test(words) && !isUsed) return { place: { protocol: "none", zones: [singleZone] } };
-  // A foreign image that is named like a worker may be the queue itself.
-  const isWorker = isOwn ? !isUsed || port === undefined : !isUsed && port === undefined;
-  if (workers.test(words) && isWorker) return { place: { protocol: "none" } };
-  if (!isUsed && calls(service, front) && port !== undefined) {
-    return { place: { zones: [] }, reason: `it calls ${front.name}, and so stands on the side of the users` };
-  }
-  if (port === undefined) {
-    const isKept = isOwn && /^(always|unless-stopped)$/.test(String(fields["restart"])) && !isUsed;
-    return isKept ? { place: { protocol: "none" } }
-      : { place: { zones: [] }, reason: "it names no port, and may be a job that exits" };
-  }
-  if (!isUsed && !isOwn) return { place: { zones: [] }, reason: `nothing shows that ${front.name} uses it` };
+}
+
+/** Proposes a place for the other AWS services of an emulator whose DynamoDB the cluster replaces. */
+export function proposeOtherServices(project: Project, { service, port }: Emulator): Proposal {
+  const reason = hasOnlyDynamoDb(service) ? "its SERVICES has only DynamoDB" : findRestriction(project, service);
+  return reason === undefined ? { place: { protocol: "tcp", port, regional: true } } : unplaced(reason);
+}
+
+export function unplaced(reason: string): Proposal {
+  return { place: { zones: [] }, reason };
+}
+
+function proposeProgram(project: Project, service: UserService, roles: Roles): Proposal {
+  const { front, active } = roles;
+  const role = commandRoleOf(service);
+  if (role === "scheduler") return { place: { protocol: "none", zones: [singleZone] }, reason: "it runs a scheduler" };
+  if (role === "worker") return { place: { protocol: "none" }, reason: "it runs a task queue's consumer" };
   // The load balancer serves only HTTP/1.1.
-  if (isGrpc(service, port)) return { place: withStandby(asDependency(project, service, singleZone)) };
+  if (isFastCgi(service)) return withStandby(asDependency(project, service, singleZone));
+  const isUsed = isReached(front, service, active);
+  const isOwn = hasOwnCode(service, roles);
+  const isClient = active.some((each) => isQueue(each) && calls(service, each));
+  const hasBorrowedPort = commandOf(service.fields) !== "" &&
+    active.some((each) => each !== service && each.dockerfile === service.dockerfile);
+  const listens = role === "server" || isShownToListen(project, service) || (isUsed && !hasBorrowedPort);
+  const [port] = listens ? listeningPortsOf(project, service) : [];
+  if (port === undefined) {
+    const mayWork = isOwn || isClient || service.fields["image"] === front.fields["image"];
+    const reason = mayWork && !isShownToListen(project, service) ? findWorkerSign(service, roles) : undefined;
+    return reason !== undefined ? { place: { protocol: "none" }, reason }
+      : unplaced("it names no port, and may be a job that exits; a worker needs `protocol: none` in place of `zones`");
+  }
+  if (!isUsed && !isClient && calls(service, front)) {
+    return unplaced(`it calls ${front.name}, and so stands on the side of the users`);
+  }
+  if (!isUsed && (!isOwn || knownImageOf(service)?.role === "web server")) {
+    return unplaced(`nothing shows that ${front.name} uses it`);
+  }
+  if (isGrpc(service, port)) return withStandby(asDependency(project, service, singleZone));
   const isHttp = (isOwn || healthCheckOf(service) !== undefined) && !hasOwnData(service, isOwn);
-  return { place: isHttp ? asHttpService(project, service, port) : asDependency(project, service, singleZone) };
+  return isHttp ? { place: asHttpService(project, service, port) } : asDependency(project, service, singleZone);
+}
+
+function hasOwnCode(service: UserService, roles: Roles): boolean {
+  return isBuilt(service, roles) ||
+    roles.active.some((each) => (asEmulator(each) || knownImageOf(each)?.role === "regional") && calls(service, each));
+}
+
+function isBuilt({ fields }: UserService, { active }: Roles): boolean {
+  return active.some(({ fields: other }) => other["build"] !== undefined && other["image"] === fields["image"]);
+}
+
+function isQueue(service: UserService): boolean {
+  return knownImageOf(service)?.isQueue === true && !hasOnlyDynamoDb(service);
+}
+
+function hasOnlyDynamoDb({ environment: { SERVICES: listed } }: UserService): boolean {
+  return listed?.match(/[a-z]\w*/gi)?.every((name) => /^dynamodb(streams)?$/i.test(name)) === true;
+}
+
+/** Returns a clause if a program without a port seems to keep running. */
+function findWorkerSign(service: UserService, roles: Roles): string | undefined {
+  const [{ name, fields }, { front, active }] = [service, roles];
+  const policy = mappingOf(mappingOf(fields["deploy"])["restart_policy"])["condition"] ?? fields["restart"];
+  if (/^(always|unless-stopped|any)$/.test(String(policy))) return "it has no port and is always restarted";
+  if (replicasOf(fields) > 1) return "it has no port and several replicas";
+  const field = ["stop_grace_period", "stop_signal", "develop"].find((each) => each in fields);
+  if (field !== undefined) return `it has "${field}" and no port`;
+  // A job that creates the queues uses them too, but the other services start after it.
+  const isAwaited = active.some((each) => conditionsOf(each.fields).has(name));
+  const isApplication = isBuilt(service, roles) || fields["image"] === front.fields["image"];
+  if (isAwaited || !isApplication || /^(no|none|false)$/.test(String(policy))) return undefined;
+  const queue = active.find((each) => isQueue(each) && isReached(service, each, active.filter((one) => one !== front)));
+  return queue && `it has no port and uses ${queue.name}; a job that exits needs \`zones: []\``;
 }
 
 export function asHttpService(project: Project, service: UserService, port: string): Place {
@@ -84,41 +130,50 @@ export function asHttpService(project: Project, service: UserService, port: stri
 }
 
 /** A dependency that uses its own name must keep that name, and so gets no gateway. */
-export function asDependency(project: Project, service: UserService, zone: string): Place {
-  const image = imageOf(service);
-  const listed = listeningPortsOf(project, service);
-  const usual = [...managedStores, ...otherStores].find(([pattern]) => pattern.test(image))?.[1];
-  const moved = /(?:--port[ =]|-p )(\d+)/.exec(commandOf(service.fields))?.[1] ?? service.environment["PGPORT"];
-  const port = usual === undefined ? listed[0] : moved ?? usual;
-  const isDirect = port === undefined || namesItself(service) || selfNamingStores.test(image);
-  return { protocol: "tcp", ...(!isDirect && { port: writtenPort(project, service, port) }), zones: [zone] };
+export function asDependency(project: Project, service: UserService, zone: string): Proposal {
+  const [port, setting] = [dependencyPortOf(project, service), findOwnNameSetting(project, service)];
+  const reason = knownImageOf(service)?.role === "advertising" ? "it tells its clients its own address"
+    : port === undefined ? "it names no port" : setting && `${setting} has its own name`;
+  return reason === undefined ? { place: { protocol: "tcp", port, zones: [zone] } }
+    : { place: { protocol: "tcp", zones: [zone] }, reason };
 }
 
-function withStandby(place: Place): Place {
-  return place.port === undefined ? place : { ...place, failover: "5s" };
+function dependencyPortOf(project: Project, service: UserService): string | undefined {
+  const listed = listeningPortsOf(project, service);
+  const usual = knownImageOf(service)?.port ?? (isFastCgi(service) ? fastCgiPort : undefined);
+  // A configuration file may have moved the server to a port that it both publishes and is called at.
+  const called = calledPortsOf(project, service);
+  const moved = usual !== undefined && listed.includes(usual) ? undefined
+    : containerPortsOf(service.fields).find((each) => called.includes(each));
+  const port = usual === undefined ? listed[0] : configuredPortOf(service) ?? moved ?? usual;
+  return port && writtenPort(project, service, port);
+}
+
+function withStandby(proposal: Proposal): Proposal {
+  return proposal.place.port === undefined ? proposal : { place: { ...proposal.place, failover: "5s" } };
 }
 
 /** Returns a clause if the service cannot be in a zone. */
 function findRestriction({ services }: Project, { name, fields }: UserService): string | undefined {
+  if (replicasOf(fields) === 0) return "it has no replicas";
   const own = ["network_mode", "pid", "privileged"].find((field) => fields[field]);
   if (own !== undefined) return `it has "${own}"`;
   const sidecar = [...services.values()].find((each) => sharedFieldsOf(each.fields, name).length > 0);
   return sidecar && `${sidecar.name} shares its container`;
 }
 
-function findOtherRole(service: UserService, front: UserService, active: readonly UserService[]): string | undefined {
+function findOtherRole(service: UserService, { active }: Roles): string | undefined {
   const { name, fields } = service;
-  const image = imageOf(service).replace(/:.*/, "");
+  const known = knownImageOf(service);
   const isAwaited = active.some((each) => conditionsOf(each.fields).get(name) === "service_completed_successfully");
-  if (isAwaited) return "it looks like a job that exits";
-  if (asEmulator(service) !== undefined || awsStandIns.test(image)) return "it stands for a regional service of AWS";
-  // The project's own service serves requests if a used one has its address, whatever its name suggests.
-  const isServer = active.some((each) => hasAddressOf(each, service) && isReached(front, each, active));
-  if (isServer && fields["build"] !== undefined && !tools.test(image)) return undefined;
-  if (jobs.test(`${name} ${image}`) && fields["ports"] === undefined) return "it looks like a job that exits";
-  const words = fields["build"] === undefined ? `${name} ${image}` : name;
-  if (tools.test(words)) return "it looks like a tool or a web page";
-  return jobs.test(name) ? "it looks like a part of the tests or the setup" : undefined;
+  // A container with a server's image that waits for that server only uses its tools.
+  const usesTools = known !== undefined && known.role !== "web server" && commandOf(fields) !== "" &&
+    active.some((each) => knownImageOf(each) === known && conditionsOf(fields).has(each.name)) &&
+    !active.some((each) => hasAddressOf(each, service));
+  const runsJob = known?.role === "job" || usesTools || (known === undefined && commandRoleOf(service) === "job");
+  if (isAwaited || (runsJob && containerPortsOf(fields).length === 0)) return "it looks like a job that exits";
+  if (asEmulator(service)?.servesOthers === false) return "it stands for a regional service of AWS";
+  return known?.role === "tool" ? "it looks like a tool or a web page" : undefined;
 }
 
 function isReached(caller: UserService, callee: UserService, others: readonly UserService[]): boolean {

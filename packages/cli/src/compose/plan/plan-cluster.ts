@@ -2,15 +2,17 @@
 // emulator. An emulator of many AWS services keeps running behind it, under another name.
 import { defaultZones } from "@azimuth/model/topology.ts";
 import type { Emulator } from "../project/find-emulator.ts";
-import { hostNamesOf, mappingOf, networksOf, type ServiceDefinition } from "../project/service-fields.ts";
+import { mappingOf, networksOf, type ServiceDefinition } from "../project/service-fields.ts";
 import { consoleName, sharedNetwork } from "./cluster-services.ts";
 import {
-  addressOf, awaitedCondition, copiesTables, copyOf, endpointOf, healthy, singleFields, tablesJobName,
-  type OverrideRequest, type PlannedService,
+  addressOf, awaitedCondition, controlledAs, copiesTables, copyOf, endpointOf, healthy, ownNamesOf, singleFields,
+  tablesJobName, type OverrideRequest, type PlannedService,
 } from "./planned-service.ts";
 
 const backbone = "azimuth-backbone";
 const nodeCount = 6;
+/** The containers of the storage nodes, the routers and the console. */
+export const memberCount = nodeCount + defaultZones.length + 1;
 
 export function planCluster(request: OverrideRequest): readonly PlannedService[] {
   const { emulator, isSingleProcess } = request;
@@ -73,12 +75,14 @@ function planEndpoint(request: OverrideRequest): PlannedService {
 
 function planOtherServices(request: OverrideRequest, { name, port, service }: Emulator): readonly PlannedService[] {
   const { image, pull_policy: pullPolicy, init } = request.own("balancer");
+  const instance = request.programs.find(({ kind }) => kind === "emulator")?.instances[0];
+  const controlled = instance && controlledAs(service, instance);
+  const networks = [...Object.keys(networksOf(service.written)), backbone, ...(controlled ? [sharedNetwork] : [])];
   const others = {
-    name: `${name}-others`, comment: "The cluster passes it the calls of the other AWS services.",
+    name: `${name}-others`, comment: "It gets the calls of the other AWS services.",
     ...copyOf(service, {
-      // Its health check and its scripts may call it by name, before the cluster has started.
-      merged: { extra_hosts: hostNamesOf(name, service.fields).map((host) => `${host}:127.0.0.1`) },
-      replaced: { ...singleFields, networks: [...Object.keys(networksOf(service.written)), backbone] },
+      merged: { ...controlled?.merged, ...ownNamesOf(service) },
+      replaced: { ...controlled?.replaced, ...singleFields, network_mode: null, networks },
     }),
   };
   return !copiesTables(request) ? [others] : [others, {

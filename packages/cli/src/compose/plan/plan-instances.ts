@@ -2,6 +2,7 @@
 // Those that may call DynamoDB do so through the agent.
 import { expandVariables } from "@azimuth/harness/environment/variable-templates.ts";
 import type { Program } from "../place-services.ts";
+import { knownImageOf } from "../project/known-programs.ts";
 import type { UserService } from "../project/read-project.ts";
 import { calls } from "../project/service-facts.ts";
 import { hostNamesOf, listOf, mappingOf, networksOf, type ServiceDefinition } from "../project/service-fields.ts";
@@ -9,34 +10,35 @@ import { asLiteral } from "../project/variables.ts";
 import { sharedNetwork } from "./cluster-services.ts";
 import { rootKeyOf } from "./plan-cluster.ts";
 import {
-  agentName, changeOf, copiesTables, copyOf, endpointOf, healthy, routingLabel, singleFields, tablesJobName,
-  type OverrideRequest, type PlannedService,
+  agentName, awaitedGateways, changeOf, controlledAs, copiesTables, copyOf, endpointOf, healthy, ownNamesOf,
+  routingLabel, singleFields, tablesJobName, type OverrideRequest, type PlannedService,
 } from "./planned-service.ts";
 
 export function planInstances(
-  request: OverrideRequest, { service, kind, instances }: Program,
+  request: OverrideRequest, { service, kind, place, instances }: Program,
 ): readonly PlannedService[] {
   const [{ name, written }, { emulator }] = [service, request];
   const isClient = (kind !== "tcp" && kind !== "direct") ||
-    (kind === "tcp" && ("build" in written || (emulator !== undefined && calls(service, emulator.service))));
+    (kind === "tcp" && knownImageOf(service)?.port === undefined && !place.regional &&
+      ("build" in written || (emulator !== undefined && calls(service, emulator.service))));
   const links = isClient ? linksOf(request, service) : [];
   const networks = [...Object.keys(networksOf(written)), sharedNetwork];
   const labels = Object.entries(mappingOf(written["labels"]));
   const image = written["image"] ?? `\${COMPOSE_PROJECT_NAME}-${name.toLowerCase()}`;
   return instances.map(({ container, zone, mark }, position) => {
-    // The mount tells the agent the zone and the name, and the restart policy starts the container after a kill.
+    const controlled = controlledAs(service, { container, zone, mark });
     const merged = {
-      pid: `service:${agentName}`, tmpfs: [`/.azimuth/${zone}/${mark}`], restart: "unless-stopped",
-      ...("deploy" in written && { deploy: { replicas: 1 } }),
+      ...controlled.merged, ...(kind === "tcp" && ownNamesOf(service)),
       depends_on: {
-        [agentName]: healthy(), ...(isClient && { [endpointOf(request).name]: healthy() }),
+        ...controlled.merged.depends_on, ...awaitedGateways(request, service),
+        ...(isClient && { [endpointOf(request).name]: healthy() }),
         ...(isClient && copiesTables(request) && { [tablesJobName]: { condition: "service_completed_successfully" } }),
         // The first instance starts alone, because many services create their tables at the start.
         ...(kind === "http" && position > 0 && { [name]: healthy() }),
       },
       ...(isClient && { environment: environmentOf(request, service, zone) }),
     };
-    const replaced = { scale: null, ...(links.length > 0 && { links }) };
+    const replaced = { ...controlled.replaced, ...(links.length > 0 && { links }) };
     const comment = `${mark}, in ${zone}.`;
     if (container === name) {
       const joined = isClient && { networks: { ...networksOf(written), [sharedNetwork]: null } };
@@ -58,17 +60,26 @@ export function planInstances(
   });
 }
 
-function environmentOf(request: OverrideRequest, { written }: UserService, zone: string): ServiceDefinition {
+function environmentOf(request: OverrideRequest, service: UserService, zone: string): ServiceDefinition {
   const { port } = endpointOf(request);
   const variables = Object.entries(expandVariables(request.env, `http://${agentName}:${port}`))
     .map(([variable, value = ""]) => [variable, asLiteral(value)]);
-  // Other credentials may be missing, or be valid on AWS. A key that stands in the file beside an emulator is made up.
-  const hasOwnKey = /^[^$]+$/.test(String(mappingOf(written["environment"])["AWS_ACCESS_KEY_ID"] ?? ""));
   return {
     AZIMUTH_ZONE: zone, AWS_ENDPOINT_URL_DYNAMODB: `http://${agentName}:${port}`,
-    ...((request.emulator === undefined || !hasOwnKey) && { ...rootKeyOf(request), AWS_SESSION_TOKEN: "" }),
-    ...Object.fromEntries(variables),
+    ...credentialsOf(request, service), ...Object.fromEntries(variables),
   };
+}
+
+/** The service's own credentials may be missing, or be valid on AWS, so it keeps only those that are made up. */
+function credentialsOf(request: OverrideRequest, { written, environment }: UserService): ServiceDefinition {
+  const isWrittenOut = /^[^$]+$/.test(String(mappingOf(written["environment"])["AWS_ACCESS_KEY_ID"] ?? ""));
+  if (isWrittenOut && request.emulator !== undefined) return {};
+  // MinIO checks the key, and LocalStack derives the account from it. It is written out, so no shell can replace it.
+  const key = environment["AWS_ACCESS_KEY_ID"] ?? "";
+  const isMadeUp = key !== "" && (!/^A[KS]IA[A-Z\d]{16}$/.test(key) || key.endsWith("EXAMPLE"));
+  const isNeeded = request.active.some((each) => knownImageOf(each)?.role === "regional");
+  return isMadeUp && isNeeded ? { AWS_ACCESS_KEY_ID: asLiteral(key) }
+    : { ...rootKeyOf(request), AWS_SESSION_TOKEN: "" };
 }
 
 /** Returns the links of an instance, in which each name of the emulator leads to the agent. */

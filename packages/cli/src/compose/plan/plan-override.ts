@@ -12,7 +12,7 @@ import { sharedNetwork } from "./cluster-services.ts";
 import { clientVariablesOf, planCluster } from "./plan-cluster.ts";
 import { planInstances } from "./plan-instances.ts";
 import {
-  addressOf, agentName, awaitedCondition, changeOf, copiesTables, endpointOf, healthy, tablesJobName,
+  addressOf, agentName, awaitedCondition, awaitedGateways, changeOf, copiesTables, endpointOf, healthy, tablesJobName,
   type OverrideRequest, type PlannedService,
 } from "./planned-service.ts";
 
@@ -30,7 +30,7 @@ export function planOverride(request: OverrideRequest): readonly PlannedService[
   const { profiles: _profiles, ...agent } = own(agentName);
   const held = programs[0]?.instances.map(({ mark }) => ` --hold ${mark}`).join("");
   return [
-    ...programs.flatMap((program) =>
+    ...programs.filter(({ kind }) => kind !== "emulator").flatMap((program) =>
       [...planEntrance(request, program, environment), ...planInstances(request, program)]),
     ...planUnplaced(request),
     { name: "azimuth", comment: "The command line.", fields: { ...own("azimuth"), environment } },
@@ -68,7 +68,10 @@ function planEntrance(request: OverrideRequest, program: Program, environment: o
         "deploy/compose/gateway.ts", `--service=${name}`, `--first=${mark}`, `--protocol=${kind}`,
         ...[port, ...otherPorts].map((each) => `--port=${each}`), ...listOf(ready && `--ready=${asLiteral(ready)}`),
       ],
-      environment: { AZIMUTH_CONTAINER_AGENT: request.own("azimuth").environment?.["AZIMUTH_CONTAINER_AGENT"] },
+      environment: {
+        AZIMUTH_CONTAINER_AGENT: request.own("azimuth").environment?.["AZIMUTH_CONTAINER_AGENT"],
+        AZIMUTH_PLACED_AT: asLiteral(program.placedAt),
+      },
       ...address,
       depends_on: {
         [agentName]: healthy(),
@@ -94,8 +97,11 @@ function planUnplaced(request: OverrideRequest): readonly PlannedService[] {
       }
     }
     const waits = copiesTables(request) && conditionsOf(service.fields).has(emulator?.name ?? "");
-    const merged: ServiceDefinition =
-      waits ? { depends_on: { [tablesJobName]: { condition: "service_completed_successfully" } } } : {};
-    return waits || Object.keys(replaced).length > 0 ? changeOf(service, { merged, replaced }) : [];
+    const order = {
+      ...awaitedGateways(request, service),
+      ...(waits && { [tablesJobName]: { condition: "service_completed_successfully" } }),
+    };
+    const merged: ServiceDefinition = Object.keys(order).length > 0 ? { depends_on: order } : {};
+    return Object.keys({ ...merged, ...replaced }).length > 0 ? changeOf(service, { merged, replaced }) : [];
   });
 }

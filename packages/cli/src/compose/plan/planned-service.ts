@@ -6,7 +6,7 @@ import type { Emulator } from "../project/find-emulator.ts";
 import { mergeFields } from "../project/merge-fields.ts";
 import type { Project, UserService } from "../project/read-project.ts";
 import {
-  conditionsOf, listOf, mappingOf, networksOf, portsOf, type ServiceDefinition,
+  conditionsOf, hostNamesOf, listOf, mappingOf, networksOf, portsOf, type ServiceDefinition,
 } from "../project/service-fields.ts";
 import { fillVariables } from "../project/variables.ts";
 import type { OwnService } from "./cluster-services.ts";
@@ -67,6 +67,32 @@ export function copiesTables({ emulator }: Pick<OverrideRequest, "emulator">): b
 export function awaitedCondition({ active }: OverrideRequest, name: string) {
   const isAwaited = active.some(({ fields }) => conditionsOf(fields).get(name) === "service_healthy");
   return isAwaited ? healthy() : { condition: "service_started" };
+}
+
+/** Returns entries of `depends_on`. A script that creates queues expects its emulator sooner than a gateway starts. */
+export function awaitedGateways({ programs }: OverrideRequest, { fields }: UserService): ServiceDefinition {
+  return Object.fromEntries(programs
+    .filter(({ kind, place, service }) => kind === "tcp" && place.regional && conditionsOf(fields).has(service.name))
+    .map(({ service }) => [service.name, healthy()]));
+}
+
+/** Returns the changes with which the agent controls a container. */
+export function controlledAs({ written }: UserService, { zone, mark }: Program["instances"][number]) {
+  // This policy would win over `restart`.
+  const { restart_policy: _policy, ...deploy } = mappingOf(written["deploy"]);
+  return {
+    // The mount tells the agent the zone and the name, and the restart policy starts the container after a kill.
+    merged: {
+      pid: `service:${agentName}`, tmpfs: [`/.azimuth/${zone}/${mark}`], restart: "unless-stopped",
+      depends_on: { [agentName]: healthy() },
+    },
+    replaced: { scale: null, ...("deploy" in written && { deploy: { ...deploy, replicas: 1 } }) },
+  };
+}
+
+/** Lets a server's health check and scripts call it by name, before the container that takes that name has started. */
+export function ownNamesOf({ name, written }: UserService): ServiceDefinition {
+  return { extra_hosts: hostNamesOf(name, written).map((host) => `${host}:127.0.0.1`) };
 }
 
 /** Returns another service with the same fields. It extends the user's where it can, to follow later changes. */

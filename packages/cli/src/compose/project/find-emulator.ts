@@ -1,7 +1,8 @@
 // Finds the project's emulator of DynamoDB, which the cluster replaces.
 import { CommandError } from "../../command-error.ts";
+import { hasImage, localStackNames, motoNames } from "./known-programs.ts";
 import type { UserService } from "./read-project.ts";
-import { imageOf, isPort } from "./service-facts.ts";
+import { configuredPortOf, isPort } from "./service-facts.ts";
 import { commandOf, conditionsOf, containerPortsOf, hostNamesOf } from "./service-fields.ts";
 
 export interface Emulator {
@@ -15,11 +16,11 @@ export interface Emulator {
 }
 
 const emulators = [
-  { image: /dynamo(db)?-?local|local-?dynamodb|(^|\/)dynamodb(:|@|$)|^azimuth-local\b/, port: "8000",
+  { names: "(aws-|docker-)?(dynamo(db)?-?local|local-?dynamodb|dynamodb)|azimuth-local", port: "8000",
     servesOthers: false },
-  { image: /dynalite/, port: "4567", servesOthers: false },
-  { image: /localstack|floci|ministack/, port: "4566", servesOthers: true },
-  { image: /(^|\/)moto(server)?(:|@|$)/, port: "5000", servesOthers: true },
+  { names: "(docker-)?dynalite", port: "4567", servesOthers: false },
+  { names: localStackNames, port: "4566", servesOthers: true },
+  { names: motoNames, port: "5000", servesOthers: true },
 ];
 
 /** Throws a CommandError if several services are equally likely. */
@@ -50,11 +51,12 @@ export function asEmulator(service: UserService, isCertain = false): Emulator | 
   const { name, fields, dockerfile } = service;
   const command = `${commandOf(fields)} ${/^\s*(?:CMD|ENTRYPOINT) .*DynamoDBLocal.*/im.exec(dockerfile)?.[0] ?? ""}`;
   const known = command.includes("DynamoDBLocal.jar") ? emulators[0]
-    : emulators.find(({ image }) => image.test(imageOf(service)) || image.test(String(fields["image"] ?? "")));
+    : emulators.find(({ names }) => hasImage(service, names));
   if (known === undefined && !isCertain) return undefined;
   const listed = containerPortsOf(fields).filter(isPort);
   const usual = known !== undefined && (listed.length !== 1 || known.servesOthers) ? known.port : undefined;
-  const port = /(?:^|[ "])--?port[ =",]+(\d+)/.exec(command)?.[1] ?? usual ?? listed[0] ?? "8000";
+  const port = /(?:^|[ "])--?port[ =",]+(\d+)/.exec(command)?.[1] ??
+    (known?.servesOthers ? configuredPortOf(service) : undefined) ?? usual ?? listed[0] ?? "8000";
   const servesOthers = known?.servesOthers ?? false;
   const mounts = JSON.stringify([fields["volumes"], fields["configs"]]);
   const mayHaveTables = fields["build"] !== undefined || /\.sh\b|create-table/.test(command) ||

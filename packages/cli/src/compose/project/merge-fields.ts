@@ -1,62 +1,62 @@
-// Merges two definitions of a service, and moves its relative paths, as the Compose Specification describes under
-// "Merge and override". `extends` follows the same rules.
-import { posix } from "node:path";
+// Merges two definitions of a service, as the Compose Specification describes under "Merge and override". `extends`
+// follows the same rules. A rule applies to a field by its whole path, because the keys below it are the user's names.
 import { isJson } from "@azimuth/harness/data/item.ts";
-import { listOf, mappingOf, splitAtColons, type ServiceDefinition } from "./service-fields.ts";
+import { buildOf, listOf, mappingOf, splitAtColons, type ServiceDefinition } from "./service-fields.ts";
 
-const replaced = ["command", "entrypoint", "test"];
-/** The fields that may be written as a list or as a mapping, and those that may be a single text. */
-const mappings = ["environment", "labels", "args", "annotations", "sysctls", "networks", "depends_on"];
-const lists = ["env_file", "tmpfs", "dns", "dns_search"];
+const replaced = /^(command|entrypoint|healthcheck\.test|ulimits\..*)$/;
+/** The fields that are a mapping or a list of NAME=VALUE. A name without a value also replaces an earlier value. */
+export const pairFields = [
+  "environment", "labels", "annotations", "sysctls", "build.args", "build.labels", "build.additional_contexts",
+  "deploy.labels",
+];
+/** The fields that are a mapping or a list of names, and the lists that may be a single text. */
+export const nameFields = ["networks", "depends_on", "models"];
+export const listFields = ["env_file", "label_file", "tmpfs", "dns", "dns_opt", "dns_search"];
 
-export function mergeFields(base: ServiceDefinition, own: ServiceDefinition): ServiceDefinition {
-  return {
-    ...base,
-    ...Object.fromEntries(Object.entries(own).map(([field, value]) => [field, mergeField(field, base[field], value)])),
-  };
+export function mergeFields(base: ServiceDefinition, own: ServiceDefinition, prefix = ""): ServiceDefinition {
+  const merged = Object.entries(own).map(([key, value]) => [key, mergeField(`${prefix}${key}`, base[key], value)]);
+  return { ...base, ...Object.fromEntries(merged) };
 }
 
-function mergeField(field: string, base: unknown, own: unknown): unknown {
-  if (base === undefined || base === null || replaced.includes(field)) return own;
+function mergeField(path: string, base: unknown, own: unknown): unknown {
+  if (base === undefined || base === null || replaced.test(path)) return own;
   if (own === null) return base;
-  if (mappings.includes(field)) return mergeFields(asMapping(field, base), asMapping(field, own));
-  if (field === "build") return mergeFields(buildOf(base), buildOf(own));
-  if (field === "extra_hosts" && isJson(base) !== isJson(own)) return [base, own].flatMap(hostListOf);
-  if (isJson(base) && isJson(own)) return mergeFields(base, own);
-  if (!lists.includes(field) && !(Array.isArray(base) && Array.isArray(own))) return own;
-  const keyOf = (entry: unknown): unknown => (field !== "volumes" ? JSON.stringify(entry)
-    : isJson(entry) ? entry["target"] : splitAtColons(String(entry)).slice(0, 2).at(-1));
-  return [...new Map([...listOf(base), ...listOf(own)].map((entry) => [keyOf(entry), entry])).values()];
+  if (pairFields.includes(path)) return mergePairs(base, own);
+  if (nameFields.includes(path)) return mergeFields(asMapping(path, base), asMapping(path, own), `${path}.`);
+  if (path === "build") return mergeFields(buildOf(base), buildOf(own), "build.");
+  if (/^(build\.)?extra_hosts$/.test(path)) return [...new Set([base, own].flatMap(hostListOf))];
+  if (isJson(base) && isJson(own)) {
+    const hasOtherDriver = path === "logging" && base["driver"] && own["driver"] && base["driver"] !== own["driver"];
+    return hasOtherDriver ? own : mergeFields(base, own, `${path}.`);
+  }
+  if (!listFields.includes(path) && !(Array.isArray(base) && Array.isArray(own))) return own;
+  return [...new Map([...listOf(base), ...listOf(own)].map((entry) => [keyOf(path, entry), entry])).values()];
 }
 
-function asMapping(field: string, value: unknown): ServiceDefinition {
-  return field !== "depends_on" || isJson(value) ? mappingOf(value)
+/** Compose's result is a list, which differs from a mapping only if a name has no value. */
+function mergePairs(base: unknown, own: unknown): unknown {
+  const pairs = { ...mappingOf(base), ...mappingOf(own) };
+  return !Object.values(pairs).includes(null) ? pairs
+    : Object.entries(pairs).map(([name, value]) => (value === null ? name : `${name}=${String(value)}`));
+}
+
+function asMapping(path: string, value: unknown): ServiceDefinition {
+  return path !== "depends_on" || isJson(value) ? mappingOf(value)
     : Object.fromEntries(listOf(value).map((name) => [String(name), { condition: "service_started" }]));
 }
 
 function hostListOf(hosts: unknown): readonly unknown[] {
-  return isJson(hosts) ? Object.entries(hosts).map(([name, address]) => `${name}:${String(address)}`) : listOf(hosts);
+  return !isJson(hosts) ? listOf(hosts)
+    : Object.entries(hosts).flatMap(([name, addresses]) => listOf(addresses).map((each) => `${name}=${String(each)}`));
 }
 
-export function buildOf(build: unknown): ServiceDefinition {
-  return isJson(build) ? build : { context: build };
-}
-
-/** Rewrites the paths of a service that are relative to `folder`, which is itself relative to the project. */
-export function movePaths(service: ServiceDefinition, folder: string): ServiceDefinition {
-  if (folder === "") return service;
-  const move = (path: unknown): string => (/^([/~$]|\w+:|git@)/.test(String(path)) ? String(path)
-    : posix.join(folder, String(path)).replace(/^(?!\.\.?\/|\.\.?$)/, "./"));
-  const { build, volumes, env_file: envFiles } = service;
-  return {
-    ...service,
-    ...(build !== undefined && { build: { ...buildOf(build), context: move(buildOf(build)["context"] ?? ".") } }),
-    ...(envFiles !== undefined && {
-      env_file: listOf(envFiles).map((file) => (isJson(file) ? { ...file, path: move(file["path"]) } : move(file))),
-    }),
-    ...(volumes !== undefined && {
-      volumes: listOf(volumes).map((mount) => (!isJson(mount) ? String(mount).replace(/^\.[^:]*/, move)
-        : mount["type"] === "bind" ? { ...mount, source: move(mount["source"]) } : mount)),
-    }),
-  };
+/** Returns the value by which a later entry of a list replaces an earlier one. */
+function keyOf(path: string, entry: unknown): unknown {
+  switch (path) {
+    case "volumes": case "devices":
+      return isJson(entry) ? entry["target"] : splitAtColons(String(entry)).slice(0, 2).at(-1);
+    case "secrets": case "configs": return isJson(entry) ? entry["target"] ?? entry["source"] : entry;
+    case "env_file": return isJson(entry) ? entry["path"] : entry;
+    default: return JSON.stringify(entry);
+  }
 }

@@ -1,15 +1,19 @@
 // Reads the user's project as Compose resolves it: its files in order, their `include` and `extends`, and .env.
 // `azimuth compose` usually runs in a container without Docker, so it cannot ask Compose itself. Each service is kept
 // also as it was written, because Compose fills the variables in the override file too.
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
+import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
 import { isJson } from "@azimuth/harness/data/item.ts";
-import { encodingOf } from "@azimuth/transfer/decode-text.ts";
-import { isNode, isPair, parseDocument, visit } from "yaml";
 import { CommandError } from "../../command-error.ts";
-import { buildOf, mergeFields, movePaths } from "./merge-fields.ts";
-import { listOf, mappingOf, type ServiceDefinition } from "./service-fields.ts";
-import { bindVariables, fillVariables, readEnvFile, readOptional, type Variables } from "./variables.ts";
+import { readTextFile } from "../../read-file.ts";
+import { parseComposeDocuments, type ComposeDocument } from "./compose-documents.ts";
+import { readEnvFile } from "./env-file.ts";
+import { mergeFields } from "./merge-fields.ts";
+import { readOptional } from "./optional-file.ts";
+import { portableFields } from "./portable-fields.ts";
+import { buildOf, listOf, mappingOf, type ServiceDefinition } from "./service-fields.ts";
+import { asLiteral, bindVariables, fillVariables, type Variables } from "./variables.ts";
 
 export interface Project {
   /** The files as the command line must name them, and the folder of the first. */
@@ -25,6 +29,8 @@ export interface UserService extends Definition {
   readonly fields: ServiceDefinition;
   /** Its variables, with those of `env_file`. */
   readonly environment: Variables;
+  /** The required files of `env_file` that do not exist here. */
+  readonly missingFiles: readonly string[];
   /** Its Dockerfile up to the end of the stage that is built; empty if there is none. */
   readonly dockerfile: string;
 }
@@ -46,6 +52,13 @@ interface Scope {
   readonly depth: number;
 }
 
+/** The place where a service is defined, with the services that its `include` provides. */
+interface Source {
+  readonly path: string;
+  readonly document: ComposeDocument;
+  readonly included: ReadonlyMap<string, Definition> | undefined;
+}
+
 /** The default names, in Compose's order of preference. */
 const fileNames = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 const overrideNames =
@@ -65,21 +78,24 @@ interface ProjectRequest {
 export function readProject(workingFolder: string, { given, envFiles, environment, output }: ProjectRequest): Project {
   const missing = envFiles.find((file) => !existsSync(resolve(workingFolder, file)));
   if (missing !== undefined) throw new CommandError(`--env-file: there is no file ${missing}.`);
-  const variablesIn = (folder: string): Variables => (envFiles.length > 0 ? envFiles : [join(folder, ".env")])
-    .reduce((earlier, file) =>
-      ({ ...earlier, ...readEnvFile(resolve(workingFolder, file), environment, earlier), ...environment }), {});
+  const variablesIn = (folder: string): Variables =>
+    ({ ...readEnvFiles(workingFolder, envFiles.length > 0 ? envFiles : join(folder, ".env"), environment),
+      ...environment });
   const files = given.length > 0 ? given
     : defaultFiles(workingFolder, variablesIn(workingFolder)).filter((file) => resolve(workingFolder, file) !== output);
   if (files.length === 0) throw new CommandError(`${workingFolder} has no compose file; name one with --file.`);
   const paths = files.map((file) => resolve(workingFolder, file));
   const folder = dirname(paths[0] as string);
-  const variables = variablesIn(folder);
+  // Without --file, Compose has already read the .env of the working folder, which may name files in another.
+  const variables = { ...variablesIn(folder), ...(given.length === 0 && variablesIn(workingFolder)) };
   const definitions = readFiles(paths, { workingFolder, projectFolder: folder, folder, variables, depth: 0 });
   if (definitions.size === 0) throw new CommandError(`${files[0]} has no "services".`);
   const services = new Map([...definitions].map(([name, definition]) => {
     const fields = fillVariables(definition.written, variables);
     const own = { environment: environmentOf(fields, folder, variables), dockerfile: dockerfileOf(fields, folder) };
-    return [name, { name, ...definition, fields, ...own }];
+    const missingFiles = listOf(fields["env_file"]).map(envFileOf)
+      .filter(({ path, isRequired }) => isRequired && !existsSync(resolve(folder, path))).map(({ path }) => path);
+    return [name, { name, ...definition, fields, ...own, missingFiles }];
   }));
   return { files, folder, variables, services };
 }
@@ -93,82 +109,95 @@ function defaultFiles(folder: string, { COMPOSE_FILE: listed, COMPOSE_PATH_SEPAR
 
 function readFiles(paths: readonly string[], scope: Scope): ReadonlyMap<string, Definition> {
   const definitions = new Map<string, Definition>();
+  const add = (name: string, own: Definition, replaced: readonly (readonly string[])[] = []): void =>
+    void definitions.set(name, overridden(definitions.get(name), own, replaced));
   for (const path of paths) {
-    const file = readFile(path, scope);
-    for (const entry of listOf(file.include)) for (const each of readIncluded(entry, scope)) definitions.set(...each);
-    for (const name of file.resetServices) definitions.delete(name);
-    for (const name of Object.keys(file.services).filter((each) => !file.resetServices.includes(each))) {
-      const [earlier, own] = [definitions.get(name), readService(file, name, scope)];
-      const replaced = file.replacedPathsOf(name);
-      if (earlier === undefined || replaced.some(({ length }) => length === 0)) {
-        const base = { file: slashed(relative(scope.projectFolder, path)), changed: [] };
-        definitions.set(name, { written: own, base: dirname(path) === scope.folder ? base : undefined });
-        continue;
+    const documents = readFile(path, scope);
+    for (const document of documents) {
+      const included = new Map(listOf(document.include).flatMap((entry) => readIncluded(entry, scope)));
+      for (const [name, definition] of included) add(name, definition);
+      for (const name of document.resetServices) definitions.delete(name);
+      for (const [name, fields] of Object.entries(document.services)) {
+        // `extends` counts paths from the folder of its file, and does not follow that file's `include`.
+        const canExtend = dirname(path) === scope.folder && documents.length === 1 &&
+          (included.size === 0 || !("extends" in mappingOf(fields)));
+        const base = canExtend ? { file: slashed(relative(scope.projectFolder, path)), changed: [] } : undefined;
+        add(name, { written: readService({ path, document, included }, name, scope), base },
+          document.replacedPathsOf(name));
       }
-      const changed =
-        [...earlier.base?.changed ?? [], ...Object.keys(own), ...replaced.flatMap((keys) => keys[0] ?? [])];
-      const written = mergeFields(replaced.reduce(without, earlier.written), own);
-      definitions.set(name, { written, base: earlier.base && { ...earlier.base, changed } });
     }
   }
   return definitions;
 }
 
+function overridden(
+  earlier: Definition | undefined, own: Definition, replaced: readonly (readonly string[])[],
+): Definition {
+  if (earlier === undefined || replaced.some(({ length }) => length === 0)) return own;
+  const changed =
+    [...earlier.base?.changed ?? [], ...Object.keys(own.written), ...replaced.flatMap((keys) => keys[0] ?? [])];
+  const written = mergeFields(replaced.reduce(without, earlier.written), own.written);
+  return { written, base: earlier.base && { ...earlier.base, changed } };
+}
+
 /** An included project has a folder and a .env of its own, which `extends` would not know. */
 function readIncluded(entry: unknown, scope: Scope): readonly (readonly [string, Definition])[] {
+  const outer = scope.variables;
   const { path, project_directory: given, env_file: envFiles } =
-    fillVariables(isJson(entry) ? entry : { path: entry }, scope.variables);
+    fillVariables(isJson(entry) ? entry : { path: entry }, outer);
   const paths = listOf(path).map((each) => resolve(scope.folder, String(each)));
   const folder = given === undefined ? dirname(paths[0] ?? "") : resolve(scope.folder, String(given));
-  const own = Object.fromEntries(listOf(envFiles ?? join(folder, ".env"))
-    .flatMap((file) => Object.entries(readEnvFile(resolve(scope.folder, String(file)), scope.variables)))
-    .filter(([name]) => scope.variables[name] === undefined));
-  const inner = { ...scope, folder, variables: { ...own, ...scope.variables }, depth: scope.depth + 1 };
+  const own = Object.fromEntries(Object.entries(readEnvFiles(scope.folder, envFiles ?? join(folder, ".env"), outer))
+    .filter(([name]) => outer[name] === undefined));
+  const inner = { ...scope, folder, variables: { ...own, ...outer }, depth: scope.depth + 1 };
   return [...readFiles(paths, inner)].map(([name, { written, base }]) => {
-    const bound = bindVariables(written, own);
-    return [name, { written: bound, base: JSON.stringify(bound) === JSON.stringify(written) ? base : undefined }];
+    // Compose takes a name without a value from this .env only if it stands in a list.
+    const inherited = listOf(written["environment"]).flatMap((entry) =>
+      (typeof entry === "string" && Object.hasOwn(own, entry) ? `${entry}=${asLiteral(own[entry] ?? "")}` : []));
+    const lacksContext = isJson(written["build"]) && !("context" in written["build"]);
+    const implied =
+      { ...(inherited.length > 0 && { environment: inherited }), ...(lacksContext && { build: { context: "." } }) };
+    return [name, {
+      written: mergeFields(bindVariables(written, { own, outer }), portableIn(inner, implied)),
+      base: Object.keys(own).length === 0 && !lacksContext ? base : undefined,
+    }];
   });
 }
 
-function readService(file: ReturnType<typeof readFile>, name: string, scope: Scope): ServiceDefinition {
-  const { extends: base, ...fields } = mappingOf(file.services[name]);
-  const own = movePaths(fields, slashed(relative(scope.projectFolder, scope.folder)));
+function readService(source: Source, name: string, scope: Scope): ServiceDefinition {
+  const { extends: base, ...fields } = mappingOf(source.document.services[name]);
+  const own = portableIn(scope, fields);
   if (base === undefined) return own;
-  const { service = base, file: other } = fillVariables(isJson(base) ? base : {}, scope.variables);
-  const path = other === undefined ? file.path : resolve(scope.folder, String(other));
-  const inner = { ...scope, depth: scope.depth + 1, ...(other !== undefined && { folder: dirname(path) }) };
-  const inherited = readService(readFile(path, inner), String(service), inner);
-  return mergeFields(file.replacedPathsOf(name).reduce(without, inherited), own);
+  const { service, file } = fillVariables(isJson(base) ? base : { service: base }, scope.variables);
+  const [parent, path] = [String(service), file === undefined ? source.path : resolve(scope.folder, String(file))];
+  const inner = { ...scope, depth: scope.depth + 1, ...(file !== undefined && { folder: dirname(path) }) };
+  const documents = readFile(path, inner);
+  const included = file === undefined ? source.included : undefined;
+  const inherited = (file === undefined ? [source.document] : documents).filter(({ services }) => parent in services)
+    .reduce<Definition | undefined>((earlier, document) => overridden(earlier,
+      { written: readService({ path, document, included }, parent, inner), base: undefined },
+      document.replacedPathsOf(parent)), included?.get(parent));
+  if (inherited === undefined) {
+    const shown = slashed(relative(scope.workingFolder, path));
+    throw new CommandError(`${name} extends ${parent}, which is not in ${shown}.`);
+  }
+  return mergeFields(source.document.replacedPathsOf(name).reduce(without, inherited.written), own);
 }
 
-function readFile(path: string, { workingFolder, depth }: Scope) {
+function portableIn({ projectFolder, folder, variables }: Scope, fields: ServiceDefinition): ServiceDefinition {
+  return portableFields(fields, slashed(relative(projectFolder, folder)), variables);
+}
+
+function readFile(path: string, { workingFolder, depth }: Scope): readonly ComposeDocument[] {
   const shown = slashed(relative(workingFolder, path));
   if (!existsSync(path)) {
     const hint = shown.startsWith("..") ? " With `docker run`, mount a folder that has all files of the project." : "";
     throw new CommandError(`There is no file ${shown}.${hint}`);
   }
   if (depth > depthMax) throw new CommandError(`${shown} is included or extended more than ${depthMax} levels deep.`);
+  const text = readTextFile(path, shown, fileBytesMax.project);
   try {
-    const bytes = readFileSync(path);
-    const document =
-      parseDocument(new TextDecoder(encodingOf(bytes)).decode(bytes), { merge: true, logLevel: "error" });
-    if (document.errors[0] !== undefined) throw document.errors[0];
-    const tagged: { readonly keys: readonly string[]; readonly isReset: boolean }[] = [];
-    visit(document, {
-      Pair(_key, pair, parents) {
-        const tag = isNode(pair.value) ? pair.value.tag : undefined;
-        const [section, ...keys] = [...parents, pair].filter(isPair).map(({ key }) => String(key));
-        if (section !== "services" || (tag !== "!reset" && tag !== "!override")) return undefined;
-        tagged.push({ keys, isReset: tag === "!reset" });
-        return tag === "!reset" ? visit.REMOVE : undefined;
-      },
-    });
-    const { services, include } = mappingOf(document.toJS({ maxAliasCount: 10_000 }));
-    return {
-      path, include, services: mappingOf(services),
-      resetServices: tagged.flatMap(({ keys, isReset }) => (isReset && keys.length === 1 ? keys : [])),
-      replacedPathsOf: (name: string) => tagged.filter(({ keys }) => keys[0] === name).map(({ keys }) => keys.slice(1)),
-    };
+    return parseComposeDocuments(text);
   } catch (error) {
     throw new CommandError(`${shown} cannot be read: ${(error as Error).message.replace(/:?\n.*/s, "")}.`);
   }
@@ -180,11 +209,21 @@ function without(fields: ServiceDefinition, [first = "", ...rest]: readonly stri
 }
 
 function environmentOf({ environment, env_file: files }: ServiceDefinition, folder: string, variables: Variables) {
-  const paths = listOf(files).map((file) => resolve(folder, String(isJson(file) ? file["path"] : file)));
-  return Object.fromEntries([
-    ...paths.flatMap((path) => Object.entries(readEnvFile(path, variables))),
-    ...Object.entries(mappingOf(environment)).map(([name, value]) => [name, value?.toString() ?? variables[name]]),
-  ]) as Variables;
+  const own: Variables = Object.fromEntries(Object.entries(mappingOf(environment))
+    .map(([name, value]) => [name, value?.toString() ?? variables[name]]));
+  const given = Object.fromEntries(Object.entries(own).filter(([, value]) => value !== undefined));
+  return { ...readEnvFiles(folder, files, { ...given, ...variables }), ...own };
+}
+
+/** `files` has any form of `env_file`. */
+function readEnvFiles(folder: string, files: unknown, outer: Variables): Variables {
+  return listOf(files).map(envFileOf)
+    .reduce<Variables>((earlier, { path, isRaw }) => readEnvFile(resolve(folder, path), { outer, earlier, isRaw }), {});
+}
+
+function envFileOf(entry: unknown) {
+  const { path = entry, format, required } = isJson(entry) ? entry : {};
+  return { path: String(path), isRaw: format === "raw", isRequired: String(required) !== "false" };
 }
 
 function dockerfileOf({ build }: ServiceDefinition, folder: string): string {

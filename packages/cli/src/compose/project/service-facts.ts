@@ -1,6 +1,7 @@
 // Infers what a compose file says only indirectly: a service's ports, its health check, how it is stopped, and whom it
 // calls. The sources are the file, the service's variables and its Dockerfile; the image itself is not available.
 import { isStopSignal } from "@azimuth/harness/programs/program.ts";
+import { imageStopSignalOf, knownImageOf } from "./known-programs.ts";
 import type { Project, UserService } from "./read-project.ts";
 import {
   commandOf, conditionsOf, containerPortsOf, hostNamesOf, listOf, mappingOf, portsOf,
@@ -10,19 +11,17 @@ import { fillVariables } from "./variables.ts";
 /** Debuggers of Node, the JVM, Go and Python, and live reload. */
 const debugPorts = ["9229", "5858", "5005", "2345", "40000", "5678", "35729"];
 const grpcPort = /^5005\d$/;
+const portVariablesByUsualPort: Readonly<Record<string, readonly string[]>> =
+  { 5432: ["PGPORT"], 3306: ["MYSQL_TCP_PORT"], 4566: ["GATEWAY_LISTEN", "EDGE_PORT"], 5000: ["MOTO_PORT"] };
+/** The end of a host name. A name before the @ of a URL is that of a user. */
+const hostEnd = /(?![\w.-]|[^\s/,]*@)/.source;
 const msByUnit = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
-
-/** Returns its image, or those from which it is built. */
-export function imageOf({ fields, dockerfile }: UserService): string {
-  return /FROM +(?:--\S+ +)?(\S+)/i.exec(dockerfile)?.[1] ?? String(fields["image"] ?? "");
-}
 
 /** Returns the TCP ports on which the service listens, with the most likely one for HTTP first. */
 export function listeningPortsOf(project: Project, service: UserService): readonly string[] {
   const { fields, environment, dockerfile } = service;
-  const called = [...project.services.values()].flatMap((caller) => portsCalledBy(caller, service));
   const exposed = [...dockerfile.matchAll(/^\s*EXPOSE (.*)/gim)].flatMap(([, words = ""]) => words.trim().split(/\s+/));
-  const stated = [...containerPortsOf(fields), ...called].filter(isPort);
+  const stated = [...containerPortsOf(fields), ...calledPortsOf(project, service)].filter(isPort);
   const inferred = [healthCheckOf(service)?.port, environment["PORT"], ...exposed.map((port) => portsOf(port).target)];
   const ports = [...new Set(stated.some((port) => !debugPorts.includes(port)) ? stated
     : [...inferred.filter(isPort).slice(0, 1), ...stated])];
@@ -31,9 +30,29 @@ export function listeningPortsOf(project: Project, service: UserService): readon
   return ports.sort((one, other) => rank(one) - rank(other));
 }
 
-export function isGrpc({ name, environment }: UserService, port: string): boolean {
-  return grpcPort.test(port) || /grpc/i.test(name) ||
-    Object.entries(environment).some(([variable, value]) => /GRPC/.test(variable) && value?.replace(":", "") === port);
+export function calledPortsOf({ services }: Project, service: UserService): readonly string[] {
+  return [...services.values()].flatMap((caller) => portsCalledBy(caller, service));
+}
+
+/** Whether the compose file itself shows that the service listens. A Dockerfile or a .env may be shared. */
+export function isShownToListen({ services }: Project, service: UserService): boolean {
+  return containerPortsOf(service.fields).some((port) => !debugPorts.includes(port)) ||
+    (service.fields["healthcheck"] !== undefined && healthCheckOf(service) !== undefined) ||
+    [...services.values()].some((caller) => hasAddressOf(caller, service));
+}
+
+/** Returns the port to which a flag or a variable moves a public server. */
+export function configuredPortOf(service: UserService): string | undefined {
+  const variables = portVariablesByUsualPort[knownImageOf(service)?.port ?? ""] ?? [];
+  return [
+    /(?:^| )(?:--port[ =]|-p ?|--address[ ="']+[\w.]*:)(\d+)\b/.exec(commandOf(service.fields))?.[1],
+    ...variables.map((name) => /(\d+)(,|$)/.exec(service.environment[name] ?? "")?.[1]),
+  ].find(isPort);
+}
+
+export function isGrpc(service: UserService, port: string): boolean {
+  const probe = /\b(grpc[-_]health[-_]probe|grpcurl)\b.*/.exec(healthCommandOf(service))?.[0];
+  return grpcPort.test(port) || (probe !== undefined && (/:(\d+)/.exec(probe)?.[1] ?? port) === port);
 }
 
 export function isPort(text: string | undefined): text is string {
@@ -63,8 +82,10 @@ export function healthCheckOf(service: UserService): { readonly port?: string; r
 }
 
 /** Returns `stopSignal` and `stopGrace` of a drill file, and a signal that a drill cannot send. */
-export function stopOf({ fields, dockerfile }: UserService) {
-  const given = fields["stop_signal"] ?? [...dockerfile.matchAll(/^\s*STOPSIGNAL +(\S+)/gim)].at(-1)?.[1];
+export function stopOf(service: UserService) {
+  const { fields, dockerfile } = service;
+  const given = fields["stop_signal"] ?? [...dockerfile.matchAll(/^\s*STOPSIGNAL +(\S+)/gim)].at(-1)?.[1] ??
+    imageStopSignalOf(service);
   const signal = given === undefined ? undefined : String(given).toUpperCase().replace(/^(?!SIG)/, "SIG");
   const parts = [...String(fields["stop_grace_period"] ?? "").matchAll(/([\d.]+)(ms|h|m|s)/g)];
   const ms = parts.reduce((sum, [, amount, unit]) => sum + Number(amount) * msByUnit[unit as "s"], 0);
@@ -83,17 +104,25 @@ export function calls(caller: UserService, callee: UserService): boolean {
 export function hasAddressOf(caller: UserService, callee: UserService): boolean {
   if (caller === callee) return false;
   const names = hostNamesOf(callee.name, callee.fields);
-  const host = new RegExp(`(//|@)(${names.map(escaped).join("|")})(?![\\w.-])`);
+  const host = new RegExp(`(//|@)(${names.map(escaped).join("|")})${hostEnd}`);
   return portsCalledBy(caller, callee).length > 0 ||
     Object.entries(caller.environment).some(([variable, value = ""]) =>
       host.test(value) || (/HOST|ADDR|SERVER/i.test(variable) && names.includes(value)));
 }
 
-/** Whether the service reaches or binds itself by its own name, as Kafka does. */
-export function namesItself(service: UserService): boolean {
-  const names = hostNamesOf(service.name, service.fields).map(escaped).join("|");
-  return new RegExp(`(-h ?|--host[ =]|//|@)(${names})(?![\\w.-])|(?<![\\w.-])(${names}):\\d`)
-    .test(`${settingsOf(service)} ${healthCommandOf(service)}`);
+/**
+ * Returns the setting in which the service binds or advertises its own name, as Kafka does. A value that another
+ * service has too, or that a public store gets from an `env_file`, is the address for its clients.
+ */
+export function findOwnNameSetting({ services }: Project, service: UserService): string | undefined {
+  const { name, fields, environment } = service;
+  const names = hostNamesOf(name, fields).map(escaped).join("|");
+  const address =
+    new RegExp(`(-h ?|--(host|bind|bind_ip)[ =]|//|@)(${names})${hostEnd}|(?<![\\w.-])(${names}):\\d+${hostEnd}`);
+  if (address.test(commandOf(fields))) return "its command";
+  const shared = [...services.values()].flatMap((each) => (each === service ? [] : Object.values(each.environment)));
+  return Object.keys(knownImageOf(service) === undefined ? environment : mappingOf(fields["environment"]))
+    .find((variable) => address.test(environment[variable] ?? "") && !shared.includes(environment[variable]));
 }
 
 function portsCalledBy(caller: UserService, callee: UserService): readonly string[] {

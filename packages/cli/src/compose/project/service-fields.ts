@@ -16,9 +16,19 @@ export function mappingOf(value: unknown): ServiceDefinition {
   }));
 }
 
+export function buildOf(build: unknown): ServiceDefinition {
+  return isJson(build) ? build : { context: build };
+}
+
+/** Returns the number of containers that `up` starts for the service. */
+export function replicasOf({ scale, deploy }: ServiceDefinition): number {
+  const count = Number.parseInt(String(scale ?? mappingOf(deploy)["replicas"]), 10);
+  return Number.isNaN(count) ? 1 : count;
+}
+
 /** Leaves the colons of a variable's default alone. */
 export function splitAtColons(text: string): readonly string[] {
-  return text.match(/(?:\$\{[^}]*\}|[^:])+/g) ?? [];
+  return text.match(/(?:\$\{(?:[^{}]|\{[^{}]*\})*\}|[^:])+/g) ?? [];
 }
 
 /** Returns the container's port of an entry of `ports` or `expose`, and the host's if it has one. */

@@ -1,42 +1,29 @@
-// Reads .env files, and fills in variables as the Compose Specification describes under "Interpolation".
-import { readFileSync } from "node:fs";
-import { parseEnv } from "node:util";
+// Fills in variables as the Compose Specification describes under "Interpolation".
 import { isJson } from "@azimuth/harness/data/item.ts";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-const chainLengthMax = 4;
-const reference = /\$(?:\$|(\w+)|\{(\w+)(?:(:?)([-+?])((?:[^{}]|\{(?:[^{}]|\{[^{}]*\})*\})*))?\})/g;
+/** The parts of `${NAME:-word}`. The operator and the word may be empty. */
+type Reference = Readonly<Record<"name" | "operator" | "word", string>>;
+
+const reference = /\$(?:\$|([A-Za-z_]\w*)|\{(\w+)(?:(:?[-+?])((?:[^{}]|\{(?:[^{}]|\{[^{}]*\})*\})*))?\})/g;
 
 /** Fills every text in a value. A variable without a value or a default becomes empty. */
 export function fillVariables<Value>(value: Value, variables: Variables): Value {
-  return mapTexts(value, (text) => fill(text, variables, false));
+  return mapTexts(value, (text) => fill(text, variables));
 }
 
-/** Fills in only these variables, and leaves the rest for Compose. */
-export function bindVariables<Value>(value: Value, variables: Variables): Value {
-  return mapTexts(value, (text) => fill(text, variables, true));
-}
-
-/** Returns no variables if the file cannot be read. A value may refer to `outer`, the others and `earlier`. */
-export function readEnvFile(path: string, outer: Variables, earlier: Variables = {}): Variables {
-  const own = parseEnv(readOptional(path));
-  const referring = Object.entries(own).filter(([, value]) => value?.includes("${"));
-  // Each round resolves one more link of a chain of references.
-  for (let round = 0; round < chainLengthMax; round++) {
-    for (const [name, value] of referring) {
-      own[name] = fillVariables(value, { ...earlier, ...own, [name]: earlier[name], ...outer });
-    }
-  }
-  return own;
-}
-
-export function readOptional(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
+/** Fills in only the variables of `own`, and leaves those of `outer` and all unknown ones for Compose. */
+export function bindVariables<Value>(value: Value, { own, outer }: Record<"own" | "outer", Variables>): Value {
+  const bind = (text: string): string => replaceReferences(text, "$$", (found) => {
+    const { name, operator, word } = found;
+    if (Object.hasOwn(own, name)) return usesWord(found, own) ? bind(word) : asLiteral(own[name] ?? "");
+    // A default cannot contain every text, so Compose must not be left to choose one with a brace or a line break.
+    const isWritable = bind(word) === word || !/[{}\n]/.test(fill(word, own));
+    if (isWritable) return `\${${name}${operator}${bind(word)}}`;
+    return usesWord(found, outer) ? bind(word) : `\${${name}-}`;
+  });
+  return mapTexts(value, bind);
 }
 
 /** Escapes text so that Compose takes nothing in it for a variable. */
@@ -44,17 +31,27 @@ export function asLiteral(text: string): string {
   return text.replaceAll("$", () => "$$");
 }
 
-function fill(text: string, variables: Variables, isPartial: boolean): string {
-  return text.replaceAll(reference, (whole, ...groups: readonly (string | undefined)[]) => {
-    const [bare, braced, colon, sign, word = ""] = groups;
-    const name = bare ?? braced;
-    if (name === undefined) return isPartial ? whole : "$";
-    const value = Object.hasOwn(variables, name) ? variables[name] : undefined;
-    if (isPartial && value === undefined) return whole;
-    const isSet = colon === ":" ? Boolean(value) : value !== undefined;
-    if (sign === (isSet ? "+" : "-")) return fill(word, variables, isPartial);
-    return sign === "+" ? "" : isPartial ? asLiteral(value ?? "") : value ?? "";
+function fill(text: string, variables: Variables): string {
+  return replaceReferences(text, "$", (found) =>
+    (usesWord(found, variables) ? fill(found.word, variables) : valueOf(found, variables) ?? ""));
+}
+
+/** `dollar` takes the place of an escaped dollar sign. */
+function replaceReferences(text: string, dollar: string, replace: (found: Reference) => string): string {
+  return text.replaceAll(reference, (_whole, ...groups: readonly (string | undefined)[]) => {
+    const [bare, name = bare, operator = "", word = ""] = groups;
+    return name === undefined ? dollar : replace({ name, operator, word });
   });
+}
+
+function usesWord(found: Reference, variables: Variables): boolean {
+  const value = valueOf(found, variables);
+  const isSet = found.operator.startsWith(":") ? Boolean(value) : value !== undefined;
+  return found.operator.endsWith(isSet ? "+" : "-");
+}
+
+function valueOf({ name }: Reference, variables: Variables): string | undefined {
+  return Object.hasOwn(variables, name) ? variables[name] : undefined;
 }
 
 function mapTexts<Value>(value: Value, change: (text: string) => string): Value {

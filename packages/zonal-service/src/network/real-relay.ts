@@ -6,7 +6,7 @@ import { connect, createServer as createTcpServer, type Socket } from "node:net"
 import { instanceHeader } from "@azimuth/faults/instance-header.ts";
 import { Agent, createServer } from "@azimuth/foundation/real-http.ts";
 import { joinSockets, listen, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
-import { missingServiceOf, type RequestHead } from "@azimuth/aws-protocol/requested-service.ts";
+import { missingServiceOf, type RequestHead } from "@azimuth/auth/requested-service.ts";
 import type { DeploymentRequest } from "../deployment.ts";
 import type { ServiceEvidence } from "../evidence.ts";
 import type { Placement } from "../instances/placement.ts";

@@ -3,7 +3,7 @@
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { encodeCbor } from "@azimuth/aws-protocol/wire-values.ts";
 import type { ReceivedRequest } from "@azimuth/http/exchange.ts";
-import { missingServiceOf } from "@azimuth/aws-protocol/requested-service.ts";
+import { missingServiceOf } from "@azimuth/auth/requested-service.ts";
 
 export type Head = ReceivedRequest["head"];
 

@@ -173,7 +173,7 @@ test("a folder that cannot work is refused with its cause", needsOpenssl, () => 
   }
   const unreadable = folderOf(without("tls.key"));
   mkdirSync(join(unreadable, "tls.key"));
-  assert.throws(() => checkTlsFolder(unreadable), /tls.key cannot be read \(EISDIR\)/);
+  assert.throws(() => checkTlsFolder(unreadable), /tls.key cannot be read \(it is not a file\)/);
   assert.deepEqual(readdirSync(root).filter((name) => name.includes(".new-")), []);
 });
 

@@ -1,14 +1,15 @@
 // Runs `azimuth drill compare`: sets saved reports side by side. A drill's report is a variant with one run, a folder
 // is a variant with a run for each report in it, and the report of a comparison brings its own variants.
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { compareVariants, type VariantRuns } from "@azimuth/drills/compare/comparison.ts";
 import type { RunSummary } from "@azimuth/drills/compare/run-summary.ts";
 import { readSavedReport, type SavedReport } from "@azimuth/drills/compare/saved-report.ts";
 import { variantsMax } from "@azimuth/drills/file/variant-fields.ts";
-import { encodingOf } from "@azimuth/transfer/decode-text.ts";
+import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
 import { CommandError } from "../command-error.ts";
 import { jsonText, type CommandContext } from "../context.ts";
+import { readTextFile, unreadable } from "../read-file.ts";
 import { comparisonText } from "./comparison-text.ts";
 import { reportsFolder, writeComparison } from "./report-files.ts";
 
@@ -18,8 +19,6 @@ export interface CompareReports {
   readonly reports: string | undefined;
   readonly json: boolean;
 }
-
-const reportMegabytesMax = 256;
 
 export function compareReports(context: CommandContext, { paths, reports, json }: CompareReports): void {
   const { invocation, print } = context;
@@ -70,12 +69,7 @@ function runsIn(folder: string, path: string): readonly RunSummary[] {
 }
 
 function readReport(folder: string, path: string): Exclude<SavedReport, { readonly kind: "invalid" }> {
-  const file = resolve(folder, path);
-  if (orExplain(path, () => statSync(file)).size > reportMegabytesMax * 2 ** 20) {
-    throw new CommandError(`${path} exceeds the limit of ${reportMegabytesMax} MB for a report.`);
-  }
-  const bytes = orExplain(path, () => readFileSync(file));
-  const report = readSavedReport(new TextDecoder(encodingOf(bytes)).decode(bytes));
+  const report = readSavedReport(readTextFile(resolve(folder, path), path, fileBytesMax.other));
   if (report.kind === "invalid") throw new CommandError(`${path} ${report.reason}.`);
   return report;
 }
@@ -84,7 +78,6 @@ function orExplain<Result>(path: string, read: () => Result): Result {
   try {
     return read();
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    throw new CommandError(code === "ENOENT" ? `There is no file ${path}.` : `${path} cannot be read: ${message}.`);
+    throw unreadable(path, error);
   }
 }

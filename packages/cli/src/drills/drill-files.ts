@@ -1,21 +1,23 @@
 // Finds and reads the drill (a chaos experiment in a YAML file) that `azimuth drill run` names: a file of the user's,
 // or a built-in drill. It also lists the built-in drills and writes the template for `azimuth drill new`.
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { assertionsForScenarios } from "@azimuth/drills/all/file-assertions.ts";
 import { callsScenario, callsTitle, fillIn, type Scenario } from "@azimuth/drills/all/scenarios.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { readDrillFile } from "@azimuth/drills/file/drill-file.ts";
+import { withLineFeeds } from "@azimuth/drills/file/white-space.ts";
 import { TemplateError } from "@azimuth/drills/fis/template.ts";
 import { readFisTemplate, type TemplateOptions } from "@azimuth/drills/fis/template-drill.ts";
 import { builtInDrillAliases } from "@azimuth/drills/legacy-names.ts";
+import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
 import { TemplateError as DocumentError } from "@azimuth/harness/templates/document.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
-import { encodingOf } from "@azimuth/transfer/decode-text.ts";
 import { CommandError } from "../command-error.ts";
 import type { ServiceOptions } from "../commands/service-flags.ts";
 import { withComposeService } from "../compose/compose-service.ts";
 import { jsonText, type CommandContext } from "../context.ts";
+import { readTextFile } from "../read-file.ts";
 import type { ContainerOptions } from "./host-service.ts";
 
 const extension = ".yaml";
@@ -138,9 +140,7 @@ export function writeNewDrill(folder: string, name: string): string {
 }
 
 function parseAt(path: string, shown: string, { edit = (text) => text, ...options }: ParseOptions = {}): Drill {
-  const bytes = readFileSync(path);
-  // Windows PowerShell writes redirected output in UTF-16.
-  const text = edit(new TextDecoder(encodingOf(bytes)).decode(bytes));
+  const text = edit(withLineFeeds(readTextFile(path, shown, fileBytesMax.drill)));
   const fromTemplate = parseTemplate(text, shown, options);
   if (fromTemplate !== undefined) return fromTemplate;
   const read = readDrillFile(text);

@@ -1,17 +1,15 @@
 // Runs `azimuth drill judge`: computes a verdict from the saved history of a drill, without a cluster. A drill file may
 // supply other assertions and rules for ignoring findings.
-import { createReadStream } from "node:fs";
 import { join, resolve } from "node:path";
-import { createInterface } from "node:readline";
-import { pipeline } from "node:stream";
-import { createGunzip } from "node:zlib";
 import { verdictText } from "@azimuth/drills/report/report-text.ts";
 import { buildVerdict } from "@azimuth/drills/verdict/build-verdict.ts";
 import type { History } from "@azimuth/drills/verdict/history.ts";
 import { readHistory } from "@azimuth/drills/verdict/history-file.ts";
+import { fileBytesMax, InputFileError } from "@azimuth/foundation/real-input-file.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { findDrill } from "./drill-files.ts";
+import { gzipLines } from "./gzip-lines.ts";
 import { exitCodes, fileNameOf, historyExtension, reportsFolder, writeReports } from "./report-files.ts";
 import { withService } from "./service-options.ts";
 
@@ -22,6 +20,8 @@ export interface JudgeHistory {
   /** The folder for the reports; none are written without it. */
   readonly reports: string | undefined;
 }
+
+const historyLimits = { bytesMax: 8 * 2 ** 30, lineBytesMax: fileBytesMax.other };
 
 /** Returns the exit code. */
 export async function judgeHistory(context: CommandContext, command: JudgeHistory): Promise<number> {
@@ -46,8 +46,11 @@ export async function judgeHistory(context: CommandContext, command: JudgeHistor
 
 /** Returns a clause if the file is no history. */
 export async function readHistoryFile(path: string): Promise<History | string> {
-  const input = pipeline(createReadStream(path), createGunzip(), () => {});
-  return readHistory(createInterface({ input, crlfDelay: Infinity })).catch(({ code = "" }: NodeJS.ErrnoException) =>
-    (code.startsWith("Z_") ? "it is not the whole history of a drill" : `it cannot be read (${code})`))
-    .finally(() => input.destroy());
+  try {
+    return await readHistory(gzipLines(path, historyLimits));
+  } catch (error) {
+    if (error instanceof InputFileError) return error.message;
+    const { code = "" } = error as NodeJS.ErrnoException;
+    return code.startsWith("Z_") ? "it is not the whole history of a drill" : `it cannot be read (${code})`;
+  }
 }

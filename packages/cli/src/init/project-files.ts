@@ -1,8 +1,9 @@
 // Reads the source and configuration files of a project for `azimuth init`, and searches their lines. It follows no
 // symbolic link, and leaves out dependencies, build output, documentation, examples, and the hidden files of
 // continuous integration, which do not affect a local run.
-import { readdirSync, readFileSync, statSync, type Dirent } from "node:fs";
+import { readdirSync, type Dirent } from "node:fs";
 import { join, posix } from "node:path";
+import { readInputFile } from "@azimuth/foundation/real-input-file.ts";
 import { decodeTemplate } from "@azimuth/harness/templates/document.ts";
 
 export interface Project {
@@ -124,8 +125,7 @@ function readFile(folder: string, path: string): ProjectFile | undefined {
   const isSource = sourceName.test(path);
   let text: string;
   try {
-    if (statSync(join(folder, path)).size > projectLimits.fileBytesMax) return undefined;
-    text = decodeTemplate(readFileSync(join(folder, path)));
+    text = decodeTemplate(readInputFile(join(folder, path), projectLimits.fileBytesMax));
   } catch {
     return undefined;
   }

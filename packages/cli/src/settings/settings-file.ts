@@ -1,8 +1,8 @@
 // Reads the settings file into values of flags, each with its line. It checks the keys and the shapes of all sections;
 // the command that receives a value checks its meaning (apply-settings.ts). Every error is a UsageError.
-import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { excessOfYaml } from "@azimuth/drills/file/yaml-limits.ts";
+import { fileBytesMax, readInputFile } from "@azimuth/foundation/real-input-file.ts";
 import { decodeTemplate } from "@azimuth/harness/templates/document.ts";
 import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, type Document } from "yaml";
 import { UsageError } from "../command-error.ts";
@@ -31,8 +31,6 @@ interface Entry {
   readonly line: number;
 }
 
-const fileBytesMax = 128 * 1024;
-
 export function readSettings(layout: SettingsLayout, folder: string, file: string): readonly Setting[] {
   const source = parseSource(file, readText(resolve(folder, file), file));
   return entriesOf(source, { name: "the file", node: source.document.contents, line: 1 }).flatMap((entry) => {
@@ -47,10 +45,7 @@ export function settingError(file: string, line: number, reason: string): UsageE
 
 function readText(path: string, file: string): string {
   try {
-    const status = statSync(path);
-    if (!status.isFile()) throw new Error("it is not a file");
-    if (status.size > fileBytesMax) throw new Error(`it is larger than the limit of ${fileBytesMax / 1024} KB`);
-    return decodeTemplate(readFileSync(path));
+    return decodeTemplate(readInputFile(path, fileBytesMax.settings));
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new UsageError(`${file} cannot be read: ${code === "ENOENT" ? "it does not exist" : message}`);

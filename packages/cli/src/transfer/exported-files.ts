@@ -1,9 +1,11 @@
 // Finds the data files of a DynamoDB export, which is laid out as AWSDynamoDB/ID with manifests and data. The given
 // folder may be that one, an ancestor, or a copy made by `aws s3 sync`. The manifest lists the files that must exist.
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
 import { dataFileKeysIn } from "@azimuth/transfer/service-export.ts";
 import { CommandError } from "../command-error.ts";
+import { readTextFile } from "../read-file.ts";
 
 export interface DataFilePath {
   /** The path relative to the folder, for messages. */
@@ -24,7 +26,7 @@ export async function exportedFiles(folder: string): Promise<readonly DataFilePa
     throw new CommandError(`${folder} has ${names.length} exports; name one of them: ${names.join(", ")}.`);
   }
   const pathByName = new Map(paths.toReversed().map((path) => [basename(path), path]));
-  return dataFileKeysIn(readFileSync(manifest, "utf8")).map((key) => {
+  return dataFileKeysIn(readTextFile(manifest, manifest, fileBytesMax.other)).map((key) => {
     const name = basename(key);
     const path = pathByName.get(name);
     if (path !== undefined) return { name: relative(folder, path), path };

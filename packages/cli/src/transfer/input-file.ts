@@ -105,5 +105,6 @@ export function noZstd(): CommandError {
 function sizeOf(path: string): number {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw new CommandError(`There is no file ${path}.`);
+  if (stats.isFIFO()) throw new CommandError(`${path} is a pipe; give - as the file, and redirect standard input.`);
   return stats.size;
 }

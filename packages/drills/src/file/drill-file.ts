@@ -16,6 +16,7 @@ import { readService } from "./service-fields.ts";
 import { readServices } from "./services-fields.ts";
 import { readTraffic } from "./traffic-fields.ts";
 import { readVariantFields } from "./variant-fields.ts";
+import { findFalseSpace, withLineFeeds } from "./white-space.ts";
 import {
   Fields, DrillFileError, readAmount, readBoolean, readCommandLine, readPercent, readText,
 } from "./yaml-fields.ts";
@@ -34,7 +35,18 @@ export const drillMsMax = 3_600_000;
 const stepFields = ["at", "for", "fault", "rampUp", "rampDown", "if", "optional", "replace"];
 const perSecondMax = 2_000;
 
-export function readDrillFile(text: string): DrillFile {
+export function readDrillFile(given: string): DrillFile {
+  const text = withLineFeeds(given);
+  const file = parseDrill(text);
+  if (file.kind === "drill") return file;
+  const space = findFalseSpace(text, (corrected) => {
+    const other = parseDrill(corrected);
+    return other.kind === "drill" || other.line > file.line;
+  });
+  return { ...file, ...space };
+}
+
+function parseDrill(text: string): DrillFile {
   const excess = excessOfYaml(text);
   if (excess !== undefined) return { kind: "error", line: 1, message: excess };
   const lines = new LineCounter();

@@ -37,12 +37,13 @@ export async function readHistory(lines: AsyncIterable<string> | Iterable<string
       if (history === undefined) {
         history = JSON.parse(line) as History;
         if (history.version > 1) return "it was written by a newer version";
-        if (history.version !== 1 || listAt(history, "log.requests") === undefined) break;
+        if (history.version !== 1 || listAt(history, "log.requests") === undefined || !history.drill) break;
         continue;
       }
       const [name, member] = JSON.parse(line) as [string, unknown];
       if (name === "end") return history;
       if (name === "service.calls") shareStack(member as Tree, stackByText);
+      if (typeof member !== "object" || member === null) break;
       listAt(history, lists.find((each) => each === name) ?? "")?.push(member);
     }
   } catch (error) {

@@ -1,10 +1,10 @@
 // The adapter for `--results`: after each run, it reads the JUnit XML that the run has written. It reports no runner,
 // because the files do not say which test made a call. It changes no file.
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
+import { fileBytesMax, readInputFile } from "@azimuth/foundation/real-input-file.ts";
 import type { OpenAdapter, TestEvent } from "./protocol.ts";
 
-const fileMebibytesMax = 64;
 const skippedFolders = new Set(["node_modules", ".git"]);
 
 export const openResultFiles: OpenAdapter = async ({ results, projectFolder }) => {
@@ -14,8 +14,7 @@ export const openResultFiles: OpenAdapter = async ({ results, projectFolder }) =
   const shown = (path: string): string => relative(projectFolder, path) || ".";
   const readFile = (file: string): readonly TestEvent[] => {
     try {
-      if (statSync(file).size > fileMebibytesMax * 2 ** 20) throw new Error(`it is over ${fileMebibytesMax} MiB`);
-      return junitResults(readFileSync(file), projectFolder);
+      return junitResults(readInputFile(file, fileBytesMax.testResults), projectFolder);
     } catch (error) {
       return note(`${shown(file)} cannot be read as JUnit XML: ${(error as Error).message.split("\n")[0]}`);
     }

@@ -7,6 +7,7 @@ import { isIP } from "node:net";
 import { hostname, networkInterfaces } from "node:os";
 import { createSecureContext } from "node:tls";
 import { type Logger, silentLogger } from "../logger.ts";
+import { fileBytesMax, readInputFile } from "../real-input-file.ts";
 import { type Identity, pemBlocks } from "./identity.ts";
 import { dayMs, followFolder, keepingLastGood, keyFile, newKey, pemOf, TlsFolderError } from "./real-tls-folder.ts";
 import type { CertificateFiles } from "./tls-flags.ts";
@@ -124,7 +125,8 @@ function ownCertificates(files: CertificateFiles, log: Logger): Certificates {
       throw new Error(problem, { cause: error });
     }
   };
-  const read = () => ({ cert: readFileSync(files.cert, "utf8"), key: readFileSync(files.key, "utf8") });
+  const textOf = (path: string): string => readInputFile(path, fileBytesMax.key).toString();
+  const read = () => ({ cert: textOf(files.cert), key: textOf(files.key) });
   return keepingLastGood(log, () => explained(read), (texts) => explained(() => {
     const pair = { cert: pemBlocks(texts.cert).join(""), key: pemBlocks(texts.key).join("") };
     if (pair.cert === "" || pair.key === "") throw new Error("a file is empty or not in PEM format");

@@ -2,10 +2,11 @@
 // layouts: authority.pem and authority-key.pem, or a Kubernetes Secret's tls.crt, tls.key and ca.crt. The files are
 // read at every new connection, so they can be replaced while the process runs.
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
-import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { Logger } from "../logger.ts";
 import { makeFolders } from "../real-folders.ts";
+import { fileBytesMax, readInputFile } from "../real-input-file.ts";
 import { type Identity, type IdentityFiles, parseIdentity, type PemFile } from "./identity.ts";
 import { writeCertificate } from "./x509.ts";
 
@@ -98,11 +99,11 @@ function layoutOf(folder: string) {
 function readFiles(folder: string): IdentityFiles {
   const read = (name: string): PemFile => {
     try {
-      return { name, text: readFileSync(join(folder, name), "utf8") };
+      return { name, text: readInputFile(join(folder, name), fileBytesMax.key).toString() };
     } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
+      const { code, message } = error as NodeJS.ErrnoException;
       const problem = code === "ENOENT" ? "is missing"
-        : code === "EACCES" ? "may not be read by this user" : `cannot be read (${code})`;
+        : code === "EACCES" ? "may not be read by this user" : `cannot be read (${code ?? message})`;
       throw new Error(`${name} ${problem}`, { cause: error });
     }
   };

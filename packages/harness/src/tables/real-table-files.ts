@@ -1,9 +1,10 @@
 // Reads the files of `--tables` and returns the requests that create their tables (docs/reference/tables.md). A file's
 // content decides its format, except that a script is recognised by its extension. Whatever could define, name, change
 // or fill a table is applied, or gets an error or a warning.
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { fileBytesMax, readInputFile } from "@azimuth/foundation/real-input-file.ts";
 import { isCloudFormation, type Resource } from "../templates/cloudformation.ts";
 import {
   decodeTemplate, isDecodable, nodeAt, parseDocument, plainValue, TemplateError, tooLarge, type SourceNode,
@@ -157,7 +158,7 @@ class TableReader {
     const status = accessing(file, () => statSync(file));
     if (!status.isFile()) throw new TemplateError({ file, line: 0 }, "this is not a regular file");
     if (status.size > bytesMax) throw new TemplateError({ file, line: 0 }, tooLarge(bytesMax));
-    const bytes = accessing(file, () => readFileSync(file));
+    const bytes = accessing(file, () => readInputFile(file, bytesMax));
     this.#hasUndecodableFile ||= !isDecodable(bytes);
     return bytes;
   }
@@ -187,8 +188,8 @@ function filesAt(path: string, readDocument: ReadDocument): readonly string[] {
 function dotenvFileWith(folder: string, name: string): string | undefined {
   const sets = (line: string): boolean => /^\s*(?:export\s+)?([\w.-]+)\s*[=:]/.exec(line)?.[1] === name;
   const linesOf = (path: string): readonly string[] =>
-    unlessInvalid(() => accessing(path, () => (statSync(path).isFile() ? readFileSync(path, "utf8") : "")))
-      ?.split("\n") ?? [];
+    unlessInvalid(() => accessing(path, () => statSync(path).isFile() ? readInputFile(path, fileBytesMax.project) : ""))
+      ?.toString().split("\n") ?? [];
   return accessing(folder, () => readdirSync(folder)).sort()
     .find((file) => /^\.env(\.|$)(?!example|sample|template)/.test(file) && linesOf(join(folder, file)).some(sets));
 }
@@ -198,8 +199,8 @@ function accessing<Result>(file: string, access: () => Result): Result {
     return access();
   } catch (error) {
     if (error instanceof TemplateError) throw error;
-    const { code } = error as NodeJS.ErrnoException;
-    const reason = code === "ENOENT" ? "there is no such file" : `it cannot be read (${code})`;
+    const { code, message } = error as NodeJS.ErrnoException;
+    const reason = code === "ENOENT" ? "there is no such file" : `it cannot be read (${code ?? message})`;
     throw new TemplateError({ file, line: 0 }, reason);
   }
 }

@@ -1,6 +1,7 @@
 // Reads the file or the folder that a teacher has named, with its subfolders, and accounts for everything in it.
-import { closeSync, openSync, readdirSync, readSync, statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
+import { inputChunks } from "@azimuth/foundation/real-input-file.ts";
 import { isMetadata, skipped, submittedIn, unreadable, type Submitted } from "./submitted-files.ts";
 
 /** Course systems put each submission into a folder of its own. The limit also ends a cycle of links. */
@@ -34,16 +35,13 @@ function readFile(path: string, file: string, isNamed: boolean): readonly Submit
 
 /** Returns the first bytes of a file, at most `count`. */
 export function readStart(path: string, count: number): Uint8Array {
-  const [bytes, descriptor] = [new Uint8Array(count), openSync(path, "r")];
-  try {
-    let length = 0;
-    for (let read = 1; read > 0 && length < count; length += read) {
-      read = readSync(descriptor, bytes, length, count - length, null);
-    }
-    return bytes.subarray(0, length);
-  } finally {
-    closeSync(descriptor);
+  const chunks: Buffer[] = [];
+  let length = 0;
+  for (const chunk of inputChunks(path, Infinity)) {
+    chunks.push(chunk);
+    if ((length += chunk.length) >= count) break;
   }
+  return Buffer.concat(chunks, Math.min(length, count));
 }
 
 function orUnreadable(file: string, read: () => readonly Submitted[]): readonly Submitted[] {

@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
+import { fileBytesMax, readInputFile } from "@azimuth/foundation/real-input-file.ts";
 import { durabilityOf, thisSystem } from "../real-durability.ts";
 import { keyBytes } from "./envelope.ts";
 import type { KeySettings } from "./key-flags.ts";
@@ -36,7 +37,8 @@ export function referredFile(reference: string | undefined): string | undefined 
 }
 
 export function readClusterKey(file: string): ClusterKey {
-  const text = explained(`The key file ${file} cannot be read`, () => readFileSync(file, "latin1").trim());
+  const text = explained(`The key file ${file} cannot be read`,
+    () => readInputFile(file, fileBytesMax.key).toString("latin1").trim());
   if (/^[0-9a-f]{64}$/i.test(text)) return { file, key: Buffer.from(text, "hex") };
   if (/^[0-9a-z+/]{43}=$/i.test(text)) return { file, key: Buffer.from(text, "base64") };
   throw new KeyProblem(`${file} holds no key: that is 32 bytes in hex or base64, as \`openssl rand -hex 32\` prints.`);
@@ -69,7 +71,7 @@ function explained<Result>(failure: string, work: () => Result): Result {
   try {
     return work();
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    throw new KeyProblem(`${failure} (${code === "ENOENT" ? "there is no such file" : code}).`);
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new KeyProblem(`${failure} (${code === "ENOENT" ? "there is no such file" : code ?? message}).`);
   }
 }

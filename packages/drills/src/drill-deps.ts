@@ -5,6 +5,7 @@ import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
 import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
+import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import type { StartApplication } from "./application.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import type { ServiceDeps } from "./load/service-client.ts";
@@ -50,6 +51,8 @@ export interface DrillDeps extends ServiceDeps {
   readonly openDeployment?: OpenDeployment | undefined;
   /** The service that stays running between the scenarios of `azimuth drill all`. */
   readonly keptService?: KeptService | undefined;
+  /** The secrets of the drill, of its command line and of its environment. Without it, only the first are masked. */
+  readonly secrets?: Secrets | undefined;
   /** Runs a `command` assertion; undefined where commands are not allowed. */
   readonly runCommand: ((command: string) => Promise<CommandResult>) | undefined;
 }

@@ -7,6 +7,8 @@ import { checkerName, type RequestRecord } from "@azimuth/operator/request-recor
 import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import { placePrograms, programsOf } from "@azimuth/zonal-service/programs.ts";
 import { hasInstances, ServiceError, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
+import { maskOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
+import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { withoutCredentials } from "@azimuth/zonal-service/traffic/traffic-credentials.ts";
 import { AlarmWatch } from "./alarm-watch.ts";
 import { Application, setupFailure } from "./application.ts";
@@ -24,7 +26,7 @@ import { startLoad, type RunningLoad } from "./load/run-load.ts";
 import { makeGlobal } from "./regions/make-global.ts";
 import { inOneRegion } from "./regions/one-region.ts";
 import { planRegions, RegionsError, type RegionPlan } from "./regions/region-plan.ts";
-import { withoutSecrets } from "./report/conceal.ts";
+import { secretsOf, withoutSecrets } from "./report/conceal.ts";
 import { runAssertionCommands, runToEnd } from "./run-commands.ts";
 import { randomSeeds, runSteps } from "./run-steps.ts";
 import type { LiveReport } from "./service/live-report.ts";
@@ -113,6 +115,7 @@ class DrillRun {
   readonly #deps: DrillDeps;
   readonly #drill: Drill;
   readonly #options: DrillOptions;
+  readonly #secrets: Secrets;
   readonly #traffic: TrafficReader;
   readonly #faults: FaultLog;
   readonly #checker: ServiceClient;
@@ -140,6 +143,7 @@ class DrillRun {
     this.#deps = deps;
     this.#drill = drill;
     this.#options = options;
+    this.#secrets = deps.keptService?.secrets ?? deps.secrets ?? secretsOf({ drill });
     this.seed = drill.seed ?? deps.random.integer(randomSeeds);
     this.#traffic = new TrafficReader(deps, deps.clock, () => void this.#keepRequests());
     this.#faults = new FaultLog(deps, deps.clock, (message) => this.#emitNote(message));
@@ -218,11 +222,11 @@ class DrillRun {
     // The later scenarios need what the setup has left running. It is killed when this process exits.
     if (this.#deps.keptService === undefined) this.#setup?.signal("SIGKILL");
     this.#enter("done", `Verdict: ${verdict.outcome}.`);
-    return withoutSecrets(verdict, this.#service?.secrets);
+    return withoutSecrets(verdict, this.#secrets);
   }
 
   historyLines(): Iterable<string> {
-    return this.history === undefined ? [] : historyLines(this.history, this.#service?.secrets);
+    return this.history === undefined ? [] : historyLines(this.history, this.#secrets);
   }
 
   liveReport(): LiveReport | undefined {
@@ -274,7 +278,7 @@ class DrillRun {
     const { ending, seed } = this;
     const run = (this.#service = await ServiceRun.open(kept?.open ?? openDeployment, {
       clock, service, traffic, seed, ending, assertions: this.#drill.assertions, placements: this.#placements,
-      kept, report: (message) => this.#emitNote(message),
+      kept, secrets: this.#secrets, report: (message) => this.#emitNote(message),
     }));
     await run.deployment.start(ending);
     if (ending.isOver) return;
@@ -441,7 +445,7 @@ class DrillRun {
   }
 
   #emit(event: DrillEvent): void {
-    const message = event.kind === "second" ? undefined : this.#service?.secrets.removeFrom(event.message);
+    const message = event.kind === "second" ? undefined : maskOutput(event.message, this.#secrets);
     const timed: TimedEvent = { at: this.#deps.clock.wallNow(), event: { ...event, ...(message && { message }) } };
     this.events.push(timed);
     this.#options.watch?.(timed);

@@ -1,6 +1,7 @@
 // Runs `azimuth drill judge`: computes a verdict from the saved history of a drill, without a cluster. A drill file may
 // supply other assertions and rules for ignoring findings.
 import { join, resolve } from "node:path";
+import { secretsOf, withoutSecrets } from "@azimuth/drills/report/conceal.ts";
 import { verdictText } from "@azimuth/drills/report/report-text.ts";
 import { buildVerdict } from "@azimuth/drills/verdict/build-verdict.ts";
 import type { History } from "@azimuth/drills/verdict/history.ts";
@@ -35,7 +36,8 @@ export async function judgeHistory(context: CommandContext, command: JudgeHistor
   const { assertions, serviceAssertions, ignore } = other ?? history.drill;
   const drill = other === undefined ? history.drill
     : withService({ ...history.drill, assertions, serviceAssertions, ignore }, {});
-  const verdict = buildVerdict({ ...history, drill });
+  // Earlier versions left some secrets in a history.
+  const verdict = withoutSecrets(buildVerdict({ ...history, drill }), secretsOf({ drill }));
   print(verdictText(verdict, context));
   if (command.reports !== undefined) {
     const path = join(reportsFolder(context, command.reports), fileNameOf(drill.name));

@@ -1,6 +1,7 @@
 // Runs `azimuth drill run` and `drill observe`: prints the progress and the verdict of a drill (a chaos experiment that
 // passes or fails), and writes its reports. Ctrl-C ends the drill and heals (ends) its faults.
 import { join } from "node:path";
+import { concealed, secretsOf } from "@azimuth/drills/report/conceal.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
@@ -108,8 +109,10 @@ export function programsOf({ setup, run, service }: Drill): readonly CommandLine
 
 /** Runs a drill, and returns the exit code. `given.report` replaces the printing and writing of its verdict. */
 export async function runOnce(
-  context: CommandContext, drill: Drill, command: Omit<RunDrill, "file">, given: Partial<Plan> = {},
+  outer: CommandContext, drill: Drill, command: Omit<RunDrill, "file">, given: Partial<Plan> = {},
 ): Promise<number> {
+  const secrets = secretsOf({ drill, environment: outer.environment, variables: command.env });
+  const context = { ...outer, warn: (message: string) => outer.warn(secrets.removeFrom(message)) };
   const { print } = context;
   if (drill.service?.compose !== undefined && (command.env ?? []).length > 0) {
     throw new CommandError(`A drill cannot change the variables of ${drill.service.compose}'s containers. Set them ` +
@@ -117,7 +120,7 @@ export async function runOnce(
   }
   const address = command.env?.find((variable) => variable.includes("{services."));
   if (address !== undefined) {
-    throw new CommandError(`${address} must be in the "env" of the service that calls that address.`);
+    throw new CommandError(`${secrets.removeFrom(address)} must be in the "env" of the service that calls that address.`);
   }
   const isGuarded = command.temporary !== undefined || drill.service !== undefined;
   const keepsOtherEndpoints = !isGuarded && !command.isolate;
@@ -141,7 +144,7 @@ export async function runOnce(
   };
   const plan = { drill, options: {}, interrupt, reports: command.reports, ...given };
   const runWith = (environment: Environment, own?: Pick<DrillDeps, "openDeployment">): Promise<number> => {
-    const deps = { ...withCommands(opened.deps, { ...context, environment }), ...own };
+    const deps = { ...withCommands(opened.deps, { ...context, environment }), ...own, secrets };
     return plan.replacement?.({ ...opened, deps }) ?? runAndReport(context, { ...opened, deps }, plan);
   };
   const { env, port, redirect, isolate, temporary } = command;
@@ -207,7 +210,7 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
   if (plan.drill.service === undefined) print("This drill measures only DynamoDB calls, as it has no service.\n");
   const verdict = await watchDrill(context, deps, plan, (running) => {
     ({ historyLines } = running);
-    publishing = publishDrill(deps, console, plan.drill, running);
+    publishing = publishDrill(deps, console, deps.secrets ? concealed(plan.drill, deps.secrets) : plan.drill, running);
   });
   if (plan.report === undefined) {
     print(verdictText(verdict, context));

@@ -6,9 +6,12 @@ import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
+import { secretsOf } from "@azimuth/drills/report/conceal.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { commandText } from "@azimuth/harness/programs/program.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
+import { maskOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
+import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { checkProgram } from "../launcher/guarded-program.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
@@ -35,6 +38,7 @@ export async function runSeries<Result>(
   const context = withoutRepeatedWarnings(given);
   const { print } = context;
   const setup = drills[0]?.setup;
+  const secrets = secretsOf({ environment: context.environment, variables: command.env, commands: [setup] });
   for (const program of drills.flatMap(programsOf)) checkProgram(context, program, command.allowAws);
   const isComposed = drills.some(({ service }) => service?.compose !== undefined);
   const remote = context.environment["AZIMUTH_CONSOLE"];
@@ -63,13 +67,15 @@ export async function runSeries<Result>(
     if (verdict === undefined || isInterrupted) return void print("stopped\n");
     print(`${describe(verdict)}\n`);
     for (const warning of warnings) context.warn(warning);
-    return { ...verdict, drill: { ...verdict.drill, setup } };
+    return { ...verdict, drill: { ...verdict.drill, setup: setup && secrets.removeFrom(setup) } };
   };
   try {
     if (setup !== undefined && !isComposed) {
-      print(`Running the setup ${commandText(setup)}.\n`);
+      print(`Running the setup ${secrets.removeFrom(commandText(setup))}.\n`);
       const { allowAws, env, port, redirect } = command;
-      await clusters.prepare(setup, { allowAws, env, port, redirect }, () => isInterrupted);
+      await clusters.prepare(setup, { allowAws, env, port, redirect }, () => isInterrupted).catch((error: unknown) => {
+        throw error instanceof CommandError ? new CommandError(maskOutput(error.message, secrets)) : error;
+      });
     }
     return await work(run);
   } finally {

@@ -3,6 +3,7 @@
 // search, and the findings so far are still reported.
 import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { concealed, secretsOf } from "@azimuth/drills/report/conceal.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
 import type { ExploreOptions, ExploreProgress, ExploreReport } from "@azimuth/explore/explore-types.ts";
 import { explore } from "@azimuth/explore/explore.ts";
@@ -44,8 +45,10 @@ const progressEveryMs = 15_000;
 export async function runExploreCommand(context: CommandContext, command: ExploreCommand): Promise<number> {
   const { invocation, environment, print, warn, colour } = context;
   const { options } = command;
+  const { variables, setup, check, service } = options;
+  const secrets = secretsOf({ environment, variables, commands: [options.command, setup, check, service] });
   const textOptions: TextOptions = {
-    colour, replayCommand: (id) => replayCommand(invocation, options, id, command.typed),
+    colour, replayCommand: (id) => secrets.removeFrom(replayCommand(invocation, options, id, command.typed)),
   };
   const progress = progressLine(context);
   const interrupt = new AbortController();
@@ -66,9 +69,9 @@ export async function runExploreCommand(context: CommandContext, command: Explor
     },
     onFinding(finding) {
       progress.clear();
-      if (!finding.isAccepted) print(`\n${findingText(finding, textOptions)}`);
+      if (!finding.isAccepted) print(`\n${findingText(concealed(finding, secrets), textOptions)}`);
     },
-  }).finally(removeHandlers);
+  }).then((found) => concealed(found, secrets)).finally(removeHandlers);
   progress.clear();
   if (report.coverage.length > 0 || report.findings.length > 0 || report.error === null) {
     const refusals = report.refusedHosts.length === 0 ? [] : [refusalText(report.refusedHosts)];

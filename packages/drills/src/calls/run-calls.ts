@@ -11,6 +11,7 @@ import { MachineWatch } from "@azimuth/zonal-service/machine-load.ts";
 import { placePrograms, programOf } from "@azimuth/zonal-service/programs.ts";
 import type { GeneratedTraffic, ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import type { SendRequest } from "@azimuth/zonal-service/traffic/exchange.ts";
+import { maskOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
 import { Player } from "@azimuth/zonal-service/traffic/player.ts";
 import { setupFailure } from "../application.ts";
 import type { Drill } from "../drill.ts";
@@ -25,7 +26,6 @@ import { runToEnd } from "../run-commands.ts";
 import { describeError, describeStart, rejectCommand } from "../run-drill.ts";
 import type { KeptService } from "../service/kept-service.ts";
 import { liveReportOf, type LiveReport } from "../service/live-report.ts";
-import { addVariables } from "../service/service-run.ts";
 import { stalledPercentMax } from "../thresholds.ts";
 import { CallRecorder } from "./call-recorder.ts";
 import type { CallsResult } from "./calls-result.ts";
@@ -81,7 +81,7 @@ export class CallsRun {
   }
 
   readonly #report = (message: string): void => {
-    this.message = this.#kept.secrets.removeFrom(message);
+    this.message = maskOutput(message, this.#kept.secrets);
     this.#options.watch?.(this.message);
   };
 
@@ -115,7 +115,6 @@ export class CallsRun {
     const { setup, globalTables = [] } = this.#drill;
     const [first = service.region, ...further] = (await regions?.layout())?.regions.map(({ name }) => name) ?? [];
     const plan = planRegions(this.#drill, [first, ...further]);
-    addVariables(this.#kept.secrets, this.#service);
     if (setup !== undefined) {
       this.#report(`Running the setup ${setup}.`);
       const { exit } = await runToEnd({ clock, start, ending: this.#ending }, setup);

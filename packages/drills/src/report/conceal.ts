@@ -1,18 +1,55 @@
-// Removes credentials from every text of a verdict, whichever check or program it came from.
-import { mapStrings } from "@azimuth/zonal-service/traffic/json.ts";
-import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+// Collects the secrets that a drill is given, and removes them from every text of a result, whichever check or program
+// it came from. Results are masked after they are computed, and keep the terms on which later decisions rest.
+import type { CommandLine } from "@azimuth/harness/programs/program.ts";
+import { programsOf } from "@azimuth/zonal-service/programs.ts";
+import {
+  secretsInCommand, secretsInEnvironment, secretsInOutput, secretsInVariable,
+} from "@azimuth/zonal-service/traffic/find-secrets.ts";
+import { mapStrings, stringsIn } from "@azimuth/zonal-service/traffic/json.ts";
+import { mask, Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import type { Drill } from "../drill.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 
 /** The members whose values are Azimuth's own terms, which programs compare. */
-const terms =
+export const terms =
   /^(outcome|result|kind|type|level|severity|cause|state|phase|scope|subject|limitedBy|instances?|zone|method)$/;
+/** The members that identify something. They keep a secret that is also an ordinary word. */
+const identifiers = /^(id|keys?|routes?|tables?|file|failure|effect|operation|symptom|stopped|protocol)$/;
+/** The members that quote a program. */
+const outputs = /^(output|trafficOutput|why|message|detail)$/;
 
-export function withoutSecrets(verdict: DrillVerdict, secrets: Secrets | undefined): DrillVerdict {
-  if (secrets === undefined) return verdict;
+export interface GivenSecrets {
+  readonly environment?: Readonly<Record<string, string | undefined>>;
+  /** Each as NAME=VALUE. */
+  readonly variables?: readonly string[] | undefined;
+  readonly commands?: readonly (CommandLine | undefined)[];
+  readonly drill?: Drill;
+}
+
+export function secretsOf({ environment = {}, variables = [], commands = [], drill }: GivenSecrets): Secrets {
+  const programs = drill?.service === undefined ? [] : programsOf(drill.service);
+  const lines = [
+    ...commands, drill?.setup, drill?.run, ...programs.flatMap(({ run, url, ready }) => [run, url, ready]),
+    stringsIn([drill?.steps, drill?.assertions, drill?.traffic])
+      .filter(([name]) => /^(command|undo|run)$/.test(name)).map(([, text]) => text),
+  ];
+  const secrets = new Secrets(programs.flatMap(({ name, compose }) => name ?? compose ?? []));
+  secrets.addGiven([
+    ...secretsInEnvironment(environment),
+    ...[...variables, ...drill?.env ?? [], ...programs.flatMap(({ env }) => env)].flatMap(secretsInVariable),
+    ...lines.flatMap((line) => secretsInCommand([line].flat().join(" "))),
+  ]);
+  return secrets;
+}
+
+export function withoutSecrets(verdict: DrillVerdict, secrets: Secrets): DrillVerdict {
   const masked = concealed(verdict, secrets);
   return { ...masked, drill: { ...masked.drill, name: verdict.drill.name } };
 }
 
+/** Also adds the secrets that only the output of a program shows. `result` must be plain data. */
 export function concealed<Result>(result: Result, secrets: Secrets): Result {
-  return mapStrings(result, (text, name) => (terms.test(name) ? text : secrets.removeFrom(text))) as Result;
+  for (const [name, text] of stringsIn(result)) if (outputs.test(name)) secrets.addSeen(secretsInOutput(text));
+  return mapStrings(result, (text, name) => (terms.test(name) ? text : secrets.removeFrom(text,
+    (found, { isOrdinary }) => (isOrdinary && identifiers.test(name) ? found : mask)))) as Result;
 }

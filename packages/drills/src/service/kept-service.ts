@@ -9,12 +9,13 @@ import { RateChoice } from "../machine/rate-choice.ts";
 
 interface KeptDeps {
   readonly clock: Clock;
+  readonly secrets?: Secrets | undefined;
   readonly openDeployment?: OpenDeployment | undefined;
 }
 
 export class KeptService {
   readonly #deps: KeptDeps;
-  readonly secrets = new Secrets();
+  readonly secrets: Secrets;
   readonly rateChoice = new RateChoice();
   /** The latency at which its last warm-up has settled. */
   usualLatencyMs: number | undefined;
@@ -28,6 +29,7 @@ export class KeptService {
 
   constructor(deps: KeptDeps) {
     this.#deps = deps;
+    this.secrets = deps.secrets ?? new Secrets();
     this.evidence = new ServiceEvidence(deps.clock);
   }
 

@@ -12,11 +12,12 @@ import {
   isGenerated, restartMsOf, ServiceError, settleMsDefault, stickyCookie, systemSettleMsDefault, userRequestsMax,
   type ServiceSpec, type TrafficSpec,
 } from "@azimuth/zonal-service/spec.ts";
+import { maskOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
 import { Generator, type Acknowledged } from "@azimuth/zonal-service/traffic/generator.ts";
 import type { Journey } from "@azimuth/zonal-service/traffic/journey.ts";
 import { LatestReads } from "@azimuth/zonal-service/traffic/latest-reads.ts";
 import { followStep, overwritesOf } from "@azimuth/zonal-service/traffic/overwrites.ts";
-import { isCredentialName, Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { retryMs, Verifier } from "@azimuth/zonal-service/traffic/verifier.ts";
 import { isCatalogFault, type Assertion } from "../drill.ts";
 import type { NoVerdict } from "../drill-verdict.ts";
@@ -46,6 +47,7 @@ export interface ServiceRunSpec {
   readonly placements: readonly Placement[];
   readonly seed: number;
   readonly ending: Ending;
+  readonly secrets: Secrets;
   readonly kept?: KeptService | undefined;
   /** Reports progress. */
   report(message: string): void;
@@ -91,10 +93,7 @@ export class ServiceRun {
   /** Throws a ServiceError. After it has returned, `close` must be called. */
   static async open(open: OpenDeployment, spec: ServiceRunSpec): Promise<ServiceRun> {
     const { clock, service, traffic, placements, report, kept } = spec;
-    const deps = {
-      clock, evidence: kept?.evidence ?? new ServiceEvidence(clock), secrets: kept?.secrets ?? new Secrets(),
-    };
-    addVariables(deps.secrets, service);
+    const deps = { clock, evidence: kept?.evidence ?? new ServiceEvidence(clock), secrets: spec.secrets };
     const program = isGenerated(traffic) ? undefined : new TrafficProgram(deps, traffic);
     const onRequest = (headers: Readonly<Record<string, string>>) => {
       const cookie = headers["cookie"]?.replaceAll(new RegExp(`${stickyCookie}=[^;]*;? *`, "g"), "") ?? "";
@@ -324,7 +323,7 @@ export class ServiceRun {
     this.#isClosed = true;
     this.#machine.stop();
     const instances = (await this.deployment.close())
-      .map((instance) => ({ ...instance, output: this.secrets.removeFrom(instance.output) }));
+      .map((instance) => ({ ...instance, output: maskOutput(instance.output, this.secrets) }));
     return {
       ...result, instances, reads: this.evidence.reads, calls: callsInGaps(this.evidence.calls, this.#logGaps),
       isVerified: this.#isVerified, stored: this.#stored, skipped: this.#generator?.skipped ?? 0,
@@ -390,13 +389,5 @@ export class ServiceRun {
     const { evidence, deployment } = this;
     return new MachineWatch(this.#spec.clock, deployment.readCpu, (ms) =>
       evidence.addDelay({ began: evidence.now() - ms, ended: evidence.now() }));
-  }
-}
-
-/** Adds the credentials among the variables of the service's programs. */
-export function addVariables(secrets: Secrets, service: ServiceSpec): void {
-  for (const variable of programsOf(service).flatMap(({ env }) => env)) {
-    const [name = "", value = ""] = variable.split(/=(.*)/s);
-    if (isCredentialName(name)) secrets.add(value);
   }
 }

@@ -2,6 +2,7 @@
 // everything but the long lists, and each further line one member of such a list, so no string holds the whole.
 import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import type { History } from "./history.ts";
+import { Pseudonyms } from "./pseudonyms.ts";
 
 const lists = [
   "log.requests", "readBack.log.requests", "readBack.regions.arrivals", "service.requests", "service.reads",
@@ -14,14 +15,15 @@ const infinityMark = "\0infinity";
 
 type Tree = Record<string, unknown>;
 
-/** Each credential is replaced by a word of its own, so that items and requests stay distinct and valid. */
 export function* historyLines(history: History, secrets: Secrets | undefined): Generator<string> {
-  const masked = (line: string): string => secrets?.removeFrom(line, pseudonymOf) ?? line;
+  const pseudonyms = secrets && new Pseudonyms(secrets);
+  const masked = (line: string): string => (pseudonyms === undefined || secrets?.removeFrom(line) === line ? line
+    : JSON.stringify(pseudonyms.apply(JSON.parse(line))));
   const listByName = new Map(lists.map((name) => [name, listAt(history, name)]));
   const long = new Set<unknown>(listByName.values());
   yield masked(JSON.stringify(history, (_, value: unknown) => (value !== undefined && long.has(value) ? []
-    : value === Infinity ? infinityMark : value === -Infinity ? `-${infinityMark}` : value))
-    .replaceAll(/"(-?)\\u0000infinity"/g, `$1${infinity}`));
+    : value === Infinity ? infinityMark : value === -Infinity ? `-${infinityMark}` : value)))
+    .replaceAll(/"(-?)\\u0000infinity"/g, `$1${infinity}`);
   for (const [name, list] of listByName) {
     for (const member of list ?? []) yield `["${name}",${masked(JSON.stringify(member))}]`;
   }
@@ -62,11 +64,4 @@ function shareStack(call: Tree, stackByText: Map<string, unknown>): void {
 function listAt(history: History, name: string): unknown[] | undefined {
   const list = name.split(".").reduce<unknown>((tree, part) => (tree as Tree | null | undefined)?.[part], history);
   return Array.isArray(list) ? list : undefined;
-}
-
-/** A number stays a number, and Base64 keeps its length. */
-function pseudonymOf(found: string, number: number): string {
-  if (/^[\d.]+$/.test(found)) return String(9e5 + number);
-  return /^[A-Za-z\d+/]+$/.test(found) ? `${"x".repeat(found.length)}${number}`.slice(-found.length)
-    : `masked${number}`;
 }

@@ -5,8 +5,9 @@ import { bodyCharactersMax, type ResponseSummary, type UserFailure, type UserReq
 import { isExpectedStatus, isReadingMethod } from "../spec.ts";
 import type { Exchange, HttpOutcome } from "./exchange.ts";
 import { factsOf, withoutTimes, withPlaceholders, type Facts } from "./facts.ts";
+import { maskOutput, secretsInOutput } from "./find-secrets.ts";
 import { parseJson } from "./json.ts";
-import { isCredentialName, type Secrets } from "./secrets.ts";
+import { isCredentialName, mask, type Secrets } from "./secrets.ts";
 
 /** What the sender knows about a request besides its exchange. */
 export interface Intent extends Pick<UserRequest, "name" | "arrival" | "attempt" | "user" | "isRead" | "isIdempotent"> {
@@ -24,6 +25,8 @@ export const identifierLengthMin = 8;
 const identifier = /[A-Za-z\d][\w-]{6,198}[A-Za-z\d]/g;
 const identifiersMax = 16;
 const searchedCharactersMax = 4_096;
+/** The start of a response in which secrets are looked for. */
+const scannedCharactersMax = 16_384;
 const dayMs = 86_400_000;
 /** A longer text that is not JSON, such as a page, is compared only by its size. */
 const plainTextLengthMax = 200;
@@ -50,6 +53,11 @@ export class OperationRecorder {
       name, arrival, attempt, user, began, ended, instance, status, failure, result: resultOf(status, failure), sent,
       isRead, isIdempotent: intent.isIdempotent === true || message.method === "PUT" || message.method === "DELETE",
     };
+    // A value that was made from the request's own id is no secret, and links the request to its items.
+    const ids = [...intent.placeholderByValue?.keys() ?? []];
+    const { location = "" } = outcome.headers;
+    this.#secrets.addSeen(secretsInOutput(`${String(location)} ${outcome.body.slice(0, scannedCharactersMax)}`)
+      .filter((value) => !ids.some((id) => value.includes(id))));
     if (failure !== null) {
       const body = own === null ? problem?.text : sampleOf(outcome.body, this.#secrets);
       return { ...request, body, ...(problem?.lacksRedirect && { lacksRedirect: true }) };
@@ -57,7 +65,7 @@ export class OperationRecorder {
     const placeholderByValue = intent.placeholderByValue ?? new Map(sent.map((value) => [value, "{id}"]));
     const response = this.#summarize(name, outcome, intent.knownByValue ?? placeholderByValue, ended);
     if (isRead) return { ...request, response };
-    const returned = identifiersIn(`${String(outcome.headers["location"] ?? "")} ${outcome.body}`, ended);
+    const returned = identifiersIn(`${String(location)} ${outcome.body}`, ended);
     return { ...request, response, returned: returned.filter((value) => !sent.includes(value)) };
   }
 
@@ -78,8 +86,10 @@ export class OperationRecorder {
   #factsOf(body: string, placeholderByValue: ReadonlyMap<string, string>, now: number): Facts | null {
     const json = parseJson(body);
     if (json === undefined && (body.length > plainTextLengthMax || body.trimStart().startsWith("<"))) return null;
+    // Other secrets are masked only in the reports, or a response would seem to change when one becomes known.
     const conceal = (text: string, name: string): string =>
-      (isCredentialName(name) && text !== "" ? `#${digest(text, 8)}` : this.#secrets.removeFrom(text));
+      (isCredentialName(name) && text !== "" ? `#${digest(text, 8)}`
+        : this.#secrets.removeFrom(text, (found, { isSent }) => (isSent ? mask : found)));
     return factsOf(json === undefined ? body.trim() : json, { placeholderByValue, now, conceal });
   }
 }
@@ -107,6 +117,6 @@ export function identifiersIn(text: string, now: number): readonly string[] {
 /** Returns the start of a body on one line, without credentials. */
 export function sampleOf(body: string, secrets: Secrets): string | undefined {
   // The copy lets go of the rest of a long body.
-  const start = structuredClone(secrets.removeFrom(body.slice(0, 20 * bodyCharactersMax)).replaceAll(/\s+/g, " "));
+  const start = structuredClone(maskOutput(body.slice(0, 20 * bodyCharactersMax), secrets).replaceAll(/\s+/g, " "));
   return structuredClone(shortened(start.trim(), bodyCharactersMax)) || undefined;
 }

@@ -1,5 +1,5 @@
-// Keeps credentials out of reports. It remembers those that were sent or received, and removes them from text that the
-// service has produced, such as a response, its log or an item. It finds them as they are, in Base64, and with their
+// Keeps credentials out of reports. It remembers those that were given, sent or seen, and removes them from text that a
+// program has produced, such as a response, its log or an item. It finds them as they are, in Base64, and with their
 // punctuation escaped as in a URL, in JSON or in HTML. The time for a text does not grow with the number of secrets.
 
 export const mask = "***";
@@ -14,16 +14,24 @@ const publicHeader = /^(accept(-\w+)?|content-\w+|user-agent|host|connection|cac
 const entityByCharacter: Readonly<Record<string, string>> =
   { "&": "amp", "<": "lt", ">": "gt", '"': "quot", "'": "apos" };
 
+/** A part of a secret between the separators of tokens and of Base64. */
+export const segment = /[^./+=:|\s]+/g;
+/** A segment of this length is also masked where it stands alone. */
+const segmentLengthMin = 12;
+
 interface Secret {
   readonly text: string;
-  readonly number: number;
-  /** The longest run of letters and digits, which no escaping changes. */
-  readonly anchor: string;
+  readonly isOrdinary: boolean;
+  /** Whether the users' requests carry it. */
+  isSent: boolean;
+  /** The runs of letters and digits, which no escaping changes. */
+  readonly runs: readonly string[];
+  readonly key: number;
   pattern?: RegExp;
 }
 
-/** Returns the text that replaces a secret. `number` tells different secrets apart. */
-export type Masking = (found: string, number: number) => string;
+/** Returns the text that replaces a secret. */
+export type Masking = (found: string, secret: Readonly<Secret>) => string;
 
 export class Secrets {
   /** In the order in which they were first seen. The first ones are kept, and the last. */
@@ -31,14 +39,39 @@ export class Secrets {
   readonly #secretsByKey = new Map<number, Set<Secret>>();
   readonly #secretsByStart = new Map<string, Set<Secret>>();
   readonly #latest: Secret[] = [];
+  readonly #names: readonly string[];
   #count = 0;
 
+  /** `names` are never masked, as the name of a service "postgres" that has this password too. */
+  constructor(names: readonly string[] = []) {
+    this.#names = names;
+  }
+
+  /** Adds a credential of the users' requests. */
   add(value: string): void {
-    if (value.length < lengthMin || this.#secretByText.has(value.slice(0, partLengthMax))) return;
-    for (const text of partsOf(value).flatMap((part) => [part, ...base64FormsOf(part)])) {
+    if (this.#secretByText.get(value.slice(0, partLengthMax))?.isSent !== true) this.#add(value, base64FormsOf, true);
+  }
+
+  /** Adds secrets of variables and commands. */
+  addGiven(values: readonly string[]): void {
+    for (const value of values) this.#add(value, base64FormsOf, false);
+  }
+
+  /** Adds secrets of responses and logs. There may be one for each request, so their Base64 is not kept. */
+  addSeen(values: readonly string[]): void {
+    // The copy lets go of the text around the value.
+    for (const value of values) if (!this.#secretByText.has(value)) this.#add(structuredClone(value), () => [], false);
+  }
+
+  #add(value: string, formsOf: (part: string) => readonly string[], isSent: boolean): void {
+    if (value.length < lengthMin || this.#names.includes(value)) return;
+    for (const text of partsOf(value).flatMap((part) => [part, ...formsOf(part)])) {
       for (let start = 0; start < text.length; start += partLengthMax) {
-        this.#keep(text.slice(start, start + partLengthMax));
+        this.#keep(text.slice(start, start + partLengthMax), isSent);
       }
+    }
+    for (const text of value.match(segment) ?? []) {
+      if (text.length >= segmentLengthMin && !isOrdinary(text)) this.#keep(text.slice(0, partLengthMax), false);
     }
   }
 
@@ -55,10 +88,12 @@ export class Secrets {
       if (this.#secretsByKey.has(key)) keys.add(key);
     }
     for (const key of keys) {
-      for (const secret of this.#secretsByKey.get(key) ?? []) if (text.includes(secret.anchor)) found.add(secret);
+      for (const secret of this.#secretsByKey.get(key) ?? []) {
+        if (secret.runs.every((run) => text.includes(run))) found.add(secret);
+      }
     }
     const whole = [...found].sort((one, other) => other.text.length - one.text.length).reduce((rest, secret) =>
-      rest.replaceAll((secret.pattern ??= patternOf(secret.text)), (each) => masking(each, secret.number)), text);
+      rest.replaceAll((secret.pattern ??= patternOf(secret.text)), (each) => masking(each, secret)), text);
     return whole.includes("…") ? whole.replaceAll(/[^\s"'…]{6,200}(?=…)/g, (end) => this.#withoutStart(end, masking))
       : whole;
   }
@@ -69,27 +104,42 @@ export class Secrets {
       const end = text.slice(start);
       const secret = [...this.#secretsByStart.get(end.slice(0, lengthMin)) ?? []]
         .find((each) => each.text.startsWith(end));
-      if (secret !== undefined) return text.slice(0, start) + masking(end, secret.number);
+      if (secret !== undefined) return text.slice(0, start) + masking(end, secret);
     }
     return text;
   }
 
-  #keep(text: string): void {
-    if (text.length < lengthMin || this.#secretByText.has(text)) return;
-    const anchor = text.split(/[^A-Za-z\d]+/).reduce((best, run) => (run.length > best.length ? run : best));
-    const secret = { text, anchor, number: ++this.#count };
+  #keep(text: string, isSent: boolean): void {
+    const known = this.#secretByText.get(text);
+    if (known !== undefined) known.isSent ||= isSent;
+    if (text.length < lengthMin || known !== undefined) return;
+    const runs = text.split(/[^A-Za-z\d]+/);
+    const secret = { text, runs, isSent, isOrdinary: isOrdinary(text), key: this.#rarestKeyOf(runs) };
     this.#secretByText.set(text, secret);
-    this.#secretsByKey.set(keyOf(anchor), (this.#secretsByKey.get(keyOf(anchor)) ?? new Set<Secret>()).add(secret));
+    this.#secretsByKey.set(secret.key, (this.#secretsByKey.get(secret.key) ?? new Set<Secret>()).add(secret));
     const start = text.slice(0, lengthMin);
     this.#secretsByStart.set(start, (this.#secretsByStart.get(start) ?? new Set<Secret>()).add(secret));
-    if (secret.number <= secretsMax) return;
-    const position = secret.number % secretsMax;
+    if (++this.#count <= secretsMax) return;
+    const position = this.#count % secretsMax;
     const oldest = this.#latest[position];
     this.#latest[position] = secret;
     if (oldest === undefined) return;
     this.#secretByText.delete(oldest.text);
-    forget(this.#secretsByKey, keyOf(oldest.anchor), oldest);
+    forget(this.#secretsByKey, oldest.key, oldest);
     forget(this.#secretsByStart, oldest.text.slice(0, lengthMin), oldest);
+  }
+
+  /** A key is a few adjacent characters. It is 0 if no run is long enough, and that secret is always searched for. */
+  #rarestKeyOf(runs: readonly string[]): number {
+    let [rarest, fewest] = [0, Infinity];
+    for (const run of runs) {
+      for (let position = 0, key = 0; position < run.length && fewest > 0; position++) {
+        key = nextKey(key, run.charCodeAt(position));
+        const count = this.#secretsByKey.get(key)?.size ?? 0;
+        if (position + 1 >= anchorLength && count < fewest) [rarest, fewest] = [key, count];
+      }
+    }
+    return rarest;
   }
 }
 
@@ -108,10 +158,9 @@ export function isCredentialName(name: string): boolean {
     /(api|access|private|auth)[-_]?key/i.test(name);
 }
 
-/** The key of a text is its last characters. It is 0 for a text that is too short, which is always searched for. */
-function keyOf(anchor: string): number {
-  return anchor.length < anchorLength ? 0
-    : [...anchor.slice(-anchorLength)].reduce((key, character) => nextKey(key, character.charCodeAt(0)), 0);
+/** Whether a value may also be a word, a name or a number of ordinary text, such as "postgres" or "us-east-1". */
+export function isOrdinary(value: string): boolean {
+  return /^[\d.]{1,19}$|^[A-Za-z_ -]{1,20}(-\d)?$/.test(value) && (value.match(/[a-z][A-Z]/g)?.length ?? 0) <= 2;
 }
 
 function nextKey(key: number, code: number): number {
@@ -164,5 +213,8 @@ function escapesOf(character: string): readonly string[] {
     `&(?:#0*${code}|#[xX]0*${hex(code, 1)}|${entityByCharacter[character] ?? "#"});`,
     String.raw`\\*${units.map((unit) => `\\u${unit.toString(16).padStart(4, "0")}`).join("")}`,
     ...(character === " " ? [String.raw`\+`] : []),
+    ...(character === "\n" ? [String.raw`\\+n`] : []),
+    // A shell's command line has these within quotes.
+    ...(character === "'" ? [String.raw`'\\+''`, "''"] : []),
   ];
 }

@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { closeSync, mkdtempSync, openSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { after, test } from "node:test";
 import { gzipSync } from "node:zlib";
 import { readOptionalText } from "@azimuth/harness/programs/real-text-file.ts";
@@ -60,7 +61,8 @@ test("a pipe is read until its writer ends, and refused if it has none", onUnix,
 
 test("the limits of a history apply to its unpacked bytes", async () => {
   const lines = ["é".repeat(200_000), "", "€".repeat(200_000)];
-  const read = (bytesMax: number) => Array.fromAsync(gzipLines(fileOf(gzipSync(lines.join("\n"))), { bytesMax, lineBytesMax: 600_000 }));
+  const read = (bytesMax: number) =>
+    Readable.from(gzipLines(fileOf(gzipSync(lines.join("\n"))), { bytesMax, lineBytesMax: 600_000 })).toArray();
   assert.deepEqual(await read(2 ** 20), lines);
   await assert.rejects(read(2 ** 19), /its content is larger than the limit of 512 KB/);
   assert.equal(await readHistoryFile(fileOf(Buffer.concat(Array(600).fill(gzipSync(Buffer.alloc(1e6, "a")))))),

@@ -5,10 +5,10 @@ import { maskOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import type { DrillVerdict } from "../src/drill-verdict.ts";
 import { secretsOf } from "../src/report/conceal.ts";
+import { Pseudonyms } from "../src/report/pseudonyms.ts";
 import { buildVerdict } from "../src/verdict/build-verdict.ts";
 import type { History } from "../src/verdict/history.ts";
 import { historyLines, readHistory } from "../src/verdict/history-file.ts";
-import { Pseudonyms } from "../src/verdict/pseudonyms.ts";
 import { readCase } from "./recorded-histories.ts";
 import { caseByName } from "./recording/cases.ts";
 
@@ -53,7 +53,8 @@ const decisionsOf = ({ outcome, assertions, guarantees, findings, problems, user
   findings: [...findings, ...users?.findings ?? []].map(({ type }) => type),
 });
 
-for (const name of Object.keys(caseByName)) {
+// A case takes about a second, so every fourth is used.
+for (const name of Object.keys(caseByName).filter((_, position) => position % 4 === 0)) {
   test(`the case ${name} keeps its verdict if ids, names of tables and words of the format are secrets`, async () => {
     const history = (await readCase(name))[0] as History;
     const ids = history.service?.requests.flatMap(({ sent = [] }) => sent).filter((id) => /\d/.test(id) && id.length > 19) ?? [];

@@ -172,10 +172,11 @@ test("a response's control characters stay text, also in the reason for no verdi
 
 test("secrets of variables and responses are in neither the verdict nor the history", async () => {
   let count = 0;
-  const text = drill(outage).replace("run: shop", "run: shop --token marked-0, env: { DB: 'pg://a:marked-1@db', PASSWORD: timeout }");
-  const verdict = await runVirtual(text, service(({ call }) => () => call().then(
-    (): [number, string] => [200, JSON.stringify({ token: `marked-token-${++count}`, link: `/a?sig=marked-link-${count}` })],
-    (): [number, string] => [500, '{"error":"no login with marked-1","apiKey":"marked-key-1"}'])));
+  const text = drill(outage, { requests: "'PUT /orders/{id}'" })
+    .replace("run: shop", "run: shop --token marked-0, env: { DB: 'pg://a:marked-1@db', PASSWORD: timeout }");
+  const respond = (): [number, string] => (++count % 50 === 0 ? [500, '{"error":"no login with marked-1","apiKey":"marked-key-1"}']
+    : [200, JSON.stringify({ token: `marked-token-${count}`, link: `/a?sig=marked-link-${count}` })]);
+  const verdict = await runVirtual(text, service(({ call }) => () => call().then(respond)));
   assert.match(JSON.stringify(verdict), /no login with \*\*\*/);
   assert.deepEqual(JSON.stringify(verdict).match(/.{0,40}(marked-|=timeout)/)?.[0], undefined);
   assert.equal(buildVerdict(await readHistory(verdict.historyLines) as History).outcome, verdict.outcome);

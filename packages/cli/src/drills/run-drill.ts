@@ -120,7 +120,8 @@ export async function runOnce(
   }
   const address = command.env?.find((variable) => variable.includes("{services."));
   if (address !== undefined) {
-    throw new CommandError(`${secrets.removeFrom(address)} must be in the "env" of the service that calls that address.`);
+    throw new CommandError(
+      `${secrets.removeFrom(address)} must be in the "env" of the service that calls that address.`);
   }
   const isGuarded = command.temporary !== undefined || drill.service !== undefined;
   const keepsOtherEndpoints = !isGuarded && !command.isolate;

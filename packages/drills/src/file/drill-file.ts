@@ -39,9 +39,9 @@ export function readDrillFile(given: string): DrillFile {
   const text = withLineFeeds(given);
   const file = parseDrill(text);
   if (file.kind === "drill") return file;
-  const space = findFalseSpace(text, (corrected) => {
-    const other = parseDrill(corrected);
-    return other.kind === "drill" || other.line > file.line;
+  const space = findFalseSpace(text, (changed) => {
+    const other = parseDrill(changed);
+    return other.kind === "drill" ? "" : `${other.line} ${other.message}`;
   });
   return { ...file, ...space };
 }

@@ -11,25 +11,27 @@ export function withLineFeeds(text: string): string {
 
 /**
  * Returns the false space that causes the error in a file, if one does. Those in comments and values are valid.
- * `isCured` tells whether a corrected text is free of the error.
+ * `errorOf` returns the first error of a text.
  */
 export function findFalseSpace(
-  text: string, isCured: (corrected: string) => boolean,
+  text: string, errorOf: (text: string) => string,
 ): { readonly line: number; readonly message: string } | undefined {
-  const isCuredFrom = (start: number): boolean => isCured(text.slice(0, start) +
-    text.slice(start).replaceAll(falseSpace, (space) => (zeroWidth.test(space) ? "" : " ")));
-  if (text.search(falseSpace) < 0 || !isCuredFrom(0)) return undefined;
+  if (text.search(falseSpace) < 0) return undefined;
+  const corrected = (part: string): string => part.replaceAll(falseSpace, (each) => (zeroWidth.test(each) ? "" : " "));
+  const errorFrom = (start: number): string => corrected(errorOf(text.slice(0, start) + corrected(text.slice(start))));
+  const remaining = errorFrom(0);
+  if (errorFrom(text.length) === remaining) return undefined;
   // A bisection finds the first character that must be corrected.
   let [position, end] = [0, text.length];
   while (end - position > 1) {
     const middle = (position + end) >> 1;
-    if (isCuredFrom(middle)) position = middle;
+    if (errorFrom(middle) === remaining) position = middle;
     else end = middle;
   }
   const code = text.charCodeAt(position).toString(16).toUpperCase().padStart(4, "0");
   return {
     line: text.slice(0, position).split("\n").length,
-    message: `column ${position - text.lastIndexOf("\n", position)} has a ${code === "00A0" ? "no-break" : "special"} ` +
-      `space (U+${code}); use only ordinary spaces`,
+    message: `column ${position - text.lastIndexOf("\n", position)} has a ` +
+      `${code === "00A0" ? "no-break" : "special"} space (U+${code}); use only ordinary spaces`,
   };
 }

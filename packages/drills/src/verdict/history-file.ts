@@ -1,8 +1,8 @@
 // Writes a drill's history as lines of JSON, and reads it again (docs/reference/reports.md). The first line has
 // everything but the long lists, and each further line one member of such a list, so no string holds the whole.
 import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { Pseudonyms } from "../report/pseudonyms.ts";
 import type { History } from "./history.ts";
-import { Pseudonyms } from "./pseudonyms.ts";
 
 const lists = [
   "log.requests", "readBack.log.requests", "readBack.regions.arrivals", "service.requests", "service.reads",

@@ -3,7 +3,7 @@
 // the application's data and output, because the same word may also name a table, an attribute or a failure.
 import { isObject, parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import { segment, type Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
-import { terms } from "../report/conceal.ts";
+import { terms } from "./conceal.ts";
 
 const dataMembers = new Set([
   "S", "SS", "sent", "returned", "common", "body", "text", "output", "trafficOutput", "message", "why",

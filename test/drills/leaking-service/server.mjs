@@ -1,0 +1,18 @@
+// A service that logs its settings, returns a token, and reports a failed write as a success that quotes its settings.
+import { createServer } from "node:http";
+import { DynamoDB } from "@aws-sdk/client-dynamodb";
+
+const { PORT, DATABASE_URL, STRIPE_KEY, API_TOKEN, CI_SECRET } = process.env;
+const settings = [DATABASE_URL, STRIPE_KEY, API_TOKEN, CI_SECRET, process.argv.at(-1)].join(" ");
+const db = new DynamoDB({ maxAttempts: 1, requestHandler: { requestTimeout: 1000, throwOnRequestTimeout: true } });
+let count = 0;
+
+async function store(id) {
+  const token = `marked-response-${PORT}-${count++}`;
+  console.log(`settings ${settings}`);
+  await db.putItem({ TableName: "Things", Item: { id: { S: id }, token: { S: token }, key: { S: API_TOKEN } } });
+  return { token };
+}
+
+createServer(async ({ url }, response) =>
+  response.end(JSON.stringify(url === "/health" ? {} : await store(url).catch(() => ({ settings }))))).listen(PORT);

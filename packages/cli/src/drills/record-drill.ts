@@ -11,7 +11,6 @@ import type { Draft } from "@azimuth/drills/record/steps.ts";
 import { visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { runToEnd } from "@azimuth/drills/run-commands.ts";
 import { describeError, describeStart, rejectCommand } from "@azimuth/drills/run-drill.ts";
-import { addVariables } from "@azimuth/drills/service/service-run.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
 import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
@@ -123,8 +122,7 @@ async function withService(plan: Plan, work: Work): Promise<boolean> {
 async function serve(deps: DrillDeps, { context, drill, recorder }: Plan, work: Work): Promise<number> {
   const { clock, random, service: { region }, startApplication: start = rejectCommand } = deps;
   const { service, setup } = drill;
-  const [ending, secrets, evidence] = [new Ending(), new Secrets(), new ServiceEvidence(clock)];
-  addVariables(secrets, service);
+  const [ending, secrets, evidence] = [new Ending(), deps.secrets ?? new Secrets(), new ServiceEvidence(clock)];
   const report = (message: string): void => context.print(`${visibleLines(secrets.removeFrom(message))}\n`);
   const removeHandlers = onInterrupt(() => ending.end());
   try {

@@ -23,8 +23,8 @@ const toleratesLoad: readonly string[] = [
   "acceptance", "adapters", "compatibility", "ecosystem", "exercises", "explore", "guard", "lab", "moto", "python",
   "transfer", "upgrade",
 ];
-/** It runs a drill with a service. */
-const timedUpgrade = "test/upgrade/d0f350f3/";
+/** These run a drill with a service. */
+const timedUpgrade = /^test\/upgrade\/(d0f350f3|7367380e)\//;
 
 const processModules = ["node:child_process", "playwright-core"];
 const realTimeModules = ["node:timers/promises", "packages/foundation/src/real-clock.ts"];
@@ -39,7 +39,7 @@ export function tierOf(path: string, graph: ImportGraph): Tier {
   const modules = graph.modulesOf(path);
   const startsProcesses = processModules.some((module) => modules.has(module));
   const isTolerant = toleratesLoad.some((folder) => path.startsWith(`test/${folder}/`));
-  if (path.startsWith("test/") && (!isTolerant || path.startsWith(timedUpgrade))) {
+  if (path.startsWith("test/") && (!isTolerant || timedUpgrade.test(path))) {
     const ownModules = graph.modulesOf(path, (module) => module.startsWith("test/"));
     if (startsProcesses || realTimeModules.some((module) => ownModules.has(module))) return "timing";
   }

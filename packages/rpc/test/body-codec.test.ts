@@ -63,3 +63,14 @@ test("the bodies of older versions, which write integers and lengths in a fixed 
   ] as const;
   for (const [body, encoded] of samples) assert.deepEqual(decodeBody(Buffer.from(encoded, "base64")), body);
 });
+
+test("a body has the bytes that 0.4.0 writes with msgpackr 1, so both versions can be in one cluster", () => {
+  const value = {
+    text: "é€😀", long: "a".repeat(32), integers: [0, 64, 127, 128, -1, -33, 65_536, 2 ** 32, Number.MAX_SAFE_INTEGER], fraction: 0.1,
+    bytes: Buffer.from([0, 255]), absent: undefined, nested: [{ none: null, flag: true }, {}, []],
+  };
+  const earlier = "3gAHpHRleHSpw6nigqzwn5iApGxvbmfZIGFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhqGludGVnZXJzmQBAf8yA/9DfzgABAADLQf" +
+    "AAAAAAAADLQz////////+oZnJhY3Rpb27LP7mZmZmZmZqlYnl0ZXPEAgD/pmFic2VudNQAAKZuZXN0ZWST3gACpG5vbmXApGZsYWfD3gAAkA==";
+  assert.deepEqual(decodeBody(Buffer.from(earlier, "base64")), value);
+  assert.equal(Buffer.from(encodeBody(value)).toString("base64"), earlier);
+});

@@ -14,8 +14,8 @@ const commands = [
   "drill run zone-loses-power --service-from nothing.yaml --data DATA", "compose nothing", "exercise list --json",
 ];
 
-export function addProject({ folder }: Checkout): void {
-  cpSync(join(import.meta.dirname, "project"), folder, { recursive: true });
+export function addProject({ folder }: Checkout, source = import.meta.dirname): void {
+  cpSync(join(source, "project"), folder, { recursive: true });
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"), "junction");
 }
 

@@ -8,9 +8,9 @@ import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
-import { createFileOutput, createLogOutput } from "@azimuth/foundation/real-log-output.ts";
+import { createFileOutput, createLogOutput } from "@azimuth/foundation/logging/real-log-output.ts";
 
-const module = join(import.meta.dirname, "..", "src", "winston-logger.ts");
+const module = join(import.meta.dirname, "..", "src", "logging", "winston-logger.ts");
 const logging = `
 import { writeSync } from "node:fs";
 import { createWinstonLogger } from ${JSON.stringify(module)};

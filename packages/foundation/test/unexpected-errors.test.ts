@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { createErrorCounter, unexpectedErrorsVariable } from "../src/errors/real-error-counter.ts";
 import { createPrometheusMetrics } from "../src/metrics.ts";
-import { createWinstonLogger } from "../src/winston-logger.ts";
+import { createWinstonLogger } from "../src/logging/winston-logger.ts";
 
 test("an unexpected exception is logged with its stack, counted, and noted for the test runner", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-test-"));

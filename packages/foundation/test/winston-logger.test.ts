@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { createWinstonLogger, type LogLevel } from "@azimuth/foundation/winston-logger.ts";
+import { createWinstonLogger, type LogLevel } from "@azimuth/foundation/logging/winston-logger.ts";
 
 async function linesOf(level: LogLevel, write: (log: ReturnType<typeof createWinstonLogger>) => void, file?: string) {
   let text = "";

@@ -2,7 +2,7 @@
 // and the single-process cluster. Its lines have the same form as those of foundation's winston-logger.ts.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { stackOf, unexpectedMessage, type LogFields, type Logger } from "@azimuth/foundation/logger.ts";
-import type { LogLevel, WinstonLoggerConfig } from "@azimuth/foundation/winston-logger.ts";
+import type { LogLevel, WinstonLoggerConfig } from "@azimuth/foundation/logging/winston-logger.ts";
 
 const levels: readonly LogLevel[] = ["debug", "info", "warn", "error"];
 

@@ -7,7 +7,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import { isLoopback } from "@azimuth/foundation/operators-port.ts";
 import { wholeProcess } from "@azimuth/foundation/scope/process-scope.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import { createStandardOutput } from "@azimuth/foundation/real-log-output.ts";
+import { createStandardOutput } from "@azimuth/foundation/logging/real-log-output.ts";
 import { type Login, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { parseAgentArguments, type AgentArguments, type Manifest } from "./agent-arguments.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";

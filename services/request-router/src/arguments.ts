@@ -10,7 +10,7 @@ import { faultsIn } from "@azimuth/faults/faults-route.ts";
 import { type Address, formatAddress } from "@azimuth/foundation/address.ts";
 import { FlagError, oneOf, parseFlags, parseListen } from "@azimuth/foundation/flags.ts";
 import { parseMembers } from "@azimuth/foundation/members.ts";
-import type { LogLevel } from "@azimuth/foundation/winston-logger.ts";
+import type { LogLevel } from "@azimuth/foundation/logging/winston-logger.ts";
 import {
   type CertificateFiles, certificateFlags, certificateIn, tlsFlags, type TlsSettings, tlsSettingsIn,
 } from "@azimuth/foundation/tls/tls-flags.ts";

@@ -9,7 +9,7 @@ import { formatAddress } from "@azimuth/foundation/address.ts";
 import { maybeNumber, parseFlags, parseListen, timerMsMax } from "@azimuth/foundation/flags.ts";
 import { parseMembers } from "@azimuth/foundation/members.ts";
 import { isLoopback } from "@azimuth/foundation/operators-port.ts";
-import type { LogLevel } from "@azimuth/foundation/winston-logger.ts";
+import type { LogLevel } from "@azimuth/foundation/logging/winston-logger.ts";
 import { tlsFlags, type TlsSettings, tlsSettingsIn } from "@azimuth/foundation/tls/tls-flags.ts";
 import type { FlagInput } from "@azimuth/operator/options/parse-options.ts";
 import { optionFlags, processOptionsIn } from "@azimuth/operator/options/process-options.ts";

@@ -6,7 +6,7 @@ import { createErrorCounter } from "@azimuth/foundation/errors/real-error-counte
 import { createSilentMetrics } from "@azimuth/foundation/metrics.ts";
 import { clockWithin, ScopeEnded } from "@azimuth/foundation/scope/process-scope.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import { createFileOutput } from "@azimuth/foundation/real-log-output.ts";
+import { createFileOutput } from "@azimuth/foundation/logging/real-log-output.ts";
 import { defaultStopLimitMs } from "@azimuth/host-agent/agent-arguments.ts";
 import { startAgent } from "@azimuth/host-agent/real-agent.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";

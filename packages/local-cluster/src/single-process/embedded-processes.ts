@@ -5,7 +5,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { stackOf } from "@azimuth/foundation/logger.ts";
 import { clockWithin } from "@azimuth/foundation/scope/process-scope.ts";
-import { createFileOutput } from "@azimuth/foundation/real-log-output.ts";
+import { createFileOutput } from "@azimuth/foundation/logging/real-log-output.ts";
 import { lastErrorLineIn } from "@azimuth/host-agent/last-stderr-line.ts";
 import type { ProcessExit, Processes, ProcessHandle, ProcessSpec, Signal } from "@azimuth/host-agent/processes.ts";
 import type { ProcessHost } from "@azimuth/operator/hosting/process-host.ts";

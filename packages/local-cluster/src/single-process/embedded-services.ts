@@ -4,7 +4,7 @@ import { runConsole } from "@azimuth/console/real-console.ts";
 import { startAdminServer } from "@azimuth/foundation/admin-server.ts";
 import { createErrorCounter } from "@azimuth/foundation/errors/real-error-counter.ts";
 import { createPrometheusMetrics } from "@azimuth/foundation/metrics.ts";
-import { createFileOutput } from "@azimuth/foundation/real-log-output.ts";
+import { createFileOutput } from "@azimuth/foundation/logging/real-log-output.ts";
 import type { MemberHost, ProcessHost } from "@azimuth/operator/hosting/process-host.ts";
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
 import { runGateway } from "@azimuth/request-router/gateway/real-gateway.ts";

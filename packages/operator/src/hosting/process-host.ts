@@ -7,7 +7,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import type { ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
 import type { TlsSettings } from "@azimuth/foundation/tls/tls-flags.ts";
-import type { LogLevel } from "@azimuth/foundation/winston-logger.ts";
+import type { LogLevel } from "@azimuth/foundation/logging/winston-logger.ts";
 import type { StreamTransport, StreamTransportConfig } from "@azimuth/rpc/stream-transport.ts";
 
 export interface ProcessHost {

@@ -4,7 +4,7 @@ import { startAdminServer } from "@azimuth/foundation/admin-server.ts";
 import { createErrorCounter } from "@azimuth/foundation/errors/real-error-counter.ts";
 import { createPrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import { openMutualTls } from "@azimuth/foundation/tls/real-tls.ts";
-import { createWinstonLogger } from "@azimuth/foundation/winston-logger.ts";
+import { createWinstonLogger } from "@azimuth/foundation/logging/winston-logger.ts";
 import { openLocalSockets } from "@azimuth/rpc/grpc-local-sockets.ts";
 import { createGrpcTransport } from "@azimuth/rpc/grpc-transport.ts";
 import type { MemberHost } from "./process-host.ts";

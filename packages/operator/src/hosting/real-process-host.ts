@@ -1,7 +1,7 @@
 // The ProcessHost of a service that has an operating-system process to itself.
 import { wholeProcess } from "@azimuth/foundation/scope/process-scope.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import { createStandardOutput } from "@azimuth/foundation/real-log-output.ts";
+import { createStandardOutput } from "@azimuth/foundation/logging/real-log-output.ts";
 import type { ProcessHost } from "./process-host.ts";
 
 export function createRealProcessHost(): ProcessHost {

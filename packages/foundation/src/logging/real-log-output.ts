@@ -3,7 +3,7 @@
 // missing and why.
 import { closeSync, fstatSync, openSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
-import { makeFolders } from "./real-folders.ts";
+import { makeFolders } from "../real-folders.ts";
 
 type Write = (text: string, done: (error?: Error | null) => void) => void;
 

@@ -2,7 +2,7 @@
 // 8601), `level` and `message` first, then the fields of the logger and of the line.
 import { Writable } from "node:stream";
 import { createLogger, format, type Logger as Winston, transports } from "winston";
-import { stackOf, unexpectedMessage, type LogFields, type Logger } from "./logger.ts";
+import { stackOf, unexpectedMessage, type LogFields, type Logger } from "../logger.ts";
 import { createFileOutput, createStandardOutput, type LogOutput } from "./real-log-output.ts";
 
 export type LogLevel = "debug" | "info" | "warn" | "error";

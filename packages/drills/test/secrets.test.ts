@@ -17,13 +17,14 @@ test("secrets are taken from variables, commands and URLs, and settings are not"
     variables: [
       "STRIPE_KEY=marked1", "DB=postgres://app:marked%402@db/app", "PGPASSWORD=swordfish", "HOOK=https://host/T0/a1b2c3d4e5f6g7h8i9j0k",
       "SQL=Server=db;Password=marked3;", "API_TOKEN=it's-marked4", "SESSION_TABLE=Sessions", "TOKEN_TTL=3600000", "PARTITION_KEY=userId",
+      "AWS_SECRET_ACCESS_KEY=testing",
     ],
     environment: { GITHUB_TOKEN: "marked5", REDIS: "redis://:marked6@cache", PWD: "/home/ada", DESKTOP_SESSION: "ubuntu", SHA: "1a2b3c4d" },
     commands: ["SECRET='marked 7' node app.js --no-auth server.js", ["app", "--password", "marked8"], "curl http://host/?key=marked9&a=b"],
   });
   for (const text of ["marked1", "marked@2", "swordfish", "a1b2c3d4e5f6g7h8i9j0k", "marked3", String.raw`it'\''s-marked4`, "marked5",
     "marked6", "marked 7", "marked8", "marked9"]) assert.equal(secrets.removeFrom(text), "***", text);
-  const settings = "Sessions 3600000 userId /home/ada ubuntu 1a2b3c4d server.js postgres";
+  const settings = "Sessions 3600000 userId /home/ada ubuntu 1a2b3c4d server.js postgres testing";
   assert.equal(secrets.removeFrom(settings), settings);
 });
 

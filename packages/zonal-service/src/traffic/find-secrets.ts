@@ -21,6 +21,8 @@ const randomRun = /[A-Za-z\d]{20,}/g;
 /** Returns the secrets in NAME=VALUE, as a user gives it to a program. */
 export function secretsInVariable(variable: string): readonly string[] {
   const [name = "", value = ""] = variable.split(/=(.*)/s);
+  // AWS issues no such key, and a dummy such as "testing" may also be a part of the command.
+  if (name.startsWith("AWS_") && isOrdinary(value)) return [];
   const isSecret = isSecretName(name) || (isCredentialName(name) && !isOrdinary(value));
   const random = value.match(randomRun)?.filter((run) => /\d[A-Za-z]+\d/.test(run)) ?? [];
   return [...isSecret && !value.includes("{services.") ? [value] : [], ...random, ...secretsInCommand(value)];

@@ -160,7 +160,8 @@ export function isCredentialName(name: string): boolean {
 
 /** Whether a value may also be a word, a name or a number of ordinary text, such as "postgres" or "us-east-1". */
 export function isOrdinary(value: string): boolean {
-  return /^[\d.]{1,19}$|^[A-Za-z_ -]{1,20}(-\d)?$/.test(value) && (value.match(/[a-z][A-Z]/g)?.length ?? 0) <= 2;
+  return /^([\d.]{1,19}|[A-Za-z_ -]{1,20}|([a-z]{2}-[a-z]{4,9}|instance|router|node)-\d)$/.test(value) &&
+    (value.match(/[a-z][A-Z]/g)?.length ?? 0) <= 2;
 }
 
 function nextKey(key: number, code: number): number {

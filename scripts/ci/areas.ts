@@ -77,12 +77,12 @@ export const areas: Readonly<Record<AreaName, Area>> = {
     affects: ["drills", "examples"],
   },
   examples: {
-    sources: ["drills/", "examples/"],
+    sources: ["drills/", "examples/", "docs/tutorial.md"],
     tests: ["test/examples/"],
     affects: ["drills", "manual"],
   },
   search: {
-    sources: [...folders("packages", "explore", "cli/src/explore", "cli/src/init"), "docs/tutorial.md"],
+    sources: [...folders("packages", "explore", "cli/src/explore", "cli/src/init"), "docs/guides/first-search.md"],
     tests: ["test/explore/", "test/upgrade/fc38cde0/search.", "packages/cli/test/init."],
     affects: ["exercises", "harness", "clients", "commands"],
   },

@@ -6,7 +6,7 @@ import { balanceOf, open, pay } from "./wallets.mjs";
 
 const server = createServer(async (request, response) => {
   const { status = 200, headers, page = "" } = await route(request).catch((error) => {
-    console.error(error);
+    process.stderr.write(`${error}\n`);
     return { status: 503, page: "Please try again." };
   });
   response.writeHead(status, { "Content-Type": "text/html", ...headers });

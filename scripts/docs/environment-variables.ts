@@ -137,6 +137,7 @@ export const variableSections: readonly VariableSection[] = [
     variables: {
       AZIMUTH_COMPOSE_SERVICE: "In a Compose project: `service` or `services`, and `traffic`, as YAML.",
       AZIMUTH_COMPOSE_DEPENDENCIES: "Its dependencies without a gateway, as `NAME=ZONE` with spaces between them.",
+      AZIMUTH_PLACED_AT: "For the messages of a gateway: the file and line that give its service a place.",
       AZIMUTH_CONTAINER_AGENT: "The agent of its containers, as `HOST:PORT`. If it is empty, drills leave them alone.",
       AZIMUTH_COMPOSE_OPTIONAL: "`1` if that service is in a profile, so that drills use it only while it runs.",
       AZIMUTH_COMPOSE_SETTING: "A setting of that service that the console offers: `title`, `values`, the initial " +

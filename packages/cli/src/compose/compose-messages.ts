@@ -77,7 +77,8 @@ export function warningsOf(request: OverrideRequest, { hasTraffic }: { hasTraffi
   const warnings: readonly Warning[] = [
     [missing.length > 0, `The places may be wrong without the variables of ${listText(missing)}. ` +
       "Provide each `env_file`, and repeat this command with --force."],
-    [!hasTraffic, `${name} has no traffic, so each drill needs its own, such as --request 'GET /path'.`],
+    [!hasTraffic, `${name} has no traffic, so each drill needs its own, such as --request 'GET /path'. ` +
+      "`drill record` records it."],
     [emulator === undefined && tableFlags.length === 0, `The cluster starts without tables, unless ${name} creates ` +
       "them; see --tables. If its code names an endpoint or a profile, it may still reach AWS."],
     [emulator === undefined && suspect !== undefined, `If ${suspect?.name} is the project's DynamoDB, give --replace.`],

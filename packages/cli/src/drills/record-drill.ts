@@ -61,7 +61,7 @@ export async function recordDrill(context: CommandContext, given: RecordDrill): 
   } catch (error) {
     throw error instanceof RecordingError ? new CommandError(visibleLines(error.message)) : error;
   } finally {
-    if (!isDone && recorder.requests.length > 0) keepRecording(context, recorder.requests);
+    if (!isDone && recorder.requests.length > 0) keepRecording(context, command, recorder.requests);
   }
 }
 

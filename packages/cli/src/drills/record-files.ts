@@ -92,9 +92,13 @@ export function readHarFile(
   return requests;
 }
 
-/** Saves a recording that did not become a rehearsed file. It has credentials, so it stays outside the project. */
-export function keepRecording({ warn }: CommandContext, requests: readonly Recorded[]): void {
-  const path = join(mkdtempSync(join(tmpdir(), "azimuth-recording-")), "recording.har");
+/** Saves a recording that did not become a rehearsed file. Of a container, only the project's folder remains. */
+export function keepRecording(
+  { warn, invocation }: CommandContext, { composed }: RecordDrill, requests: readonly Recorded[],
+): void {
+  const folder = mkdtempSync(join(composed === undefined ? tmpdir() : invocation.folder, "azimuth-recording-"));
+  const path = join(folder, "recording.har");
+  writeFileSync(join(folder, ".gitignore"), "*\n");
   writeFileSync(path, harText(requests), { mode: 0o600 });
   warn(`The recording is kept, with its passwords. To use it, repeat the command with --force --har ${path}`);
 }

@@ -3,7 +3,7 @@
 import type { Offered, RecordingIndex, Use, Visit } from "./recording-index.ts";
 import { partsOf } from "./recording-index.ts";
 import type { Field } from "./request-template.ts";
-import { findSources, guessSources, subjectOf, type Source } from "./sources.ts";
+import { findSources, guessSources, subjectOf, wasListed, type Source } from "./sources.ts";
 import {
   freshOptionsOf, isCredential, isIdentifierName, isOpaque, isVersionName, looksInvented, type FreshOption,
 } from "./value-forms.ts";
@@ -92,7 +92,7 @@ export class Bindings {
       return { isCreated, options: isCreated || isSecret || /\d/.test(use.text) ? [...saved, kept] : [kept, ...saved] };
     }
     const guessed = guessSources(index, use).map((source) => this.#savedOf(source));
-    const isFresh = !isCredential(use) && this.#isInvented(use, uses, offers);
+    const isFresh = !isCredential(use) && this.#isInvented(use, uses, offers) && !wasListed(index, use);
     return { options: [...guessed, ...isFresh ? [...fresh, kept] : [kept, ...fresh]] };
   }
 

@@ -34,6 +34,8 @@ export function repairsOf(steps: readonly DraftStep[], sticky: Choice, missing?:
     ...fresh.map((kept) => restored(fresh.filter((each) => each !== kept && !each.isPassword))),
     hasBrowser ? [[step.browser, 2]] : [], ...earlier.map(restored), steps.length > 1 ? [[step.pause, 1]] : [],
     ...alternatives(used.filter((each) => !own.includes(each) && !each.isPassword)),
+    // A sign-up may give a role only for a certain code or name.
+    ...alternatives(steps.slice(0, -1).filter(hasPassword).flatMap(introducedBy).filter((each) => !each.isPassword)),
   ];
   const isEqual = (one: Repair, other: Repair): boolean => one.length === other.length &&
     one.every(([choice, value], position) => other[position]?.[0] === choice && other[position][1] === value);

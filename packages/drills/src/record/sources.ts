@@ -1,7 +1,7 @@
 // Finds the sources from which a replay can save a value. In a list, it prefers the row with a text that the user has
 // made up, because under load the list also has the rows of other users.
 import { isValidSource, readValue } from "@azimuth/zonal-service/traffic/responses.ts";
-import { findRow, rowsOf } from "@azimuth/zonal-service/traffic/rows.ts";
+import { escapePattern, findRow, rowsOf } from "@azimuth/zonal-service/traffic/rows.ts";
 import { linkOffers } from "./offers.ts";
 import type { Offered, RecordingIndex, Use, Visit } from "./recording-index.ts";
 import { isCredential, isIdentifierName, isOpaque, isVersionName, looksInvented } from "./value-forms.ts";
@@ -23,8 +23,10 @@ const recentMax = 40;
 
 /** Returns sources that give the value in the recording, the best first. */
 export function findSources(index: RecordingIndex, use: Use, offers: readonly Offered[]): readonly Source[] {
+  // A sign-up and a login in the same second return equal tokens, and a user can repeat only the login.
+  const logins = use.name === "authorization" ? offers.filter(({ visit }) => !visit.isRead).slice(-1) : [];
   const ranked = isVersionName(use.name) ? offers.filter(({ name }) => isVersionName(name)).reverse()
-    : isOpaque(use.text) ? offers : rankShort(use, offers);
+    : isOpaque(use.text) ? [...logins, ...offers] : rankShort(use, offers);
   const found = ranked.slice(0, offersTriedMax).filter(({ source }) => isPlain(index, source))
     .flatMap((offer) => sourcesOf(index, use, offer));
   // Only the first response with a value shows whether it existed before.
@@ -49,6 +51,12 @@ export function guessSources(index: RecordingIndex, use: Use): readonly Source[]
     : place === "path" && linkOffers("link", path, index.isParameter).find((each) => each.text === text)?.source;
   return !source || !isPlain(index, source) ? [] : pages.flatMap((visit) =>
     [...sentUntil(index, visit).slice(0, 1), undefined].map((near) => ({ visit, source, near })));
+}
+
+/** Whether the user has probably copied the value from a table in a page, like the name of a recipient. */
+export function wasListed(index: RecordingIndex, { text, visit }: Use): boolean {
+  return !visit.fields.some((field) => index.isPassword(field)) &&
+    recentOf(index, visit.position).some(({ response }) => response.body.includes(`>${text}</td>`));
 }
 
 /** Returns the kind of thing that an id names: "order" for /orders/7 and for orderId. */
@@ -83,14 +91,18 @@ function sourcesOf(index: RecordingIndex, use: Use, { visit, source, list }: Off
   const texts = rows.find(({ value }) => String(value) === text)?.texts() ?? [];
   const selects = (near: string): boolean => near !== text && String(findRow(rows, near)?.value) === text;
   const all = texts.join("\n").toLowerCase();
-  const own = sentUntil(index, visit).filter((each) => all.includes(each.text.toLowerCase())).slice(0, labelsMax)
+  const isInRow = (label: string): boolean =>
+    all.includes(label) && new RegExp(`(?<!\\w)${escapePattern(label.slice(0, 200))}(?!\\w)`).test(all);
+  const own = sentUntil(index, visit).filter((each) => isInRow(each.text.toLowerCase())).slice(0, labelsMax)
     .find((each) => selects(each.text));
   const others = new Set(rows.filter(({ value }) => String(value) !== text).flatMap((row) => row.texts()));
   const fixed = texts.filter((each) => /^\p{L}[\p{L}\d .,:'&-]{2,60}$/u.test(each) && !isOpaque(each) &&
     !others.has(each) && !index.hasSecret(each) && !index.usesByText.get(each)?.some((sent) => index.isPassword(sent)))
     .slice(0, labelsMax).find(selects);
-  if (own !== undefined) return [{ visit, source: pattern, near: own, isCreated: true }, ...direct];
-  return fixed === undefined || others.size === 0 ? direct : [{ visit, source: pattern, near: fixed }, ...direct];
+  return [
+    ...own === undefined ? [] : [{ visit, source: pattern, near: own, isCreated: true }],
+    ...fixed === undefined || others.size === 0 ? [] : [{ visit, source: pattern, near: fixed }], ...direct,
+  ];
 }
 
 /** Returns the values that users have made up or created until this request, the latest first. */
@@ -98,6 +110,7 @@ function sentUntil(index: RecordingIndex, { position }: Visit): readonly Use[] {
   const isOwn = (use: Use): boolean => {
     const [first, offer] = [index.usesByText.get(use.text)?.[0], index.offersByText.get(use.text)?.[0]];
     if (offer && first && offer.visit.position < first.visit.position) return !offer.visit.isRead && isOpaque(use.text);
+    if (first && wasListed(index, first)) return false;
     return looksInvented(use) || (index.inputNames.has(use.name) && /\p{L}/u.test(use.text));
   };
   const firstOf = ({ text }: Use): number => index.usesByText.get(text)?.[0]?.visit.position ?? 0;

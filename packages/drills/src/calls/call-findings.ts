@@ -93,6 +93,10 @@ export class CallFindings {
     return mergeByKey([...byPlace.values()].sort((one, other) => other.length - one.length).flat());
   }
 
+  get hasProblems(): boolean {
+    return this.#open.some(({ finding }) => !finding.isWarning);
+  }
+
   /** A route has one warning of a kind, and none if it has that problem. */
   get warnings(): readonly string[] {
     const groups = Map.groupBy(this.#open, ({ step, finding }) => `${step.route} ${finding.cause.kind}`);

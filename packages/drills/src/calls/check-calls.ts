@@ -137,7 +137,8 @@ class CallsCheck {
       let reason = this.#stopReason ?? this.#reasonByDropped.get(check) ?? this.#findNeedless(check, fault);
       if (reason === undefined) {
         const place = `${callText(target.example)} of ${check.step.label}`;
-        this.#deps.report(`Fault ${position + 1} of ${all.length}: ${name} at ${place}.`);
+        const found = this.#findings.hasProblems ? " (problems found; Ctrl-C lists them)" : "";
+        this.#deps.report(`Fault ${position + 1} of ${all.length}${found}: ${name} at ${place}.`);
         try {
           reason = await this.#try(check, fault);
         } catch (error) {

@@ -5,6 +5,7 @@ services:
   cache: { run: "redis-server --bind 127.0.0.1 --port $PORT --save ''", protocol: tcp, zones: [az-2], failover: 3s }
 traffic:
   rate: 15
+  settle: 5s
   requests:
     - GET /things/{shared}
     - { send: "PUT /things/{shared}", json: { value: "{id}" } }

@@ -37,7 +37,8 @@ const web = (start: Start, serve: (process: Process, started: unknown) => Return
 async function run(scenario: string, model: Model, text = systemWith()) {
   const { results: [result] } = await runVirtualScenarios(text, model, [scenario]);
   const { problems = [] } = result!.verdict!;
-  return { result: result!, summary: problems[0]?.summary ?? "", shown: problems.map(({ kind }) => kind).join() || cellsOf(result!).at(-1) };
+  const shown = problems.map(({ kind }) => kind).join() || cellsOf(result!).at(-1);
+  return { result: result!, summary: problems[0]?.summary ?? "", shown };
 }
 
 for (const [scenario, attempt] of [["start-during-outage", database], ["start-without-cache", cache]] as const) {

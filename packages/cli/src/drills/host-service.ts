@@ -69,7 +69,8 @@ export function hostService(
       const all = [guard.takeEvents(), ...events.splice(0)];
       return {
         refusedHosts: [...new Set(all.flatMap(({ refusedHosts }) => refusedHosts))],
-        closedPorts: [...new Set(all.flatMap(({ closedPorts }) => closedPorts))].filter((port) => !backendPorts.has(port)),
+        closedPorts: [...new Set(all.flatMap(({ closedPorts }) => closedPorts))]
+          .filter((port) => !backendPorts.has(port)),
       };
     },
   };

@@ -10,7 +10,8 @@ import { calleesOf, programOf, programsOf } from "@azimuth/zonal-service/program
 import { restartMsOf, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import { failedStartsMin, needMsMax, silentStartFactor, silentStartMsMin } from "../thresholds.ts";
 import { isFailedCall } from "../users/instance-activity.ts";
-import { findNeed, type Need, type Replacement } from "./replacement.ts";
+import { findNeed } from "./find-need.ts";
+import type { Need, Replacement } from "./replacement.ts";
 
 export interface ReplaceContext {
   readonly clock: Clock;

@@ -4,6 +4,7 @@ import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { programsOf } from "@azimuth/zonal-service/programs.ts";
 import type { ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import type { LoggedFault } from "../fault-log.ts";
+import { replacementsOf } from "../starts/judge-starts.ts";
 import type { ServiceRecord } from "./measure-users.ts";
 
 export interface Reach {
@@ -30,7 +31,7 @@ export function findReach(
   const active = new Set([...callers, ...served, ...serviceCalls.map(({ caller }) => caller)].map(serviceNameOf));
   const reached = new Set(faults.flatMap(({ spec, instances = [] }) =>
     (spec.kind === "answers" || spec.kind === "endpoint" ? callers.filter((name) => (spec.caller ?? name) === name)
-      : instances)).map(serviceNameOf));
+      : instances)).concat(replacementsOf({ faults }).map(({ instance }) => instance)).map(serviceNameOf));
   const namesOf = (programs: readonly ServiceSpec[] = []): readonly string[] => programs.map(({ name = "" }) => name);
   const { used, unused } = Object.groupBy(service.backends, ({ name, protocol }) =>
     (protocol === "none" || called.has(name) || active.has(name) ? "used" : "unused"));

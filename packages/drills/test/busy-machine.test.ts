@@ -101,3 +101,9 @@ test("no fault begins while every request times out", async () => {
   const { all } = await run(({ sleep }) => () => sleep(5_000).then(() => 200), ["errors"], { rate: 4 });
   assert.deepEqual([all.outcome, all.scenarios[0]?.verdict?.faults], ["none", []]);
 });
+
+test("a service that fails from its start is not said to lack room for the full rate", async () => {
+  const { all } = await run(() => async () => 500, ["errors"], {});
+  assert.equal(all.outcome, "none");
+  assert.doesNotMatch(limitsOf(all).join(" "), /no room/);
+});

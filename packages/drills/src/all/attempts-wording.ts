@@ -44,7 +44,8 @@ export function rateText({ scenarios }: Pick<Run, "scenarios">): string | undefi
 
 /** Returns a sentence if Azimuth has chosen a rate that is too low to show the problems of load. */
 export function describeLowRate({ scenarios }: Pick<Run, "scenarios">): readonly string[] {
-  const low = scenarios.filter(({ verdict }) =>
+  // A scenario that ends before its fault may still have the rate at which every warm-up begins.
+  const low = scenarios.filter(({ verdict }) => verdict?.faults.length !== 0 &&
     hasChosenRate(verdict?.drill) && (rateOf(verdict?.drill) as number) < rateDefault);
   if (low.length === 0) return [];
   return [`Spare capacity and retry storms were not tested in ${low.length === 1 ? `"${low[0]?.title}"`

@@ -4,19 +4,20 @@
 // the named scenario or else in all.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { chownSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterNow } from "@azimuth/console/cluster-watch.ts";
 import type { ListedDrill } from "@azimuth/console/drill-archive.ts";
 import { root } from "../../scripts/source-files.ts";
 import { commandLimitMs, withProject, type Project } from "./project.ts";
-import { blockOf, folderWith } from "./user-folder.ts";
+import { blockOf, folderWith, owner } from "./user-folder.ts";
 
 const files = execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], { cwd: root, encoding: "utf8" });
 const clone = folderWith("clone", files.split("\0").filter((path) => path !== "" && existsSync(join(root, path))), root);
 const [cd = "", up = "", drillAll = ""] = blockOf("README.md", "docker compose up").split("\n");
 const folder = join(clone, cd.replace("cd ", ""));
+chownSync(folder, owner, -1);
 const down = "docker compose down --volumes --timeout 0";
 const flaws = process.env["AZIMUTH_FLAWS"]?.split(",");
 

@@ -137,6 +137,15 @@ test("work that a queue may deliver again is unfinished, whereas a lost request 
   assert.equal((await withQueue("shop-write-behind")).outcome, "failed");
 });
 
+test("a request that `verify` misses may be in a queue, if its items cannot be traced", async () => {
+  const { service, ...rest } = (await readCase("shop-write-behind"))[0]!;
+  const requests = service!.requests.map((each) => ({ ...each, sent: [], returned: [] }));
+  const lineWith = (queue: object) =>
+    verdictText(buildVerdict({ ...rest, service: { ...service!, requests, stored: { ...service!.stored!, ...queue } } }), style);
+  assert.match(lineWith({}), /\nLost /);
+  assert.match(lineWith({ mayRedeliver: true }), /: passed, with gaps\..* had not finished the work of PUT/);
+});
+
 test("a slow or silent dependency is tested only if it was used, and the polls of a worker are no request", () => {
   const backends = [{ name: "queue", protocol: "tcp" }, { name: "mailer", protocol: "none" }, { name: "cart" }];
   const link = (name: string, state: string, ended = Infinity) =>

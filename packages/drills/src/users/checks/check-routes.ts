@@ -67,7 +67,8 @@ export function checkRoutes(input: RoutesInput, stored: ItemsRecord | null): Rou
   const items = evidence && checkItems(context, evidence, traceItems(context, evidence, evidence.readAt), evidence);
   const responses = input.faults.length === 0 ? undefined : checkResponses(context);
   const latest = checkLatest(context, reads);
-  const queued = items?.checks.filter(({ isUnfinished }) => isUnfinished && stored?.mayRedeliver) ?? [];
+  const itemChecks = stored?.mayRedeliver ? withQueuedWork(context, reads, items?.checks ?? []) : items?.checks ?? [];
+  const queued = itemChecks.filter(({ isUnfinished }) => isUnfinished && stored?.mayRedeliver);
   const verified = verifyRequests(context.requests, reads, [...latest.findings, ...queued].map(({ route }) => route));
   const untraced = stored?.blindSpans.length === 0 ? items?.checks.filter(({ checked }) => checked === 0) : undefined;
   const ofItems =
@@ -86,7 +87,7 @@ export function checkRoutes(input: RoutesInput, stored: ItemsRecord | null): Rou
     each.route === route && each.level === "error" && /^(lost|never completed)$/.test(each.type) &&
     each.count >= count));
   return {
-    verified, context, checks: [...responses?.checks ?? [], ...items?.checks ?? [], ...latest.checks],
+    verified, context, checks: [...responses?.checks ?? [], ...itemChecks, ...latest.checks],
     findings: found.map((each) => findingOf(context, each)),
     symptoms: [...found, ...lost.map((symptom) => diagnoseSymptom(context, symptom))],
   };
@@ -98,4 +99,13 @@ function findingOf(context: CheckContext, { symptom, diagnosis: { fix }, example
     ...finding, fix, normal: normal === undefined ? null : showOperation(context, normal),
     faulty: showOperation(context, example),
   };
+}
+
+/** Unless a route's items were compared, nothing shows whether a request that `verify` misses is lost or in a queue. */
+function withQueuedWork(
+  { requests }: RoutesResult["context"], reads: RoutesInput["record"]["reads"], checks: readonly RouteCheck[],
+): readonly RouteCheck[] {
+  const denied = verifyRequests(requests, reads).filter(({ fate }) => fate === "lost" || fate === "changed");
+  return checks.map((check) => (check.checked === 0 && denied.some(({ request }) => request.name === check.route)
+    ? { ...check, isUnfinished: true } : check));
 }

@@ -151,6 +151,10 @@ test("a slow or silent dependency is tested only if it was used, and the polls o
   const link = (name: string, state: string, ended = Infinity) =>
     ({ instance: `${name}@az-1`, peer: "queue@az-1", state, began: 0, ended });
   const [web, mailer] = [link("web", "connected"), link("mailer", "connected")];
+  const start = { service: { backends }, steps: [{ fault: { kind: "refuse", target: "queue" }, replaces: true }] };
+  assert.deepEqual([[web], [web, link("web", "idle")]].map((periods) =>
+    findMissingEvidence({ ...correct, drill: { ...correct.drill, ...start }, service: { ...correct.service, periods } } as never, [])),
+  [undefined, "no request used queue"]);
   for (const kind of ["delay", "cut"]) {
     const missing = (target: string, periods: object[], serviceCalls: object[] = []) => findMissingEvidence({
       ...correct, drill: { ...correct.drill, service: { backends }, steps: [{ fault: { kind, target } }] },

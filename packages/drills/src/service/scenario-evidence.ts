@@ -23,11 +23,16 @@ export function findMissingEvidence(
 ): string | undefined {
   const fault = drill.steps[0]?.fault;
   if (!drill.isScenario || service === undefined || fault === undefined) return undefined;
-  if (drill.steps[0]?.replaces === true) return findUntestedStart({ drill, record: service, faults });
   const span = { began: times.faultsBegan, ended: times.faultsEnded };
   const records = calls.flatMap(({ attempts }) => attempts);
   const requests = service.requests.filter((request) => overlaps(request, span));
   const isUnnoticed = requests.every(({ failure }) => failure === null);
+  // A refused connection leaves no record, and a reconnection needs no request.
+  const steady = { began: times.began, ended: times.faultsBegan };
+  if (/^(reboot|refuse)$/.test(fault.kind) && isUnnoticed && wasUnused(fault.target, { drill, service }, steady)) {
+    return `no request used ${fault.target}`;
+  }
+  if (drill.steps[0]?.replaces === true) return findUntestedStart({ drill, record: service, faults });
   const effect = fault.kind === "answers" ? injectedEffect(fault) : null;
   if (effect === "lost" && !records.some((each) => isAppliedWrite(each) && wasResponseLost(each))) {
     return "no write lost its response";
@@ -48,11 +53,6 @@ export function findMissingEvidence(
     if (wasUnused(fault.target, { drill, service }, { ...span, ended })) {
       return `no request used ${fault.target} during the fault`;
     }
-  }
-  // A refused connection leaves no record, and a reconnection needs no request.
-  const steady = { began: times.began, ended: times.faultsBegan };
-  if (fault.kind === "reboot" && isUnnoticed && wasUnused(fault.target, { drill, service }, steady)) {
-    return `no request used ${fault.target}`;
   }
   if (!isSilence(fault, drill)) return undefined;
   return requests.some((each) => each.status > 0 && durationOf(each) >= waitedShareMin * durationOf(span))

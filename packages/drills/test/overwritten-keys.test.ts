@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
+import { concludeAttempts } from "../src/all/attempts.ts";
 import { describeOpenChecks } from "../src/report/open-checks.ts";
 import { checkLatest } from "../src/users/checks/check-latest.ts";
 import { put, request, start } from "./fixtures.ts";
@@ -101,4 +102,11 @@ test("the order of DynamoDB's writes decides whether the value of a failed reque
     descriptions: [{ TableName: "Things", KeySchema: [{ AttributeName: "id" }] }], calls: { attemptsOf: () => [] },
   } as never, [read]).findings.length;
   assert.deepEqual([countWith(0, 500), countWith(900, 500), countWith(0), countWith(0, 10_500)], [1, 0, 0, 0]);
+});
+
+test("a stale value does not count on an overloaded machine, where its invalidation may be late", async () => {
+  const stale = await runVirtual(drill(plain), prices({ isTold: (_, hasFailed) => !hasFailed }));
+  const overloaded = { ...stale, gap: { message: "The machine was overloaded.", limitedBy: "machine" } } as const;
+  assert.deepEqual([stale, overloaded].map((verdict) =>
+    concludeAttempts([{ verdict, reason: undefined }], { all: [], isKnown: () => false }).outcome), ["failed", "none"]);
 });

@@ -29,7 +29,7 @@ export interface ListedProblem extends DrillProblem, Problem {
   readonly rate?: number | undefined;
 }
 
-/** No delay excuses wrong data. But the user's own assertion may expect work that a slow machine has not finished. */
+/** No delay excuses wrong data. But a cache, or the user's own assertion, may wait for work that is only late. */
 export function countsUnderOverload({ severity, kind }: Pick<DrillProblem, "severity" | "kind">): boolean {
-  return severity === "wrong data" && kind !== "assertion";
+  return severity === "wrong data" && kind !== "assertion" && kind !== "lasting-stale";
 }

@@ -57,6 +57,8 @@ export const routeCountMin = 10;
 export const awaitedMsMin = 5_000;
 /** A link is recorded as idle within this time of its last data. */
 export const idleNoticeMs = 1_000;
+/** A consumer that is silent for this long has stopped, because a long poll of SQS lasts at most 20 s. */
+export const pollPauseMsMax = 30_000;
 
 // Traffic that stops
 

@@ -7,6 +7,7 @@ import { limitsOf, type AllResult } from "../src/all/all-wording.ts";
 import { assertionsForScenarios } from "../src/all/file-assertions.ts";
 import type { StepFault } from "../src/drill.ts";
 import { verdictText } from "../src/report/report-text.ts";
+import { mayRedeliver } from "../src/service/redelivery.ts";
 import { findMissingEvidence } from "../src/service/scenario-evidence.ts";
 import type { ServiceRecord } from "../src/users/measure-users.ts";
 import { buildVerdict } from "../src/verdict/build-verdict.ts";
@@ -166,4 +167,16 @@ test("a slow or silent dependency is tested only if it was used, and the polls o
     assert.deepEqual([1, Infinity].map((ended) => missing("cart", [], [{ name: "cart", began: 0, ended }])),
       ["no request used cart during the fault", undefined]);
   }
+});
+
+test("a queue delivers nothing again to a worker that has stopped polling since the fault", () => {
+  const drill = { service: { backends: [{ name: "mailer", protocol: "none" }] } };
+  const input = { drill, times: { began: 1_000, faultsBegan: 3_000, faultsEnded: 6_000 } };
+  const whenIdleSince = (starts: readonly number[], now = 45_000) => mayRedeliver(input as never, starts.flatMap((began, zone) =>
+    (["using SQS", "idle"] as const).map((state) => ({ instance: `mailer@az-${zone + 1}`, peer: "queue", state, began, ended: Infinity }))),
+  now);
+  assert.equal(whenIdleSince([4_000, 5_000]), false);
+  // One instance polls, the worker only sends, it is rarely active, or it may be in a long poll.
+  assert.deepEqual([whenIdleSince([4_000, 40_000]), whenIdleSince([10_000]), whenIdleSince([0]), whenIdleSince([4_000], 20_000)],
+    [true, true, true, true]);
 });

@@ -31,6 +31,7 @@ import { findFailingRoutes, measureRecovery } from "../users/user-recovery.ts";
 import type { DrillTimes } from "../verdict/drill-times.ts";
 import { FollowedFaults } from "./followed-faults.ts";
 import type { KeptService } from "./kept-service.ts";
+import { mayRedeliver } from "./redelivery.ts";
 import { liveReportOf, type LiveReport } from "./live-report.ts";
 import { withRoutes } from "./program-routes.ts";
 import { TrafficProgram } from "./program-traffic.ts";
@@ -298,10 +299,8 @@ export class ServiceRun {
         serviceCalls: this.evidence.serviceCalls,
       };
       const stored = await readItems({ ...deps, clock, ending, settleMs, report }, { ...input, record });
-      // A visibility timeout may be hours long. A user who gives `settle` states that it is shorter than that.
-      const mayRedeliver =
-        this.#spec.traffic.settleMs === undefined && periods.some(({ state }) => state === "using SQS");
-      this.#stored = { ...stored, ...(mayRedeliver && { mayRedeliver }) };
+      const isOpen = mayRedeliver(input, this.evidence.periods, this.evidence.now());
+      this.#stored = { ...stored, ...(isOpen && { mayRedeliver: true }) };
       this.#logGaps = [...deps.traffic.gaps, ...deps.traffic.openGaps];
     }
     await this.#latest?.awaitUsersWrites();

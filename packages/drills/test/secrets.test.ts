@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { maskOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import type { DrillVerdict } from "../src/drill-verdict.ts";
-import { secretsOf } from "../src/report/conceal.ts";
+import { concealedOptions, secretsOf } from "../src/report/conceal.ts";
 import { Pseudonyms } from "../src/report/pseudonyms.ts";
 import { buildVerdict } from "../src/verdict/build-verdict.ts";
 import type { History } from "../src/verdict/history.ts";
@@ -26,6 +26,14 @@ test("secrets are taken from variables, commands and URLs, and settings are not"
     "marked6", "marked 7", "marked8", "marked9"]) assert.equal(secrets.removeFrom(text), "***", text);
   const settings = "Sessions 3600000 userId /home/ada ubuntu 1a2b3c4d server.js postgres testing";
   assert.equal(secrets.removeFrom(settings), settings);
+});
+
+test("a plain secret spoils neither a route nor the files of a repeated command", async () => {
+  const { drill } = (await readCase("shop-write-behind"))[0] as History;
+  const secrets = secretsOf({ drill, variables: ["QUEUE_KEY=orders", "POSTGRES_PASSWORD=example"] });
+  assert.equal(secrets.removeFrom("PUT /orders/{id}"), "PUT /orders/{id}");
+  assert.deepEqual(concealedOptions({ "service-from": "examples/shop.yaml", "env": ["POSTGRES_PASSWORD=example"] }, secrets),
+    { "service-from": "examples/shop.yaml", "env": ["POSTGRES_PASSWORD=***"] });
 });
 
 test("a response or a log loses its secrets, and keeps its messages", () => {

@@ -16,6 +16,7 @@ import { CallsRun } from "@azimuth/drills/calls/run-calls.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { serviceTitleOf } from "@azimuth/drills/problems/shown-problem.ts";
+import { concealedOptions } from "@azimuth/drills/report/conceal.ts";
 import { visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { startDrill, type RunningDrill } from "@azimuth/drills/run-drill.ts";
 import { randomSeeds } from "@azimuth/drills/run-steps.ts";
@@ -169,7 +170,7 @@ function describeRun(
   { done, secrets }: { done: readonly ScenarioResult[]; secrets: Secrets },
 ): Pick<AllResult, "command" | "options" | "service" | "problems"> {
   const line = lineOf(context, options);
-  const command = secrets.removeFrom(line);
+  const command = lineOf(context, concealedOptions(options, secrets));
   const isStored = command === line;
   const start = isStored ? shortLineOf(context, options) : command;
   return {

@@ -2,11 +2,12 @@
 // it came from. Results are masked after they are computed, and keep the terms on which later decisions rest.
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import { programsOf } from "@azimuth/zonal-service/programs.ts";
+import { allRequestsOf, isGenerated } from "@azimuth/zonal-service/spec.ts";
 import {
   secretsInCommand, secretsInEnvironment, secretsInOutput, secretsInVariable,
 } from "@azimuth/zonal-service/traffic/find-secrets.ts";
 import { mapStrings, stringsIn } from "@azimuth/zonal-service/traffic/json.ts";
-import { mask, Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { isOrdinary, mask, Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import type { Drill } from "../drill.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 
@@ -15,6 +16,8 @@ export const terms =
   /^(outcome|result|kind|type|level|severity|cause|state|phase|scope|subject|limitedBy|instances?|zone|method)$/;
 /** The members that identify something. They keep a secret that is also an ordinary word. */
 const identifiers = /^(id|keys?|routes?|tables?|file|failure|effect|operation|symptom|stopped|protocol)$/;
+/** The options that name a file or a folder. */
+const pathOptions = /^(service-from|tables|reports|accepted|config|data)$/;
 /** The members that quote a program. */
 const outputs = /^(output|trafficOutput|why|message|detail)$/;
 
@@ -33,7 +36,10 @@ export function secretsOf({ environment = {}, variables = [], commands = [], dri
     stringsIn([drill?.steps, drill?.assertions, drill?.traffic])
       .filter(([name]) => /^(command|undo|run)$/.test(name)).map(([, text]) => text),
   ];
-  const secrets = new Secrets(programs.flatMap(({ name, compose }) => name ?? compose ?? []));
+  // Reports identify a route by its path, so masking one of its words, as after QUEUE_KEY=orders, would hide nothing.
+  const requests = drill?.traffic !== undefined && isGenerated(drill.traffic) ? allRequestsOf(drill.traffic) : [];
+  const routeWords = requests.flatMap(({ path }) => path.replace(/\?.*/s, "").split("/")).filter(isOrdinary);
+  const secrets = new Secrets([...programs.flatMap(({ name, compose }) => name ?? compose ?? []), ...routeWords]);
   secrets.addGiven([
     ...secretsInEnvironment(environment),
     ...[...variables, ...drill?.env ?? [], ...programs.flatMap(({ env }) => env)].flatMap(secretsInVariable),
@@ -50,6 +56,15 @@ export function withoutSecrets(verdict: DrillVerdict, secrets: Secrets): DrillVe
 /** Also adds the secrets that only the output of a program shows. `result` must be plain data. */
 export function concealed<Result>(result: Result, secrets: Secrets): Result {
   for (const [name, text] of stringsIn(result)) if (outputs.test(name)) secrets.addSeen(secretsInOutput(text));
-  return mapStrings(result, (text, name) => (terms.test(name) ? text : secrets.removeFrom(text,
-    (found, { isOrdinary }) => (isOrdinary && identifiers.test(name) ? found : mask)))) as Result;
+  return mapStrings(result, (text, name) =>
+    (terms.test(name) ? text : maskedText(text, secrets, identifiers.test(name)))) as Result;
+}
+
+/** A path keeps a secret that is an ordinary word, or the password "example" would spoil examples/shop.yaml. */
+export function concealedOptions<Options>(options: Options, secrets: Secrets): Options {
+  return mapStrings(options, (text, name) => maskedText(text, secrets, pathOptions.test(name))) as Options;
+}
+
+function maskedText(text: string, secrets: Secrets, keepsWords: boolean): string {
+  return secrets.removeFrom(text, (found, secret) => (secret.isOrdinary && keepsWords ? found : mask));
 }

@@ -32,6 +32,8 @@ for (const [title, own, front, expected] of [
   ["a worker without replicas", "build: ., restart: always, deploy: { replicas: 0 }", "", none],
   ["a scheduler", "build: ., command: celery -A shop beat", "", { ...worker, zones: ["az-2"] }],
   ["an HTTP service", "build: ., image: NAME", called(81), { port: 81 }],
+  ["an HTTP service with a tool's name as an argument", "build: ., command: ./serve terraform", called(81), { port: 81 }],
+  ["a worker with such an option", "build: ., command: ./NAME --profile aws -v, restart: always", "", worker],
   ["php-fpm", "build: php", "depends_on: [NAME]", standby(9000)],
   ["PostgREST", "image: postgrest/postgrest", called(3000), { protocol: "tcp", port: 3000, zones: ["az-2"] }],
   ["a store with its clients' variables", "image: postgres, env_file: shared.env, healthcheck: { test: pg_isready -h NAME }", "",

@@ -168,10 +168,10 @@ function findOtherRole(service: UserService, { active }: Roles): string | undefi
   const isAwaited = active.some((each) => conditionsOf(each.fields).get(name) === "service_completed_successfully");
   // A container with a server's image that waits for that server only uses its tools.
   const usesTools = known !== undefined && known.role !== "web server" && commandOf(fields) !== "" &&
-    active.some((each) => knownImageOf(each) === known && conditionsOf(fields).has(each.name)) &&
-    !active.some((each) => hasAddressOf(each, service));
+    active.some((each) => knownImageOf(each) === known && conditionsOf(fields).has(each.name));
   const runsJob = known?.role === "job" || usesTools || (known === undefined && commandRoleOf(service) === "job");
-  if (isAwaited || (runsJob && containerPortsOf(fields).length === 0)) return "it looks like a job that exits";
+  const isServer = containerPortsOf(fields).length > 0 || active.some((each) => hasAddressOf(each, service));
+  if (isAwaited || (runsJob && !isServer)) return "it looks like a job that exits";
   if (asEmulator(service)?.servesOthers === false) return "it stands for a regional service of AWS";
   return known?.role === "tool" ? "it looks like a tool or a web page" : undefined;
 }

@@ -54,8 +54,8 @@ const commands = {
   "scheduler": /celery\b.* beat|crond?|supercronic|rqscheduler|clockwork|artisan schedule:work/,
   "worker": /celery\b.* worker|rq ?worker|sidekiq|shoryuken|dramatiq|arq|artisan (queue:\w+|horizon)|messenger:consume/,
   "server": /g?unicorn|uvicorn|hypercorn|daphne|uwsgi|puma|rails s(erver)?|flask run|manage\.py runserver|php-fpm/,
-  "job": new RegExp("aws(local)?|terraform|tflocal|alembic|pytest|jest|(npm|yarn|pnpm|go|mvn|cargo) test|" +
-    "(manage\\.py|artisan|prisma) migrate|db:(migrate|seed|setup|prepare)"),
+  "job": new RegExp("(?<!--[\\w-]+ )aws(local)? \\S+|terraform|tflocal|alembic|pytest|jest|" +
+    "(npm|yarn|pnpm|go|mvn|cargo) test|(manage\\.py|artisan|prisma) migrate|db:(migrate|seed|setup|prepare)"),
 };
 
 /** Returns its image, or the one from which it is built. The tag of a built image is the user's own name. */

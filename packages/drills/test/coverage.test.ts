@@ -144,7 +144,7 @@ test("a request that `verify` misses may be in a queue, if its items cannot be t
   const lineWith = (queue: object) =>
     verdictText(buildVerdict({ ...rest, service: { ...service!, requests, stored: { ...service!.stored!, ...queue } } }), style);
   assert.match(lineWith({}), /\nLost /);
-  assert.match(lineWith({ mayRedeliver: true }), /: passed, with gaps\..* had not finished the work of PUT/);
+  assert.match(lineWith({ mayRedeliver: true }), /: no verdict\..* may still be in a queue, so set `traffic.settle`/);
 });
 
 test("a slow or silent dependency is tested only if it was used, and the polls of a worker are no request", () => {

@@ -3,12 +3,14 @@
 import type { InstancePeriod } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
+import type { Drill } from "../drill.ts";
 import { idleNoticeMs, pollPauseMsMax } from "../thresholds.ts";
-import type { RoutesInput } from "../users/checks/check-routes.ts";
 import { wasIdle } from "../users/idle-links.ts";
+import type { DrillTimes } from "../verdict/drill-times.ts";
 
 export function mayRedeliver(
-  { drill, times }: Pick<RoutesInput, "drill" | "times">, periods: readonly InstancePeriod[], now: number,
+  { drill, times }: { drill: Pick<Drill, "service" | "traffic">; times: DrillTimes },
+  periods: readonly InstancePeriod[], now: number,
 ): boolean {
   const links = periods.filter(({ state }) => state === "using SQS");
   if (links.length === 0 || drill.traffic?.settleMs !== undefined) return false;

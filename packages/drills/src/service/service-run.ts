@@ -299,7 +299,7 @@ export class ServiceRun {
         serviceCalls: this.evidence.serviceCalls,
       };
       const stored = await readItems({ ...deps, clock, ending, settleMs, report }, { ...input, record });
-      const isOpen = mayRedeliver(input, this.evidence.periods, this.evidence.now());
+      const isOpen = mayRedeliver({ ...input, drill: this.#spec }, this.evidence.periods, this.evidence.now());
       this.#stored = { ...stored, ...(isOpen && { mayRedeliver: true }) };
       this.#logGaps = [...deps.traffic.gaps, ...deps.traffic.openGaps];
     }

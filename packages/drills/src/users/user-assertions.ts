@@ -201,7 +201,9 @@ function checkLost(requestsMax: number, { verified, findings, checks }: UserEvid
   if (acknowledged === 0) return untested(name, "no request with `verify` was acknowledged, and no item was traced");
   const { unverified, problem } = summarizeVerification(verified ?? []);
   if (lost <= requestsMax && lost + unverified > requestsMax) {
-    return untested(name, `${unverified} of ${acknowledged} could not be verified: ${problem}`);
+    const advice = !checks.some(({ isUnfinished }) => isUnfinished) ? ""
+      : "; their work may still be in a queue, so set `traffic.settle` above its visibility timeout";
+    return untested(name, `${unverified} of ${acknowledged} could not be verified: ${problem}${advice}`);
   }
   return resultOf(name, lost <= requestsMax, `${lost} of ${acknowledged} ${lost === 1 ? "was" : "were"} lost`);
 }

@@ -16,7 +16,7 @@ import { checkResponses } from "./check-responses.ts";
 import { Impairments, type ImpairmentInput } from "./impairments.ts";
 import type { StoredItems } from "./item-states.ts";
 import type { CheckContext, CheckResult } from "./check-context.ts";
-import type { RouteFinding } from "./route-finding.ts";
+import type { RouteCheck, RouteFinding } from "./route-finding.ts";
 import { showOperation } from "./show-operation.ts";
 import { findLostRequests, findVerificationFindings, verifyRequests, type Verified } from "./verification.ts";
 
@@ -105,7 +105,7 @@ function findingOf(context: CheckContext, { symptom, diagnosis: { fix }, example
 function withQueuedWork(
   { requests }: RoutesResult["context"], reads: RoutesInput["record"]["reads"], checks: readonly RouteCheck[],
 ): readonly RouteCheck[] {
-  const denied = verifyRequests(requests, reads).filter(({ fate }) => fate === "lost" || fate === "changed");
+  const denied = verifyRequests(requests, reads).filter(({ fate }) => fate === "lost" || fate === "different");
   return checks.map((check) => (check.checked === 0 && denied.some(({ request }) => request.name === check.route)
     ? { ...check, isUnfinished: true } : check));
 }

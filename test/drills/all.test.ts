@@ -22,7 +22,8 @@ test("a problem is listed at its line, rechecked by its number, and accepted", {
   assert.equal(code, 1, output);
   assert.match(output, /^DynamoDB fails .* FAILED: A failure of DynamoDB is reported as a success$/m);
   assert.match(output, /^az-2 is slow and lossy.* passed$/m);
-  assert.match(output, /^1 problem\n\n1 .* examples\/shop\/server\.mjs:\d+, GetItem on Shop$[^]*Check .* --reports \S+ --accepted \S+ --recheck 1$/m);
+  assert.match(output,
+    /^1 problem\n\n1 .* examples\/shop\/server\.mjs:\d+, GetItem on Shop$[^]*Check .* --reports \S+ --accepted \S+ --recheck 1$/m);
   const { scenarios, problems: [problem] } = readReport();
   assert.deepEqual(scenarios.map(({ outcome }) => outcome), ["failed", "passed"]);
   assert.match(readFileSync(join(reports, "all.html"), "utf8"), /1 passed, 1 failed/);

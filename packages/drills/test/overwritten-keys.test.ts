@@ -110,3 +110,14 @@ test("a stale value does not count on an overloaded machine, where its invalidat
   assert.deepEqual([stale, overloaded].map((verdict) =>
     concludeAttempts([{ verdict, reason: undefined }], { all: [], isKnown: () => false }).outcome), ["failed", "none"]);
 });
+
+test("`verify` also waits for `settle`, as for a message that is delivered again", async () => {
+  const queueing: Model = ({ items, call, sleep }) => async ({ method, path }) => {
+    if (method === "GET") return path === "/health" || items.has(path) ? 200 : 404;
+    void call().then((isOk) => sleep(isOk ? 0 : 70_000)).then(() => items.add(path));
+    return 202;
+  };
+  const outcomeWith = async (traffic: string) =>
+    (await runVirtual(drill("{ send: 'PUT /orders/{id}', verify: 'GET /orders/{id}' }", traffic), queueing)).outcome;
+  assert.deepEqual([await outcomeWith(""), await outcomeWith("settle: 80s")], ["failed", "passed"]);
+});

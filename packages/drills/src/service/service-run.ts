@@ -304,14 +304,14 @@ export class ServiceRun {
       this.#logGaps = [...deps.traffic.gaps, ...deps.traffic.openGaps];
     }
     await this.#latest?.awaitUsersWrites();
-    await this.#verify(retryMs - (clock.now() - began));
+    await this.#verify(Math.max(retryMs, this.#spec.traffic.settleMs ?? 0) - (clock.now() - began));
     await this.#latest?.rewrite();
   }
 
   async #verify(forMs: number): Promise<void> {
     if (this.#verifier === undefined) return;
     this.#spec.report(`Verifying ${this.#acknowledged.length} acknowledged requests.`);
-    const msMax = Math.max(verifyMsMin, this.evidence.now() - this.#steadyAt);
+    const msMax = Math.max(verifyMsMin, 2 * forMs, this.evidence.now() - this.#steadyAt);
     await this.#verifier.verify(this.#acknowledged, { forMs, msMax });
     this.#isVerified = true;
   }

@@ -11,7 +11,7 @@ const correct: Model = ({ call }) => async ({ path }) => (path === "/health" || 
 
 for (const preset of ["alb", "kubernetes"]) {
   test(`with ${preset}, a correct service passes, and its lost instance leaves the rotation and returns to it`, async () => {
-    const names = ["az-1-loses-power", "az-2-paused", "instance-terminated", "instances-restart"];
+    const names = ["az-1-loses-power", "az-2-paused", "instance-terminated", "instances-restart", "start-during-outage"];
     const { results, messages } = await runVirtualScenarios(drill(preset), correct, names);
     assert.deepEqual([results.map(({ verdict, untested }) => untested ?? verdict?.outcome), messages], [names.map(() => "passed"), []]);
     for (const { users, times } of results.slice(0, 2).map(({ verdict }) => verdict!)) {

@@ -9,7 +9,7 @@ import type { Deployment } from "@azimuth/zonal-service/deployment.ts";
 import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import { MachineWatch } from "@azimuth/zonal-service/machine-load.ts";
 import { placePrograms, programOf } from "@azimuth/zonal-service/programs.ts";
-import type { GeneratedTraffic, ServiceSpec } from "@azimuth/zonal-service/spec.ts";
+import { restartMsOf, type GeneratedTraffic, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import type { SendRequest } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { maskOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
 import { Player } from "@azimuth/zonal-service/traffic/player.ts";
@@ -207,7 +207,7 @@ export class CallsRun {
   /** An instance that has not returned in its time is removed from the set, and not awaited again. */
   async #untilServing(instances: Set<string>): Promise<void> {
     const { clock } = this.#deps;
-    const giveUpAt = clock.now() + this.#service.startupMs;
+    const giveUpAt = clock.now() + restartMsOf(this.#service);
     while (![...instances].every((name) => this.#isServing(name)) && clock.now() < giveUpAt && !this.#ending.isOver) {
       await sleep(clock, pollMs, this.#ending);
     }

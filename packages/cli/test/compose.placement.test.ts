@@ -34,6 +34,8 @@ for (const [title, own, front, expected] of [
   ["an HTTP service", "build: ., image: NAME", called(81), { port: 81 }],
   ["an HTTP service with a tool's name as an argument", "build: ., command: ./serve terraform", called(81), { port: 81 }],
   ["a worker with such an option", "build: ., command: ./NAME --profile aws -v, restart: always", "", worker],
+  ["a mail server in use", "image: mailhog/mailhog, ports: ['1080:8025']", "environment: [SMTP_HOST=NAME]", regional(1025)],
+  ["a mail server that nothing names", "image: axllent/mailpit", "", none],
   ["php-fpm", "build: php", "depends_on: [NAME]", standby(9000)],
   ["PostgREST", "image: postgrest/postgrest", called(3000), { protocol: "tcp", port: 3000, zones: ["az-2"] }],
   ["a store with its clients' variables", "image: postgres, env_file: shared.env, healthcheck: { test: pg_isready -h NAME }", "",
@@ -82,4 +84,14 @@ test("a client of MinIO waits for its gateway, and keeps a key that cannot be va
     assert.deepEqual(services["api-1"].depends_on.files, { condition: "service_healthy" });
     assert.match(output, /may be wrong without the variables of gone.env\./);
   }
+});
+
+test("a program whose profile does not start the queue is no worker, although it has the address", async () => {
+  const program = "build: ., command: ./run, environment: [QUEUE=http://broker:9324]";
+  const { places } = await compose({ "compose.yaml": `services:
+  api: { build: ., ports: ["8000:8000"] }
+  broker: { image: softwaremill/elasticmq, profiles: [a] }
+  one: { ${program}, profiles: [a] }
+  two: { ${program}, profiles: [b] }` }, "api", "--profile", "a", "--profile", "b");
+  assert.partialDeepStrictEqual(parse(places).services, { one: worker, two: none });
 });

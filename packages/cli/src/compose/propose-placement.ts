@@ -9,7 +9,7 @@ import {
   listeningPortsOf, writtenPort,
 } from "./project/service-facts.ts";
 import {
-  commandOf, conditionsOf, containerPortsOf, mappingOf, replicasOf, sharedFieldsOf,
+  commandOf, conditionsOf, containerPortsOf, listOf, mappingOf, replicasOf, sharedFieldsOf,
 } from "./project/service-fields.ts";
 
 /** An entry of `services` in a drill file. With no zones it is left alone. A TCP one has a gateway if it has a port. */
@@ -42,7 +42,8 @@ export function proposePlace(project: Project, service: UserService, roles: Role
   const reason = findRestriction(project, service) ?? findOtherRole(service, roles);
   if (reason !== undefined) return unplaced(reason);
   switch (knownImageOf(service)?.role) {
-    case "regional": return { place: { protocol: "tcp", port: dependencyPortOf(project, service), regional: true } };
+    case "regional": case "mail":
+      return { place: { protocol: "tcp", port: dependencyPortOf(project, service), regional: true } };
     case "managed": return withStandby(asDependency(project, service, singleZone));
     case "store": case "advertising": return asDependency(project, service, singleZone);
     default: return proposeProgram(project, service, roles);
@@ -119,8 +120,16 @@ function findWorkerSign(service: UserService, roles: Roles): string | undefined 
   const isAwaited = active.some((each) => conditionsOf(each.fields).has(name));
   const isApplication = isBuilt(service, roles) || fields["image"] === front.fields["image"];
   if (isAwaited || !isApplication || /^(no|none|false)$/.test(String(policy))) return undefined;
-  const queue = active.find((each) => isQueue(each) && isReached(service, each, active.filter((one) => one !== front)));
+  const queue = active.find((each) =>
+    isQueue(each) && startsWith(each, service) && isReached(service, each, active.filter((one) => one !== front)));
   return queue && `it has no port and uses ${queue.name}; a job that exits needs \`zones: []\``;
+}
+
+/** A program whose profile lacks the queue runs without it, and may have its address only from a shared file. */
+function startsWith(queue: UserService, { fields }: UserService): boolean {
+  const [needed, own] = [listOf(queue.fields["profiles"]), listOf(fields["profiles"])];
+  return needed.length === 0 || own.length === 0 || own.some((profile) => needed.includes(profile)) ||
+    conditionsOf(fields).has(queue.name);
 }
 
 export function asHttpService(project: Project, service: UserService, port: string): Place {
@@ -173,7 +182,8 @@ function findOtherRole(service: UserService, { active }: Roles): string | undefi
   const isServer = containerPortsOf(fields).length > 0 || active.some((each) => hasAddressOf(each, service));
   if (isAwaited || (runsJob && !isServer)) return "it looks like a job that exits";
   if (asEmulator(service)?.servesOthers === false) return "it stands for a regional service of AWS";
-  return known?.role === "tool" ? "it looks like a tool or a web page" : undefined;
+  const isTool = known?.role === "tool" || (known?.role === "mail" && !active.some((each) => calls(each, service)));
+  return isTool ? "it looks like a tool or a web page" : undefined;
 }
 
 function isReached(caller: UserService, callee: UserService, others: readonly UserService[]): boolean {

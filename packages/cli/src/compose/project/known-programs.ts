@@ -6,9 +6,9 @@ import { commandOf } from "./service-fields.ts";
 export interface KnownImage {
   /**
    * AWS offers a "managed" store with a standby in another zone. An "advertising" one tells its clients its own name.
-   * A "regional" image emulates a service of AWS that survives the loss of a zone.
+   * A "regional" image emulates a service of AWS that survives the loss of a zone, and "mail" stands for SES.
    */
-  readonly role: "managed" | "store" | "advertising" | "regional" | "tool" | "job" | "web server";
+  readonly role: "managed" | "store" | "advertising" | "regional" | "mail" | "tool" | "job" | "web server";
   readonly port?: string;
   /** Whether workers may take their work from it. */
   readonly isQueue?: true;
@@ -42,11 +42,12 @@ const images: readonly (readonly [names: string, KnownImage])[] = [
   ["s3rver", { role: "regional", port: "4568" }],
   ["cognito-local", { role: "regional", port: "9229" }],
   ["aws-stepfunctions-local", { role: "regional", port: "8083" }],
+  ["mailhog|mailpit|mailcatcher|maildev|mailcrab", { role: "mail", port: "1025" }],
   ["aws-?cli|minio/mc|terraform|opentofu|flyway|liquibase|migrate/migrate|k6|curl", { role: "job" }],
   ["adminer|pgadmin4|phpmyadmin|(dynamodb|sqs|s3|kafka|elasticmq)-?(admin|manager|insight|g?ui)|redis-commander|" +
     "redisinsight|mongo-express|kafdrop|kibana|opensearch-dashboards|grafana/.*|prom/.*|prometheus|jaegertracing/.*|" +
     "(node|redis|postgres)[-_]exporter|zipkin(-slim)?|otel/.*|aws-otel-collector|aws-xray-daemon|datadog(hq)?/agent|" +
-    "swaggerapi/.*|mailhog|mailpit|mailcatcher|portainer/.*|devcontainers/.*", { role: "tool" }],
+    "swaggerapi/.*|portainer/.*|devcontainers/.*", { role: "tool" }],
   [`${nginx}|httpd|caddy`, { role: "web server" }],
 ];
 

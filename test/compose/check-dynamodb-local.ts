@@ -22,6 +22,7 @@ if (!process.argv.includes("--no-build")) {
   run("docker", "build", "--quiet", "--tag", "azimuth-local", "--target", "dynamodb-local", "--file", "deploy/Dockerfile", ".");
 }
 try {
+  assert.match(run("docker", "run", "--rm", "azimuth", "drill", "all", "--help"), /--recheck/);
   compose("up", "--detach");
   assert.match(run("docker", "exec", await checkService("defaults", 8000), "azimuth", "status"), /az-2 +node-2/);
   const overridden = await checkService("overridden", 8080);

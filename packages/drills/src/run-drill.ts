@@ -30,6 +30,7 @@ import { secretsOf, withoutSecrets } from "./report/conceal.ts";
 import { runAssertionCommands, runToEnd } from "./run-commands.ts";
 import { randomSeeds, runSteps } from "./run-steps.ts";
 import type { LiveReport } from "./service/live-report.ts";
+import { isOutageScenario } from "./service/scenario-evidence.ts";
 import { ServiceRun } from "./service/service-run.ts";
 import { replaceMsMax } from "./starts/replace-instances.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
@@ -279,6 +280,7 @@ class DrillRun {
     const run = (this.#service = await ServiceRun.open(kept?.open ?? openDeployment, {
       clock, service, traffic, seed, ending, assertions: this.#drill.assertions, placements: this.#placements,
       kept, secrets: this.#secrets, report: (message) => this.#emitNote(message),
+      holdsUsers: isOutageScenario(this.#drill),
     }));
     await run.deployment.start(ending);
     if (ending.isOver) return;
@@ -355,7 +357,7 @@ class DrillRun {
     await runSteps({
       deps: this.#deps, drill: this.#drill, plan: this.#plan as RegionPlan, seed: this.seed, checker: this.#checker,
       traffic: this.#traffic, faults: this.#faults, stepTimes: this.stepTimes, ending: this.#faultsEnding,
-      evidence: this.#service?.evidence,
+      evidence: this.#service?.evidence, onInjected: () => this.#service?.releaseUsers(),
       deployment: this.#service?.deployment, placements: this.#placements, startCommand: this.#startCommand,
       emitNote: (message) => this.#emitNote(message), addNote: (message) => this.#addNote(message),
       abort: (reason) => this.#abort(reason),

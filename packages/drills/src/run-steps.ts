@@ -48,6 +48,8 @@ export interface StepContext {
   noteEmptyAction(action: string): void;
   /** Ends the drill without a verdict. */
   abort(reason: string): void;
+  /** Is told when a fault has taken effect. */
+  onInjected(): void;
 }
 
 /** A fault's effect may outlast its planned end by this much. */
@@ -123,6 +125,7 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   const others = [...processes, ...instances].filter((name) => name !== fault.target);
   context.emitNote(`${description}${others.length === 0 ? "" : ` (${others.join(", ")})`}.`);
   for (const problem of problems) context.addNote(problem);
+  context.onInjected();
   const replacements = replacing && await replaceInstances(replacing, { dependency: onInstances?.target, forMs });
   await sleep(clock, forMs - (clock.wallNow() - began), context.ending);
   // The same fault with another duration replaces the first, which ends it and leaves all others active.

@@ -65,6 +65,14 @@ export function isSilence(fault: StepFault, { assertions }: Drill): boolean {
     assertions.some(({ kind }) => kind === "userTimeouts");
 }
 
+/** Whether it is a scenario whose fault may fail the requests of all instances. */
+export function isOutageScenario(drill: Drill): boolean {
+  const fault = drill.steps[0]?.fault;
+  if (!drill.isScenario || fault === undefined) return false;
+  return isSilence(fault, drill) || fault.kind === "refuse" || fault.kind === "reboot" ||
+    (fault.kind === "answers" && fault.target === undefined);
+}
+
 /** Returns false unless `name` is that of a backend. */
 function wasUnused(
   name: string | undefined, { drill, service }: { drill: Drill; service: ServiceRecord }, span: Timed,

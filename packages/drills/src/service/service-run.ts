@@ -50,6 +50,8 @@ export interface ServiceRunSpec {
   readonly ending: Ending;
   readonly secrets: Secrets;
   readonly kept?: KeptService | undefined;
+  /** Whether users of long journeys wait for the first fault. */
+  readonly holdsUsers: boolean;
   /** Reports progress. */
   report(message: string): void;
 }
@@ -61,6 +63,7 @@ const pollMs = 100;
 const warmUpMsMin = 1_000;
 const warmUpMsMax = 6_000;
 const firstJourneysMsMax = 15_000;
+const placingMsMax = 35_000;
 /** The verification gets the drill's own length, but at least this. */
 const verifyMsMin = 60_000;
 /** An instance that has exited this often since the last fault is not waited for. */
@@ -82,6 +85,7 @@ export class ServiceRun {
   readonly #followed: FollowedFaults;
   #machine: MachineWatch;
   #steadyAt = Infinity;
+  #placingAt: number | undefined;
   /** The result of the verification of the first acknowledged requests, which runs during the steady state. */
   #control: Promise<string | undefined> | undefined;
   #stopped: Promise<TrafficResult> | undefined;
@@ -198,14 +202,28 @@ export class ServiceRun {
     this.#control = this.#verifySamples();
   }
 
-  /** Whether a route still lacks the responses that show what is constant. */
+  /** Whether a route still lacks the responses that show what is constant, or a user who waits for the fault. */
   needsLongerSteadyState(steadyMs: number): boolean {
     const elapsedMs = this.evidence.now() - this.#steadyAt;
     const requests = this.#withRoutes(this.evidence.requests.filter(({ began }) => began >= this.#steadyAt));
     const remainingMs = steadyMs + extensionMsMax - elapsedMs;
     // A scenario's steady state may be over before the first request to a service that hangs has timed out.
     const isUnknown = this.#spec.kept !== undefined && requests.length < steadySlowCountMin;
-    return remainingMs > 0 && (isUnknown || lacksSamples(requests, elapsedMs, remainingMs));
+    return (remainingMs > 0 && (isUnknown || lacksSamples(requests, elapsedMs, remainingMs))) || this.#placeUsers();
+  }
+
+  /** Returns whether users are still on their way to the steps at which they wait. */
+  #placeUsers(): boolean {
+    const { clock, holdsUsers } = this.#spec;
+    if (this.#generator === undefined || !holdsUsers) return false;
+    if (this.#placingAt === undefined) this.#generator.holdUsers();
+    this.#placingAt ??= clock.now();
+    return this.#generator.isPlacingUsers && clock.now() - this.#placingAt < placingMsMax;
+  }
+
+  /** Lets the users who have waited for the fault send their steps. */
+  releaseUsers(): void {
+    this.#generator?.releaseUsers();
   }
 
   /** Resolves when all instances serve again and users have been well for a while, or after `msMax`. */

@@ -2,6 +2,7 @@
 // waited longest, or else the first step of a new one. The generator repeats a failed request if the traffic has
 // `retries`, and reports the acknowledged requests for their verification.
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import type { UserRequest } from "../evidence.ts";
 import { isReadingRequest, type GeneratedTraffic } from "../spec.ts";
@@ -26,6 +27,8 @@ interface Visit {
   readonly journey: Journey;
   /** The position of the step after which the user leaves. */
   readonly last: number;
+  /** Whether the user waits before that step until the fault has begun. */
+  readonly isHeld: boolean;
 }
 
 /** A user waits this long before the first repetition, and twice as long before each further one. */
@@ -38,6 +41,9 @@ const retryAfterMsMax = 60_000;
  */
 const arrivalFactorMax = 2;
 const tokensMax = 20;
+/** In a journey of this many steps, a user waits for the fault at every third step. */
+const longStepsMin = 9;
+const holdEvery = 3;
 
 export class Generator {
   readonly #deps: GeneratorDeps;
@@ -49,6 +55,12 @@ export class Generator {
   readonly #countByPlan = new Map<JourneyPlan, number>();
   /** The first user of each journey, until they have left. */
   readonly #firstUsers = new Set<Journey>();
+  /** The positions at which users are still to be held, the users on their way there, and those who have arrived. */
+  readonly #holdsByPlan = new Map<JourneyPlan, number[]>();
+  readonly #approaching = new Set<Visit>();
+  readonly #held: Visit[] = [];
+  readonly #firstHold: number;
+  #isHolding = false;
   readonly #pending = new Set<Promise<unknown>>();
   readonly #ending = new Ending();
   /** A token bucket, from which a new user takes one token for each step. */
@@ -61,6 +73,7 @@ export class Generator {
     this.#traffic = traffic;
     this.#player = new Player(deps, traffic, seed);
     this.#schedule = new Schedule(deps.clock, traffic.rate);
+    this.#firstHold = 1 + createSeededRandom(`${seed} holds`).integer(holdEvery);
   }
 
   /** The number of arrivals that were not sent, because this process was stalled. */
@@ -71,6 +84,29 @@ export class Generator {
   /** Whether the first user of a journey is still under way, so that its last steps get no requests yet. */
   get isStarting(): boolean {
     return this.#firstUsers.size > 0;
+  }
+
+  /** Whether a user of `holdUsers` has yet to reach their step. */
+  get isPlacingUsers(): boolean {
+    return this.#approaching.size > 0 || [...this.#holdsByPlan.values()].some(({ length }) => length > 0);
+  }
+
+  /**
+   * Makes the next users of each long journey wait at different steps until `releaseUsers`. An outage ends every
+   * new journey at its first step, so it would otherwise meet hardly any later one.
+   */
+  holdUsers(): void {
+    this.#isHolding = true;
+    for (const plan of this.#player.journeys.filter(({ steps }) => steps.length >= longStepsMin)) {
+      this.#holdsByPlan.set(plan,
+        [...plan.steps.keys()].slice(this.#firstHold).filter((_, count) => count % holdEvery === 0));
+    }
+  }
+
+  releaseUsers(): void {
+    this.#isHolding = false;
+    this.#holdsByPlan.clear();
+    this.#waiting.unshift(...this.#held.splice(0));
   }
 
   /** See `Player.prepare`. */
@@ -90,7 +126,9 @@ export class Generator {
       if (visit === undefined) return;
       const pending: Promise<unknown> = this.#serve(visit).then((goesOn) => {
         this.#pending.delete(pending);
-        if (goesOn) this.#waiting.push(visit);
+        const hasArrived = visit.isHeld && visit.journey.position === visit.last;
+        if (hasArrived || !goesOn) this.#approaching.delete(visit);
+        if (goesOn) (hasArrived && this.#isHolding ? this.#held : this.#waiting).push(visit);
         else this.#firstUsers.delete(visit.journey);
       });
       this.#pending.add(pending);
@@ -122,9 +160,11 @@ export class Generator {
     const exits = plan.steps.slice(0, -1).flatMap(({ request }, position) =>
       (request.verify !== undefined || !isReadingRequest(request) ? [position] : []));
     const exit = count % 2 === 1 ? exits[(count >> 1) % exits.length] : undefined;
-    const last = exit ?? plan.steps.length - 1;
-    this.#tokens -= last + 1;
-    return { journey, last };
+    const hold = this.#holdsByPlan.get(plan)?.shift();
+    const visit = { journey, last: hold ?? exit ?? plan.steps.length - 1, isHeld: hold !== undefined };
+    if (visit.isHeld) this.#approaching.add(visit);
+    this.#tokens -= visit.last + 1;
+    return visit;
   }
 
   /** Sends one step, and waits for the pause after it. Returns whether the user goes on. */

@@ -2,13 +2,16 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
-import { after, test } from "node:test";
+import { after, test, type TestContext } from "node:test";
 import { gzipSync } from "node:zlib";
+import type { CommandContext } from "@azimuth/cli/context.ts";
 import { findServiceDrill } from "@azimuth/cli/drills/drill-files.ts";
+import { keepRecording, type RecordDrill } from "@azimuth/cli/drills/record-files.ts";
+import { readHar } from "@azimuth/drills/record/har.ts";
 import { root } from "../../scripts/source-files.ts";
 import { runCommand } from "./drill-command.ts";
 
@@ -25,19 +28,47 @@ async function signUp(url: string): Promise<void> {
   }
 }
 
-test("one use of a service becomes a rehearsed drill file without its credentials", async (context) => {
-  const words = ["drill", "record", "--service", shop("accounts"), "--setup", shop("setup"), "--in-memory"];
+async function record(context: TestContext, ...more: readonly string[]) {
+  const words = ["drill", "record", "--service", shop("accounts"), "--in-memory", ...more];
   const child = spawn(process.execPath, [join(root, "packages/cli/bin/azimuth.js"), ...words],
-    { cwd: folder, stdio: ["ignore", "pipe", "inherit"] });
+    { cwd: folder, stdio: ["ignore", "pipe", "pipe"] });
   context.after(() => child.kill());
   const closed = once(child, "close");
   let output = "";
+  child.stderr.on("data", (chunk) => (output += String(chunk)));
   for await (const line of createInterface(child.stdout)) {
     output += `${line}\n`;
     const url = /^Recording at (\S+)/.exec(line)?.[1];
     if (url !== undefined) await signUp(url).finally(() => child.kill("SIGINT"));
   }
-  assert.equal((await closed)[0], 0, output);
+  return { code: (await closed)[0] as number, output };
+}
+
+test("after a failed rehearsal the recording is kept for its owner only, outside the project", async (context) => {
+  // The second run of this setup fails.
+  const { code, output } = await record(context, "failed.yaml", "--setup", `mkdir once && ${shop("setup")}`);
+  const path = /--force --har (.+recording\.har)/.exec(output)?.[1] ?? assert.fail(output);
+  assert.deepEqual([code, statSync(path).mode & 0o777, path.startsWith(folder)], [2, 0o600, false]);
+  assert.match(dirname(path), /\.azimuth-recording-\w+$/);
+  context.after(() => rmSync(dirname(path), { recursive: true }));
+  assert.match(String(readHar(readFileSync(path, "utf8"), { file: path }).requests.at(-1)?.body), /secret-of-ann/);
+  assert.doesNotMatch(output + readFileSync(join(folder, "failed.yaml"), "utf8"), /secret-/);
+});
+
+test("in a container the recording is kept in a hidden folder that Git ignores, or a warning says why not", () => {
+  const [own, warnings] = [mkdtempSync(join(folder, "project-")), [] as string[]];
+  for (const each of [own, join(own, "missing")]) {
+    const context = { invocation: { folder: each }, warn: (text: string) => warnings.push(text) };
+    keepRecording(context as unknown as CommandContext, { composed: {} } as RecordDrill, []);
+  }
+  const [name = "", ...others] = readdirSync(own);
+  assert.deepEqual([others, readFileSync(join(own, name, ".gitignore"), "utf8")], [[], "*\n"]);
+  assert.match(warnings.join("\n"), /--har \.azimuth-recording-\w+.recording\.har\nThe recording could not be kept/);
+});
+
+test("one use of a service becomes a rehearsed drill file without its credentials", async (context) => {
+  const { code, output } = await record(context, "--setup", shop("setup"));
+  assert.equal(code, 0, output);
   assert.match(output, /3 of 3 routes replay\.\nWrote recorded\.yaml\.\n\nNext: .*drill all --service-from recorded\.yaml --in-memory/);
   assert.doesNotMatch(output + readFileSync(join(folder, "recorded.yaml"), "utf8"), /secret-|ann@/);
   const { setup, service } = findServiceDrill(folder, { serviceFrom: "recorded.yaml" });

@@ -2,7 +2,7 @@
 // from --service-from, and never from the recording.
 import { accessSync, constants, existsSync, mkdtempSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, parse as parsePath, resolve } from "node:path";
+import { dirname, join, parse as parsePath, relative, resolve } from "node:path";
 import { excessOfYaml } from "@azimuth/drills/file/yaml-limits.ts";
 import { harText, readHar } from "@azimuth/drills/record/har.ts";
 import { drillText, type DrillHead, type DrillText } from "@azimuth/drills/record/journey-text.ts";
@@ -92,15 +92,24 @@ export function readHarFile(
   return requests;
 }
 
-/** Saves a recording that did not become a rehearsed file. Of a container, only the project's folder remains. */
+/**
+ * Saves a recording that did not become a rehearsed file. Of a container only the project's folder remains, so there
+ * it gets a hidden folder of its own, apart from the reports that CI publishes.
+ */
 export function keepRecording(
-  { warn, invocation }: CommandContext, { composed }: RecordDrill, requests: readonly Recorded[],
+  { warn, invocation }: CommandContext, { composed }: Pick<RecordDrill, "composed">, requests: readonly Recorded[],
 ): void {
-  const folder = mkdtempSync(join(composed === undefined ? tmpdir() : invocation.folder, "azimuth-recording-"));
-  const path = join(folder, "recording.har");
-  writeFileSync(join(folder, ".gitignore"), "*\n");
-  writeFileSync(path, harText(requests), { mode: 0o600 });
-  warn(`The recording is kept, with its passwords. To use it, repeat the command with --force --har ${path}`);
+  try {
+    const folder = mkdtempSync(join(composed === undefined ? tmpdir() : invocation.folder, ".azimuth-recording-"));
+    const path = join(folder, "recording.har");
+    writeFileSync(join(folder, ".gitignore"), "*\n");
+    writeFileSync(path, harText(requests), { mode: 0o600 });
+    const shown = composed === undefined ? path : relative(invocation.folder, path);
+    warn(`The recording is kept, with its passwords. To use it, repeat the command with --force --har ${shown}`);
+  } catch (error) {
+    // An exception would hide the reason why the rehearsal failed.
+    warn(`The recording could not be kept: ${(error as Error).message}.`);
+  }
 }
 
 function tryWriting(file: string, work: () => void): void {

@@ -60,9 +60,7 @@ export class Bindings {
   /** Equal texts are one value if they are in one group. A word or a small number can mean several things. */
   #groupOf(use: Use): string {
     const { visit, name, text, place } = use;
-    const repeatsPassword = /confirm|repeat|again|verif|retype/i.test(name) &&
-      visit.fields.some((each) => each.text === text && this.#index.isPassword(each));
-    if (repeatsPassword || this.#index.isPassword(use)) return "password";
+    if (this.#index.isPassword(use)) return "password";
     if (isVersionName(name)) return `version ${visit.position}`;
     return isOpaque(text) || /[ @]/.test(text) ? "" : `${place === "path"} ${name}`;
   }
@@ -77,11 +75,12 @@ export class Bindings {
     }
     const isSecret = isCredential(use) || index.hasSecret(use.text) ||
       (isOpaque(use.text) && (use.place === "header" || (use.place === "query" && /^(key|code|sig)$/.test(use.name))));
-    const kept = isSecret ? variable : recorded;
+    const isPrivate = isSecret || index.credentials.isPrivate(use.text);
+    const kept = isPrivate ? variable : recorded;
     const offers = this.#offersBefore(use);
     const first = this.#findEarlierUse(use, uses, offers);
     if (first !== undefined) return { options: [{ kind: "same", as: this.#bind(first) }, kept] };
-    const fresh = freshOptionsOf(use).filter(({ prefix, suffix }) => !isSecret || (prefix ?? suffix) === undefined);
+    const fresh = freshOptionsOf(use).filter(({ prefix, suffix }) => !isPrivate || (prefix ?? suffix) === undefined);
     const sources = findSources(index, use, offers);
     const saved = sources.map((source) => this.#savedOf(source));
     const [best] = sources;

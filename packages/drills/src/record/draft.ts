@@ -5,8 +5,8 @@ import { Bindings, optionOf, withUnderlying, type Binding } from "./bindings.ts"
 import { addCredentials } from "./implied-headers.ts";
 import { isRedirect, RecordingError, type Recorded } from "./recording.ts";
 import { RecordingIndex, type Visit } from "./recording-index.ts";
-import type { Field } from "./request-template.ts";
-import { bindingsOf, keyOf, type Draft, type DraftStep } from "./steps.ts";
+import { keyOf, type Field } from "./request-template.ts";
+import { bindingsOf, type Draft, type DraftStep } from "./steps.ts";
 import { isOpaque, looksInvented } from "./value-forms.ts";
 
 /** A recording with at most this many writes is one person's, and any write may prepare a later one. */
@@ -32,7 +32,9 @@ export function draftJourneys(requests: readonly Recorded[]): Draft {
       if (stepByVisit.has(visit) || stepByVisit.size >= 2 * keptMax) continue;
       const partsByField = new Map(visit.fields.filter(({ place }) => place !== "file")
         .map((field) => [keyOf(field), bindings.partsOf(visit, field)]));
-      const step = { visit, partsByField, implied: [], browser: { chosen: 0 }, pause: { chosen: 0 } };
+      const step = {
+        visit, partsByField, implied: [], browser: { chosen: 0 }, pause: { chosen: 0 }, wholeFiles: { chosen: 0 },
+      };
       stepByVisit.set(visit, step);
       pending.push(...providersOf(step), ...preparationsOf(index, step));
     }
@@ -104,8 +106,12 @@ function divide(steps: readonly DraftStep[]): readonly (readonly DraftStep[])[] 
     const { position, client } = step.visit;
     const part = parts[0] as DraftStep[];
     part.unshift(step);
-    const named = bindingsOf(step).flatMap(withUnderlying)
-      .filter((each) => !each.isPassword && optionOf(each)?.kind === "fresh").map(({ use }) => use.visit);
+    const own = bindingsOf(step).flatMap(withUnderlying);
+    // A login needs its sign-up, also if only the rehearsal finds that the account's name must be fresh.
+    const isOfSignUp = ({ use: { visit } }: Binding): boolean =>
+      visit.route !== step.visit.route && own.some(({ isPassword, use }) => isPassword && use.visit === visit);
+    const named = own.filter((each) => !each.isPassword && (optionOf(each)?.kind === "fresh" || isOfSignUp(each)))
+      .map(({ use }) => use.visit);
     needed = Math.min(needed, ...[...providersOf(step), ...named, ...client.slice(0, 1)].map((each) => each.position));
     const writesBefore = steps.some(({ visit }) => visit.position < position && !visit.isRead);
     const isSelfContained = needed >= position && named.length + step.visit.setCookies.length > 0;

@@ -6,9 +6,9 @@ import { withoutOrigin } from "@azimuth/zonal-service/traffic/rows.ts";
 import { Document, isScalar, visit as walk, type ScalarTag } from "yaml";
 import { optionOf, type Binding } from "./bindings.ts";
 import { redirectPathOf, type RecordingIndex, type Use, type Visit } from "./recording-index.ts";
-import { stepFieldsOf, templateText, type Template } from "./request-template.ts";
+import { keyOf, stepFieldsOf, templateText, type Template } from "./request-template.ts";
 import { subjectOf } from "./sources.ts";
-import { bindingsOf, keyOf, type DraftStep } from "./steps.ts";
+import { bindingsOf, type DraftStep } from "./steps.ts";
 
 /** The fields of a drill file besides its journeys. */
 export interface DrillHead {
@@ -79,9 +79,10 @@ class JourneyWriter {
     return withoutEmpty({ fresh: this.#fresh, steps });
   }
 
-  #fieldsOf({ visit, partsByField, implied, browser }: DraftStep) {
+  #fieldsOf({ visit, partsByField, implied, browser, wholeFiles }: DraftStep) {
     const fields = stepFieldsOf(visit, (field) => {
-      if (field.place === "file") return this.#index.hasSecret(field.text) ? [] : undefined;
+      if (field.place === "file" && this.#index.hasSecret(field.text)) return [];
+      if (field.place === "file") return wholeFiles.chosen > 0 ? [field.text] : undefined;
       const template = partsByField.get(keyOf(field))?.flatMap((part) => this.#templateOf(part));
       return template?.some((part) => typeof part !== "string") ? template : undefined;
     });

@@ -7,7 +7,7 @@ import type { Recorded } from "./recording.ts";
 
 export interface Offer {
   /** A "choice" is a field that the user cannot type into, and an "input" one that they can. */
-  readonly kind: "json" | "header" | "cookie" | "link" | "choice" | "input" | "password" | "attribute";
+  readonly kind: "json" | "header" | "cookie" | "link" | "choice" | "input" | "attribute";
   readonly text: string;
   /** For a part of a link, the text before it. */
   readonly name: string;
@@ -64,7 +64,7 @@ function pageOffers(body: string, isParameter: IsParameter): readonly Offer[] {
     if (name === "" || !/^(INPUT|TEXTAREA|BUTTON)$/.test(tagName)) return others;
     const isChoice = tagName === "BUTTON" || /^(hidden|radio|checkbox|submit)$/i.test(type);
     const source = tagName === "INPUT" ? `field ${name}` : named(tagName.toLowerCase(), name);
-    return [{ kind: isChoice ? "choice" : type === "password" ? "password" : "input", name, text, source }, ...others];
+    return [{ kind: isChoice ? "choice" : "input", name, text, source }, ...others];
   });
 }
 

@@ -6,10 +6,11 @@ import { parseCookies, type Cookie } from "@azimuth/zonal-service/traffic/cookie
 import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import { hasGraphqlErrors } from "@azimuth/zonal-service/traffic/responses.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { Credentials } from "./credentials.ts";
 import { offersOf, type Offer } from "./offers.ts";
 import { isRedirect, mediaTypeOf, type Recorded } from "./recording.ts";
 import { fieldsOf, graphqlOf, type Field } from "./request-template.ts";
-import { isCredential, isIdentifierName, isOpaque, isPasswordName } from "./value-forms.ts";
+import { isCredential, isIdentifierName, isOpaque } from "./value-forms.ts";
 
 /** A request that the service has accepted. */
 export interface Visit extends Recorded {
@@ -50,7 +51,7 @@ export class RecordingIndex {
   readonly inputNames = new Set<string>();
   readonly secrets = new Secrets();
   readonly clientByCookie = new Map<string, Visit[]>();
-  readonly #passwordNames = new Set<string>();
+  readonly credentials: Credentials;
   /** The words that users have sent in bodies, in lower case, and those that responses gave as ids. */
   readonly #words = new Set<string>();
   readonly #recentSlugs: string[] = [];
@@ -58,6 +59,7 @@ export class RecordingIndex {
 
   constructor(recorded: readonly Recorded[]) {
     const requests = withCachedBodies(recorded).map((request) => ({ request, fields: fieldsOf(request) }));
+    this.credentials = new Credentials(requests);
     const wanted = new Set(requests.flatMap(({ fields }) => fields.flatMap(({ text }) => [text, ...partsOf(text)])));
     const writes = recorded.filter(({ method }) => method !== "GET");
     const nextByWrite = new Map(writes.map((each, position) => [each, writes[position + 1]]));
@@ -71,9 +73,8 @@ export class RecordingIndex {
     }
   }
 
-  isPassword({ place, name, text }: Field): boolean {
-    return place !== "path" && (isPasswordName(name) || this.#passwordNames.has(name)) &&
-      !/^(on|true|false)$/.test(text);
+  isPassword(field: Field): boolean {
+    return this.credentials.isPassword(field);
   }
 
   hasSecret(text: string): boolean {
@@ -115,7 +116,6 @@ export class RecordingIndex {
       }
     }
     for (const { kind, name, text } of offers) {
-      if (kind === "password") this.#passwordNames.add(name);
       if (kind === "input") this.inputNames.add(name);
       if (kind === "json" && isIdentifierName(name) && !/\d/.test(text)) this.#words.add(text.toLowerCase());
       if (kind === "cookie" ? isOpaque(text) : isToken({ kind, name, text })) addSecret(text);

@@ -1,6 +1,7 @@
 // Says which of the recorded routes replay, and why the others do not.
 import { visibleLines } from "../report/report-text.ts";
 import type { Draft } from "./steps.ts";
+import { uploadBytesMax } from "./uploads.ts";
 
 const routesShownMax = 200;
 
@@ -19,10 +20,14 @@ export function rehearsalText({ index, journeys, sticky }: Draft, warnings: read
   const lines = [...rows.map(({ text }) => text), ...refused];
   const count = rows.filter(({ replays }) => replays).length;
   const lacking = index.visits.filter(({ lacksBody }) => lacksBody).length;
+  const large = journeys.flat().filter(({ visit: { body, fields } }) =>
+    body.length > uploadBytesMax && fields.some(({ place }) => place === "file"));
   return visibleLines(index.secrets.removeFrom([
     "", ...lines.slice(0, routesShownMax).map((line) => `  ${line}`),
     ...lines.length > routesShownMax ? [`  and ${lines.length - routesShownMax} more`] : [],
     "", `${count} of ${routes.size} routes replay.`, ...warnings,
+    ...new Set(large.map(({ visit }) => `${visit.route} got a smaller file than in the recording, because a step ` +
+      `holds at most ${uploadBytesMax / 1_024} KB of an upload.`)),
     ...count < routes.size && lacking > 0
       ? [`The recording lacks the body of ${lacking} of its responses, which later steps may need.`] : [],
     ...sticky.chosen > 0 ? ["A user's requests work only at one instance, so the file turns on sticky sessions. The " +

@@ -7,7 +7,7 @@ export type Repair = readonly (readonly [Choice, number])[];
 /** The last of `steps` has failed. `missing` is the value that its response lacked. */
 export function repairsOf(steps: readonly DraftStep[], sticky: Choice, missing?: Binding): readonly Repair[] {
   const step = steps.at(-1) as DraftStep;
-  const { headers } = step.visit;
+  const { headers, fields } = step.visit;
   const used = [...new Set([...missing ? [missing] : [], ...bindingsOf(step)].flatMap(withUnderlying))];
   const introducedBy = (each: DraftStep): readonly Binding[] =>
     bindingsOf(each).filter((binding) => steps.find((other) => bindingsOf(other).includes(binding)) === each);
@@ -27,6 +27,7 @@ export function repairsOf(steps: readonly DraftStep[], sticky: Choice, missing?:
     restored(hasPassword(step) ? bindingsOf(step) : []),
     ...alternatives(step.implied.filter(({ use }) => use.name === "authorization")),
     steps.length > 1 ? [[sticky, 1]] : [],
+    fields.some(({ place }) => place === "file") ? [[step.wholeFiles, 1]] : [],
     hasBrowser || (headers["accept"] ?? "*/*") !== "*/*" ? [[step.browser, 1]] : [],
     ...alternatives(missing ? [missing] : []), restored(fresh), ...alternatives(fresh),
     ...alternatives(Object.values(others).flat()), ...alternatives(recorded),

@@ -1,12 +1,12 @@
 // Writes a recorded request as the fields of a step. Every value passes through one function, which may put
 // placeholders in its place. All other text is escaped, so recorded text never becomes a placeholder.
-import { isUtf8 } from "node:buffer";
 import { unescape } from "node:querystring";
 import { isObject, isValue, parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import { mediaTypeOf, type Recorded } from "./recording.ts";
+import { isText, shortenUpload, uploadBytesMax, type Upload } from "./uploads.ts";
 
 export interface Field {
-  /** A "file" is the content of an upload or a binary body. If it is replaced at all, a sample takes its place. */
+  /** A "file" is the content of an upload or a binary body. */
   readonly place: "path" | "query" | "header" | "body" | "file";
   /** For a segment of the path, the path before it. */
   readonly name: string;
@@ -16,7 +16,7 @@ export interface Field {
 
 /** Literal texts and placeholders, in order. */
 export type Template = readonly (string | { readonly placeholder: string })[];
-/** Returns undefined to keep the recorded value. */
+/** Returns undefined to keep the value. A file is then shortened; its own text keeps it whole, and [] replaces it. */
 export type Replace = (field: Field) => Template | undefined;
 
 export interface StepFields {
@@ -34,10 +34,8 @@ const incidentalHeader = new RegExp("^(accept(-(encoding|language|charset))?|con
 const namedText =
   /(?<=\b(\w{1,60})"? ?[:=] ?")(?:[^"\\]|\\.)+(?=")|(?<=<([\w:]{1,60})(?: [^<>]{0,200})?>)[^<>]+(?=<\/)/g;
 const graphqlPart = /(?:\b(\w+)\s*:\s*)?(?:"""(.*?)"""|("(?:[^"\\\n]|\\.)*")|\b(\d+)\b)|\{([\w.]+)\}/gs;
-/** A drill file is short, so a larger upload is replaced by a sample. */
-const fileBytesMax = 4_096;
 const depthMax = 40;
-const samplePng = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
+const dataUrl = /^data:([\w/+.-]+);base64,/;
 
 export function stepFieldsOf(request: Recorded, replace: Replace): StepFields {
   const send = `${request.method} ${targetOf(request.path, replace)}`;
@@ -56,6 +54,10 @@ export function fieldsOf(request: Recorded): readonly Field[] {
   return fields;
 }
 
+export function keyOf({ place, name, text }: Field): string {
+  return JSON.stringify([place, name, text]);
+}
+
 export function templateText(template: Template, escape = escaped): string {
   return template.map((part) => (typeof part === "string" ? escape(part) : `{${part.placeholder}}`)).join("");
 }
@@ -72,6 +74,12 @@ function escaped(text: string): string {
 }
 
 function textOf(field: Field, replace: Replace): string {
+  const [start, given] = dataUrl.exec(field.text) ?? [];
+  if (start !== undefined) {
+    const bytes = Buffer.from(field.text.slice(start.length), "base64");
+    const { type, base64 } = fileOf({ type: given, bytes }, replace);
+    return `data:${type};base64,${base64}`;
+  }
   return templateText(/^\s*(\[?\{\s*"|<\?xml)/.test(field.text) ? documentOf(field.text, replace)
     : replace(field) ?? [field.text]);
 }
@@ -98,7 +106,7 @@ function bodyOf(request: Recorded, replace: Replace): { type?: string | undefine
   const [{ body, headers: { "content-type": type } }, media] = [request, mediaTypeOf(request)];
   if (body.length === 0) return { type: media.includes("json") && request.method !== "GET" ? media : undefined };
   if (media === "multipart/form-data") return { multipart: multipartOf(body, type ?? "", replace) };
-  if (!isText(body)) return { type, ...bytesOf(body, media, replace) };
+  if (!isText(body)) return { ...fileOf({ type, bytes: body }, replace), filename: undefined };
   const text = body.toString();
   const json = parseJson(text);
   if (isObject(json) || Array.isArray(json)) {
@@ -171,24 +179,15 @@ function multipartOf(body: Buffer, contentType: string, replace: Replace): objec
       const text = textOf({ place: "body", name, text: content.toString() }, replace);
       return [[name, (filename ?? type) === undefined ? text : { filename, type, text }]];
     }
-    const bytes = bytesOf(content, type ?? "", replace);
-    return [[name, { filename: bytes.type ? "sample.png" : filename, type, ...bytes }]];
+    return [[name, fileOf({ filename, type, bytes: content }, replace)]];
   }));
 }
 
-function bytesOf(bytes: Buffer, type: string, replace: Replace): { type?: string; base64: string } {
-  // Whole lines keep a CSV file valid.
-  const start = bytes.length <= fileBytesMax ? bytes
-    : bytes.subarray(0, bytes.lastIndexOf("\n", fileBytesMax) + 1 || fileBytesMax);
-  const isUsable = start.length > 0 && replace({ place: "file", name: "", text: start.toString() }) === undefined;
-  // A HAR file stores an image as text, which damages it.
-  const isIntact = isUsable && start === bytes && (!isUtf8(bytes) || type.includes("svg"));
-  if (type.startsWith("image/") && !isIntact) return { type: "image/png", base64: samplePng };
-  return { base64: (isUsable ? start : Buffer.from("sample\n")).toString("base64") };
-}
-
-function isText(bytes: Buffer): boolean {
-  return isUtf8(bytes) && bytes.every((byte) => byte >= 0x20 || (byte >= 0x09 && byte <= 0x0d));
+function fileOf(upload: Upload, replace: Replace): Omit<Upload, "bytes"> & { base64: string } {
+  const template = replace({ place: "file", name: "", text: upload.bytes.toString("utf8", 0, uploadBytesMax) });
+  const { bytes, ...rest } =
+    shortenUpload(template?.length === 0 ? { ...upload, bytes: Buffer.alloc(0) } : upload, template !== undefined);
+  return { ...rest, base64: bytes.toString("base64") };
 }
 
 /** A name that is repeated gets a list. */

@@ -1,7 +1,6 @@
 // The journeys of a recording while the rehearsal still changes them.
 import { optionOf, withUnderlying, type Binding, type Option } from "./bindings.ts";
 import type { RecordingIndex, Visit } from "./recording-index.ts";
-import type { Field } from "./request-template.ts";
 
 /** Something that the rehearsal can change. Except for a binding, 0 means off. */
 export interface Choice {
@@ -24,12 +23,10 @@ export interface DraftStep {
   readonly browser: Choice;
   /** Whether it waits for background work. */
   readonly pause: Choice;
+  /** Whether it sends its uploads as recorded, and not in their short form. */
+  readonly wholeFiles: Choice;
   /** Why it is left out, as a clause. */
   omission?: string | undefined;
-}
-
-export function keyOf({ place, name, text }: Field): string {
-  return JSON.stringify([place, name, text]);
 }
 
 export function bindingsOf({ partsByField, implied }: DraftStep): readonly Binding[] {

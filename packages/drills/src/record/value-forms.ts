@@ -1,5 +1,5 @@
 // Guesses from its form and its name what a recorded value is, and how a user invents another like it. A guess only
-// orders the options that the rehearsal tries, and decides what counts as a credential.
+// orders the options that the rehearsal tries. credentials.ts finds the credentials that have no usual name.
 import { isCredentialName } from "@azimuth/zonal-service/traffic/secrets.ts";
 import type { Field } from "./request-template.ts";
 
@@ -23,6 +23,15 @@ const choiceName = /(status|state|type|kind|role|method|mode|action|category|pri
 export function isOpaque(text: string): boolean {
   return text.length >= 8 && !/\s/.test(text) && /\d|[a-z][A-Z].*[A-Z]|[A-Za-z]{20}/.test(text) && !email.test(text) &&
     !/^\d{4}-\d\d-\d\d$|^https?:/.test(text);
+}
+
+/** A password such as "P@ssw0rd" has no domain. */
+export function isEmail(text: string): boolean {
+  return email.test(text) && /\.[a-z]{2,}$/i.test(text);
+}
+
+export function isStructured(text: string): boolean {
+  return dateOrTime.test(text) || structured.test(text);
 }
 
 export function isIdentifierName(name: string): boolean {
@@ -50,7 +59,7 @@ export function freshOptionsOf({ text, isNumber }: Field): readonly FreshOption[
   const fresh = (form: string, around = {}): FreshOption => ({ kind: "fresh", form, ...around });
   const length = Math.min(text.length, 200);
   if (uuid.test(text)) return [fresh("uuid")];
-  if (dateOrTime.test(text) || structured.test(text)) return [];
+  if (isStructured(text)) return [];
   if (email.test(text)) return [fresh("email"), fresh("text 12", { suffix: email.exec(text)?.[1] })];
   if (/^\d+$/.test(text)) return [fresh(isNumber ? "number" : `digits ${Math.max(length, 8)}`)];
   if (/^[\da-f]{12,}$/.test(text)) return [fresh(`hex ${length}`)];

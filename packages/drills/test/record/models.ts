@@ -131,7 +131,8 @@ export function useTaskApi(model: Model, users = 1): readonly Recorded[] {
   const recorder = new Recorder();
   for (let count = 1; count <= users; count++) {
     const { send, headers } = userOf(model, recorder);
-    const { token } = JSON.parse(send("POST /users", { handle: `an${"n".repeat(count)}`, plan: "free tier" })) as { token: string };
+    const account = { handle: `an${"n".repeat(count)}`, plan: "free tier", password: "Typed-secret-2" };
+    const { token } = JSON.parse(send("POST /users", account)) as { token: string };
     headers["authorization"] = `Bearer ${token}`;
     send("OPTIONS /tasks");
     send("POST /tasks", { title: `Task ${count}`, due: "2030-01-02" });

@@ -1,0 +1,59 @@
+// Records logins whose fields have names that mean nothing.
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { test } from "node:test";
+import { form, json, page, rehearse, userOf, type Model } from "./models.ts";
+
+/** `a` is the account, `b` its password, and `c` and `d` the password of a new account. */
+function accounts(password: string, grant: string): Model {
+  const [passwords, sessions] = [new Map([["root", password]]), new Set<string | undefined>()];
+  return ({ path, body = "{}", headers }) => {
+    const { a = "", b, c = "", d } = JSON.parse(body) as Record<string, string>;
+    if (path === "/") return grant === "changed cookie" ? { headers: { "set-cookie": `s=${randomUUID()}` } } : {};
+    if (path === "/new") return passwords.has(a) || c !== d ? { status: 400 } : (passwords.set(a, c), {});
+    if (path !== "/in") return { status: sessions.has(headers["x-q"] ?? headers["cookie"]?.slice(2)) ? 200 : 401 };
+    if (passwords.get(a) !== b) return { status: 401, body: `wrong: ${b}` };
+    const q = randomUUID();
+    sessions.add(q);
+    return grant.endsWith("cookie") ? { body: JSON.stringify({ a }), headers: { "set-cookie": `s=${q}` } }
+      : json({ a, q, ...(grant === "token and the account" && { b }) });
+  };
+}
+
+for (const grant of ["cookie", "changed cookie", "token", "token and the account"]) {
+  test(`a password is known by the ${grant} that it gets`, async () => {
+    for (const b of ["sunshine", ...grant === "cookie" ? ["739184", "correct horse", "P@ssw0rd", "12.03.1990"] : []]) {
+      for (const a of ["root", "ann"]) {
+        const { send, requests } = userOf(accounts(b, grant));
+        send("GET /");
+        if (a === "ann") send("POST /new", { a, c: b, d: b });
+        const { q } = JSON.parse(send("POST /in", { a, b })) as { q?: string };
+        send("GET /mine", undefined, q ? { "x-q": q } : {});
+        const { text, report } = await rehearse(requests, accounts(b, grant));
+        assert.match(report, /(\d) of \1 routes/, report + text);
+        assert.ok(![b, q ?? b].some((each) => (text + report).includes(each)), text);
+        assert.equal(text.includes("{env."), a === "root", text);
+        assert.match(text, /login: true/);
+      }
+    }
+  });
+}
+
+test("a masked input, a code beside it and a key become variables, and options stay", async () => {
+  const model: Model = ({ path, body }) => (path === "/" ? page('<INPUT TYPE="Password" id="b">')
+    : { status: /b=sunshine&c=hidden-1&d=student|z=hidden0123456789ab/.test(path + body) ? 200 : 403 });
+  const { send, requests } = userOf(model);
+  send("GET /");
+  send("POST /in", form({ b: "sunshine", c: "hidden-1", d: "student" }));
+  send("GET /feed?z=hidden0123456789ab");
+  const { text, report } = await rehearse(requests, model);
+  assert.match(report + text, /3 of 3.*d: student/s);
+  assert.doesNotMatch(text, /sunshine|hidden/);
+});
+
+test("a cart that begins a session is no login", async () => {
+  const model: Model = () => ({ body: '["coffee"]', headers: { "set-cookie": `s=${randomUUID()}` } });
+  const { send, requests } = userOf(model);
+  send("POST /cart", { a: "coffee", b: 2 });
+  assert.match((await rehearse(requests, model)).text, /json: \{ a: coffee, b: 2 \}\n$/);
+});

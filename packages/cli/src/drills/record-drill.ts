@@ -6,7 +6,7 @@ import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
 import { draftJourneys } from "@azimuth/drills/record/draft.ts";
 import { Recorder, RecordingError, type Recorded } from "@azimuth/drills/record/recording.ts";
 import { Rehearsal, type RehearsalDeps } from "@azimuth/drills/record/rehearsal.ts";
-import { rehearsalText } from "@azimuth/drills/record/rehearsal-report.ts";
+import { describeCredential, rehearsalText } from "@azimuth/drills/record/rehearsal-report.ts";
 import type { Draft } from "@azimuth/drills/record/steps.ts";
 import { visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { runToEnd } from "@azimuth/drills/run-commands.ts";
@@ -101,9 +101,8 @@ async function rehearse(plan: Plan, draft: Draft, output: Output): Promise<boole
   if (useByVariable === undefined) return false;
   print(`Wrote ${file}.\n\n`);
   const place = plan.drill.service.compose === undefined ? "" : ", and pass it to `run` with -e";
-  for (const [variable, { name, visit }] of useByVariable) {
-    const field = name.startsWith("/") ? "token" : JSON.stringify(name);
-    print(visibleLines(`First set the environment variable ${variable} to the ${field} of ${visit.route}${place}.\n`));
+  for (const [variable, use] of useByVariable) {
+    print(visibleLines(`First set the environment variable ${variable} to ${describeCredential(use)}${place}.\n`));
   }
   print(`Next: ${lineOf(context, { "service-from": file, ...options })}\n`);
   return true;

@@ -3,7 +3,7 @@
 import type { Offered, RecordingIndex, Use, Visit } from "./recording-index.ts";
 import { partsOf } from "./recording-index.ts";
 import type { Field } from "./request-template.ts";
-import { findSources, guessSources, subjectOf, wasListed, type Source } from "./sources.ts";
+import { findSearched, findSources, guessSources, subjectOf, wasListed, type Source } from "./sources.ts";
 import {
   freshOptionsOf, isCredential, isIdentifierName, isOpaque, isVersionName, looksInvented, type FreshOption,
 } from "./value-forms.ts";
@@ -78,7 +78,7 @@ export class Bindings {
     const isPrivate = isSecret || index.credentials.isPrivate(use.text);
     const kept = isPrivate ? variable : recorded;
     const offers = this.#offersBefore(use);
-    const first = this.#findEarlierUse(use, uses, offers);
+    const first = this.#findEarlierUse(use, uses, offers) ?? findSearched(index, use);
     if (first !== undefined) return { options: [{ kind: "same", as: this.#bind(first) }, kept] };
     const fresh = freshOptionsOf(use).filter(({ prefix, suffix }) => !isPrivate || (prefix ?? suffix) === undefined);
     const sources = findSources(index, use, offers);
@@ -88,7 +88,8 @@ export class Bindings {
       const isCreated = best.isCreated === true;
       // The rehearsal may run on the recording's data, where the recorded id would work only by accident.
       if (isOpaque(use.text)) return { isCreated, options: isCreated || isSecret ? saved : [...saved, kept] };
-      return { isCreated, options: isCreated || isSecret || /\d/.test(use.text) ? [...saved, kept] : [kept, ...saved] };
+      const mayBeId = /\d/.test(use.text) && (isIdentifierName(use.name) || !best.source.startsWith("html select"));
+      return { isCreated, options: isCreated || isSecret || mayBeId ? [...saved, kept] : [kept, ...saved] };
     }
     const guessed = guessSources(index, use).map((source) => this.#savedOf(source));
     const isFresh = !isCredential(use) && this.#isInvented(use, uses, offers) && !wasListed(index, use);

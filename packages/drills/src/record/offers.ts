@@ -16,7 +16,7 @@ export interface Offer {
   readonly list?: string | undefined;
 }
 
-type IsParameter = (text: string) => boolean;
+type IsParameter = (part: Pick<Offer, "name" | "text">) => boolean;
 
 const linkAttribute = /^(href|src|(form)?action|on\w+|(data|hx)-.+)$/;
 const linkLengthMax = 2_000;
@@ -73,11 +73,12 @@ export function linkOffers(kind: "link" | "redirect", url: string, isParameter: 
   const link = url.length > linkLengthMax ? "" : withoutOrigin(url);
   let [pattern, end] = ["", 0];
   return [...link.matchAll(new RegExp(linkPart, "g"))].map(({ 0: raw, index }) => {
-    const [text, before] = [unescape(raw), pattern + link.slice(end, index)];
+    const [name, text, before] = [link.slice(0, index), unescape(raw), pattern + link.slice(end, index)];
     end = index + raw.length;
-    pattern = before + (isParameter(text) || /[='"]$/.test(before) ? "*" : raw);
+    pattern = before + (isParameter({ name, text }) || /[='"]$/.test(before) ? "*" : raw);
     const next = /^\/([^/?#'"]+)/.exec(link.slice(end))?.[1];
-    const after = next === undefined ? "" : isParameter(unescape(next)) ? "/" : `/${next}`;
-    return { kind: "link", text, name: link.slice(0, index), source: `${kind} ${before}*${after}` };
+    const after = next === undefined ? ""
+      : isParameter({ name: link.slice(0, end + 1), text: unescape(next) }) ? "/" : `/${next}`;
+    return { kind: "link", text, name, source: `${kind} ${before}*${after}` };
   });
 }

@@ -81,28 +81,27 @@ export class RecordingIndex {
     return this.secrets.removeFrom(text) !== text;
   }
 
-  /** Whether a part of a path may differ between users. */
-  readonly isParameter = (text: string): boolean => {
+  #isValue(text: string): boolean {
     if (/^(v[\d.]+|oauth2|2fa|s3|i18n)$/.test(text)) return false;
     if (codeLike.test(text) || isOpaque(text) || this.#words.has(text.toLowerCase())) return true;
     const slug = `${slugOf(text)}-`;
     return this.#recentSlugs.some((each) => slug.startsWith(each));
-  };
+  }
 
   /** Returns the path with a * for each parameter. */
   patternOf(target: string): string {
     const path = target.replace(/[?#].*/s, "");
     return path.replaceAll(/[^/]+/g, (raw, offset: number) =>
-      (this.#isVariable({ name: path.slice(0, offset), text: unescape(raw) }) ? "*"
+      (this.isParameter({ name: path.slice(0, offset), text: unescape(raw) }) ? "*"
         : raw.replaceAll(/[{}\s]/g, encodeURIComponent)));
   }
 
-  /** A user may be called "admin", like a part of the service. */
-  #isVariable({ name, text }: Pick<Field, "name" | "text">): boolean {
+  /** Whether a part of a path may differ between users. A user may be called "admin", like a part of the service. */
+  readonly isParameter = ({ name, text }: Pick<Field, "name" | "text">): boolean => {
     const isFirstWord = pathStart.test(name) && /^[a-z_-]{1,19}$/.test(text);
     const followsVerb = /(delete|remove|edit|update)[\w-]*\/$/i.test(name) && !/^[a-z_-]+$/.test(text);
-    return !isFirstWord && !this.#fixedPaths.has(name + text) && (followsVerb || this.isParameter(text));
-  }
+    return !isFirstWord && !this.#fixedPaths.has(name + text) && (followsVerb || this.#isValue(text));
+  };
 
   #learn(fields: readonly Field[], offers: readonly Offer[]): void {
     // The removal of a password such as "password" would damage paths and messages.
@@ -128,7 +127,7 @@ export class RecordingIndex {
     const isRead = isReadingRequest({ method, path, headers, graphql: query === undefined ? undefined : { query } });
     const operation = query && `${isRead ? "query" : "mutation"} ${/\{\s*(\w+)/.exec(query)?.[1] ?? ""}`;
     const { fields = [], fixed = [] } =
-      Object.groupBy(all, (field) => (field.place !== "path" || this.#isVariable(field) ? "fields" : "fixed"));
+      Object.groupBy(all, (field) => (field.place !== "path" || this.isParameter(field) ? "fields" : "fixed"));
     for (const { name, text } of fixed) this.#fixedPaths.add(name + text);
     const cookies = (headers["cookie"] ?? "").split(/;\s*/).filter((each) => each && !each.startsWith(stickyCookie));
     const setCookies = parseCookies(response.headers["set-cookie"], path, 0);

@@ -1,5 +1,7 @@
 // Says which of the recorded routes replay, and why the others do not.
 import { visibleLines } from "../report/report-text.ts";
+import type { Use } from "./recording-index.ts";
+import { schemeOf } from "./request-template.ts";
 import type { Draft } from "./steps.ts";
 import { uploadBytesMax } from "./uploads.ts";
 
@@ -33,4 +35,11 @@ export function rehearsalText({ index, journeys, sticky }: Draft, warnings: read
     ...sticky.chosen > 0 ? ["A user's requests work only at one instance, so the file turns on sticky sessions. The " +
       "service may keep its sessions or their key in memory."] : [], "",
   ].join("\n")));
+}
+
+/** Says what an environment variable must hold. The file itself has a header's scheme, such as "Bearer". */
+export function describeCredential({ place, name, visit: { route, headers } }: Use): string {
+  const scheme = place === "header" ? schemeOf(headers[name] ?? "").trim() : "";
+  if (scheme !== "") return `the token after "${scheme}" in ${route}`;
+  return `the ${place === "path" ? "token" : JSON.stringify(name)} of ${route}`;
 }

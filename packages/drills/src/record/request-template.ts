@@ -41,11 +41,15 @@ export function stepFieldsOf(request: Recorded, replace: Replace): StepFields {
   const send = `${request.method} ${targetOf(request.path, replace)}`;
   const headers = Object.entries(request.headers).filter(([name]) => !incidentalHeader.test(name))
     .sort(([one], [other]) => one.localeCompare(other)).map(([name, value]) => {
-      const scheme = /^(bearer|token|basic|jwt) /i.exec(value)?.[0] ?? "";
+      const scheme = schemeOf(value);
       return [name, scheme + textOf({ place: "header", name, text: String(value).slice(scheme.length) }, replace)];
     });
   const { type, ...body } = bodyOf(request, replace);
   return { send, headers: Object.fromEntries(type ? [...headers, ["content-type", escaped(type)]] : headers), ...body };
+}
+
+export function schemeOf(header: string): string {
+  return /^(bearer|token|basic|jwt) /i.exec(header)?.[0] ?? "";
 }
 
 export function fieldsOf(request: Recorded): readonly Field[] {

@@ -59,6 +59,13 @@ export function wasListed(index: RecordingIndex, { text, visit }: Use): boolean 
     recentOf(index, visit.position).some(({ response }) => response.body.includes(`>${text}</td>`));
 }
 
+/** Returns the user's own text that they have found by typing a part of it into a search field. */
+export function findSearched(index: RecordingIndex, { text, name, visit }: Use): Use | undefined {
+  if (!visit.isRead || !index.inputNames.has(name) || !/\p{L}{3}/u.test(text)) return undefined;
+  return sentUntil(index, visit).find((each) => each.text !== text &&
+    each.text.toLowerCase().includes(text.toLowerCase()) && visit.response.body.includes(each.text));
+}
+
 /** Returns the kind of thing that an id names: "order" for /orders/7 and for orderId. */
 export function subjectOf({ name, visit }: Pick<Use, "name" | "visit">): string {
   const lastNoun = (text: string): string | undefined => text.match(/[A-Z]?[a-z]{3,}/g)

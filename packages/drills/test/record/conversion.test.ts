@@ -87,6 +87,18 @@ test("a write whose values no longer appear gets a warning", async () => {
   assert.match((await rehearse(requests, () => page("<p>Invalid</p>"))).report, /POST \/items may have had no effect/);
 });
 
+test("an option stays, a search finds the fresh text, and a link keeps a word that the user has also sent", async () => {
+  const modelOf = (rows: string[]): Model => ({ method, body }) => {
+    if (method === "POST") rows.push(`<li>${new URLSearchParams(body).get("title")}<a href="/book/${randomUUID()}">x</a></li>`);
+    return page(`<input name="q"><select name="term"><option>1</option><option>2</option></select><ul>${rows.join("")}</ul>`);
+  };
+  const { send, requests } = userOf(modelOf([]));
+  send("GET /");
+  send("POST /add", form({ title: "Linear Algebra", term: "1", kind: "book" }));
+  send(`GET ${linksIn(send("GET /find?q=algebra"))[0]}`);
+  assert.match((await rehearse(requests, modelOf([]))).text, /term: "1".*link \/book\/\* near.*q=\{title\}/s);
+});
+
 test("a short code is taken from a URL in a response", async () => {
   const modelOf = (host: string, code: string): Model => ({ method, path }) =>
     (method === "POST" ? json({ short: `http://${host}/${code}` }) : { status: path === `/${code}` ? 200 : 404 });

@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
+import { RecordingIndex } from "../../src/record/recording-index.ts";
+import { describeCredential } from "../../src/record/rehearsal-report.ts";
 import { form, json, page, rehearse, userOf, type Model } from "./models.ts";
 
 /** `a` is the account, `b` its password, and `c` and `d` the password of a new account. */
@@ -49,6 +51,12 @@ test("a masked input, a code beside it and a key become variables, and options s
   const { text, report } = await rehearse(requests, model);
   assert.match(report + text, /3 of 3.*d: student/s);
   assert.doesNotMatch(text, /sunshine|hidden/);
+});
+
+test("the variable of a header is described without the scheme, which the file has", () => {
+  const { send, requests } = userOf(() => ({}));
+  send("GET /", undefined, { authorization: "Bearer sesame" });
+  assert.deepEqual(new RecordingIndex(requests).usesByText.get("sesame")?.map(describeCredential), ['the token after "Bearer" in GET /']);
 });
 
 test("a cart that begins a session is no login", async () => {

@@ -3,7 +3,9 @@
 import type { Offered, RecordingIndex, Use, Visit } from "./recording-index.ts";
 import { partsOf } from "./recording-index.ts";
 import type { Field } from "./request-template.ts";
-import { findSearched, findSources, guessSources, subjectOf, wasListed, type Source } from "./sources.ts";
+import {
+  appearedAfterWrite, findSearched, findSources, guessSources, subjectOf, wasListed, type Source,
+} from "./sources.ts";
 import {
   freshOptionsOf, isCredential, isIdentifierName, isOpaque, isVersionName, looksInvented, type FreshOption,
 } from "./value-forms.ts";
@@ -87,7 +89,8 @@ export class Bindings {
     if (best !== undefined) {
       const isCreated = best.isCreated === true;
       // The rehearsal may run on the recording's data, where the recorded id would work only by accident.
-      if (isOpaque(use.text)) return { isCreated, options: isCreated || isSecret ? saved : [...saved, kept] };
+      const isNew = isCreated || appearedAfterWrite(index, offers[0]?.visit ?? best.visit);
+      if (isOpaque(use.text)) return { isCreated, options: isNew || isSecret ? saved : [...saved, kept] };
       const mayBeId = /\d/.test(use.text) && (isIdentifierName(use.name) || !best.source.startsWith("html select"));
       return { isCreated, options: isCreated || isSecret || mayBeId ? [...saved, kept] : [kept, ...saved] };
     }

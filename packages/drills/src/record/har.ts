@@ -56,7 +56,8 @@ function readEntry({ request, response, startedDateTime }: Entry): Located {
   const status = Math.max(0, Number(response?.status) || 0);
   return {
     origin, began: Date.parse(startedDateTime) || 0, method: request.method.toUpperCase(), path: pathname + search,
-    body,
+    body, lacksRequestBody: body.length === 0 &&
+      (Number(sent["content-length"]) > 0 || sent["content-type"]?.startsWith("multipart/") === true),
     headers: {
       ...(request.postData?.mimeType && { "content-type": String(request.postData.mimeType) }), ...sent,
       ...(type && { "content-type": type }),

@@ -13,6 +13,8 @@ export interface Recorded {
   readonly response: Pick<HttpOutcome, "status" | "headers" | "body">;
   /** Whether the browser has not saved the body of the response. */
   readonly lacksBody?: boolean;
+  /** Whether it has not saved that of the request, as with a large upload. */
+  readonly lacksRequestBody?: boolean;
 }
 
 /** A recording cannot be used. The message is a sentence for the user. */

@@ -59,6 +59,12 @@ export function wasListed(index: RecordingIndex, { text, visit }: Use): boolean 
     recentOf(index, visit.position).some(({ response }) => response.body.includes(`>${text}</td>`));
 }
 
+/** Whether a value that this response is the first to show follows a write, or was missing from the same page. */
+export function appearedAfterWrite(index: RecordingIndex, { position, path }: Visit): boolean {
+  return recentOf(index, position).some((each, distance) => (each.isRead ? each.path === path && !each.lacksBody
+    : distance === 0 && !each.fields.some((field) => index.isPassword(field))));
+}
+
 /** Returns the user's own text that they have found by typing a part of it into a search field. */
 export function findSearched(index: RecordingIndex, { text, name, visit }: Use): Use | undefined {
   if (!visit.isRead || !index.inputNames.has(name) || !/\p{L}{3}/u.test(text)) return undefined;

@@ -41,6 +41,7 @@ export function isAvailable(option: Option | undefined, steps: readonly DraftSte
 export function remainingSteps(journey: readonly DraftStep[]): readonly DraftStep[] {
   const steps: DraftStep[] = [];
   for (const step of journey) {
+    if (step.visit.lacksRequestBody) step.omission = "the HAR file lacks its body; record without --har";
     step.omission ??= findMissingValue(step, steps);
     if (step.omission === undefined) steps.push(step);
   }

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fillMessage } from "@azimuth/zonal-service/traffic/messages.ts";
-import { rehearse, userOf, type Model } from "./models.ts";
+import { harText, readHar } from "../../src/record/har.ts";
+import { page, rehearse, userOf, type Model } from "./models.ts";
 
 const fileOf = (start: string, size: number, end: string): Buffer => Buffer.from(start + "\x80".repeat(size) + end, "latin1");
 
@@ -29,6 +30,15 @@ test("a file stays whole if it has no sample or the service refuses that, and th
     assert.match(await reportOf(60_000), /1 of 1 routes replay\.\n$/);
     assert.match(await reportOf(70_000), /0 of 1 .*\n.*at most 64 KB/);
   }
+});
+
+test("an upload that a HAR file lacks is named, and the id that it created is not replayed", async () => {
+  const { send, requests } = userOf(({ path }) => page(path === "/cars" ? '<a href="/cars/c9f0c92c1234">Honda</a>' : ""));
+  send("POST /add", undefined, { "content-type": "multipart/form-data; boundary=b", "content-length": "2038112" });
+  for (const line of ["GET /cars", "POST /cars/c9f0c92c1234"]) send(line);
+  const { report, sent } = await rehearse(readHar(harText(requests), { file: "a.har" }).requests, () => page(""));
+  assert.match(report, /POST \/add: the HAR file lacks its body.*POST \/cars\/\*: it needs a value.*1 of 3/s);
+  assert.deepEqual(sent.filter(({ method }) => method === "POST"), []);
 });
 
 test("an image in a data URL is an upload too", async () => {

@@ -119,7 +119,8 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
   });
   const noun = chosen.length === 1 ? "scenario" : "scenarios";
   if (recheck) print(`Checking problem ${recheck.problem.number}: ${visibleLines(recheck.problem.title)}.\n`);
-  print(`Running ${chosen.length} ${noun} of about 20 s each, or longer with many routes.\n\n`);
+  const ofCalls = chosen.some(({ name }) => name === "calls") ? " `calls` may take that long for each route." : "";
+  print(`Running ${chosen.length} ${noun} of about 20 s each, or longer with many routes.${ofCalls}\n\n`);
   print(`${headingText}\n`);
   try {
     await runScenarios({

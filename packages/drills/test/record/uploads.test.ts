@@ -17,7 +17,8 @@ function upload(filename: string, file: Buffer, isValid: (body: string) => boole
 }
 
 test("a large image or document becomes a complete small one, with its name and format", async () => {
-  for (const [name, start, end] of [["a.jpg", "\xff\xd8\xff", "\xff\xd9"], ["blob", "\x89PNG", "IEND"], ["a.pdf", "%PDF-", "%%EOF"]] as const) {
+  for (const [name, start, end] of
+    [["a.jpg", "\xff\xd8\xff", "\xff\xd9"], ["blob", "\x89PNG", "IEND"], ["a.pdf", "%PDF-", "%%EOF"]] as const) {
     const { text, report } = await upload(name, fileOf(start, 2e6, end), (body) => [name, start, end].every((each) => body.includes(each)));
     assert.match(report, /1 of 1/);
     assert.ok(text.length < 1_000);

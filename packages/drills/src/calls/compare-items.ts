@@ -12,6 +12,8 @@ export interface ItemComparison {
   readonly differences: readonly [ItemDifference, ...ItemDifference[]];
   /** Whether a number of items, an amount or the length of a list differs, and not only a text. */
   readonly isInAmount: boolean;
+  /** Whether the request has changed nothing in the table of the first difference. */
+  readonly isUnchanged: boolean;
   /** A table in which the request has created more items than usual, with their keys. */
   readonly surplus: { readonly table: string; readonly keys: readonly Item[] } | undefined;
 }
@@ -33,7 +35,10 @@ export function compareItems(references: readonly Sample[], sample: Sample): Ite
     changesOf(own).filter(({ table, before }) => table.name === name && before === undefined).map(({ key }) => key);
   const surplus = changes.map(({ table: { name } }) => ({ table: name, keys: created(sample, name) }))
     .find(({ table, keys }) => keys.length > Math.max(1, ...references.map((each) => created(each, table).length)));
-  return { differences: [first, ...others], surplus, isInAmount: anomalies.some((name) => /^(count|sum) /.test(name)) };
+  return {
+    differences: [first, ...others], surplus, isInAmount: anomalies.some((name) => /^(count|sum) /.test(name)),
+    isUnchanged: changes.every(({ table }) => table.name !== first.table),
+  };
 }
 
 export function hasKnownChanges({ calls }: Sample): boolean {

@@ -258,13 +258,13 @@ function wrongResponse({ last, differences }: Case): Symptom | undefined {
   return first && { text: `${got} ${first.found} instead of ${first.usual}`, paths: wrong.map(({ path }) => path) };
 }
 
-function describeItems({ differences, surplus }: ItemComparison, norm = "it usually makes"): Symptom {
+function describeItems({ differences, surplus, isUnchanged }: ItemComparison, norm = "it usually makes"): Symptom {
   const [{ table, expected, found }] = differences;
   return {
     paths: differences.flatMap((each) => each.attributes.map((path) => path.slice(each.table.length + 1))),
     text: surplus !== undefined ? `left ${surplus.keys.length} new items in ${surplus.table}, more than ${norm}`
       : found === null ? `lacks the item ${expected} in ${table}`
       : expected === null ? `left the item ${found} in ${table}`
-      : `made the change ${found} in ${table}, where ${norm} ${expected}`,
+      : `made ${isUnchanged ? "no change" : `the change ${found}`} in ${table}, where ${norm} ${expected}`,
   };
 }

@@ -3,6 +3,7 @@ import type { Change } from "@azimuth/harness/data/database.ts";
 import { canonical } from "@azimuth/harness/data/item.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { outcomeText, type HttpOutcome } from "@azimuth/zonal-service/traffic/exchange.ts";
+import { hasGraphqlErrors } from "@azimuth/zonal-service/traffic/responses.ts";
 import type { SendOptions } from "@azimuth/zonal-service/traffic/session.ts";
 import { temporaryStatuses } from "../users/checks/check-refusals.ts";
 import type { SeenCall } from "./call-recorder.ts";
@@ -66,9 +67,10 @@ export function lastOf({ attempts }: Pick<Sample, "attempts">): Answer {
 }
 
 export function answerText(answer: Answer): string {
-  const lacksContent = answer.failure === "missing value" || answer.failure === "wrong content";
-  return lacksContent && !answer.lacksRedirect ? `HTTP ${answer.status} without the expected content`
-    : outcomeText(answer);
+  const { failure, status, body, lacksRedirect } = answer;
+  if (failure === "missing value") return `HTTP ${status} without a value to save`;
+  if (failure !== "wrong content" || lacksRedirect) return outcomeText(answer);
+  return `HTTP ${status} ${hasGraphqlErrors(body) ? "with errors in its body" : "without the expected content"}`;
 }
 
 export function isAcknowledged({ failure, status }: Answer): boolean {

@@ -36,6 +36,18 @@ test("a wrong value that a failed call leaves in a cache is a problem, and spoil
   assert.match(problems[0]?.summary ?? "", /"price": 0 instead of "price": 5\. The next request at that instance was wrong too/);
 });
 
+test("a summary says that a change or a value to save is missing", async () => {
+  const { problems } = await simulateCalls({
+    traffic: 'journeys: [{ steps: ["PUT /a/{id}", "POST /a/{id}", { send: "GET /a/{id}", save: { key: pk.S } }] }]',
+    async serve(own, { method, id }) {
+      if (method === "GET") return [200, await get(own, id).catch(() => ({}))];
+      if (method === "PUT" || await get(own, id).catch(() => false)) await put(own, id, { state: { S: method } });
+      return [200];
+    },
+  });
+  assert.match(problems.map(({ summary }) => summary).sort().join("\n"), /without a value to save.*made no change in items/s);
+});
+
 test("a POST that its user repeats is a warning without an idempotency key, and a problem with one", async () => {
   const serve: SimulatedService["serve"] = async (own) => (await put(own, own.newId()), [201]);
   const { problems, warnings, routes } = await simulateCalls({ traffic: post, serve });

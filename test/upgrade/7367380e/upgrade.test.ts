@@ -23,6 +23,7 @@ test("a cluster of 7367380e starts after a power cut", { timeout: 400_000 }, asy
   await startRecorded(t, checkout, recorded);
 
   await t.test("`drill all`, the routes and the metrics have their exit code and members", async () => {
-    assert.deepEqual(missingObservations(recorded.observations, await observeCluster(checkout)), []);
+    const missing = missingObservations(recorded.observations, await observeCluster(checkout));
+    assert.deepEqual(missing, [], readReport(checkout, "reports/all/errors.json").why ?? undefined);
   });
 });

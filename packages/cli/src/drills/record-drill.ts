@@ -8,6 +8,7 @@ import { Recorder, RecordingError, type Recorded } from "@azimuth/drills/record/
 import { Rehearsal, type RehearsalDeps } from "@azimuth/drills/record/rehearsal.ts";
 import { describeCredential, rehearsalText } from "@azimuth/drills/record/rehearsal-report.ts";
 import type { Draft } from "@azimuth/drills/record/steps.ts";
+import { secretsOf } from "@azimuth/drills/report/conceal.ts";
 import { visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { runToEnd } from "@azimuth/drills/run-commands.ts";
 import { describeError, describeStart, rejectCommand } from "@azimuth/drills/run-drill.ts";
@@ -97,14 +98,15 @@ async function rehearse(plan: Plan, draft: Draft, output: Output): Promise<boole
   });
   if (warnings === undefined) throw new CommandError("The journeys were not rehearsed.");
   const useByVariable = output.write(draft, { isRehearsed: true });
-  print(rehearsalText(draft, warnings));
+  const secrets = secretsOf({ drill: plan.drill, environment: context.environment, variables: plan.command.env });
+  print(secrets.removeFrom(rehearsalText(draft, warnings)));
   if (useByVariable === undefined) return false;
   print(`Wrote ${file}.\n\n`);
   const place = plan.drill.service.compose === undefined ? "" : ", and pass it to `run` with -e";
   for (const [variable, use] of useByVariable) {
     print(visibleLines(`First set the environment variable ${variable} to ${describeCredential(use)}${place}.\n`));
   }
-  print(`Next: ${lineOf(context, { "service-from": file, ...options })}\n`);
+  print(`Next: ${secrets.removeFrom(lineOf(context, { "service-from": file, ...options }))}\n`);
   return true;
 }
 

@@ -95,3 +95,9 @@ test("a program whose profile does not start the queue is no worker, although it
   two: { ${program}, profiles: [b] }` }, "api", "--profile", "a", "--profile", "b");
   assert.partialDeepStrictEqual(parse(places).services, { one: worker, two: none });
 });
+
+test("an oversized zones file is refused before it is parsed", async () => {
+  const zones = `services: {}\n${"k: [a, b, c]\n".repeat(100_000)}`;
+  const { output } = await compose({ ...projectOf("other", "image: redis", called(80)), "compose.azimuth.zones.yaml": zones }, "api");
+  assert.match(output, /zones\.yaml cannot be read: it is larger than the limit of 1 MB\./);
+});

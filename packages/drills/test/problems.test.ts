@@ -79,7 +79,7 @@ test("a recheck says fixed only if the problem could have recurred, and did not"
   assert.equal(recheck(1, [flawed[0]!]), "failed: Problem 1 is still there.");
   assert.equal(recheck(1, [flawed[1]!]), "passed: Problem 1 is fixed.", "another known problem does not count");
   assert.equal(recheck(1, [flawed[3]!]), "none: Problem 1 could not be checked: no user had to repeat the request.");
-  assert.equal(recheck(2, await judge("shop-stuck-breaker")), "failed: Problem 2 did not recur, but another one has appeared.");
+  assert.equal(recheck(2, await judge("shop-stuck-breaker")), "failed: Problem 2 did not recur, but this run found another.");
   assert.match(recheck(2, await judge("stale-read-fixed")), /^none: .* responses of GET \/products were not compared/);
   const untouched = { ...flawed[3]!, faults: flawed[3]!.faults.map((fault) => ({ ...fault, touched: 0 })) };
   assert.equal(recheck(2, [untouched]), "none: Problem 2 could not be checked: the fault affected no request.");

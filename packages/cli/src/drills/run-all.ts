@@ -20,6 +20,7 @@ import { concealedOptions } from "@azimuth/drills/report/conceal.ts";
 import { visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { startDrill, type RunningDrill } from "@azimuth/drills/run-drill.ts";
 import { randomSeeds } from "@azimuth/drills/run-steps.ts";
+import { placeText } from "@azimuth/problems/problem.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -120,8 +121,8 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
   const noun = chosen.length === 1 ? "scenario" : "scenarios";
   if (recheck) print(`Checking problem ${recheck.problem.number}: ${visibleLines(recheck.problem.title)}.\n`);
   const ofCalls = chosen.some(({ name }) => name === "calls") ? " `calls` may take that long for each route." : "";
-  print(`Running ${chosen.length} ${noun} of about 20 s each, or longer with many routes.${ofCalls}\n\n`);
-  print(`${headingText}\n`);
+  print(`Running ${chosen.length} ${noun} of about 20 s each, or longer with many routes.${ofCalls}\n`);
+  print(`Ctrl-C ends the run early, and lists the problems so far.\n\n${headingText}\n`);
   try {
     await runScenarios({
       drillDeps: deps, readFile: readScenario, isAccepted, report: (message) => print(`${erase}  ${message}\n`),
@@ -137,6 +138,9 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
         let loggedAt = deps.clock.now();
         current = new CallsRun(deps, kept, each, {
           limitMs: command.callsLimitMs, routes: recheck?.problem.routes,
+          onProblem({ key, title, places: [place = {}] }) {
+            if (!isKnown(key)) print(`${erase}  Found: ${visibleLines(`${title}   ${placeText(place)}`)}\n`);
+          },
           watch(message) {
             showProgress(position, "calls", message);
             if (context.columns !== undefined || deps.clock.now() - loggedAt < logEveryMs) return;

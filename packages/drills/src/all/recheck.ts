@@ -57,7 +57,7 @@ export function judgeRecheck({ problem, earlier }: Recheck, all: AllResult): Rec
       .find((text) => !problem.places.map(placeText).includes(text));
     return conclude("failed", `is still there${place === undefined ? "" : `, now at ${place}`}`);
   }
-  if (added.length > 0) return conclude("failed", "did not recur, but another one has appeared");
+  if (added.length > 0) return conclude("failed", "did not recur, but this run found another");
   const lack = findLackOfEvidence(problem, all.scenarios);
   return lack === undefined ? conclude("passed", "is fixed") : conclude("none", `could not be checked: ${lack}`);
 }

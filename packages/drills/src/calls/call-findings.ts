@@ -44,6 +44,7 @@ export class CallFindings {
   readonly #ignore: readonly IgnoreRule[];
   readonly #all: Occurrence[] = [];
   readonly #unconfirmed = new Map<Step, string>();
+  readonly #taken = new Set<string>();
 
   constructor(placeOf: (seen: SeenCall) => Place, ignore: readonly IgnoreRule[]) {
     this.#placeOf = placeOf;
@@ -76,25 +77,17 @@ export class CallFindings {
   }
 
   get problems(): readonly DrillProblem[] {
-    const all = this.#open.filter(({ finding }) => !finding.isWarning).map((occurrence): DrillProblem => {
-      const { step, fault, finding: { cause, culprit }, sample, normal } = occurrence;
-      const place = this.#placeOf(culprit);
-      const own = cause.kind === "duplicate" ? { table: String(cause.subject[1]) }
-        : cause.kind === "unprocessed-items" ? { site: place.stack?.[0] } : {};
-      return {
-        ...describeDiagnosis({ ...cause, places: [{ ...place, ...own }] }, messageOf(occurrence)),
-        count: 1, routes: [step.route], needsNoFault: false,
-        faulty: { ...this.#show(step, sample), faults: fault === undefined ? [] : [faultText(occurrence)] },
-        normal: normal === undefined ? null : this.#show(step, normal),
-      };
-    });
+    const all = this.#open.filter(({ finding }) => !finding.isWarning).map((each) => this.#problemOf(each));
     // The summary must be that of the first place, which is the most frequent.
     const byPlace = Map.groupBy(all, ({ key, places }) => `${key} ${places.map(placeText).join()}`);
     return mergeByKey([...byPlace.values()].sort((one, other) => other.length - one.length).flat());
   }
 
-  get hasProblems(): boolean {
-    return this.#open.some(({ finding }) => !finding.isWarning);
+  /** Returns the problems that no earlier call has returned, each as it was first seen. */
+  takeNewProblems(): readonly DrillProblem[] {
+    const added = this.#open.filter(({ finding }) => !finding.isWarning && !this.#taken.has(idOfFinding(finding)));
+    for (const { finding } of added) this.#taken.add(idOfFinding(finding));
+    return mergeByKey(added.map((each) => this.#problemOf(each)));
   }
 
   /** A route has one warning of a kind, and none if it has that problem. */
@@ -109,6 +102,19 @@ export class CallFindings {
     return this.#all.filter(({ step: { route }, finding: { cause, culprit, paths = [""] } }) =>
       !paths.every((path) => typesByKind[cause.kind]?.some((type) =>
         culprit.call.tableNames.some((table) => isAccepted(context, { type, route, table, path })))));
+  }
+
+  #problemOf(occurrence: Occurrence): DrillProblem {
+    const { step, fault, finding: { cause, culprit }, sample, normal } = occurrence;
+    const place = this.#placeOf(culprit);
+    const own = cause.kind === "duplicate" ? { table: String(cause.subject[1]) }
+      : cause.kind === "unprocessed-items" ? { site: place.stack?.[0] } : {};
+    return {
+      ...describeDiagnosis({ ...cause, places: [{ ...place, ...own }] }, messageOf(occurrence)),
+      count: 1, routes: [step.route], needsNoFault: false,
+      faulty: { ...this.#show(step, sample), faults: fault === undefined ? [] : [faultText(occurrence)] },
+      normal: normal === undefined ? null : this.#show(step, normal),
+    };
   }
 
   #show({ label }: Step, sample: Sample): ShownOperation {

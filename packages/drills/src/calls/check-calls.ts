@@ -4,6 +4,7 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
 import { ServiceError } from "@azimuth/zonal-service/spec.ts";
 import { ignoresRoute, type IgnoreRule } from "../findings/finding.ts";
+import type { DrillProblem } from "../problems/drill-problem.ts";
 import { namesText } from "../report/open-checks.ts";
 import { lateWriteMsMax } from "../thresholds.ts";
 import { rounds } from "./call-faults.ts";
@@ -22,6 +23,7 @@ export interface CallsDeps extends Omit<StepDeps, "findings" | "waiting"> {
   readonly limitMs: number;
   /** Reports progress. */
   report(message: string): void;
+  onProblem(problem: DrillProblem): void;
 }
 
 export type CheckedCalls = Omit<CallsResult, "seed" | "durationMs">;
@@ -137,8 +139,7 @@ class CallsCheck {
       let reason = this.#stopReason ?? this.#reasonByDropped.get(check) ?? this.#findNeedless(check, fault);
       if (reason === undefined) {
         const place = `${callText(target.example)} of ${check.step.label}`;
-        const found = this.#findings.hasProblems ? " (problems found; Ctrl-C lists them)" : "";
-        this.#deps.report(`Fault ${position + 1} of ${all.length}${found}: ${name} at ${place}.`);
+        this.#deps.report(`Fault ${position + 1} of ${all.length}: ${name} at ${place}.`);
         try {
           reason = await this.#try(check, fault);
         } catch (error) {
@@ -154,6 +155,7 @@ class CallsCheck {
   /** Returns the reason if the fault has no clear result. */
   async #try(check: StepCheck, fault: PlannedFault): Promise<string | undefined> {
     const result = await check.try(fault);
+    for (const problem of this.#findings.takeNewProblems()) this.#deps.onProblem(problem);
     if (result === "judged") this.#judged.push({ check, target: fault.target });
     if (result === "unclear") return "the results differed from one run to the next";
     if (result === "no response") return "the request got no response, perhaps because its SDK was still retrying";

@@ -18,7 +18,7 @@ import type { Drill } from "../drill.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 import { stoppedText } from "../drill-verdict.ts";
 import { ServiceClient } from "../load/service-client.ts";
-import { countsUnderOverload } from "../problems/drill-problem.ts";
+import { countsUnderOverload, type DrillProblem } from "../problems/drill-problem.ts";
 import { makeGlobal } from "../regions/make-global.ts";
 import { planRegions } from "../regions/region-plan.ts";
 import { concealed } from "../report/conceal.ts";
@@ -39,6 +39,8 @@ export interface CallsOptions {
   readonly routes?: readonly string[] | undefined;
   /** Is told each new `message`. */
   watch?(message: string): void;
+  /** Is told of a problem as soon as a fault has shown it, unless an overload of the machine could still excuse it. */
+  onProblem?(problem: DrillProblem): void;
 }
 
 /** The default time limit has this much for each step, but at least `limitMsMin`. */
@@ -156,6 +158,9 @@ export class CallsRun {
     const checked = await checkCalls({
       clock, recorder, limitMs, ending: this.#ending, timeoutMs: traffic.timeoutMs, ignore: this.#drill.ignore ?? [],
       report: this.#report, instances: () => this.#deployment?.instances() ?? [],
+      onProblem: (problem) => {
+        if (countsUnderOverload(problem)) this.#options.onProblem?.(concealed(problem, secrets));
+      },
       untilServing: () => this.#untilServing(used),
       restart: () => kept.stop().then(() => this.#start(recorder)),
     }, steps);

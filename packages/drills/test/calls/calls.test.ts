@@ -26,6 +26,13 @@ for (const [name, [kinds, traffic, serve, more]] of Object.entries(samples)) {
   });
 }
 
+test("wrong data is announced once, while further faults are still to come", async () => {
+  const events: string[] = [];
+  const { problems } = await simulateCalls({ ...flawed, watch: () => events.push("progress"), onProblem: ({ key }) => events.push(key) });
+  assert.deepEqual(events.filter((each) => each !== "progress"), [problems[0]!.key]);
+  assert.equal(events.at(-1), "progress");
+});
+
 test("a wrong value that a failed call leaves in a cache is a problem, and spoils no other route", async () => {
   const { problems, untried } = await simulateCalls({
     traffic: "requests: [GET /price, GET /stock]",

@@ -102,6 +102,10 @@ test("the order of DynamoDB's writes decides whether the value of a failed reque
     descriptions: [{ TableName: "Things", KeySchema: [{ AttributeName: "id" }] }], calls: { attemptsOf: () => [] },
   } as never, [read]).findings.length;
   assert.deepEqual([countWith(0, 500), countWith(900, 500), countWith(0), countWith(0, 10_500)], [1, 0, 0, 0]);
+  assert.deepEqual(checkLatest({
+    records: ["11111111", "22222222"].map((S, at) => request(at, "PutItem", { TableName: "Things", Item: { id: { S } } })),
+    descriptions: [{ TableName: "Things", KeySchema: [{ AttributeName: "id" }] }], requests: [], ignore: [],
+  } as never, [{ ...read, latest: { ...read.latest!, mayBeLater: false } }]).findings, [], "each value has its own item");
 });
 
 test("a stale value does not count on an overloaded machine, where its invalidation may be late", async () => {
@@ -120,4 +124,15 @@ test("`verify` also waits for `settle`, as for a message that is delivered again
   const outcomeWith = async (traffic: string) =>
     (await runVirtual(drill("{ send: 'PUT /orders/{id}', verify: 'GET /orders/{id}' }", traffic), queueing)).outcome;
   assert.deepEqual([await outcomeWith(""), await outcomeWith("settle: 80s")], ["failed", "passed"]);
+});
+
+test("the first page of a collection is no overwritten key", async () => {
+  const collection: Model = ({ items, call }) => async ({ method, path, body = "" }) => {
+    if (path !== "/orders") return path === "/health" || items.has(path.slice("/orders/".length)) ? 200 : 404;
+    if (!await call()) return 503;
+    return method === "GET" ? [200, JSON.stringify([...items].sort().slice(0, 1))] : (items.add(JSON.parse(body).id), 201);
+  };
+  const { users } =
+    await runVirtual(drill("{ send: POST /orders, json: { id: '{id}' }, verify: 'GET /orders/{id}' }, GET /orders"), collection);
+  assert.deepEqual([...new Set(users.checks.map(({ subject }) => subject))], ["responses", "items"]);
 });

@@ -91,11 +91,15 @@ export function overwritesOf(traffic: GeneratedTraffic): readonly Overwrite[] {
   const pathOf = ({ path }: MessageSpec): string => path.replace(/\?.*/s, "");
   return traffic.requests.filter((write) => !isReadingRequest(write) && sentNamesOf(write).some(isUnique) &&
     !arrivalNames.some((name) => requestName(write).includes(`{${name}}`))).flatMap((write) => {
+    const isOfOneWrite = (read: MessageSpec): boolean =>
+      sentNamesOf(read).some((name) => isUnique(name) || Object.hasOwn(write.save, name));
+    // The path of a request that creates something with an address of its own is that of a collection.
+    const creates = write.verify !== undefined && isOfOneWrite(write.verify);
     const others = traffic.requests.filter((read) => isReadingRequest(read) &&
       (read.path !== write.verify?.path || read.graphql !== undefined) &&
-      (pathOf(read) === pathOf(write) || [read, write].every((each) => keyNamesOf(each).includes("shared"))));
-    return [write.verify ?? [], others].flat()
-      .filter((read) => !sentNamesOf(read).some((name) => isUnique(name) || Object.hasOwn(write.save, name)))
+      ((pathOf(read) === pathOf(write) && !creates) ||
+        [read, write].every((each) => keyNamesOf(each).includes("shared"))));
+    return [write.verify ?? [], others].flat().filter((read) => !isOfOneWrite(read))
       .map((read) => new Overwrite(nameByRequest.get(write) as string, write, read));
   });
 }

@@ -78,8 +78,9 @@ function findProof({ arrival, began, latest }: Read, reads: readonly Read[], wri
   const witness = reads.find((each) => each.arrival === arrival && each.latest.found === latest.expected);
   if (witness !== undefined && !latest.mayBeLater) return `${witness.instance ?? "another read"} showed the new value`;
   if (pairs.length > 0) return "DynamoDB had stored the new value";
-  const isUnstored = older.length > 0 && newer.length === 0;
-  return latest.hasChanged && !latest.mayBeLater && !isUnstored ? "the route had shown earlier changes" : undefined;
+  // An item that no write has replaced may rightly be shown, as on the first page of a list.
+  const isStillStored = older.length > 0;
+  return latest.hasChanged && !latest.mayBeLater && !isStillStored ? "the route had shown earlier changes" : undefined;
 }
 
 /** Returns a clause unless every instance that serves users has shown the drill's own write. */

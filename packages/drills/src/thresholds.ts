@@ -112,6 +112,9 @@ export const starvedStartSecondsMin = 10;
 
 /** Fewer requests of the steady state do not show what is constant. */
 export const steadyCountMin = 10;
+/** If work that takes longer than this leaves too few, later scenarios get a longer steady state, up to a limit. */
+export const slowWorkMs = 3_000;
+export const workerSteadyMsMax = 40_000;
 /** A difference that could be harmless is held against a service if faults explain this share of it. */
 export const explainedShareMin = 0.8;
 /** A response that the steady state may have lacked by chance needs this many explained cases. */

@@ -5,10 +5,12 @@ import { allJunit } from "../src/all/all-reports.ts";
 import { summaryText } from "../src/all/all-text.ts";
 import { limitsOf, type AllResult } from "../src/all/all-wording.ts";
 import { assertionsForScenarios } from "../src/all/file-assertions.ts";
+import { neededSteadyMsAfter } from "../src/all/scenario-runner.ts";
 import type { StepFault } from "../src/drill.ts";
 import { verdictText } from "../src/report/report-text.ts";
 import { mayRedeliver } from "../src/service/redelivery.ts";
 import { findMissingEvidence } from "../src/service/scenario-evidence.ts";
+import { checkRoutes } from "../src/users/checks/check-routes.ts";
 import type { ServiceRecord } from "../src/users/measure-users.ts";
 import { buildVerdict } from "../src/verdict/build-verdict.ts";
 import { callsOf } from "../src/verdict/calls.ts";
@@ -179,4 +181,14 @@ test("a queue delivers nothing again to a worker that has stopped polling since 
   // One instance polls, the worker only sends, it is rarely active, or it may be in a long poll.
   assert.deepEqual([whenIdleSince([4_000, 40_000]), whenIdleSince([10_000]), whenIdleSince([0]), whenIdleSince([4_000], 20_000)],
     [true, true, true, true]);
+});
+
+test("work that takes longer than the steady state lengthens that of the later scenarios", async () => {
+  const history = (await readCase("shop-dead-worker"))[0]!;
+  const requests = history.log.requests.map((each) => ({ ...each, ended: each.ended + 20_000 }));
+  const stored = { ...history.service!.stored!, readAt: Infinity };
+  const { checks } = checkRoutes({ ...history, record: history.service!, records: requests, tolerate() {} }, stored);
+  assert.match(checks.flatMap(({ unchecked }) => unchecked).join(), /their work takes 2[\d.]+ s/);
+  assert.ok(neededSteadyMsAfter([{ ...passed, users: { ...passed.users!, checks } }]) > 20_000);
+  assert.equal(neededSteadyMsAfter([passed]), 0);
 });

@@ -6,9 +6,9 @@ import type { DrillDeps } from "../drill-deps.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { RunningDrill } from "../run-drill.ts";
 import type { KeptService } from "../service/kept-service.ts";
-import { slowMs } from "../thresholds.ts";
+import { slowMs, workerSteadyMsMax } from "../thresholds.ts";
 import { durationOf } from "../verdict/raised-latency.ts";
-import { concludeAttempts, findRepeatReason, type Attempt, type RepeatReason } from "./attempts.ts";
+import { concludeAttempts, findRepeatReason, wasOverloaded, type Attempt, type RepeatReason } from "./attempts.ts";
 import { hasChosenRate, overloadAdvice, rateOf, textByReason } from "./attempts-wording.ts";
 
 export interface RunnerDeps {
@@ -83,7 +83,8 @@ export class ScenarioRunner {
   /** Gives a drill its own seed, so that no two send the same ids. Only the first has the setup. */
   prepare(drill: Drill): Drill {
     const seed = (this.#seed + seedStep * this.#runs++) % (seedMax + 1);
-    return { ...drill, seed, setup: this.#runs === 1 ? drill.setup : undefined };
+    const steadyMs = Math.max(drill.steadyMs, neededSteadyMsAfter(this.#verdicts));
+    return { ...drill, seed, steadyMs, setup: this.#runs === 1 ? drill.setup : undefined };
   }
 
   #reportRate({ drill, users }: DrillVerdict): void {
@@ -92,6 +93,12 @@ export class ScenarioRunner {
     this.#deps.report(`The rate is ${this.#reportedRate === undefined ? "" : "now "}${rate} requests/s.`);
     this.#reportedRate = rate;
   }
+}
+
+/** Returns the time in which the slowest worker completes enough requests for a comparison, or 0 if none was slow. */
+export function neededSteadyMsAfter(verdicts: readonly DrillVerdict[]): number {
+  const checks = verdicts.filter((each) => !wasOverloaded(each)).flatMap(({ users }) => users?.checks ?? []);
+  return Math.min(workerSteadyMsMax, Math.max(0, ...checks.map(({ neededSteadyMs = 0 }) => neededSteadyMs)));
 }
 
 function hasSlowRequests(running: RunningDrill): boolean {

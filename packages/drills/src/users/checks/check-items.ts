@@ -1,8 +1,9 @@
 // Finds acknowledged requests whose items are lost, duplicated, changed or never completed, by comparing what each has
 // left in DynamoDB with what the requests of its route left in the steady state. What cannot be compared is reported
 // with the reason, and never counts as passed.
+import { durationText } from "@azimuth/harness/duration.ts";
 import type { VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
-import { explainedShareMin, lagMarginMs, overdueLagFactor, steadyCountMin } from "../../thresholds.ts";
+import { explainedShareMin, lagMarginMs, overdueLagFactor, slowWorkMs, steadyCountMin } from "../../thresholds.ts";
 import type { TableDescription } from "../../traffic/table-definitions.ts";
 import { percentileOf } from "../../verdict/percentile.ts";
 import type { Timed } from "../../verdict/raised-latency.ts";
@@ -14,6 +15,7 @@ import { listItemWrites, type ItemWrite } from "./item-writes.ts";
 import { isAccepted, type CheckContext, type CheckResult, type Symptom } from "./check-context.ts";
 import { placed, runsOf, runsUnderFaults } from "./runs.ts";
 import { firstOf, traceRequests, type Trace, type Traces } from "./traces.ts";
+import type { RouteCheck } from "./route-finding.ts";
 
 export interface ItemEvidence {
   readonly calls: Parameters<typeof listItemWrites>[1];
@@ -67,8 +69,8 @@ interface Input {
 function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
   const { context, traced, readState } = input;
   const { name } = (traces[0] as Trace).last;
-  const result = (checked: number, unchecked: readonly string[], isUnfinished = false): ItemsResult => ({
-    checks: [{ route: name, subject: "items", checked, unchecked, ...(isUnfinished && { isUnfinished }) }],
+  const result = (checked: number, unchecked: readonly string[], more?: Partial<RouteCheck> | false): ItemsResult => ({
+    checks: [{ route: name, subject: "items", checked, unchecked, ...more }],
     findings: [], hasOpenWork: false, immediateRoutes: [],
   });
   const acknowledged = traces.filter(({ last }) => last.result === "ok");
@@ -86,8 +88,13 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
     Math.max(last.ended + lagMs, writes.at(-1)?.ended ?? 0) < context.times.faultsBegan && last.attempt === 1;
   const steady = states.filter(isSteady);
   if (steady.length < steadyCountMin) {
+    const isSlow = lagMs > slowWorkMs;
+    const advice = isSlow ? `their work takes ${durationText(lagMs)}` : "a higher rate gives more";
+    const gapMs = (context.times.faultsBegan - (acknowledged[0] as Trace).last.began) /
+      countBefore(acknowledged, context);
     return result(0, [`${steady.length} of the ${steadyCountMin} requests that a comparison needs were complete ` +
-      "before the first fault; a higher rate gives more", ...unchecked]);
+      `before the first fault; ${advice}`, ...unchecked],
+    isSlow && { neededSteadyMs: Math.round(lagMs + 1.5 * steadyCountMin * gapMs) });
   }
   const norm = new RouteNorm(steady);
   if (!norm.isUsable) return result(0, norm.varying.length > 0 ? norm.varying : ["later writes replace their values"]);
@@ -99,7 +106,7 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
   return {
     ...result(states.length - waiting, [
       ...norm.varying, ...unchecked, ...(waiting === 0 ? [] : [`${reason} ${waiting} of them`]),
-    ], waiting > 0),
+    ], waiting > 0 && { isUnfinished: true }),
     findings: [...findings, ...checkFailedItems(context, route, failed, traces.length)],
     hasOpenWork: open > 0, immediateRoutes: norm.isImmediate ? [name] : [],
   };

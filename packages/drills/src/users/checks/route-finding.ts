@@ -45,6 +45,8 @@ export interface RouteCheck {
   readonly checked: number;
   /** A clause for each reason why requests were not. */
   readonly unchecked: readonly string[];
+  /** Present if a worker was too slow for the steady state: the length that a comparison needs. */
+  readonly neededSteadyMs?: number;
   /** Present if a worker was still busy with some of the requests when their items were read. */
   readonly isUnfinished?: true;
 }

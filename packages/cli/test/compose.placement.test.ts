@@ -101,3 +101,8 @@ test("an oversized zones file is refused before it is parsed", async () => {
   const { output } = await compose({ ...projectOf("other", "image: redis", called(80)), "compose.azimuth.zones.yaml": zones }, "api");
   assert.match(output, /zones\.yaml cannot be read: it is larger than the limit of 1 MB\./);
 });
+
+test("a worker waits for the queue whose address it has", async () => {
+  const { services } = await compose(projectOf("other", "build: ., command: ./run, environment: [QUEUE=http://broker:9324]"), "api");
+  assert.deepEqual(["other", "other-2"].map((name) => services[name].depends_on.broker.condition), ["service_healthy", "service_healthy"]);
+});

@@ -5,6 +5,7 @@ import type { Program } from "../place-services.ts";
 import type { Emulator } from "../project/find-emulator.ts";
 import { mergeFields } from "../project/merge-fields.ts";
 import type { Project, UserService } from "../project/read-project.ts";
+import { hasAddressOf } from "../project/service-facts.ts";
 import {
   conditionsOf, hostNamesOf, listOf, mappingOf, networksOf, portsOf, type ServiceDefinition,
 } from "../project/service-fields.ts";
@@ -70,9 +71,14 @@ export function awaitedCondition({ active }: OverrideRequest, name: string) {
 }
 
 /** Returns entries of `depends_on`. A script that creates queues expects its emulator sooner than a gateway starts. */
-export function awaitedGateways({ programs }: OverrideRequest, { fields }: UserService): ServiceDefinition {
+export function awaitedGateways({ programs }: OverrideRequest, client: UserService): ServiceDefinition {
+  // A worker polls as soon as it starts. An emulator that waits for nothing cannot close a cycle.
+  const isWorker = programs.some(({ kind, service }) => service === client && kind === "worker");
+  const isAwaited = (service: UserService): boolean => conditionsOf(client.fields).has(service.name) ||
+    (isWorker && hasAddressOf(client, service) &&
+      ["depends_on", "links", "volumes_from"].every((field) => !(field in service.fields)));
   return Object.fromEntries(programs
-    .filter(({ kind, place, service }) => kind === "tcp" && place.regional && conditionsOf(fields).has(service.name))
+    .filter(({ kind, place, service }) => kind === "tcp" && place.regional && isAwaited(service))
     .map(({ service }) => [service.name, healthy()]));
 }
 

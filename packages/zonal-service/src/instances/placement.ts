@@ -28,9 +28,10 @@ export function placeInstances(
 
 /** Returns the instances of a region, a zone or a service, or the one of that name. */
 export function instancesIn(placements: readonly Placement[], place: string | undefined): readonly Placement[] {
+  if (place === undefined) return [];
   return placements.filter(({ name, zone, region, isRegional }) =>
     [region, name, `${region}/${name}`, serviceNameOf(name), ...(isRegional ? [] : [zone, `${region}/${zone}`])]
-      .includes(place ?? ""));
+      .includes(place));
 }
 
 /** Whether a target has the form of an instance's name. Its region may still be a position, as in "region 2". */

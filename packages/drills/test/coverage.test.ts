@@ -192,3 +192,9 @@ test("work that takes longer than the steady state lengthens that of the later s
   assert.ok(neededSteadyMsAfter([{ ...passed, users: { ...passed.users!, checks } }]) > 20_000);
   assert.equal(neededSteadyMsAfter([passed]), 0);
 });
+
+test("a route that only one scenario has missed is named with that scenario", () => {
+  const routes = passed.users!.routes!.slice(0, 1).map((each) => ({ ...each, state: "missed" as const }));
+  const all = allOfVerdicts([passed, { ...passed, users: { ...passed.users!, routes } }]);
+  assert.ok(limitsOf(all).includes(`The fault met no request to ${routes[0]?.route} in \`${all.scenarios[1]?.only}\`.`));
+});

@@ -134,7 +134,7 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
       ? ["No stored item was traced to its request, so a request that is applied twice may go unnoticed."] : []),
     ...about(withoutCalls, (names) => `No request to ${names} waits for a DynamoDB call.`),
     ...scenarios.flatMap(({ calls }) => calls?.untried ?? []),
-    ...scenarios.filter(hasFailedByFault).flatMap(describeGap),
+    ...scenarios.filter(hasFailedByFault).flatMap(describeGap), ...describeMissedRoutes(scenarios),
     ...describeUncompared(verdicts, covered), ...scenarios.flatMap((result) => describeUnrepeated(result, covered)),
     ...about(omitted, (names) => `The scenarios have their own limits, and did not apply the file's ${names}.`),
     ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
@@ -143,6 +143,16 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
     "No fault reached a program that the drill does not list in `services`, such as a cache or another database.",
   ];
+}
+
+/** At a low rate, a fault of a few seconds may meet no request to a route that other faults have met. */
+function describeMissedRoutes(scenarios: readonly ScenarioResult[]): readonly string[] {
+  const all = scenarios.flatMap(({ only, verdict, untested }) =>
+    (untested || !verdict?.faults.length ? [] : verdict.users?.routes ?? []).map((each) => ({ ...each, only })));
+  const met = new Set(all.filter(({ state }) => state !== "missed").map(({ route }) => route));
+  const missed = all.filter(({ route, state }) => state === "missed" && met.has(route));
+  return about(missed.map(({ route, only }) => `${route} in \`${only}\``),
+    (names) => `The fault met no request to ${names}.`);
 }
 
 /** Returns a sentence if a scenario that has failed was also incomplete. */

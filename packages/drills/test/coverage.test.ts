@@ -4,6 +4,8 @@ import { test } from "node:test";
 import { allJunit } from "../src/all/all-reports.ts";
 import { summaryText } from "../src/all/all-text.ts";
 import { limitsOf, type AllResult } from "../src/all/all-wording.ts";
+import { concludeAttempts } from "../src/all/attempts.ts";
+import { overloadAdvice } from "../src/all/attempts-wording.ts";
 import { assertionsForScenarios } from "../src/all/file-assertions.ts";
 import { neededSteadyMsAfter } from "../src/all/scenario-runner.ts";
 import type { StepFault } from "../src/drill.ts";
@@ -197,4 +199,15 @@ test("a route that only one scenario has missed is named with that scenario", ()
   const routes = passed.users!.routes!.slice(0, 1).map((each) => ({ ...each, state: "missed" as const }));
   const all = allOfVerdicts([passed, { ...passed, users: { ...passed.users!, routes } }]);
   assert.ok(limitsOf(all).includes(`The fault met no request to ${routes[0]?.route} in \`${all.scenarios[1]?.only}\`.`));
+});
+
+test("a problem says so if only an earlier attempt has shown it", async () => {
+  const failed = buildVerdict((await readCase("shop-write-behind"))[0]!);
+  assert.deepEqual([passed, failed].map((last) => concludeAttempts([failed, last].map((verdict) => ({ verdict, reason: undefined })),
+    { all: [], isKnown: () => false }).problems?.[0]?.summary.includes("an earlier attempt")), [true, false]);
+});
+
+test("the advice on overload offers a chosen rate only if that can be lower", () => {
+  const adviceAt = (rate: number) => overloadAdvice({ traffic: { ...correct.drill.traffic, rate, isRateDefault: false } } as never);
+  assert.deepEqual([2, 20].map((rate) => adviceAt(rate).includes("Give none")), [false, true]);
 });

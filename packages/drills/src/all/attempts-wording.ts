@@ -2,6 +2,7 @@
 import { isGenerated, rateDefault } from "@azimuth/zonal-service/spec.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { Drill } from "../drill.ts";
+import { chosenRateMin } from "../machine/rate-choice.ts";
 import type { ListedProblem } from "../problems/drill-problem.ts";
 import type { Attempt, RepeatReason } from "./attempts.ts";
 
@@ -30,7 +31,8 @@ export function hasChosenRate(drill: Drill | undefined): boolean {
 }
 
 export function overloadAdvice(drill: Drill | undefined): string {
-  return drill === undefined || hasChosenRate(drill) ? "Stop other programs, or put fewer services in the zones."
+  const isLowest = drill === undefined || hasChosenRate(drill) || (rateOf(drill) ?? Infinity) <= chosenRateMin;
+  return isLowest ? "Stop other programs, or put fewer services in the zones."
     : rateOf(drill) === undefined ? "Send less traffic, or stop other programs."
     : `The given rate of ${rateOf(drill)} requests/s was kept. Give none, and Azimuth fits it to the machine.`;
 }

@@ -40,7 +40,9 @@ export function findRepeatReason(verdict: DrillVerdict, context: AttemptContext)
 export function concludeAttempts(attempts: readonly Attempt[], context: AttemptContext): DrillVerdict {
   const last = (attempts.at(-1) as Attempt).verdict;
   const problems = mergeByKey(attempts.flatMap(({ verdict }) =>
-    verdict.problems?.filter((problem) => counts(problem, verdict, context)) ?? []));
+    verdict.problems?.filter((problem) => counts(problem, verdict, context)) ?? []))
+    .map((problem) => (last.problems?.some(({ key }) => key === problem.key) ? problem
+      : { ...problem, summary: `${problem.summary} This occurred in an earlier attempt of the scenario.` }));
   const { limitedBy, gap: ownGap, ...rest } = last;
   const gap = last.why === null ? ownGap : { message: last.why, ...(limitedBy && { limitedBy }) };
   if (problems.length > 0) return { ...rest, outcome: "failed", why: null, problems, ...(gap && { gap }) };

@@ -3,7 +3,8 @@
 import { rateDefault } from "@azimuth/zonal-service/spec.ts";
 
 /** Below the lowest rate, a fault of a few seconds meets too few requests. */
-const rates = [4, 8, 15, rateDefault] as const;
+export const chosenRateMin = 4;
+const rates = [chosenRateMin, 8, 15, rateDefault] as const;
 /** A cold service is slow, so it gets a low rate first. */
 const firstStep = 1;
 /** A rate that had to be left this often is no longer chosen. */

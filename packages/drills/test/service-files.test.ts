@@ -70,7 +70,7 @@ test("every built-in drill can run with a service", () => {
     const file = readDrillFile(readFileSync(join(folder, name), "utf8"));
     const { service: alone, traffic } = parse(writing);
     const system = "services: { web: { run: w }, dependency: { run: d, protocol: tcp } }";
-    const own = name.includes("dependency-") ? parse(system).service : alone;
+    const own = name.includes("dependency") ? parse(system).service : alone;
     const drill = withServiceAssertions({ ...(file.kind === "drill" ? file.drill : assert.fail(name)), service: own, traffic });
     assert.equal(findServiceProblem(drill), undefined, name);
     assert.ok(["user", "lost"].every((word) => drill.assertions.some(({ kind }) => kind.startsWith(word))), name);

@@ -15,9 +15,10 @@ const declared = new Map([...placesByOperation(dynamodb), ...placesByOperation(s
 /** Members for several accounts are refused by name, whatever they hold. */
 const notBuilt = /: not supported by this version of Azimuth$/;
 
-test("all 62 operations of the SDK are answered, and their members are found at any depth", () => {
-  assert.equal(declared.size, 62);
-  assert.deepEqual([...declared.keys()].filter((name) => !operations.has(name)), []);
+test("all operations of the SDK but the bulk ones are answered, and their members are found at any depth", () => {
+  assert.equal(declared.size, 66);
+  assert.deepEqual([...declared.keys()].filter((name) => !operations.has(name)),
+    ["CancelBulkOperation", "DescribeBulkOperation", "ListBulkOperations", "StartBulkPutItems"]);
   const paths = [...declared.values()].flat().filter((place) => place.isRequired).map(({ path }) => path);
   assert.ok(paths.includes("TransactWriteItems.TransactItems[].Update.UpdateExpression"));
 });

@@ -9,7 +9,7 @@ let count = 0;
 
 async function store(id) {
   const token = `marked-response-${PORT}-${count++}`;
-  console.log(`settings ${settings}`);
+  process.stdout.write(`settings ${settings}\n`);
   await db.putItem({ TableName: "Things", Item: { id: { S: id }, token: { S: token }, key: { S: API_TOKEN } } });
   return { token };
 }

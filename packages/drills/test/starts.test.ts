@@ -87,6 +87,14 @@ test("a start that has missed the outage is not tested", async () => {
   assert.equal(shown, "not tested: web@az-1 may not have called cache before it returned");
 });
 
+test("a slow start meets the outage although the containers were running before the drill", async () => {
+  let starts = 0;
+  const model = web((process) => process.sleep(++starts > 3 ? 12_000 : 0).then(() => cache(process)),
+    async (process, isLoaded) => (isLoaded ? needing(cache)(process) : 503));
+  const text = systemWith().replaceAll("run:", "compose:").replace(/env: .*" },/, "").replace("tcp,", "tcp, port: 6379,");
+  assert.equal((await run("start-without-cache", model, text)).shown, "broken-start");
+});
+
 test("a start is not judged by traffic that never uses the dependency", async () => {
   let starts = 0;
   const model = web(async (process) => ++starts <= 3 || exiting(cache)(process), async ({ call }) => (await call() ? 200 : 503));

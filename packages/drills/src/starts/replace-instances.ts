@@ -89,10 +89,9 @@ async function replaceOne(
   await deployment.inject({ kind: "stop", target: instance }).end(ending);
 
   const [began, before] = [evidence.now(), statusOf(context, instance)];
-  const usualMs = Math.max(...deployment.statuses().map(({ startMs }) => startMs));
   // The relays show each call to DynamoDB, so its time need not be estimated.
   const silentMs = dependency === undefined && !mayWait && evidence.calls.length > 0 ? Infinity
-    : Math.max(silentStartMsMin, silentStartFactor * usualMs) + balancer.intervalMs;
+    : silentStartMsOf(context, program) + balancer.intervalMs;
   let [outcome, changedAt] = ["waited" as Replacement["outcome"], began];
   await until(context, restartMsOf(program) + forMs, () => {
     const { isReady, crashes } = statusOf(context, instance);
@@ -107,6 +106,14 @@ async function replaceOne(
     return outcome === "exited" || evidence.now() - changedAt >= forMs + (outcome === "waited" ? silentMs : 0);
   });
   return { instance, dependency, began, outcome, need: ending.isOver ? { kind: "unknown" } : need() };
+}
+
+/** Returns the time within which a new process makes its first call, estimated from the starts of HTTP services. */
+function silentStartMsOf({ service, deployment }: ReplaceContext, program: ServiceSpec): number {
+  const measured = deployment.statuses().filter(({ name }) => programOf(service, name).protocol === undefined)
+    .flatMap(({ startMs }) => startMs ?? []);
+  return measured.length === 0 ? program.startupMs
+    : Math.max(silentStartMsMin, silentStartFactor * Math.max(...measured));
 }
 
 /** A connection that is refused leaves no record. */

@@ -75,8 +75,8 @@ export class Readiness {
   }
 
   /** Returns whether the current process has passed a check, and how long the last awaited start took. */
-  statusOf(name: string): { readonly isReady: boolean; readonly startMs: number } {
-    return { isReady: this.#ready.has(name), startMs: this.#startMsByName.get(name) ?? 0 };
+  statusOf(name: string): { readonly isReady: boolean; readonly startMs: number | undefined } {
+    return { isReady: this.#ready.has(name), startMs: this.#startMsByName.get(name) };
   }
 
   /** Notes that the process of an instance has ended or will, with its exit if that came unasked. */
@@ -113,7 +113,8 @@ export class Readiness {
     let hasReported = false;
     while (!ending.isOver && !isOver()) {
       const problem = await this.check(name, firstCheckMs);
-      this.#startMsByName.set(name, clock.now() - began);
+      // A container has started before the drill.
+      if (program.compose === undefined) this.#startMsByName.set(name, clock.now() - began);
       if (problem === undefined) return balancer.noteCheck(name, undefined);
       const mismatch = wrongProtocolText(name, problem, subject);
       if (mismatch !== undefined) throw new ServiceError(mismatch);

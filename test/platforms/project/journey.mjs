@@ -88,6 +88,12 @@ const steps = {
     }
   },
 
+  async "the scenario calls names the line whose error a service hides"() {
+    const output = azimuth(1, "drill", "all", "--only", "calls", "--service-from", "service.yaml", ...setup, "--env", "HIDE_ERRORS=1");
+    assert.match(output, /A failure of DynamoDB is reported as a success +\w+\.mjs:\d+, PutItem/);
+    await expectNoProcess();
+  },
+
   async "the kill fault finds a transfer that is half done, and leaves no process"() {
     azimuth(1, "explore", "--faults", "kill", ...setup, "--check", "node main.mjs check", "--",
       "npm", "run", "--silent", "main", "transfer");

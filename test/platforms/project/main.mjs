@@ -38,6 +38,7 @@ async function statusOf(method, path) {
   if (method === "GET") return await get(path) === 1 ? 200 : 404;
   // With WRITE_BEHIND, an order is acknowledged before it is stored.
   if (process.env.WRITE_BEHIND) wait(5000).then(() => set(path, 1)).catch(() => {});
+  else if (process.env.HIDE_ERRORS) await set(path, 1).catch(() => {});
   else await set(path, 1);
   return 200;
 }

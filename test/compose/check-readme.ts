@@ -33,7 +33,8 @@ async function checkReadme(project: Project): Promise<void> {
   const { scenarios } = JSON.parse(readFileSync(join(folder, "drill-reports/all.json"), "utf8")) as { scenarios: readonly object[] };
   assert.equal(scenarios.length, (await readConsole<ClusterNow>(project, "now")).runner?.scenarios?.length);
   assert.match(await project.run("docker compose run --rm azimuth drill judge drill-reports/all/errors.history.gz"), /^errors: passed/m);
-  assert.deepEqual(await findFlaw(project, "double-charge", "lost-responses"), ["A request is stored twice"]);
+  // At a lowered rate, a timed scenario may make no user repeat an order.
+  assert.deepEqual(await findFlaw(project, "double-charge", "calls"), ["A request is stored twice"]);
 }
 
 /** Sends the request of the console's button, asserts that the shop fails, and returns the titles of its problems. */

@@ -169,7 +169,7 @@ async function writeLab(esbuild) {
   const define = { "import.meta.dirname": "__dirname" };
   await esbuild.build({ entryPoints, outfile, bundle: true, platform: "node", target: "node18", external, define });
   const { buildLab, buildGrader } = from(outfile);
-  const [{ files, inputs }, grader] = await Promise.all([buildLab(root), buildGrader(root)]);
+  const [{ files, inputs }, grader] = await Promise.all([buildLab(root), buildGrader(root, olderBuiltins)]);
   writeFileSync(join(lib, "grade-hand-in.js"), grader.text);
   rmSync(outfile);
   mkdirSync(join(target, "lab"));

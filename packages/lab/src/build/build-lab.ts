@@ -59,7 +59,9 @@ export async function buildLab(root: string): Promise<BuiltLab> {
 }
 
 /** Builds the grader of hand-in files as one script for Node, with the decision points and the challenges in it. */
-export async function buildGrader(root: string): Promise<{ text: string; inputs: readonly string[] }> {
+export async function buildGrader(
+  root: string, polyfills: Plugin,
+): Promise<{ text: string; inputs: readonly string[] }> {
   const lab = join(root, "packages", "lab");
   const builtIn: Plugin = {
     name: "built-in",
@@ -73,7 +75,7 @@ export async function buildGrader(root: string): Promise<{ text: string; inputs:
   const { outputFiles, metafile } = await build({
     absWorkingDir: root, entryPoints: [join(lab, "src", "hand-in", "main.ts")], bundle: true, write: false,
     metafile: true, platform: "node", target: "node18", format: "esm", logLevel: "silent", tsconfigRaw: {},
-    plugins: [plantedBugs, builtIn],
+    plugins: [plantedBugs, builtIn, polyfills],
     // The library yaml is CommonJS, and requires modules of Node.
     banner: { js: 'const require = (await import("node:module")).createRequire(import.meta.url);' },
   });

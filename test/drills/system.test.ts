@@ -92,7 +92,8 @@ traffic: { rate: 20, requests: [GET /cart] }`);
 for (const [onReset, expectedCode, expected] of [
   ["reconnect", 0, [/^store resets its connections .* passed$/m]],
   ["crash", 1, [
-    /^store resets its connections .* FAILED: Instances crash when store fails$/m,
+    /^store resets its connections .* FAILED: Instances crash when store fails, and 1 more$/m,
+    /store fails +cart$/m, /store fails +mailer$/m,
     /4 instances of cart and mailer exited with code 1/, /Error: read ECONNRESET/, /Fix .*Catch every error of the client of store/,
   ]],
   ["ignore", 1, [

@@ -1,6 +1,7 @@
 // Installs the npm package in an empty project, and runs project/journey.mjs there on each of the named systems: this
 // one, or one that systems.ts imitates. The last line is `N passed, N failed`.
-//   node scripts/run.cjs test/platforms/try.ts [--tarball FILE] [--keep] [native] [wine] [arm64] [musl]
+//   node scripts/run.cjs test/platforms/try.ts [--tarball FILE] [--only TEXT] [--keep] [native] [wine] [arm64] [musl]
+// --only runs the steps whose name contains the text.
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -10,8 +11,10 @@ import { TrialSteps } from "../../scripts/trial-steps.ts";
 import { runAsUser } from "../../scripts/user-environment.ts";
 import { systems } from "./systems.ts";
 
-const { values, positionals } =
-  parseArgs({ options: { tarball: { type: "string" }, keep: { type: "boolean" } }, allowPositionals: true });
+const { values, positionals } = parseArgs({
+  options: { tarball: { type: "string" }, only: { type: "string", default: "" }, keep: { type: "boolean" } },
+  allowPositionals: true,
+});
 const names = positionals.length > 0 ? positionals : ["native"];
 const unknown = names.find((name) => !Object.hasOwn(systems, name));
 if (unknown !== undefined) {
@@ -53,7 +56,8 @@ async function runJourney(name: string, tarball: string): Promise<string> {
     await runAsUser(project, ["npm", "install", "--no-audit", "--no-fund", ...system.npmFlags, tarball, sdk]);
     // An imitated system gets only a loopback network. Wine cannot write to a Unix pipe, so the output is a file.
     const isolation = name === "native" ? [] : ["unshare", "--net", "--map-root-user", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
-    const { status, output } = await runAsUser(project, [...isolation, ...system.node, "journey.mjs", ...system.startFlags],
+    const journey = ["journey.mjs", values.only, ...system.startFlags];
+    const { status, output } = await runAsUser(project, [...isolation, ...system.node, ...journey],
       { env: system.environment, outputFile: join(folder, "output"), status: "any", timeoutMs: journeyMsMax });
     return output || `FAILED  Node printed nothing, and ended with ${status}\n`;
   } finally {

@@ -1,5 +1,6 @@
 // Uses the installed package as a user of this system would. try.ts runs this file with the system's own Node, in the
-// folder of the installation. Its arguments are passed to the commands that start a cluster.
+// folder of the installation. The first argument selects the steps whose name contains it. The others are passed to the
+// commands that start a cluster.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -7,7 +8,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 
-const options = process.argv.slice(2);
+const [only = "", ...options] = process.argv.slice(2);
 const setup = ["--setup", "node main.mjs setup"];
 const tally = { passed: 0, failed: 0 };
 
@@ -108,7 +109,9 @@ const steps = {
   },
 };
 
-for (const [name, step] of Object.entries(steps)) {
+const selected = Object.entries(steps).filter(([name]) => name.includes(only));
+assert.ok(selected.length > 0, `no step has "${only}" in its name`);
+for (const [name, step] of selected) {
   const began = Date.now();
   try {
     await step();

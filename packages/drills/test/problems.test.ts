@@ -83,6 +83,10 @@ test("a recheck says fixed only if the problem could have recurred, and did not"
   assert.match(recheck(2, await judge("stale-read-fixed")), /^none: .* responses of GET \/products were not compared/);
   const untouched = { ...flawed[3]!, faults: flawed[3]!.faults.map((fault) => ({ ...fault, touched: 0 })) };
   assert.equal(recheck(2, [untouched]), "none: Problem 2 could not be checked: the fault affected no request.");
+  const timed = allOfVerdicts([untouched]);
+  const calls = { only: "calls", title: "", calls: { routes: problems[1]!.routes.map((route) => ({ route, isComplete: true })) } as never };
+  const { outcome } = judgeRecheck({ problem: problems[1]!, earlier: problems }, { ...timed, scenarios: [calls, ...timed.scenarios] });
+  assert.equal(outcome, "none", "`calls` does not replace a timed scenario");
   assert.match(recheck(2, await judge("busy-cpus")), /^none: .* has no verdict/);
 });
 

@@ -78,7 +78,7 @@ function findLackOfEvidence(problem: ListedProblem, all: readonly ScenarioResult
   const open = results.find(({ verdict }) => verdict === undefined || !isSound(verdict));
   if (open !== undefined) return `"${open.title}" has no verdict on it`;
   const untested = results.flatMap((result) => result.untested ?? result.verdict?.missingEvidence ?? []);
-  if (untested.length === all.length && !needsNoFault) return untested[0];
+  if (untested.length === results.length && !needsNoFault) return untested[0];
   const rate = Math.max(...results.map(({ verdict }) =>
     (hasChosenRate(verdict?.drill) ? rateOf(verdict?.drill) as number : Infinity)));
   if (loadKinds.includes(kind) && rate < (problem.rate ?? 0)) {

@@ -3,6 +3,7 @@
 // The choice of members follows GitHub's page "SARIF support for code scanning".
 import { posix } from "node:path";
 import { lineText, type Problem, type SourceLine } from "./problem.ts";
+import { uriComponentOf } from "./uri-component.ts";
 
 export interface SarifProblem extends Problem {
   /** The default is "error". */
@@ -76,8 +77,7 @@ function resultOf(problem: SarifProblem, { folder, checkWording }: Required<Sari
 }
 
 function locationOf(folder: string, { file, line }: SourceLine) {
-  const uri = posix.join(folder, file).replaceAll(/\p{Surrogate}/gu, "\uFFFD")
-    .split("/").map(encodeURIComponent).join("/");
+  const uri = posix.join(folder, file).split("/").map(uriComponentOf).join("/");
   return { physicalLocation: { artifactLocation: { uri, uriBaseId: "%SRCROOT%" }, region: { startLine: line } } };
 }
 

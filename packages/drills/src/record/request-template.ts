@@ -1,6 +1,7 @@
 // Writes a recorded request as the fields of a step. Every value passes through one function, which may put
 // placeholders in its place. All other text is escaped, so recorded text never becomes a placeholder.
 import { unescape } from "node:querystring";
+import { uriComponentOf } from "@azimuth/problems/uri-component.ts";
 import { isObject, isValue, parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import { mediaTypeOf, type Recorded } from "./recording.ts";
 import { isText, shortenUpload, uploadBytesMax, type Upload } from "./uploads.ts";
@@ -93,7 +94,7 @@ function targetOf(target: string, replace: Replace): string {
   const plain = (raw: string): string => raw.replaceAll(/[{}\s]/g, encodeURIComponent);
   const part = (raw: string, field: Field): string => {
     const template = replace(field);
-    return template ? templateText(template, (text) => encodeURIComponent(wellFormed(text))) : plain(raw);
+    return template ? templateText(template, uriComponentOf) : plain(raw);
   };
   // A servlet container adds the session to a link until it has seen its cookie.
   const segments = path.replace(/;jsessionid=[^/]*/i, "").replaceAll(/[^/]+/g, (raw, offset: number) =>
@@ -198,9 +199,4 @@ function fileOf(upload: Upload, replace: Replace): Omit<Upload, "bytes"> & { bas
 function grouped(fields: readonly (readonly [string, unknown])[]): object {
   return Object.fromEntries([...Map.groupBy(fields, ([name]) => name)]
     .map(([name, own]) => [name, own.length === 1 ? own[0]?.[1] : own.map(([, value]) => value)]));
-}
-
-/** Replaces lone surrogates, which no URL can have. Node 18 lacks String.prototype.toWellFormed. */
-function wellFormed(text: string): string {
-  return text.replaceAll(/\p{Surrogate}/gu, "\uFFFD");
 }

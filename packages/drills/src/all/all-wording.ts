@@ -122,7 +122,8 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
   const checks = verdicts.flatMap(({ users }) => users?.checks ?? []);
   const covered = checkedByCalls(scenarios);
   const omitted = verdicts[0]?.drill.omittedAssertions?.map((name) => `\`${name}\``) ?? [];
-  const withoutCalls = verdicts.length > 0 ? [] : scenarios.flatMap(({ calls }) => calls?.routes ?? [])
+  const withoutCalls = verdicts.length > 0 ? [] : scenarios
+    .flatMap(({ calls, untested }) => (untested ? [] : calls?.routes ?? []))
     .flatMap(({ route, exception }) => (exception === "no calls" ? route : []));
   const inAll = (list: "spared" | "unused"): readonly string[] => verdicts[0]?.users?.[list]
     ?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];

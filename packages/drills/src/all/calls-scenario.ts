@@ -26,7 +26,7 @@ export async function runCallsScenario(drill: Drill, context: CallsContext): Pro
   const isOpen = mayLackTime(first) && first.problems.every(isAccepted) && !context.isInterrupted?.();
   const calls = isOpen ? await runAgain(first, context) : first;
   const accepted = calls.problems.filter(isAccepted).map(({ key }) => key);
-  return { ...named, calls, accepted, untested: findUntested(calls) };
+  return { ...named, calls, accepted, untested: findUntested(calls, drill) };
 }
 
 function findUnsupported({ service, traffic }: Drill): string | undefined {
@@ -44,8 +44,13 @@ async function runAgain(first: CallsResult, { run, stopService }: CallsContext):
   };
 }
 
-function findUntested({ runs, problems, gap, untried }: CallsResult): string | undefined {
+function findUntested({ runs, problems, gap, untried, operations }: CallsResult, drill: Drill): string | undefined {
   if (runs > 0 || problems.length > 0 || gap !== undefined) return undefined;
+  if (operations?.length === 0) {
+    return "no DynamoDB call went to an instance's own endpoint; " + (drill.service?.compose === undefined
+      ? "if the endpoint is in the code, read it from AWS_ENDPOINT_URL_DYNAMODB instead"
+      : "an instance must reach DynamoDB by a name of its Compose network");
+  }
   return untried.length > 0 ? "no fault had a clear result" : "no request waits for a DynamoDB call";
 }
 

@@ -67,7 +67,7 @@ function findLackOfEvidence(problem: ListedProblem, all: readonly ScenarioResult
   const single = all.find(({ calls }) => calls)?.calls;
   const untried = single && routes.find((name) => !single.routes.some((own) =>
     own.route === name && own.isComplete && own.exception !== "redirected"));
-  if (single?.operations?.length === 0) return "no DynamoDB call reached the cluster";
+  if (single?.operations?.length === 0) return "no DynamoDB call went to an instance's own endpoint";
   if (untried !== undefined || single?.gap !== undefined) return `not every fault was tried on ${untried ?? routes[0]}`;
   const results = all.filter(({ calls }) => calls === undefined);
   if (single !== undefined && results.length === 0) return undefined;

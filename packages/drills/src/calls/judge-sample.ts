@@ -1,6 +1,7 @@
 // Decides whether a sample with a fault shows a problem, by comparing it with samples without one. The result is one
 // cause: the write of the damaged item, or the wrong response. It is a pure function, and uses no durations.
 import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { ignoredPageFix, lostUpdateFix, uniqueValueFix } from "@azimuth/problems/advice/fixes.ts";
 import { sdkDeadlineFix } from "@azimuth/problems/advice/sdk-settings.ts";
 import { lastOutcome } from "@azimuth/problems/calls/call.ts";
@@ -80,9 +81,9 @@ function noResponse({ sample: { crash, calls }, fault, faulty, timeoutMs }: Case
   // A program that repeats its call may be waiting before the next time.
   if (fault === "error" && !isRepeated) return { ...common, cause: causes.unansweredError(service) };
   const fix = sdkDeadlineFix(faulty.client, deadlineShare * timeoutMs) +
-    (isRepeated ? " The service repeats failed calls itself: end those repetitions within the same time." : "");
-  return fault !== "silence" ? undefined
-    : { ...common, cause: { kind: "hang", subject: [service], fix }, text: "waited for longer than its user" };
+    (isRepeated ? " The request made this call more than once, and all those calls must end within that time." : "");
+  const text = `got no response within the ${durationText(timeoutMs)} that its user waits`;
+  return fault === "silence" ? { ...common, cause: { kind: "hang", subject: [service], fix }, text } : undefined;
 }
 
 /** DynamoDB may respond like this at any time, so an error is a problem too. */

@@ -68,7 +68,7 @@ export function lastOf({ attempts }: Pick<Sample, "attempts">): Answer {
 
 export function answerText(answer: Answer): string {
   const { failure, status, body, lacksRedirect } = answer;
-  if (failure === "missing value") return `HTTP ${status} without a value to save`;
+  if (failure === "missing value") return `HTTP ${status} without a value that a later request needs`;
   if (failure !== "wrong content" || lacksRedirect) return outcomeText(answer);
   return `HTTP ${status} ${hasGraphqlErrors(body) ? "with errors in its body" : "without the expected content"}`;
 }

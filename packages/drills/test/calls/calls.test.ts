@@ -52,7 +52,7 @@ test("a summary says that a change or a value to save is missing", async () => {
       return [200];
     },
   });
-  assert.match(problems.map(({ summary }) => summary).sort().join("\n"), /without a value to save.*made no change in items/s);
+  assert.match(problems.map(({ summary }) => summary).sort().join("\n"), /without a value that a later request needs.*made no change in items/s);
 });
 
 test("a POST that its user repeats is a warning without an idempotency key, and a problem with one", async () => {
@@ -100,7 +100,10 @@ test("a problem is reported, can be accepted or ignored, and is fixed only if it
 test("a service with `url`, a traffic program and a service without calls are not tested", async () => {
   assert.match((await runScenario(correct, undefined, drillWith({ service: "url: http://127.0.0.1:1" }))).untested ?? "", /`url`/);
   assert.match((await runScenario(correct, undefined, drillWith({ traffic: "run: k6" }))).untested ?? "", /traffic program/);
-  assert.equal(stateOf(await runScenario({ traffic: read, serve: async () => [200] })), "untested");
+  const unseen = await runScenario({ traffic: read, serve: async () => [200] });
+  assert.equal(stateOf(unseen), "untested");
+  assert.match(limitsOf(allOf([unseen])).join(), /read it from AWS_ENDPOINT_URL_DYNAMODB/);
+  assert.doesNotMatch(limitsOf(allOf([unseen])).join(), /waits for/, "its calls may go to a fixed endpoint");
 });
 
 test("a timed scenario is skipped if neither a route nor a worker makes a call that it acts on", async () => {

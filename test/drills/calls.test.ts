@@ -1,6 +1,6 @@
 // Runs the scenario `calls` on the example shop with its worker. packages/drills/test/calls tests the rules.
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -43,4 +43,19 @@ test("three flaws are found at their lines, and twenty more routes remove none",
   assert.deepEqual([many.calls?.routes.length, many.kinds], [22, few.kinds], many.output);
   assert.deepEqual(many.problems.map(({ keys, routes }, at) => [keys.includes(few.problems[at]?.key ?? ""), routes.length]),
     few.problems.map(() => [true, 11]));
+});
+
+test("the report has the output of a server whose command outlives its crash", { timeout }, async () => {
+  const [server, file] = [join(reports, "server.cjs"), join(reports, "watched.yaml")];
+  writeFileSync(server, `const server = require("node:http").createServer((request, response) => {
+    if (request.url === "/") return response.end();
+    console.error("Error: the server has ended");
+    server.close().closeAllConnections();
+    setInterval(() => {}, 1000);
+  }).listen(process.env.PORT);`);
+  const service = { run: `node ${server}`, startup: "10s" };
+  writeFileSync(file, JSON.stringify({ name: "watched", service, traffic: { requests: ["GET /a"] } }));
+  const { code, output } = await drill("", file);
+  assert.equal(code, 2, output);
+  assert.match(output, /instance-1 kept running, but its health check failed.*start the server directly.*\s+Error: the server has ended/);
 });

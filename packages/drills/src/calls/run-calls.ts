@@ -2,6 +2,7 @@
 // scenarios. Azimuth itself only reads the tables, apart from the part of a batch that it passes on.
 import { Database } from "@azimuth/harness/data/database.ts";
 import type { Json } from "@azimuth/harness/data/item.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { checkerName } from "@azimuth/operator/request-record.ts";
 import { jsonResponse } from "@azimuth/problems/calls/responses.ts";
@@ -19,6 +20,7 @@ import type { DrillDeps } from "../drill-deps.ts";
 import { stoppedText } from "../drill-verdict.ts";
 import { ServiceClient } from "../load/service-client.ts";
 import { countsUnderOverload, type DrillProblem } from "../problems/drill-problem.ts";
+import { outputExcerpt } from "../problems/output-excerpt.ts";
 import { makeGlobal } from "../regions/make-global.ts";
 import { planRegions } from "../regions/region-plan.ts";
 import { concealed } from "../report/conceal.ts";
@@ -59,6 +61,8 @@ export class CallsRun {
   #placements: readonly Placement[] = [];
   #deployment: Deployment | undefined;
   #timeouts = 0;
+  /** Describes the first instance that has kept running but has not returned to rotation. */
+  #lostInstance: string | undefined;
   /** What it is doing, as a sentence. */
   message = "";
   /** Expected failures are reported in it, and do not reject the promise. */
@@ -166,7 +170,9 @@ export class CallsRun {
     }, steps);
     this.#timeouts = recorder.timeouts;
     await this.#untilServing(used);
-    return checked;
+    const [{ gap, warnings }, lost] = [checked, this.#lostInstance];
+    if (lost === undefined) return checked;
+    return { ...checked, ...(gap ? { gap: { message: `${gap.message} ${lost}` } } : { warnings: [...warnings, lost] }) };
   }
 
   #openRecorder(): CallRecorder {
@@ -216,7 +222,22 @@ export class CallsRun {
     while (![...instances].every((name) => this.#isServing(name)) && clock.now() < giveUpAt && !this.#ending.isOver) {
       await sleep(clock, pollMs, this.#ending);
     }
-    for (const name of instances) if (!this.#isServing(name)) instances.delete(name);
+    for (const name of [...instances].filter((each) => !this.#isServing(each))) {
+      instances.delete(name);
+      if (!this.#ending.isOver) this.#lostInstance ??= this.#describeLost(name);
+    }
+  }
+
+  #describeLost(name: string): string | undefined {
+    const open = this.#kept.evidence.periods.filter(({ instance, ended }) => instance === name && ended === Infinity);
+    const unhealthy = open.find(({ state }) => state === "unhealthy");
+    if (unhealthy === undefined || open.some(({ state }) => state === "crashed")) return undefined;
+    const { output = "" } = this.#deployment?.instances().find((each) => each.name === name) ?? {};
+    const excerpt = outputExcerpt(maskOutput(output, this.#kept.secrets));
+    return `The command of ${name} kept running, but its health check failed for ` +
+      `${durationText(restartMsOf(this.#service))}: ${unhealthy.lastDetail ?? unhealthy.detail}. If that command is ` +
+      "a file watcher such as nodemon, it hides a crash, so start the server directly." +
+      (excerpt === "" ? "" : ` Its last output:\n${excerpt}`);
   }
 }
 

@@ -6,7 +6,7 @@ import { errorResponse, jsonResponse, resultOf, serverErrorMessage } from "@azim
 import type { CallFault, CallFaultContext } from "@azimuth/problems/faults/call-fault.ts";
 import { errors, isWrite, lostResponse, lostResponses, throttling } from "@azimuth/problems/faults/failed-calls.ts";
 import {
-  emptyPage, hasOneItem, isFiltered, isRangeRead, shortPage, startsAtCursor,
+  emptyPage, hasOneItem, isFiltered, isRangeRead, shortenPages, startsAtCursor,
 } from "@azimuth/problems/faults/pages.ts";
 import { partialBatch } from "@azimuth/problems/faults/partial-batches.ts";
 import { withoutChange } from "./stale-result.ts";
@@ -118,7 +118,8 @@ function pageFault(context: ServiceFaultContext): ReturnType<CallFault["inject"]
   return async (call, next, attempt) => {
     if (chosen === undefined && context.isTarget(call)) {
       await next();
-      chosen = (isFiltered(call) || hasOneItem(call) ? emptyPage : shortPage).inject(context);
+      // A longer page would often have the user's own item by chance.
+      chosen = (isFiltered(call) || hasOneItem(call) ? emptyPage.inject : shortenPages(() => 1))(context);
     }
     return chosen?.(call, next, attempt) ?? next();
   };

@@ -16,7 +16,9 @@ import type { SeenCall } from "./call-recorder.ts";
 import { changesOf, compareItems, type ItemComparison } from "./compare-items.ts";
 import { compareResponses } from "./compare-responses.ts";
 import { hasTakenMore, named, ownRejectionIn, repeatedWrite, writerOf } from "./find-write.ts";
-import { answerText, isAcknowledged, isRefusal, lastOf, writesOf, type Answer, type Sample } from "./sample.ts";
+import {
+  answerText, isAcknowledged, isRefusal, lacksOnlyContent, lastOf, writesOf, type Answer, type Sample,
+} from "./sample.ts";
 
 export interface Comparison {
   readonly route: string;
@@ -108,9 +110,11 @@ function legalResponse(each: Case): CallFinding | undefined {
 
 function ignoresPage({ sample, references, example, first, differences, items }: Case): boolean {
   const headers = references.flatMap((each) => Object.keys(lastOf(each).headers));
-  const passesCursor = isAcknowledged(first) && (
+  // What the user looks for may be on the next page.
+  const passesCursor = (isAcknowledged(first) || lacksOnlyContent(first)) && (
     Object.keys(first.headers).some((name) => !headers.includes(name) && !/^(content-|transfer-|vary)/.test(name)) ||
-    differences.some(({ kind, usual }) => kind === "added" || /: (null|""|false|\{\})$/.test(usual)));
+    compareResponses(references, { ...sample, attempts: [first] })
+      .some(({ kind, usual }) => kind === "added" || /: (null|""|false|\{\})$/.test(usual)));
   if (passesCursor && sample.calls.every(({ call }) => !startsAtCursor(call))) return false;
   if (example.call.operation === "Scan" || !hasOneItem(example.call)) return true;
   // A query that looks up one item never has a second page. One that fills a list, or drives a loop, may.

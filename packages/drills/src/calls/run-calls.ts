@@ -172,7 +172,8 @@ export class CallsRun {
     await this.#untilServing(used);
     const [{ gap, warnings }, lost] = [checked, this.#lostInstance];
     if (lost === undefined) return checked;
-    return { ...checked, ...(gap ? { gap: { message: `${gap.message} ${lost}` } } : { warnings: [...warnings, lost] }) };
+    return gap === undefined ? { ...checked, warnings: [...warnings, lost] }
+      : { ...checked, gap: { ...gap, message: `${gap.message} ${lost}` } };
   }
 
   #openRecorder(): CallRecorder {

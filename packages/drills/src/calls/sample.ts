@@ -77,6 +77,11 @@ export function isAcknowledged({ failure, status }: Answer): boolean {
   return failure === null && status < 400;
 }
 
+/** Whether the response reports no error, but lacks a text or a value that the step expects. */
+export function lacksOnlyContent({ failure, body, lacksRedirect }: Answer): boolean {
+  return (failure === "missing value" || failure === "wrong content") && !lacksRedirect && !hasGraphqlErrors(body);
+}
+
 /** Whether the response blames the request, so that no client tries again. */
 export function isRefusal({ status }: Answer): boolean {
   return status >= 400 && status < 500 && !temporaryStatuses.includes(status);

@@ -31,6 +31,11 @@ const listed = 'requests: ["PUT /a/{id}", GET /a]';
 const stored = (serve: (own: Instance, id: string) => Promise<Response>, list?: string): SimulatedService["serve"] =>
   (own, { method, id }) => (method !== "PUT" ? serve(own, id)
     : put(own, list ?? id, { mail: { S: id }, ...(list && { sk: { S: id } }) }).then(ok));
+const findsOwn = 'journeys: [{ steps: ["PUT /a/{id}", { send: GET /a, contains: "{id}" }] }]';
+/** A PUT stores the item at one position of a list of eight, and a GET shows that list. */
+const inList = (position: string, show: (page: Document) => object): SimulatedService["serve"] => async (own, { method, id }) =>
+  (method === "GET" ? [200, show(await query(own, "all"))] : transact(own, ...[..."abcdefgh"].map((sk) =>
+    ({ Put: { TableName: "items", Item: { ...key("all", sk), ...(sk === position && { by: { S: id } }) } } }))).then(ok));
 const page = (own: Instance, text: string): Response =>
   [200, `<html><input value="${own.newId()}"><p>${new Date(own.now()).toISOString()}</p><ul>${text}</ul></html>`];
 export const hidesError: SimulatedService["serve"] = async (own) => [200, await get(own, "list").then(() => ["tea"], () => [])];
@@ -116,6 +121,9 @@ export const samples: Readonly<Record<string, Sample>> = {
   "a growing list of one page": [["ignored-page"], listed, stored(async (own) => [200, (await query(own, "all"))["Items"]], "all")],
   "a list with one item so far": [["ignored-page"], journey("GET"), stored(async (own, id) => [200, (await query(own, id))["Items"]])],
   "a list that passes on its cursor": [[], listed, stored(async (own) => [200, await query(own, "all")], "all")],
+  "a first page with the user's item near its start": [["ignored-page"], findsOwn, inList("b", ({ Items }) =>
+    Items.filter(({ by }: Document) => by))],
+  "a first page with a cursor, and the user's item near its end": [[], findsOwn, inList("h", (result) => result)],
   "a list of all pages": [[], listed, stored(async (own) => {
     const rest = async (ExclusiveStartKey?: object): Promise<readonly object[]> => {
       const { Items, LastEvaluatedKey } = await query(own, "all", { ExclusiveStartKey });

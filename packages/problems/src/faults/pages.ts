@@ -17,7 +17,12 @@ export const shortPage: CallFault = {
   visibility: "response",
   appliesTo: (call, calls) => isRangeRead(call) && scannedCount(call.response) > 1 && !isTopN(call, calls),
   fix: (call, later) => pagingFix(call, later) ?? ignoredPageFix(cursorNames(call).next),
-  inject({ isTarget, injected, skipped }) {
+  inject: shortenPages((count) => Math.max(1, Math.floor(count / 2))),
+};
+
+/** `limitOf` returns the length of a short page from that of the whole one. */
+export function shortenPages(limitOf: (count: number) => number): CallFault["inject"] {
+  return ({ isTarget, injected, skipped }) => {
     let cursor: string | undefined;
     let left = shortPagesMax;
     return async (call, next) => {
@@ -27,15 +32,15 @@ export const shortPage: CallFault = {
       const countMin = isUnbounded(call) ? 1 : 2;
       if (count < countMin && !isNextPage) skipped("the page has fewer than two items");
       if (count < countMin) return next();
-      const page = await read(next, { ...call.request, Limit: Math.max(1, Math.floor(count / 2)) });
+      const page = await read(next, { ...call.request, Limit: limitOf(count) });
       if (page === undefined) return next();
       left--;
       cursor = cursorText(page[cursorNames(call).next]);
       injected(call);
       return jsonResponse(page);
     };
-  },
-};
+  };
+}
 
 /** Returns the page of `shortPage` without its cursor, as if the other items did not exist yet. */
 export const shortLastPage: CallFault["inject"] = (context) => {

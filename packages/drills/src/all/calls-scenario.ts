@@ -48,7 +48,7 @@ function findUntested({ runs, problems, gap, untried, operations }: CallsResult,
   if (runs > 0 || problems.length > 0 || gap !== undefined) return undefined;
   if (operations?.length === 0) {
     return "no DynamoDB call went to an instance's own endpoint; " + (drill.service?.compose === undefined
-      ? "if the endpoint is in the code, read it from AWS_ENDPOINT_URL_DYNAMODB instead"
+      ? "if the endpoint is in the code, add --redirect, or read it from AWS_ENDPOINT_URL_DYNAMODB"
       : "an instance must reach DynamoDB by a name of its Compose network");
   }
   return untried.length > 0 ? "no fault had a clear result" : "no request waits for a DynamoDB call";

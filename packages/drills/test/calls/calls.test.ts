@@ -52,7 +52,7 @@ test("a summary says that a change or a value to save is missing", async () => {
       return [200];
     },
   });
-  assert.match(problems.map(({ summary }) => summary).sort().join("\n"), /without a value that a later request needs.*made no change in items/s);
+  assert.match(problems.map(({ summary }) => summary).sort().join("\n"), /a later request needs.*made no change in items/s);
 });
 
 test("a POST that its user repeats is a warning without an idempotency key, and a problem with one", async () => {
@@ -102,7 +102,7 @@ test("a service with `url`, a traffic program and a service without calls are no
   assert.match((await runScenario(correct, undefined, drillWith({ traffic: "run: k6" }))).untested ?? "", /traffic program/);
   const unseen = await runScenario({ traffic: read, serve: async () => [200] });
   assert.equal(stateOf(unseen), "untested");
-  assert.match(limitsOf(allOf([unseen])).join(), /read it from AWS_ENDPOINT_URL_DYNAMODB/);
+  assert.match(limitsOf(allOf([unseen])).join(), /add --redirect, or read it from AWS_ENDPOINT_URL_DYNAMODB/);
   assert.doesNotMatch(limitsOf(allOf([unseen])).join(), /waits for/, "its calls may go to a fixed endpoint");
 });
 

@@ -11,7 +11,7 @@ type Row = readonly [name: string, file: string, from: string, to: string, judge
 
 const rows: readonly Row[] = [
   ["overlook a list that is empty", `${checks}/differences.ts`,
-    "isEmptied || isShorter", "false", scripted],
+    "isEmptied || isShorter", "false", "packages/drills/test/differences.test.ts"],
   ["call a value wrong that has changed permanently", `${checks}/check-responses.ts`,
     "runs.some((run) => run.isLasting)", "false", scripted],
   ["accuse a response that no call explains", `${checks}/check-responses.ts`,

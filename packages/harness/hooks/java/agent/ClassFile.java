@@ -102,7 +102,8 @@ final class ClassFile {
       code.bytes(ALOAD, local);
     }
     int tryEnd = code.tagged(INVOKESPECIAL, original).size();
-    int handler = code.tagged(LDC_W, key).tagged(INVOKESTATIC, after).bytes(type.endsWith("V") ? RETURN : ARETURN).size();
+    int handler = code.tagged(LDC_W, key).tagged(INVOKESTATIC, after)
+        .bytes(type.endsWith("V") ? RETURN : ARETURN).size();
     code.tagged(LDC_W, key).tagged(INVOKESTATIC, after).bytes(ATHROW);
 
     Output frames = new Output().shorts(1).tagged(SAME_LOCALS_1_STACK_ITEM_EXTENDED, handler)

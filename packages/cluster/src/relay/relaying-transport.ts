@@ -4,7 +4,7 @@
 // It sends nothing of its own until a link is suspected; link-prober.ts then chooses the path. The other end follows
 // that choice. A relay forwards only over direct links, so no message can loop. A change of path may lose or reorder
 // messages, as a broken connection does, and never duplicates one.
-import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { MalformedBody } from "@azimuth/rpc/body-codec.ts";
@@ -29,6 +29,14 @@ export interface RelayedLink {
   readonly via: string;
 }
 
+/** A relay that the other end has chosen. */
+interface FollowedRelay {
+  relay: string;
+  /** When the last message arrived through it. */
+  usedAt: number;
+  expiry?: Timer;
+}
+
 /** How long the other end's choice of a relay is followed after its last message. Routers ping twice a second. */
 const followMs = 1500;
 
@@ -37,12 +45,11 @@ export class RelayingTransport implements Transport {
   readonly #direct: Transport;
   readonly #deps: RelayDeps;
   readonly #proberByPeer = new Map<string, LinkProber>();
-  /** The relays that the other ends have chosen. */
-  readonly #followedByPeer = new Map<string, { readonly relay: string; readonly until: number }>();
+  readonly #followedByPeer = new Map<string, FollowedRelay>();
   /** The processes for which this one has forwarded messages. */
   readonly #sendersByReceiver = new Map<string, Set<string>>();
-  /** The relays that `pathChanged` has reported. */
-  readonly #reportedByPeer = new Map<string, string>();
+  /** The relays in use, whichever end chose them. */
+  readonly #relayByPeer = new Map<string, string>();
   #handlers: TransportHandlers | undefined;
   #isClosed = false;
 
@@ -89,6 +96,7 @@ export class RelayingTransport implements Transport {
   close(done: () => void): void {
     this.#isClosed = true;
     for (const prober of this.#proberByPeer.values()) prober.stop();
+    for (const { expiry } of this.#followedByPeer.values()) expiry?.cancel();
     this.#direct.close(done);
   }
 
@@ -105,25 +113,19 @@ export class RelayingTransport implements Transport {
   }
 
   relayedLinks(): readonly RelayedLink[] {
-    return [...new Set([...this.#proberByPeer.keys(), ...this.#followedByPeer.keys()])].flatMap((peer) => {
-      const via = this.#relayTo(peer);
-      return via === undefined ? [] : [{ peer, via }];
-    });
+    return Array.from(this.#relayByPeer, ([peer, via]) => ({ peer, via }));
   }
 
   #relayTo(peer: string): string | undefined {
-    if (this.#proberByPeer.size + this.#followedByPeer.size + this.#reportedByPeer.size === 0) return undefined;
-    const followed = this.#followedByPeer.get(peer);
-    if (followed !== undefined && followed.until <= this.#deps.clock.now()) this.#followedByPeer.delete(peer);
-    const via = this.#proberByPeer.get(peer)?.relay ?? this.#followedByPeer.get(peer)?.relay;
-    this.#maybeReport(peer, via);
-    return via;
+    return this.#relayByPeer.size === 0 ? undefined : this.#relayByPeer.get(peer);
   }
 
-  #maybeReport(peer: string, via: string | undefined): void {
-    if (via === this.#reportedByPeer.get(peer)) return;
-    if (via === undefined) this.#reportedByPeer.delete(peer);
-    else this.#reportedByPeer.set(peer, via);
+  /** Applies a change of either end's choice. This end's own has priority. */
+  #updatePath(peer: string): void {
+    const via = this.#proberByPeer.get(peer)?.relay ?? this.#followedByPeer.get(peer)?.relay;
+    if (via === this.#relayByPeer.get(peer)) return;
+    if (via === undefined) this.#relayByPeer.delete(peer);
+    else this.#relayByPeer.set(peer, via);
     this.#deps.pathChanged?.(peer, via);
   }
 
@@ -151,6 +153,7 @@ export class RelayingTransport implements Transport {
   }
 
   #relayChanged(peer: string): void {
+    this.#updatePath(peer);
     const via = this.#proberByPeer.get(peer)?.relay;
     if (via === undefined) return this.#deps.log.info("messages to a peer are no longer relayed", { peer });
     probe("messages were relayed around a link");
@@ -160,8 +163,34 @@ export class RelayingTransport implements Transport {
   }
 
   #useDirectLink(peer: string): void {
-    this.#followedByPeer.delete(peer);
+    this.#unfollow(peer);
     this.#proberByPeer.get(peer)?.reset();
+  }
+
+  #follow(peer: string, relay: string): void {
+    if (this.#isClosed) return;
+    const followed: FollowedRelay = this.#followedByPeer.get(peer) ?? { relay, usedAt: 0 };
+    followed.relay = relay;
+    followed.usedAt = this.#deps.clock.now();
+    this.#followedByPeer.set(peer, followed);
+    if (followed.expiry === undefined) this.#unfollowWhenUnused(peer, followed);
+    this.#updatePath(peer);
+  }
+
+  /** Renews its timer only when that fires, because a new timer for each message would be costly. */
+  #unfollowWhenUnused(peer: string, followed: FollowedRelay): void {
+    const { clock } = this.#deps;
+    const { usedAt } = followed;
+    followed.expiry = clock.after(Math.max(0, usedAt + followMs - clock.now()), () => {
+      if (followed.usedAt === usedAt) this.#unfollow(peer);
+      else this.#unfollowWhenUnused(peer, followed);
+    });
+  }
+
+  #unfollow(peer: string): void {
+    this.#followedByPeer.get(peer)?.expiry?.cancel();
+    this.#followedByPeer.delete(peer);
+    this.#updatePath(peer);
   }
 
   #directLinkDown(peer: string): void {
@@ -209,9 +238,7 @@ export class RelayingTransport implements Transport {
         if (this.#relayTo(from) === sender) this.#relayedPathDown(from);
         return;
       case "message":
-        if (message.isChosen && relay !== undefined) {
-          this.#followedByPeer.set(from, { relay, until: this.#deps.clock.now() + followMs });
-        }
+        if (message.isChosen && relay !== undefined) this.#follow(from, relay);
         for (const relayed of messagesIn(message.frame)) this.#handlers?.message(from, relayed);
     }
   }

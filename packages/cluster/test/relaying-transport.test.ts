@@ -1,0 +1,67 @@
+// Tests that the changes of a path are reported when they happen, even if no further message takes that path.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
+import { silentLogger } from "@azimuth/foundation/logger.ts";
+import type { TransportHandlers } from "@azimuth/rpc/transport.ts";
+import { RelayingTransport } from "../src/relay/relaying-transport.ts";
+
+const keepalive = { kind: "heartbeats", beats: [] } as const;
+
+/** Starts the nodes a, b and c. The link between a and b is cut, and a has had the time to choose c as its relay. */
+function startRelayed() {
+  const clock = new ManualClock();
+  const link = { isCut: true };
+  const changes: string[] = [];
+  const handlersByName = new Map<string, TransportHandlers>();
+  const nodes = ["a", "b", "c"].map((name) => ({ name, zone: name }));
+  const [a, b] = nodes.map(({ name: self }) => {
+    const transport = new RelayingTransport({
+      self, setRoute: () => {}, isConnected: () => true, close: (done) => done(),
+      start: (handlers) => void handlersByName.set(self, handlers),
+      send(to, message) {
+        if (!link.isCut || [self, to].includes("c")) clock.after(1, () => handlersByName.get(to)!.message(self, message));
+      },
+    }, { clock, log: silentLogger, nodes: () => nodes, pathChanged: (peer, via) => changes.push(`${self}-${peer} ${via ?? "direct"}`) });
+    transport.start({ message: () => {}, peerUp: () => {}, peerDown: () => {} });
+    return transport;
+  }) as [RelayingTransport, RelayingTransport];
+  a.suspect("b");
+  const changesWithin = (ms: number): string[] => {
+    clock.advance(ms);
+    return changes.splice(0);
+  };
+  return { a, b, link, handlersByName, changesWithin, first: changesWithin(1000) };
+}
+
+test("the end that chooses a relay reports it, and reports the return to the direct link", () => {
+  const { link, changesWithin, first } = startRelayed();
+  assert.deepEqual(first, ["a-b c"]);
+  link.isCut = false;
+  assert.deepEqual(changesWithin(6000), ["a-b direct"]);
+});
+
+test("the other end follows a relay until the messages through it stop", () => {
+  const { a, changesWithin } = startRelayed();
+  for (const expected of [["b-a c"], [], []]) {
+    a.send("b", keepalive);
+    assert.deepEqual(changesWithin(1000), expected);
+  }
+  assert.deepEqual(changesWithin(600), ["b-a direct"]);
+});
+
+test("a new connection ends a followed relay at once", () => {
+  const { a, handlersByName, changesWithin } = startRelayed();
+  a.send("b", keepalive);
+  changesWithin(10);
+  handlersByName.get("b")!.peerUp("a");
+  assert.deepEqual(changesWithin(0), ["b-a direct"]);
+});
+
+test("a closed transport reports nothing more", () => {
+  const { a, b, changesWithin } = startRelayed();
+  a.send("b", keepalive);
+  assert.deepEqual(changesWithin(10), ["b-a c"]);
+  b.close(() => {});
+  assert.deepEqual(changesWithin(2000), []);
+});

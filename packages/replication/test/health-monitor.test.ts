@@ -1,4 +1,4 @@
-// Tests how a late event loop affects a node's judgement of its disk, which virtual time does not show.
+// Tests a node's judgement of its disk in cases that simulations rarely or never show, such as a late event loop.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -35,4 +35,28 @@ test("on a busy machine a node recovers only when its disk does", () => {
   assert.equal(run({ syncMs: 200, lateMs: 0 }), "slow-disk");
   assert.equal(run({ syncMs: 200, lateMs: 60 }), "slow-disk");
   assert.equal(run({ syncMs: 5, lateMs: 60 }), undefined);
+});
+
+test("an idle node is not degraded after a stall of all disks, although its peers forget that stall first", () => {
+  let now = 0;
+  const peers = new Set([2, 3]);
+  const changes: unknown[] = [];
+  const monitor = new HealthMonitor({
+    clock: { now: () => now } as Clock, limits: defaultReplicationLimits, peers: () => peers, probeDisk: () => {},
+    listener: { isInZone: () => false, changed: (change) => changes.push(change), suspectLink: () => {} },
+  });
+  const runUntil = (end: number, peersMs: number): void => {
+    while (now < end) {
+      now += defaultReplicationLimits.tickMs;
+      const sample = { sentAt: now, echo: 0, syncMs: peersMs, roundTripMs: 1, suspectsDisk: false, isDegraded: false };
+      for (const peer of peers) monitor.received(peer, sample);
+      monitor.tick(0);
+    }
+  };
+  monitor.syncs.began();
+  runUntil(2100, 2000);
+  monitor.syncs.ended();
+  runUntil(7000, 2000);
+  runUntil(20_000, 0);
+  assert.deepEqual(changes, []);
 });

@@ -186,7 +186,8 @@ export class HealthMonitor {
       if (!isOutlier(ms - explainedMs, others, peerCount)) return undefined;
       return { cause, ms: Math.round(ms), peersMs: lowerMedian(others) };
     };
-    const disk = this.syncs.isStalled
+    // An idle disk keeps `isStalled` after the stall has ended, and the peers may forget their own stalls first.
+    const disk = this.syncs.isStalled && this.syncs.latestMs > 0
       ? compare("stalled-disk", this.syncs.delays.recentMs, "syncMs")
       : compare("slow-disk", own.syncMs, "syncMs");
     return disk ?? compare("slow-network", own.roundTripMs, "roundTripMs");

@@ -75,7 +75,7 @@ function nodeFacts(
 function partitionFacts(state: ControlState, before: PartitionRecord, after: PartitionRecord): readonly EventFacts[] {
   if (before.splitting !== undefined && after.epoch > before.epoch) {
     const { child, at: token, why = { cause: "unknown" } } = before.splitting;
-    const table = ownerOf(state, before);
+    const table = state.tableOwning(before.tableId);
     const keyRange = table && splitPointText(keyLayoutOf(table, before.tableId), token);
     return [{ kind: "split", ...why, ...subjectOf(state, before), child, token, ...(keyRange && { keyRange }) }];
   }
@@ -89,12 +89,7 @@ function partitionFacts(state: ControlState, before: PartitionRecord, after: Par
 }
 
 function subjectOf(state: ControlState, record: PartitionRecord): OfPartition {
-  const table = ownerOf(state, record);
+  const table = state.tableOwning(record.tableId);
   const index = table?.indexes?.find(({ indexId }) => indexId === record.tableId);
   return { partition: record.partition, table: index ? `${table?.name}/${index.name}` : table?.name ?? null };
-}
-
-function ownerOf({ tables }: ControlState, { tableId }: PartitionRecord): TableDefinition | undefined {
-  return tables.get(tableId)
-    ?? [...tables.values()].find(({ indexes }) => indexes?.some(({ indexId }) => indexId === tableId));
 }

@@ -51,14 +51,13 @@ export function decideRecordSplit(state: ControlState, command: RecordSplitComma
   return { effects: halvesOf(record, command).map(putPartition), outcome: { child } };
 }
 
-function keySplitProblem({ tables, nodes }: ControlState, { tableId }: PartitionRecord): string | undefined {
-  const table = tables.get(tableId)
-    ?? [...tables.values()].find(({ indexes }) => indexes?.some(({ indexId }) => indexId === tableId));
+function keySplitProblem(state: ControlState, { tableId }: PartitionRecord): string | undefined {
+  const table = state.tableOwning(tableId);
   if (table === undefined) return "of a deleted table";
   const reason = wholeKeysReason(table, tableId);
   if (reason === "local-index") return "of a table with a local index";
   if (reason !== undefined) return reason === "vector-index" ? "of a vector index" : "of a system table";
-  return hasOutdatedNode(nodes.values()) ? "until every node is upgraded" : undefined;
+  return hasOutdatedNode(state.nodes.values()) ? "until every node is upgraded" : undefined;
 }
 
 /** Returns an error message with the points that `--at` accepts. */

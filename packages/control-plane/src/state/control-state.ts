@@ -74,6 +74,12 @@ export class ControlState {
     return id === undefined ? undefined : this.tables.get(id);
   }
 
+  /** Returns the table with this id, or the one that has an index with it. */
+  tableOwning(id: number): TableDefinition | undefined {
+    return this.tables.get(id)
+      ?? [...this.tables.values()].find(({ indexes }) => indexes?.some(({ indexId }) => indexId === id));
+  }
+
   /** Returns the node that currently has this name. */
   nodeByName(name: string): NodeRecord | undefined {
     for (const node of this.nodes.values()) if (node.name === name && !node.retired) return node;

@@ -5,6 +5,8 @@
 //   npm run bench -- --against COMMIT[,COMMIT]               the same, with the clusters of other commits
 //   npm run bench -- --failover 50 [--against COMMIT]        the slowest write after each of so many kills
 //   npm run bench -- --idle 1024 [--against COMMIT]          the CPU time of idle systems that hold so many MB
+//   npm run bench -- --sustained 5 [--against COMMIT]        a put's mean cost over so many minutes, beside etcd
+//   npm run bench -- --without scrubs,colocation             Azimuth beside itself without that background work
 //   npm run bench -- --record [--rounds 40] [--seconds 1]    the cost of the request log and tracing
 //   npm run bench -- --access [--rounds 40] [--seconds 1]    the cost of authorization
 //   npm run bench -- --partitions 4,64 --items 1000000       Azimuth beside itself with more partitions or items
@@ -42,6 +44,7 @@ import {
   findCommits, installedCommit, loadCommit, UnusableCommitError, workingTree, type Commit,
 } from "./against/commits.ts";
 import { measureIdle } from "./against/idle.ts";
+import { measureSustained } from "./against/sustained.ts";
 import { asUser } from "./as-user.ts";
 import { syncedAppends } from "./disk.ts";
 import type { LoadResponse, LoadLength, LoadOrder, LoadResult } from "./load-generator.ts";
@@ -65,7 +68,7 @@ import {
 type Labelled = System & { readonly label: string; readonly root: string };
 type NumberFlag =
   | "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts" | "repair"
-  | "failover" | "idle" | "agreement";
+  | "failover" | "idle" | "agreement" | "sustained";
 
 interface Setting {
   readonly label: string;
@@ -93,7 +96,7 @@ const flagTypes = {
   service: { type: "boolean", default: false },
   drill: { type: "boolean", default: false },
   "long-drill": { type: "boolean", default: false }, "long-recording": { type: "boolean", default: false },
-  partitions: text, items: text, soak: text, pause: text, starts: text, repair: text,
+  partitions: text, items: text, soak: text, pause: text, starts: text, repair: text, sustained: text, without: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
   json: text, profile: text, directory: text, against: text, failover: text, idle: text, agreement: text,
 } as const;
@@ -116,6 +119,13 @@ const connections = numberOf("connections", 64);
 const otherShapes = (["partitions", "items"] as const).flatMap((name) =>
   numbersOf(name).map((count) => ({ label: `${count} ${name}`, shape: { [name]: count } })));
 const isAlone = flags.record || flags.access || flags.soak !== undefined || otherShapes.length > 0;
+const [sustainedMinutes] = numbersOf("sustained");
+if (sustainedMinutes !== undefined) {
+  flags.only ??= "azimuth,etcd";
+  flags.operations ??= "PutItem";
+}
+const shapesWithout = { scrubs: { scrubSeconds: 0 }, colocation: { leaders: "spread" } } as const;
+const omittedWork = flags.without === undefined ? [] : pick(["scrubs", "colocation"] as const, flags.without);
 const chosenSystems = pick(systemNames, isAlone || flags.tls || flags.suite ? "azimuth" : flags.only);
 const links = { "plain": ["1", "1"], "Unix sockets": ["0", "0"], "mutual TLS": ["0", "1"] } as const;
 const chosenLinks = pick(["Unix sockets", "mutual TLS"] as const, flags.tls ? flags.only : undefined);
@@ -235,6 +245,7 @@ async function bench(): Promise<void> {
   const checkouts = await Promise.all(commits.map((commit) => loadCommit(commit, say)));
   for (const name of chosenSystems) await start(name);
   for (const { label, shape } of otherShapes) await start("azimuth", label, shape);
+  for (const work of omittedWork) await start("azimuth", `no ${work}`, shapesWithout[work]);
   for (const checkout of checkouts) await start("azimuth", checkout.label, {}, checkout);
   if (systems.length === 0) return;
   if (idleMegabytes !== undefined) {
@@ -246,6 +257,7 @@ async function bench(): Promise<void> {
   say(`warming up, ${warmUpSeconds} s each`);
   for (const [operation, system] of turns()) await load(system, operation, { seconds: warmUpSeconds });
   if (flags.record || flags.access) return measureRecord(systems[0] as System);
+  if (sustainedMinutes !== undefined) return reportSustained(sustainedMinutes);
   const cells: Cell[] = [];
   for (let round = 1; round <= rounds; round++) {
     say(`round ${round} of ${rounds}`);
@@ -259,6 +271,15 @@ async function bench(): Promise<void> {
   process.stdout.write(`\nmemory at the end\n${systems.map((each) => `${each.label}: ${memoryOf(each)}\n`).join("")}`);
   if (flags.json !== undefined) {
     writeFileSync(flags.json, `${JSON.stringify({ seconds, rounds, connections, cells, latencies }, undefined, 2)}\n`);
+  }
+}
+
+async function reportSustained(minutes: number): Promise<void> {
+  for (const [operation, pairs] of Map.groupBy(turns(), ([name]) => name)) {
+    say(`${operation} for ${Math.ceil(minutes)} minute(s)`);
+    await measureSustained({
+      systems: pairs.map(([, system]) => system), seconds, load: (system, length) => load(system, operation, length),
+    }, minutes, say);
   }
 }
 

@@ -46,6 +46,8 @@ export interface ClusterShape {
   readonly keyFile?: string;
   /** The value of --regions. The load goes through the gateway to the first. */
   readonly regions?: string;
+  readonly scrubSeconds?: number;
+  readonly leaders?: "spread";
 }
 
 export class MissingSystemError extends Error {
@@ -72,12 +74,12 @@ export function startSystem(name: SystemName, directory: string, shape: ClusterS
 }
 
 async function startAzimuth(
-  directory: string, { partitions, items = itemCount, keyFile, regions }: ClusterShape,
+  directory: string, { partitions, items = itemCount, ...options }: ClusterShape,
 ): Promise<System> {
   const stop = async (): Promise<void> => void (await stopLocalCluster(directory));
   try {
     const { cluster, credentials } = await startLocalCluster({
-      directory, keyFile, regions, freePorts: true, logLevel: "warn",
+      ...options, directory, freePorts: true, logLevel: "warn",
       ...(partitions === undefined ? {} : { partitionsPerTable: partitions }),
     });
     if (credentials === undefined) throw new Error("the cluster has no credentials");

@@ -30,6 +30,7 @@ const home = mkdtempSync(join(tmpdir(), "azimuth-platforms-"));
 const steps = new TrialSteps();
 try {
   const tarball = values.tarball === undefined ? await pack() : resolve(values.tarball);
+  await writeExpectedFigures();
   for (const name of names) {
     process.stdout.write(`== ${name}\n`);
     await runJourney(name, tarball).then(countJourney, (error: unknown) => steps.fail(name, error));
@@ -42,6 +43,14 @@ steps.finish();
 
 async function pack(): Promise<string> {
   return join(home, (await runAsUser(root, ["npm", "pack", "--silent", "--pack-destination", home])).stdout.trim());
+}
+
+/** Runs the journey's experiment with the checkout's source, on this system. */
+async function writeExpectedFigures(): Promise<void> {
+  await runAsUser(root, [
+    process.execPath, "scripts/run.cjs", "packages/cli/src/main.ts", "simulate", "test/platforms/project/experiment.yaml",
+    "--seed", "1", "--reports", join(home, "expected"),
+  ]);
 }
 
 /** Returns the journey's output. */

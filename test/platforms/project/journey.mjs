@@ -66,6 +66,13 @@ const steps = {
     assert.ok(!existsSync("data"));
   },
 
+  "an experiment gives the same figures as in the checkout"() {
+    azimuth(0, "simulate", "experiment.yaml", "--seed", "1");
+    for (const name of ["experiment.csv", "experiment.series.csv"]) {
+      assert.equal(readFileSync(`drill-reports/${name}`, "utf8"), readFileSync(`../../expected/${name}`, "utf8"));
+    }
+  },
+
   "run passes arguments through npm, and names a missing command"() {
     const words = ["two words", "a&b", "C:\\folder\\"];
     const output = azimuth(0, "run", ...options, "--", "npm", "run", "--silent", "main", "arguments", ...words);

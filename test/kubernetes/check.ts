@@ -2,11 +2,12 @@
 // a rolling upgrade, a drain, a power loss, scaling and drills. After each step all acknowledged writes must exist.
 //
 //   node scripts/run.cjs test/kubernetes/check.ts --context NAME --power-off COMMAND --power-on COMMAND
-//     [--wrapper COMMAND] [--set KEY=VALUE]... [--only STEP,...] [--keep]
+//     [--wrapper COMMAND] [--set KEY=VALUE]... [--from COMMIT] [--only STEP,...] [--keep]
 //
 // It drains and powers off a machine, so use a cluster that serves nothing else. The two power commands run in a shell,
 // with the Kubernetes node's name as $1. `--wrapper` is put before helm and kubectl, and `--set` goes to helm install.
-// `--keep` leaves the namespace azimuth-check in place.
+// `--keep` leaves the namespace azimuth-check in place. `--from` installs the chart of that commit with the image
+// azimuth-COMMIT, and first upgrades both to those of the working tree.
 import assert from "node:assert/strict";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -15,7 +16,7 @@ import { namespace, prefix, Release, run, until, type Pod } from "./release.ts";
 
 const text = { type: "string", default: "" } as const;
 const { values: flags } = parseArgs({ options: {
-  context: text, "power-off": text, "power-on": text, wrapper: text, only: text,
+  context: text, "power-off": text, "power-on": text, wrapper: text, only: text, from: text,
   set: { type: "string", multiple: true, default: [] }, keep: { type: "boolean", default: false },
 } });
 if (flags.context === "" || flags["power-off"] === "" || flags["power-on"] === "") {
@@ -31,6 +32,7 @@ let failed = 0;
 
 try {
   await step("install", install);
+  if (flags.from !== "") await step(`upgrade from ${flags.from}`, upgradeVersion);
   for (const [name, work] of Object.entries(steps)) if (flags.only === "" || flags.only.split(",").includes(name)) await step(name, work);
   if (!flags.keep) await step("uninstall", uninstall);
 } catch (error) {
@@ -49,7 +51,8 @@ async function step(name: string, work: () => Promise<string>): Promise<void> {
 }
 
 async function install(): Promise<string> {
-  await release.deploy("install", "options.partitionsPerTable=6", `routers.count=${routers}`, ...flags.set);
+  const values = ["options.partitionsPerTable=6", `routers.count=${routers}`, ...flags.set];
+  await (flags.from === "" ? release.deploy("install", ...values) : release.installCommit(flags.from, values));
   const tested = await release.helm("test", "db", "--logs");
   const pods = await release.pods();
   const zones = await Promise.all(nodesIn(pods).map(({ machine }) =>
@@ -60,9 +63,17 @@ async function install(): Promise<string> {
   return `helm test passes its ${tested.match(/^ok: /gm)?.length} checks, and the nodes are in ${zones.join(", ")}`;
 }
 
-async function upgrade(): Promise<string> {
+async function upgradeVersion(): Promise<string> {
+  const images = async () => [...new Set((await release.pods()).map(({ image }) => image))];
+  assert.deepEqual(await images(), [`azimuth-${flags.from}:latest`]);
+  const result = await upgrade("image.repository=azimuth");
+  assert.deepEqual(await images(), ["azimuth:latest"]);
+  return result;
+}
+
+async function upgrade(value = "options.capacity=count"): Promise<string> {
   const before = (await release.pods()).filter(({ component }) => component !== "console");
-  await release.deploy("upgrade", "options.capacity=count");
+  await release.deploy("upgrade", value);
   await awaitWhole(1);
   const after = new Set((await release.pods()).map(({ uid }) => uid));
   assert.deepEqual(before.filter(({ uid }) => after.has(uid)), [], "every node and router was replaced");

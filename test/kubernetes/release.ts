@@ -1,5 +1,7 @@
 // Runs helm, kubectl and azimuth on the release of check.ts, and its application's pod.
 import { execFile } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { buildSync } from "esbuild";
@@ -8,11 +10,13 @@ import type { Interval, Verification } from "./application.ts";
 
 export const namespace = "azimuth-check";
 export const prefix = "db-azimuth";
+const chartPath = "deploy/helm/azimuth";
 
 export interface Pod {
   readonly name: string;
   readonly uid: string;
   readonly component: string;
+  readonly image: string;
   /** The Kubernetes node that runs it. */
   readonly machine: string;
   readonly isReady: boolean;
@@ -40,7 +44,23 @@ export class Release {
 
   /** Installs or upgrades the chart, and waits until it is ready. */
   deploy(verb: "install" | "upgrade", ...values: readonly string[]): Promise<string> {
-    return this.helm(verb, "db", join(root, "deploy", "helm", "azimuth"), "--wait", "--timeout", "10m",
+    return this.#deploy(verb, join(root, chartPath), values);
+  }
+
+  /** Installs the chart of an earlier commit, with the image azimuth-COMMIT. */
+  async installCommit(commit: string, values: readonly string[]): Promise<string> {
+    const folder = mkdtempSync(join(tmpdir(), "azimuth-chart-"));
+    try {
+      const chart = join(folder, "azimuth.tgz");
+      await run(["git", "-C", root, "archive", "--prefix=azimuth/", "--output", chart, `${commit}:${chartPath}`]);
+      return await this.#deploy("install", chart, [...values, `image.repository=azimuth-${commit}`]);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  }
+
+  #deploy(verb: "install" | "upgrade", chart: string, values: readonly string[]): Promise<string> {
+    return this.helm(verb, "db", chart, "--wait", "--timeout", "10m",
       verb === "install" ? "--create-namespace" : "--reuse-values", ...values.flatMap((value) => ["--set", value]));
   }
 
@@ -71,7 +91,7 @@ export class Release {
       pods.push({
         name: metadata.name, uid: metadata.uid, component: metadata.labels["app.kubernetes.io/component"], machine: spec.nodeName,
         isReady: ready?.status === "True" && metadata.deletionTimestamp === undefined,
-        restarts: status.containerStatuses?.[0].restartCount ?? 0,
+        image: spec.containers[0].image, restarts: status.containerStatuses?.[0].restartCount ?? 0,
         secrets: spec.volumes.flatMap(({ secret }: { secret?: { secretName: string } }) => secret?.secretName ?? []),
       });
     }

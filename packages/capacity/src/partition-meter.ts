@@ -42,6 +42,13 @@ export interface PartitionHeat {
   readonly limit: Throughput;
 }
 
+interface Consumption {
+  /** Whether the request was admitted over capacity. It is then not charged to the bucket. */
+  readonly isOver?: boolean;
+  /** Whether the request read a range that begins at its key. */
+  readonly isRange?: boolean;
+}
+
 export const nothingMetered: Metered = { readUnits: 0, writeUnits: 0, readsOver: 0, writesOver: 0, refused: 0 };
 
 export class PartitionMeter {
@@ -105,8 +112,7 @@ export class PartitionMeter {
     this.#metered.refused++;
   }
 
-  /** Records consumption. `isOver` marks a request admitted over capacity, which is not charged to the bucket. */
-  consumed(access: Access, units: number, key: HeatKey, isOver = false, isRange = false): void {
+  consumed(access: Access, units: number, key: HeatKey, { isOver = false, isRange = false }: Consumption = {}): void {
     const load = units / this.limitOf(access);
     if (access === "write") this.#metered.writeUnits += units;
     else this.#metered.readUnits += units;

@@ -53,7 +53,7 @@ test("a request admitted over capacity is not charged to later ones", () => {
   const { clock, meter } = meterBench();
   meter.consumed("write", 1000, "5");
   assert.equal(meter.admits("write"), false);
-  meter.consumed("write", 1000, "5", true);
+  meter.consumed("write", 1000, "5", { isOver: true });
   clock.advance(1);
   assert.equal(meter.admits("write"), true);
   assert.equal(meter.metered.writeUnits, 2000);
@@ -73,7 +73,7 @@ test("a partition that stays busy is to be split where its traffic divides, as l
 
 test("a window far above the limit is sampled to its end", () => {
   const { clock, meter } = meterBench();
-  for (let second = 0; second < 10; second++, clock.advance(1000)) meter.consumed("write", 50_000, `1${second}`, true);
+  for (let second = 0; second < 10; second++, clock.advance(1000)) meter.consumed("write", 50_000, `1${second}`, { isOver: true });
   assert.equal(splitAt(meter), "15");
 });
 

@@ -126,9 +126,9 @@ export class Admission {
       const isRange = command.kind === "range-read";
       const key = isRange ? firstKey ?? tokenOfBoundary(command.token) : command.position.key;
       if (!command.consistent && !isOver) this.sharedReads!.units += units;
-      return meter.consumed(command.consistent ? "read" : "eventual-read", units, key, isOver, isRange);
+      return meter.consumed(command.consistent ? "read" : "eventual-read", units, key, { isOver, isRange });
     }
-    meter.consumed("write", units, command.position.key, isOver);
+    meter.consumed("write", units, command.position.key, { isOver });
     const unitsByIndex = globalUnitsOf(command, outcome);
     if (unitsByIndex === undefined) return;
     for (const { indexId, name } of this.#deps.findTable(command.tableId)?.indexes ?? []) {

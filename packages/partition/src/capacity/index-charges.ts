@@ -24,7 +24,9 @@ export function withCharges(pressure: IndexPressure, batches: readonly Batch[]):
 export function meterBatch(meter: PartitionMeter, changes: readonly IndexWriteChange[], charge: IndexCharge): number {
   meter.countExcess(charge);
   const unitsPerWeight = (charge.units + charge.unitsOver) / weightOfAll(changes);
-  for (const change of changes) meter.consumed("write", unitsPerWeight * weightOf(change), change.key, true);
+  for (const change of changes) {
+    meter.consumed("write", unitsPerWeight * weightOf(change), change.key, { isOver: true });
+  }
   return meter.buffered(charge.units);
 }
 

@@ -111,10 +111,10 @@ export class Partition {
       let units = served * seconds * flow.units;
       if (access === "eventual-read") {
         const offered = units / replicas / this.servedShareOf(flow);
-        this.#follower.consumed(access, offered * this.#followerShare, draw, isQuiet, isRange);
+        this.#follower.consumed(access, offered * this.#followerShare, draw, { isOver: isQuiet, isRange });
         units = offered * this.leaderShare;
       }
-      this.#leader.consumed(access, units, draw, isQuiet || flow.isBuffered, isRange);
+      this.#leader.consumed(access, units, draw, { isOver: isQuiet || flow.isBuffered, isRange });
       if (flow.isBuffered && !isQuiet) this.#leader.buffered(units);
     }
   }

@@ -6,7 +6,7 @@
 // cost is known only afterwards. Later requests wait for the deficit to be refilled.
 //
 // All replicas serve eventually consistent reads, 4,500 units per second together. DynamoDB spreads them evenly, but
-// here a router prefers its own zone. So a replica may use its third, and whatever the others leave.
+// here a router prefers its own zone. So each replica with such reads may use an equal part, and what the others leave.
 //
 // The writes to a partition of a global index are never refused. They are counted in a backlog that drains at the
 // partition's limit, and the table is throttled while that exceeds the buffer (index-pressure.ts).
@@ -25,7 +25,6 @@ export const partitionCeiling: Throughput = dynamoDbRules.ceiling;
 export const burstMax = 1;
 /** The largest deficit, in seconds of full load: one request blocks others for at most this long. */
 export const deficitMax = 5;
-export const replicas = 3;
 
 export interface Metered extends Throughput {
   /** Requests that exceeded the capacity, whether throttled or not. */
@@ -52,8 +51,8 @@ interface Consumption {
 export const nothingMetered: Metered = { readUnits: 0, writeUnits: 0, readsOver: 0, writesOver: 0, refused: 0 };
 
 export class PartitionMeter {
-  /** The units per second of eventually consistent reads that the other replicas serve. */
-  eventualReadsElsewhere = 0;
+  /** The other replicas that serve eventually consistent reads, and the sum of their rates. */
+  otherReaders = { replicas: 0, unitsPerSecond: 0 };
   readonly #rules: MeterRules;
   #deps: HeatDeps;
   #ceiling: Throughput;
@@ -158,6 +157,7 @@ export class PartitionMeter {
     const { readUnits, writeUnits } = this.#ceiling;
     if (access !== "eventual-read") return access === "read" ? readUnits : writeUnits;
     const ofAll = this.#rules.eventualReadFactor * readUnits;
-    return Math.max(ofAll / replicas, ofAll - this.eventualReadsElsewhere);
+    const { replicas, unitsPerSecond } = this.otherReaders;
+    return Math.max(ofAll / (replicas + 1), ofAll - unitsPerSecond);
   }
 }

@@ -2,10 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { IndexPressure } from "@azimuth/capacity/index-pressure.ts";
+import { partitionCeiling, PartitionMeter } from "@azimuth/capacity/partition-meter.ts";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import { unitsOf } from "../src/capacity/consumption.ts";
 import { withCharges } from "../src/capacity/index-charges.ts";
+import { SharedReads } from "../src/capacity/shared-reads.ts";
 import { PartitionBench } from "./partition-bench.ts";
 
 /** A partition that may serve one write unit per second, or three read units. */
@@ -70,6 +73,24 @@ test("an index's units are divided among its partitions by the size of their cha
   pressure.exceeded(true);
   assert.deepEqual(charges(), [[1, 0, 0], [3, 0, 1], [0, 1, 0]]);
   assert.deepEqual(charges(), [[0, 0, 0], [0, 0, 0], [0, 0, 0]], "a repeated batch or a backfill costs nothing");
+});
+
+test("any number of busy replicas serve 4,500 eventually consistent read units per second together", () => {
+  for (const length of [1, 2, 3, 5, 7]) {
+    const clock = new ManualClock();
+    const replicas = Array.from({ length }, () => {
+      const meter = new PartitionMeter({ clock, random: createSeededRandom("reads"), heatWindowMs: 10_000 }, partitionCeiling);
+      return { meter, reads: new SharedReads(clock, meter) };
+    });
+    const totals = Array.from({ length: 4 }, () => {
+      for (const { meter, reads } of replicas) reads.units += meter.limitOf("eventual-read");
+      clock.advance(1000);
+      const rates = replicas.map(({ reads }) => reads.measure()!);
+      for (const [node, rate] of rates.entries()) for (const { reads } of replicas.toSpliced(node, 1)) reads.received(node, rate);
+      return Math.round(rates.reduce((sum, rate) => sum + rate));
+    });
+    assert.deepEqual(totals.slice(1), [4500, 4500, 4500], `${length} replicas`);
+  }
 });
 
 test("a failed condition is charged for the item that is there", () => {

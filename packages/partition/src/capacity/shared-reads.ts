@@ -46,6 +46,6 @@ export class SharedReads {
       if (now - at > expiryMs) this.#rateByNode.delete(node);
       else sum += unitsPerSecond;
     }
-    this.#meter.eventualReadsElsewhere = sum;
+    this.#meter.otherReaders = { replicas: this.#rateByNode.size, unitsPerSecond: sum };
   }
 }

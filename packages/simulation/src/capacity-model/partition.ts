@@ -5,7 +5,7 @@
 // overdrawn until its end. For steady rates this admits what single requests would get.
 import type { SplitScope } from "@azimuth/capacity/heat-split.ts";
 import type { HeatDeps } from "@azimuth/capacity/key-heat.ts";
-import { burstMax, PartitionMeter, replicas } from "@azimuth/capacity/partition-meter.ts";
+import { burstMax, PartitionMeter } from "@azimuth/capacity/partition-meter.ts";
 import type { Boundary, BoundedRange } from "@azimuth/placement/boundary.ts";
 import { previousToken } from "@azimuth/placement/token.ts";
 import type { Flow } from "./flow.ts";
@@ -25,6 +25,8 @@ export interface Slice {
   served: number;
 }
 
+/** The replicas of a partition in DynamoDB. */
+const replicas = 3;
 const followers = replicas - 1;
 
 export class Partition {
@@ -147,7 +149,8 @@ export class Partition {
       else if (flow.isBuffered) bufferedLoad += requests * this.loadOf(flow);
       else load += requests * this.loadOf(flow);
     }
-    this.#leader.eventualReadsElsewhere = this.#follower.eventualReadsElsewhere = followers * eventualUnits;
+    const otherReaders = { replicas: followers, unitsPerSecond: followers * eventualUnits };
+    this.#leader.otherReaders = this.#follower.otherReaders = otherReaders;
     const eventualLoad = eventualUnits / this.#leader.limitOf("eventual-read");
     return { load: load + eventualLoad, eventualLoad, bufferedLoad };
   }

@@ -140,6 +140,11 @@ test("an impossible file is refused with its cause", async () => {
   assert.throws(() => drillOf(`${head}load: { kv: 5 }`), /line 2: .* run the file with `azimuth simulate`/);
 });
 
+test("queries of a local index need the table's read units", async () => {
+  const table = "table: { key: [a, b], writeUnits: 5, indexes: { L: { key: [a, c], local: true } } }";
+  await assert.rejects(simulationOf(`${head}${table}\nload: { query: 50, index: L }`), /needs table.readUnits/);
+});
+
 test("the guide's example is valid, and the reference defines every measure", async () => {
   const [, example, variants] = [...page("guides/predict-throttling.md").matchAll(/```yaml\n([^`]+)/g)].map((match) => match[1]);
   assert.deepEqual((await inputsOf(`${example}${variants}`)).map(({ table }) => table.indexes?.length), [1, 1, 1, 1, 0]);

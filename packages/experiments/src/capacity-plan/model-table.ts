@@ -70,13 +70,15 @@ function capacityOf(
     const onDemandMaximum = { ...defined.onDemandMaximum, ...spec?.maximum };
     return { ...common, onDemandMaximum, previousPeak: { ...table.peak, ...spec?.peak } };
   }
+  const ownerOf = (index: string | undefined): Design | NewIndex =>
+    design.indexes.find(({ name, kind }) => name === index && kind === "global") ?? design;
   const provisioningOf = (direction: Direction): Provisioning => {
     const field = `${direction}Units` as const;
     const inFile = ({ throughput }: Design | NewIndex): Provisioning | undefined =>
       (throughput[field] > 0 ? { units: throughput[field] } : undefined);
     const found = spec?.[direction] ?? inFile(defined) ?? table[direction] ?? inFile(design);
     const isUsed = loads.some(({ operation, index }) => ["get", "query"].includes(operation)
-      ? direction === "read" && (index ?? design.name) === defined.name : direction === "write");
+      ? direction === "read" && ownerOf(index) === defined : direction === "write");
     if (found === undefined && isUsed) {
       throw new ExperimentError(`a provisioned table with this load needs table.${field}`);
     }

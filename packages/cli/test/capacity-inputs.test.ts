@@ -77,6 +77,16 @@ test("a table file and a sample in any format give the sizes and a sparse index"
   await assert.rejects(plan("table: { sample: s.jsonl }\nload: { put: 5 }", {}), /no item of the table; line 1/);
 });
 
+test("a warning names all used units that are fixed because they come from the table file", async () => {
+  const units = "ProvisionedThroughput: { ReadCapacityUnits: 5, WriteCapacityUnits: 5 }";
+  const files = { "t.yaml": template.replace("BillingMode: PAY_PER_REQUEST", units) };
+  const warned = async (more: string) => (await plan(`table: { file: t.yaml, ${more} }\nload: { put: 5 }`, files)).warnings.join();
+  assert.match(await warned("readUnits: 9"), /^Auto scaling .* in table.writeUnits, table.indexes.Open.writeUnits\.$/);
+  assert.match(await warned("writeUnits: { min: 5, max: 900 }"), / in table.indexes.Open.writeUnits\.$/);
+  assert.equal(await warned("writeUnits: 9, indexes: { Open: { writeUnits: 9 } }"), "");
+  assert.equal(await warned("mode: on-demand"), "");
+});
+
 const rateOf = async (text: string, more = "") => (await plan(`load: { put: r.csv, ${more} }`, { "r.csv": text })).input.traffic[0]!.rate;
 
 test("rates are the same however a spreadsheet has saved them", async () => {

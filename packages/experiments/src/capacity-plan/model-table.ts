@@ -62,7 +62,7 @@ function isProvisioned({ table }: PointSpec, { billingMode }: Design): boolean {
 function capacityOf(
   point: PointSpec, design: Design, defined: Design | NewIndex, spec: ResourceSpec | undefined,
 ): Partial<ModelResource> {
-  const { table, loads, limits } = point;
+  const { table, limits } = point;
   const common = {
     warmThroughput: { ...defined.warmThroughput, ...table.warm, ...spec?.warm }, partitions: spec?.partitions,
   };
@@ -70,16 +70,12 @@ function capacityOf(
     const onDemandMaximum = { ...defined.onDemandMaximum, ...spec?.maximum };
     return { ...common, onDemandMaximum, previousPeak: { ...table.peak, ...spec?.peak } };
   }
-  const ownerOf = (index: string | undefined): Design | NewIndex =>
-    design.indexes.find(({ name, kind }) => name === index && kind === "global") ?? design;
   const provisioningOf = (direction: Direction): Provisioning => {
     const field = `${direction}Units` as const;
     const inFile = ({ throughput }: Design | NewIndex): Provisioning | undefined =>
       (throughput[field] > 0 ? { units: throughput[field] } : undefined);
     const found = spec?.[direction] ?? inFile(defined) ?? table[direction] ?? inFile(design);
-    const isUsed = loads.some(({ operation, index }) => ["get", "query"].includes(operation)
-      ? direction === "read" && ownerOf(index) === defined : direction === "write");
-    if (found === undefined && isUsed) {
+    if (found === undefined && usedDirections(point, design, defined).has(direction)) {
       throw new ExperimentError(`a provisioned table with this load needs table.${field}`);
     }
     if ((found?.scaling?.maxUnits ?? found?.units ?? 0) > limits.tableQuota) {
@@ -93,4 +89,25 @@ function capacityOf(
     ...common, throughput: { readUnits: read.units, writeUnits: write.units },
     autoScaling: { ...(read.scaling && { read: read.scaling }), ...(write.scaling && { write: write.scaling }) },
   };
+}
+
+/** Returns the fields of the units that the loads use, and that only the table file gives. */
+export function unitsFromFile(point: PointSpec, design: Design): readonly string[] {
+  if (!isProvisioned(point, design)) return [];
+  const fieldsOf = (defined: Design | NewIndex, spec: ResourceSpec | null | undefined, path: string): string[] =>
+    [...usedDirections(point, design, defined)]
+      .filter((direction) => spec?.[direction] === undefined && defined.throughput[`${direction}Units`] > 0)
+      .map((direction) => `${path}.${direction}Units`);
+  const ofIndexes = design.indexes.filter(({ kind }) => kind === "global")
+    .flatMap((index) => fieldsOf(index, point.table.indexes.get(index.name), `table.indexes.${index.name}`));
+  return [...fieldsOf(design, point.table, "table"), ...ofIndexes];
+}
+
+/** Returns the directions in which the loads use the capacity of the table or of a global index. */
+function usedDirections({ loads }: PointSpec, design: Design, defined: Design | NewIndex): ReadonlySet<Direction> {
+  return new Set(loads.flatMap(({ operation, index }): Direction[] => {
+    if (operation === "put" || operation === "update") return ["write"];
+    const owner = design.indexes.find(({ name, kind }) => name === index && kind === "global") ?? design;
+    return owner === defined ? ["read"] : [];
+  }));
 }

@@ -14,7 +14,7 @@ import { inferKey, type Inference } from "./infer-key.ts";
 import type { InputFiles } from "./input-files.ts";
 import { sizeLines } from "./input-text.ts";
 import { keyLines } from "./key-assumptions.ts";
-import { modelTableOf } from "./model-table.ts";
+import { modelTableOf, unitsFromFile } from "./model-table.ts";
 import { trafficOf, withShards } from "./model-traffic.ts";
 import { readRateFile } from "./rate-file.ts";
 import { readSample, type Sample } from "./sample.ts";
@@ -97,7 +97,7 @@ async function planPoint(point: PointSpec, once: ReadOnce): Promise<CapacityPoin
       ...(sample !== undefined || (spec.itemBytes ?? point.kv?.itemBytes) === undefined ? sizeLines(table) : []),
     ],
     warnings: [
-      ...design.warnings, ...sample?.warnings ?? [], ...tableWarnings(point, table),
+      ...design.warnings, ...sample?.warnings ?? [], ...tableWarnings(point, design, table),
       ...(lastSecond > seconds ? ['The "duration" ends before the last point of a rate.'] : []),
     ],
   };
@@ -113,12 +113,12 @@ function keyOf(name: string, { keys, kv, loads }: PointSpec, design: Design, sam
     { distribution: ofKv?.keys ?? { kind: "unique" }, reason: 'neither "keys" nor a sample describes it' };
 }
 
-function tableWarnings({ table: spec }: PointSpec, { billingMode, indexes = [] }: ModelTable): readonly string[] {
-  const hasUnitsOfFile = billingMode === "PROVISIONED" && spec.file !== undefined && !(spec.read ?? spec.write);
+function tableWarnings(point: PointSpec, design: Design, { indexes = [] }: ModelTable): readonly string[] {
+  const fields = unitsFromFile(point, design).join(", ");
   return [
     ...indexes.filter(({ itemShare }) => itemShare === 0)
       .map(({ name }) => `No item has the keys of the index ${name}, so the result says nothing about its writes.`),
-    ...(hasUnitsOfFile ? ["Auto scaling is not read from a table file; give it in readUnits and writeUnits."] : []),
+    ...(fields === "" ? [] : [`Auto scaling is not read from a table file; give it in ${fields}.`]),
   ];
 }
 

@@ -45,6 +45,12 @@ test("the order of an export counts only in a bulk load", async () => {
   assert.deepEqual(await keysOf(rows, "{ put: 5, total: 1GB }"), { a: { kind: "sorted", itemsPerValue: 20 }, b: { kind: "rising" } });
 });
 
+test("account numbers of ten digits are not taken for Unix times", async () => {
+  const from = (first: number) => keysOf(lines((n) => `${first + Math.floor(n / 20)},${first + draw(n, 1e8)}`));
+  assert.deepEqual(await from(1e9), { a: { kind: "uniform", values: 30 }, b: { kind: "unique" } });
+  assert.deepEqual(await from(1.8e9), { a: { kind: "time-bucket", seconds: 1 }, b: { kind: "rising" } });
+});
+
 const template = `Resources:
   Orders:
     Type: AWS::DynamoDB::Table

@@ -16,6 +16,8 @@ export interface Inference {
 
 /** Dates that spread further, such as birthdays, are not taken for the time of the write. */
 const writeTimeSpanMax = 5 * 366 * dayMs;
+/** Numbers that would be Unix times before DynamoDB's release, such as 1000000001, are taken for identifiers. */
+const unixTimeMsMin = Date.UTC(2012, 0);
 const bucketsMs = [dayMs, 3_600_000, 900_000, 300_000, 60_000, 1_000];
 /** A ULID or a UUID of version 7, both of which begin with the time. */
 const timeOrderedId = /^(\D*[#_:])?(01[0-9A-HJKMNP-TV-Z]{24}|01[\da-f]{6}-[\da-f]{4}-7[\da-f-]{21})$/;
@@ -66,6 +68,7 @@ function timeDistribution(values: readonly string[], isRepeatedPartitionKey: boo
   if (!isRepeatedPartitionKey && values.every((value) => timeOrderedId.test(value))) return { kind: "rising" };
   const [times] = timeReadings(values);
   if (times === undefined || spanOf(times) > writeTimeSpanMax) return undefined;
+  if (times.some(({ ms }, at) => ms < unixTimeMsMin && /^\d{10,}$/.test(values[at] as string))) return undefined;
   if (new Set(times.map(({ before }) => before)).size > 1) return undefined;
   if (!isRepeatedPartitionKey) return { kind: "rising" };
   const bucketMs = bucketsMs.find((length) => times.every(({ ms }) => ms % length === 0));

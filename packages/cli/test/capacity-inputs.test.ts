@@ -102,6 +102,7 @@ test("rates are the same however a spreadsheet has saved them", async () => {
     ["t,r\n3/1/2026 11:00 PM,0.5\n3/2/2026 12:30 AM,12000"], ["t,r\n01/03/2026 23:00,0.5\n02/03/2026 00:30,12000"],
     ["t,r\n2026-03-01T12:30:00+02:00,720000\n2026-03-01T09:00:00Z,30", "per: 1min"],
     ['r,t\n0.5,"Mar 1, 2026 09:00"\n12000,1-Mar-26 10:30'], ["t,r\n46082,0.5\n46082.0625,12000"], ["writes/s,minute\n0.5,0\n12000,90"],
+    ["t;r\nMar 1, 2026 09:00;0,5\nMar 1, 2026 10:30;12000"], ["phase\tt\tr\nwarm\t09:00\t0.5\npeak\t10:30\t12000"],
     [",t,Reads,Writes\n,1800000000,7,0.5\n,1800005400,7,12000", "column: writes"],
   ]) assert.deepEqual(await rateOf(text!, more), [{ second: 0, perSecond: 0.5 }, { second: 5_400, perSecond: 12_000 }], text);
 });
@@ -112,5 +113,12 @@ test("rates that could be misread are refused", async () => {
     ["t,r\n09:00,\n10:00,1", /row 2 is not a number/], ["writes/s,t\n5,0\n6,10", /is not a time/],
     ["t,a,b\n0s,1,2", /"column" must be one of "a", "b"/], ["t,r\n0s,1,500", /row 2 has more cells/],
     ["t,r\n0s,1\n1s,\n2s,1", /row 3 is not a number/], ["10:00,1\n09:00,2", /before the previous row/], ["", /no row has a time/],
+    ["50:00,1\n1:00,2", /before the previous row/], ["t,r\n0s,9\n1s,9\n0s,1\n1s,1", /row 4 repeats an earlier time/],
+    ["t,metric,r\n0s,reads,9\n0s,writes,1\n1s,reads,9\n1s,writes,1", /row 3 repeats an earlier time/],
   ] as const) await assert.rejects(rateOf(text), message);
+});
+
+test("two adjacent rates with one time are a step", async () => {
+  const points = await rateOf("t,phase,r\n1s,idle,1\n1s,peak,9\n2s,peak,9\n2s,idle,1");
+  assert.deepEqual(points.map(({ second, perSecond }) => [second, perSecond]), [[1, 1], [1, 9], [2, 9], [2, 1]]);
 });

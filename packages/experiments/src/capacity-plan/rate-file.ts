@@ -36,6 +36,7 @@ export async function readRateFile(text: string, { file, column, perMs = 1_000 }
   try {
     const sheet = await readSheet(text);
     const [times, rates] = [timesOf(sheet), numbersOf(cellsOf(sheet, columnOf(sheet, column)), sheet)];
+    checkOneSeries(sheet, times);
     if (rates.every((rate) => rate === 0)) throw new FileProblem("all its rates are 0");
     return times.map((ms, at) => ({ second: ms / 1_000, perSecond: (1_000 * (rates[at] as number)) / perMs }))
       .sort((one, other) => one.second - other.second);
@@ -46,12 +47,9 @@ export async function readRateFile(text: string, { file, column, perMs = 1_000 }
 
 /** Leaves out empty rows and columns, titles above the header, and totals below the last time. */
 async function readSheet(text: string): Promise<Sheet> {
-  const lines = text.split(/[\r\n]+/).filter((line) => /^\W*\d/.test(line));
-  // A comma comes last, because it can also be part of a number.
-  const separator =
-    separators.findLast((each) => lines.filter((line) => line.includes(each)).length > lines.length / 2);
+  const separator = separatorOf(text, /^\W*\d/) ?? separatorOf(text, /\d/) ?? ",";
   const filled: CsvRow[] = [];
-  for await (const { row, cells } of csvRows(Readable.from([text]), separator ?? ",")) {
+  for await (const { row, cells } of csvRows(Readable.from([text]), separator)) {
     if (filled.length > rowsMax) throw new FileProblem(`it has more than the limit of ${rowsMax} rows`);
     if (cells.some((cell) => cell.trim())) filled.push({ row, cells: cells.map((cell) => cell.trim()) });
   }
@@ -65,7 +63,13 @@ async function readSheet(text: string): Promise<Sheet> {
   const header = all.slice(0, first).findLast((row) => isWide(row) && row.cells[0] !== "");
   const start = header === undefined ? first : all.findIndex((row) => row.row > header.row && hasTime(row));
   const rows = all.slice(start, all.findLastIndex(hasTime) + 1);
-  return { separator: separator ?? ",", names: header?.cells ?? [], rows };
+  return { separator, names: header?.cells ?? [], rows };
+}
+
+/** Returns the separator in most matching lines. A comma comes last, because it can also be part of a number. */
+function separatorOf(text: string, dataLine: RegExp): string | undefined {
+  const lines = text.split(/[\r\n]+/).filter((line) => dataLine.test(line));
+  return separators.findLast((each) => lines.filter((line) => line.includes(each)).length > lines.length / 2);
 }
 
 /** Returns the first column that has times with their unit, or else the first that has numbers. */
@@ -157,12 +161,27 @@ function sinceFirstClock(clocks: readonly number[], cells: readonly Cell[]): rea
   let elapsed = 0;
   return clocks.map((ms, at) => {
     const step = ms - (clocks[at - 1] ?? ms);
-    if (step < 0 && step > -dayMs / 2) {
+    if (step < -dayMs || (step < 0 && step > -dayMs / 2)) {
       throw problemAt(cells[at], "is before the previous row; sort the rows or add dates");
     }
     elapsed += step < 0 ? step + dayMs : step;
     return elapsed;
   });
+}
+
+/** Refuses the rows of several metrics. Two adjacent rows with one time are a step, unless their labels alternate. */
+function checkOneSeries(sheet: Sheet, times: readonly number[]): void {
+  const labelsAt = (at: number) => sheet.rows[at]?.cells.slice(1).filter((cell) => /^\D/.test(cell)).join();
+  const alternates = (at: number): boolean =>
+    labelsAt(at) !== labelsAt(at + 1) && labelsAt(at) === labelsAt(at + 2) && labelsAt(at + 1) === labelsAt(at + 3);
+  const firstByTime = new Map<number, number>();
+  for (const [at, ms] of times.entries()) {
+    const first = firstByTime.get(ms);
+    if (first === undefined) firstByTime.set(ms, at);
+    else if (at > first + 1 || alternates(first)) {
+      throw problemAt(cellsOf(sheet, 0)[at], "repeats an earlier time; give each series a column of its own");
+    }
+  }
 }
 
 function problemAt(cell: Cell | undefined, problem: string): FileProblem {

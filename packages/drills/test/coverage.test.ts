@@ -32,10 +32,11 @@ const withRequests = (history: History, edit: (request: Request) => Partial<Requ
   service: { ...history.service!, requests: history.service!.requests.map((each) => ({ ...each, ...edit(each) })) },
 });
 
-test("twenty rare routes keep their verdict without the word passed, and count once `calls` has checked them", () => {
+test("twenty rare routes have no verdict until `calls` has checked them", () => {
   const timed = allOfVerdicts([withRequests(reading, ({ arrival }) => ({ name: `GET /${arrival % 20}` }))]);
-  assert.equal(timed.outcome, "passed");
-  assert.match(lastLine(timed), /^all: nothing failed, but little was checked\. .* Checked 0 of 20 routes\.$/);
+  assert.equal(timed.outcome, "none");
+  for (const text of [summaryText(timed, style), allJunit(timed)]) assert.match(text, /The results of no route were compared/);
+  assert.match(lastLine(timed), /^all: no verdict\. .* Checked 0 of 20 routes\.$/);
   assert.equal(limitsOf(timed).filter((line) => line.includes("and 15 more were not checked")).length, 1);
   const withCalls = (length: number) => {
     const routes = Array.from({ length }, (_, at) =>
@@ -43,6 +44,7 @@ test("twenty rare routes keep their verdict without the word passed, and count o
     const calls = { seed: 1, durationMs: 1, runs: 1, routes, problems: [], warnings: [], untried: [] };
     return lastLine(allOf([{ only: "calls", title: "calls", calls }, ...timed.scenarios]));
   };
+  assert.match(withCalls(1), /^all: nothing failed, but little was checked\. /);
   assert.match(withCalls(18), /^all: passed, with gaps\. .* Checked 18 of 20 routes and 36 calls\.$/);
   assert.match(withCalls(20), /^all: passed\. .* Checked 20 of 20 routes and 40 calls\.$/);
 });

@@ -21,7 +21,7 @@ for (const rate of [4, 8]) {
     for (const result of results) {
       const { exposed, checked } = coverageOf([result]);
       assert.ok(exposed >= 8, `${result.only} met ${exposed} routes`);
-      assert.deepEqual([outcomeOfAll([result], true), checked], ["passed", []]);
+      assert.deepEqual([outcomeOfAll([result], true), checked], ["none", []]);
     }
   });
 

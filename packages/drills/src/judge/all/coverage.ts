@@ -68,9 +68,11 @@ export function checkedByCalls(results: readonly Counted[]): readonly string[] {
     .filter((each) => (each.writes ? each.hasComparedItems : each.hasComparedResponses)).map(({ route }) => route);
 }
 
-/** Whether so few routes worked and met a fault that the run says nothing about the service. */
-export function isVacuous({ exposed, routes }: Coverage): boolean {
-  return exposed < checkedShareMin * routes;
+/** Returns the reason if the run says nothing about the service. */
+export function findCoverageGap({ exposed, routes, checked }: Coverage): string | undefined {
+  if (exposed < checkedShareMin * routes) return `Only ${exposed} of ${routes} routes worked and met a fault.`;
+  return routes > 0 && checked.length === 0
+    ? "The results of no route were compared. Include the scenario `calls`, or raise --rate." : undefined;
 }
 
 /** Returns the words for a run in which nothing has failed. */

@@ -9,7 +9,7 @@ import type { CallsResult } from "../calls/calls-result.ts";
 import type { DrillVerdict, Judged } from "../drill-verdict.ts";
 import { fixedEndpointText } from "../fixed-endpoint.ts";
 import type { Attempt } from "./attempts.ts";
-import { coverageOf, isVacuous } from "./coverage.ts";
+import { coverageOf, findCoverageGap } from "./coverage.ts";
 
 export interface ScenarioResult {
   /** The name for --only that repeats it. */
@@ -113,6 +113,6 @@ export function gapOf(result: ScenarioResult): NoVerdict | undefined {
 /** A scenario whose fault concerns nothing that the service does leaves the others' verdict standing. */
 export function outcomeOfAll(results: readonly ScenarioResult[], isComplete: boolean): DrillVerdict["outcome"] {
   if (results.some(hasFailed)) return "failed";
-  if (isVacuous(coverageOf(results))) return "none";
+  if (findCoverageGap(coverageOf(results)) !== undefined) return "none";
   return !isComplete || results.some(gapOf) || results.every(({ untested }) => untested) ? "none" : "passed";
 }

@@ -3,13 +3,15 @@
 import { junitXml, type JunitCase } from "@azimuth/problems/junit-xml.ts";
 import { problemsSarif } from "@azimuth/problems/sarif.ts";
 import type { AllResult } from "../../judge/all/all-result.ts";
-import { coverageOf, coverageText, isVacuous } from "../../judge/all/coverage.ts";
+import { coverageOf, coverageText } from "../../judge/all/coverage.ts";
 import { rateOf } from "../../judge/all/rates.ts";
 import type { RecheckResult } from "../../judge/all/recheck.ts";
 import type { ScenarioResult } from "../../judge/all/scenario-result.ts";
 import type { ListedProblem } from "../../rules/drill-problem.ts";
 import { problemLines } from "../problems/problem-text.ts";
-import { cellsOf, detailsOf, limitsOf, needsOf, stateOf, tallyOf, warningsOfAll } from "./all-wording.ts";
+import {
+  cellsOf, describeLowCoverage, detailsOf, limitsOf, needsOf, stateOf, tallyOf, warningsOfAll,
+} from "./all-wording.ts";
 import { attemptFileOf, attemptText, describeAttempts } from "./attempts-wording.ts";
 
 const outcomeByState =
@@ -19,7 +21,8 @@ export function allJunit(all: AllResult): string {
   const coverage = coverageOf(all.scenarios);
   const cases: JunitCase[] = [
     ...all.problems.map(problemCase), ...all.scenarios.map((result) => scenarioCase(all, result)),
-    ...(isVacuous(coverage) ? [{ name: "The faults meet working routes", failure: coverageText(coverage) }] : []),
+    ...describeLowCoverage(all)
+      .map((reason) => ({ name: "The faults meet working routes", failure: `${coverageText(coverage)} ${reason}` })),
   ];
   // A reader of JUnit takes skipped tests for a success.
   if (all.outcome === "none" && cases.every(({ failure }) => failure === undefined)) {

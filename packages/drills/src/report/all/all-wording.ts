@@ -2,7 +2,7 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { AllResult } from "../../judge/all/all-result.ts";
-import { checkedByCalls, coverageOf } from "../../judge/all/coverage.ts";
+import { checkedByCalls, coverageOf, findCoverageGap } from "../../judge/all/coverage.ts";
 import { causeOf } from "../../judge/all/list-problems.ts";
 import {
   gapOf, hasFailed, hasFailedByFault, judgedOf, openProblemsOf, type ScenarioResult,
@@ -103,7 +103,8 @@ export function detailsOf({ command }: AllResult, result: ScenarioResult): reado
 }
 
 /** Returns a sentence for each thing that the run has not tested, and for what it has assumed. */
-export function limitsOf({ scenarios }: AllResult): readonly string[] {
+export function limitsOf(all: AllResult): readonly string[] {
+  const { scenarios } = all;
   const verdicts = scenarios.flatMap(({ verdict }) => (verdict?.faults.length ? verdict : []));
   const checks = verdicts.flatMap(({ users }) => users?.checks ?? []);
   const covered = checkedByCalls(scenarios);
@@ -114,7 +115,7 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
   const inAll = (list: "spared" | "unused"): readonly string[] => verdicts[0]?.users?.[list]
     ?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];
   return [
-    ...coverageOf(scenarios).gaps,
+    ...coverageOf(scenarios).gaps, ...describeLowCoverage(all),
     ...[...Map.groupBy(scenarios, ({ untested }) => untested)].flatMap(([reason, own]) => (reason === undefined ? []
       : `${own.length > 1 ? `${own.length} scenarios were` : `"${own[0]?.title}" was`} not tested: ${reason}.`)),
     ...(verdicts.length > 0 && covered.length === 0 && checks.every(({ subject }) => subject !== "items")
@@ -130,6 +131,13 @@ export function limitsOf({ scenarios }: AllResult): readonly string[] {
     ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
     "No fault reached a program that the drill does not list in `services`, such as a cache or another database.",
   ];
+}
+
+/** Returns a sentence if the coverage is the only reason for no verdict. A recheck has its own reasons. */
+export function describeLowCoverage(all: AllResult): readonly string[] {
+  const { scenarios, outcome } = all;
+  const hasOtherReason = "conclusion" in all || scenarios.some(gapOf) || scenarios.every(({ untested }) => untested);
+  return outcome !== "none" || hasOtherReason ? [] : [findCoverageGap(coverageOf(scenarios)) ?? []].flat();
 }
 
 /** At a low rate, a fault of a few seconds may meet no request to a route that other faults have met. */

@@ -33,7 +33,7 @@ async function balance(context: TestContext, serve: RequestListener, sticky = fa
   const server = await openBalancerServer({
     evidence: new ServiceEvidence(clock), route: (preferred) => balancer.route(preferred), onTagged() {}, onRequest: () => (exchange) =>
       void seen.push(exchange),
-    upstreamOf: () => ({ target: new URL(`http://127.0.0.1:${link.port}`), agent }), isRecording,
+    upstreamOf: () => ({ target: new URL(`http://127.0.0.1:${link.port}`), agent }), isRecording, ownPortOf: () => 3000,
   }, spec);
   context.after(() => agent.destroy());
   context.after(() => Promise.all([server, link, origin].map((each) => each.close())));
@@ -113,5 +113,15 @@ test("during a recording a WebSocket passes, and a request that offers HTTP/2 is
   assert.match((await socket.toArray()).join(""), /^HTTP\/1.1 101 .*\/live ping$/s);
   for (const body of ["tea", "tea".repeat(100_000)]) {
     assert.ok((await send({ method: "POST", body, headers: { connection: "Upgrade", upgrade: "h2c" } })).body === body);
+  }
+});
+
+test("only during a recording, a header that names the instance's own port leads back to the load balancer", async (context) => {
+  const others = { "x-a": "http://localhost:30001/", "x-b": "http://a.test:3000/", "x-c": "/login?back=http://localhost:3000/" };
+  const given = { location: "http://127.0.0.1:3000/a?b", link: "<//[::1]:3000/c>", refresh: "0; url=http://localhost:3000", ...others };
+  const rewritten = { location: "http://front:81/a?b", link: "<http://front:81/c>", refresh: "0; url=http://front:81", ...others };
+  for (const isRecording of [true, false]) {
+    const { send } = await balance(context, (_, response) => void response.writeHead(303, given).end(), false, isRecording);
+    assert.partialDeepStrictEqual({ ...(await send({ headers: { host: "front:81" } })).headers }, isRecording ? rewritten : given);
   }
 });

@@ -44,7 +44,8 @@ async function start(context: TestContext, service: ServiceSpec, servers: Server
       relayPorts.push(relayPort);
       return {
         launch: async () => ({ exit, signal: () => resolve({ code: 0, signal: null, stdout: "", output: "" }) }),
-        connect: () => connect({ host: "127.0.0.1", port, allowHalfOpen: true }), addressText: () => "its port", async close() {},
+        connect: () => connect({ host: "127.0.0.1", port, allowHalfOpen: true }), port: () => port,
+        addressText: () => "its port", async close() {},
       };
     },
   }, {

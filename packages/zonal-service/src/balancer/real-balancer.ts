@@ -11,6 +11,7 @@ import { forward, type Forwarded } from "../network/real-proxy.ts";
 import { ServiceError, stickyCookie, type BalancerSpec } from "../spec.ts";
 import type { Exchange } from "../traffic/exchange.ts";
 import type { Route } from "./balancer.ts";
+import { rewriteOwnUrls } from "./own-urls.ts";
 import { passWebSockets } from "./real-websockets.ts";
 
 export interface Upstream {
@@ -27,6 +28,8 @@ export interface BalancerServerDeps {
   readonly isRecording?: boolean | undefined;
   route(preferred?: string): Route | undefined;
   upstreamOf(target: string): Upstream;
+  /** Returns the port on which the target itself listens. */
+  readonly ownPortOf?: (target: string) => number | undefined;
   /** Is told the target of a request that has the header `tagHeader`. Its sender records such a request itself. */
   onTagged(tag: string, target: string): void;
   /** Is told that any other request has arrived. Returns a function that receives it when it has ended. */
@@ -105,10 +108,12 @@ function serve(
   if (tag !== undefined) deps.onTagged(tag, route.target);
   request.headers = headers;
   const hasTimedOut = (): boolean => deps.evidence.now() - began >= idleTimeoutMs - timerSlackMs;
+  const [port, host] = [deps.isRecording ? deps.ownPortOf?.(route.target) : undefined, headers["host"]];
   forward(request, response, {
     ...deps.upstreamOf(route.target), xfwd: true, proxyTimeout: idleTimeoutMs, queue, onEnd,
     // A target that is a proxy passes on the responses of another load balancer, which are not this one's own.
     removedHeader: failureHeader,
+    rewrite: port && host ? (given) => rewriteOwnUrls(given, { port, host }) : undefined,
     cookie: sticky === true ? `${stickyCookie}=${route.target}; Path=/` : undefined,
     requestBytes: record === undefined ? 0 : deps.isRecording ? recordedBytesMax : requestBytesMax,
     responseBytes: () => (record === undefined ? 0 : deps.isRecording ? recordedBytesMax : responseBytesMax),

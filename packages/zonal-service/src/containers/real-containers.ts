@@ -33,6 +33,7 @@ export async function openContainers(
       relayPorts[container] = relayPort;
       return {
         launch: () => claim.launch(container), connect: () => connectTo(claim.stateOf(container)?.address, port),
+        port: () => port,
         addressText: () => (isRunning(name) ? `port ${port}` : "its container, which is not running"),
         async close() {},
       };

@@ -53,13 +53,15 @@ export interface HostedInstance extends Closable {
   launch(): Promise<RunningProgram>;
   /** Opens a connection to the current process. */
   connect(): Socket;
+  /** Returns the port on which that process listens. */
+  port(): number | undefined;
   /** Names the address of that process, for a message. */
   addressText(): string;
 }
 
 /** The targets of the load balancer. */
 export interface Targets
-  extends Pick<BalancerServerDeps, "upstreamOf" | "listenHost">,
+  extends Pick<BalancerServerDeps, "upstreamOf" | "ownPortOf" | "listenHost">,
   Pick<Deployment, "inject" | "close" | "findGap" | "instances" | "statuses" | "notes"> {
   /** Chooses an instance of `program`, which is by default the service that gets the traffic. */
   route(preferred?: string, program?: ServiceSpec): ReturnType<BalancerServerDeps["route"]>;
@@ -124,7 +126,7 @@ export async function openInstances(
       `The health check got HTTP ${otherStatus}, which an Application Load Balancer by default counts as a failure.`,
     ])],
     upstreamOf: (name) => ({ target: wiringOf(name).target, agent: wiringOf(name).agent }), close,
-    listenHost: host.listenHost,
+    listenHost: host.listenHost, ownPortOf: (name) => wiringOf(name).hosted.port(),
   };
 }
 

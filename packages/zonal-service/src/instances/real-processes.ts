@@ -53,6 +53,7 @@ export function hostInProcesses(deps: ProcessDeps, service: ServiceSpec): Instan
           return startRealProgram({ command, folder: deps.folder, environment: { ...environment, ...own } });
         },
         connect: () => connectToLoopback(portByName.get(name) ?? 0),
+        port: () => portByName.get(name),
         addressText: () => `its PORT, ${portByName.get(name) ?? 0}`,
         close: guard.close,
       };

@@ -19,6 +19,8 @@ export interface Forwarding {
   readonly cookie?: string | undefined;
   /** A header that is removed from the response. */
   readonly removedHeader?: string;
+  /** Returns the headers of the response that get another value. */
+  readonly rewrite?: ((headers: IncomingHttpHeaders) => IncomingHttpHeaders) | undefined;
   /** How many bytes of the request's body are kept. */
   readonly requestBytes: number;
   /** Returns how many bytes of a response's body are kept. */
@@ -51,10 +53,11 @@ const noBody = (): Body => ({ body: "" });
 
 const proxy = createProxyServer().on("proxyRes", (incoming, _request, response) => {
   const progress = progressByResponse.get(response) as Progress;
-  const { cookie, removedHeader, responseBytes } = progress.forwarding;
+  const { cookie, removedHeader, rewrite, responseBytes } = progress.forwarding;
   progress.incoming = incoming;
   incoming.once("error", () => (progress.isBroken ||= !(response as ServerResponse).destroyed));
   if (removedHeader !== undefined) delete incoming.headers[removedHeader];
+  if (rewrite !== undefined) Object.assign(incoming.headers, rewrite(incoming.headers));
   if (cookie !== undefined) incoming.headers["set-cookie"] = [...incoming.headers["set-cookie"] ?? [], cookie];
   // The head must reach the client even if the body stalls. Most bodies have arrived by the next turn.
   setImmediate(() => incoming.complete || (response as ServerResponse).flushHeaders());
@@ -64,7 +67,8 @@ const proxy = createProxyServer().on("proxyRes", (incoming, _request, response) 
 
 export function forward(request: IncomingMessage, response: ServerResponse, forwarding: Forwarding): void {
   const {
-    onError, onEnd, queue, requestBytes, cookie: _cookie, removedHeader: _header, responseBytes: _bytes, ...options
+    onError, onEnd, queue, requestBytes, cookie: _cookie, removedHeader: _header, responseBytes: _bytes,
+    rewrite: _rewrite, ...options
   } = forwarding;
   const progress: Progress = { forwarding, isBroken: false, readBody: noBody };
   progressByResponse.set(response, progress);

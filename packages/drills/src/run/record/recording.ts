@@ -1,5 +1,6 @@
 // The requests that a user has sent to their service, from the load balancer or a HAR file. A recording has
 // credentials, and all of its text is untrusted.
+import { isLocalName } from "@azimuth/zonal-service/balancer/own-urls.ts";
 import type { Exchange, HttpOutcome } from "@azimuth/zonal-service/traffic/exchange.ts";
 import type { ObservedCall } from "./call-watcher.ts";
 
@@ -82,7 +83,7 @@ export function findBypass({ message, outcome }: Exchange): string | undefined {
   const [own, location] = [`http://${message.headers["host"]}`, String(outcome.headers["location"] ?? "")];
   if (!URL.canParse(location, own)) return undefined;
   const [target, recorder] = [new URL(location, own), new URL(own)];
-  const isLocal = target.hostname === recorder.hostname || /^([\w-]+|(127|0)\.[\d.]+|\[::1?\])$/.test(target.hostname);
+  const isLocal = target.hostname === recorder.hostname || isLocalName(target.hostname);
   return !isLocal || target.port === recorder.port || !target.protocol.startsWith("http") ? undefined
     : `The service redirects to ${target.origin}, where requests are not recorded. If that is the service itself, ` +
       `continue at ${recorder.origin}, or let it build its URLs from the Host header.`;

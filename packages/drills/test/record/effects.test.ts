@@ -98,3 +98,13 @@ test("each user books a period of their own, with the recorded length", async ()
     assert.match(report + text, /1 of 1.*bis: (date 3|time 90).*geboren: "?1990-01-02/s);
   }
 });
+
+test("a page that only reads is no deletion, whatever its name is", async () => {
+  const { report } = await recordAndRehearse(async (_, call) => void await call("Get", "7"),
+    (send) => send("GET /notes/7/delete"), { seeded: ["7"] });
+  assert.match(report, /1 of 1 routes replay/);
+});
+
+test("a recording without any call says that no effect was compared", async () => {
+  assert.match((await recordAndRehearse(async () => {}, (send) => send("POST /"))).report, /saw no DynamoDB call, so it was not checked/);
+});

@@ -59,6 +59,12 @@ test("a command takes its secrets from variables, and does the same", { skip: pr
   assert.equal(new CommandSecrets({ isWindows: true }).removeFrom("a --token hidden-1", ""), "a --token %DRILL_COMMAND_SECRET_1%");
 });
 
+test("a secret that only looks like a variable is removed from a command", () => {
+  const removeFrom = (command: string) => new CommandSecrets({ isWindows: false }).removeFrom(command, "--service");
+  assert.doesNotMatch(removeFrom("DB_PASSWORD='$2b$hidden' a --token %hidden-2"), /hidden/);
+  assert.equal(removeFrom('DB_PASSWORD="$own_value" a'), 'DB_PASSWORD="$own_value" a');
+});
+
 test("a redirect to another local port is reported", () => {
   const message = { method: "POST", path: "/", headers: { host: "127.0.0.1:80" }, body: "" };
   const [past, others] = [["http://127.0.0.1:81/a", "//localhost:81", "http://0.0.0.0:81"], ["/a", "http://localhost/", "https://a.test/"]];

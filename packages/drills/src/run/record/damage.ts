@@ -3,6 +3,7 @@
 import { optionOf, withUnderlying, type Binding } from "./bindings.ts";
 import { effectsOf, isNamedBy, roleOf } from "./effects.ts";
 import type { RecordingIndex, Visit } from "./recording-index.ts";
+import { isRedirect } from "./recording.ts";
 import { bindingsOf, type DraftStep } from "./steps.ts";
 import { isCredential, isIdentifierName } from "./value-forms.ts";
 
@@ -24,6 +25,7 @@ export function findDamage(index: RecordingIndex, step: DraftStep, earlier: read
   const hasOwnKey = bindingsOf(step).some((own) => roleOf({ ...own.use, visit: step.visit }) === "existing key" &&
     withUnderlying(own).some((each) => isOwnValue(each, earlier)));
   if (!hasOwnKey && deleted.some(({ item }) => !index.creatorByItem.has(item))) return deletesOthers;
+  if (isOnlyReading(step.visit)) return undefined;
   if (!/(delete|remove|destroy|purge)(?!d\b)/i.test(`${route} ${action}`)) return undefined;
   const ids = fields.filter((each) => each.place === "path" || (isIdentifierName(each.name) && !isCredential(each)));
   const isOwn = bindingsOf(step).filter(({ use }) => ids.some(({ text }) => text.includes(use.text)))
@@ -33,6 +35,11 @@ export function findDamage(index: RecordingIndex, step: DraftStep, earlier: read
   const isShared = ids.length > 0 ? !isOwn && !wasAdded
     : isExistingAccount && /\b(me|user)$|account|profile/.test(route);
   return isShared ? deletesOthers : undefined;
+}
+
+/** Whether the calls show that it has only read, like the page that asks a user to confirm a deletion. */
+function isOnlyReading({ isRead, response, calls = [], sharedCalls = [] }: Visit): boolean {
+  return isRead && !isRedirect(response) && calls.length > 0 && ![...calls, ...sharedCalls].some((own) => own.isWrite);
 }
 
 function passwordsOf(step: DraftStep): readonly Binding[] {

@@ -57,6 +57,10 @@ export function describeUncompared(
   }
   const shapes = new Set(made.map(({ shape }) => shape));
   const recorded = visits.flatMap(({ calls = [], sharedCalls = [] }) => [...calls, ...sharedCalls]);
+  if (recorded.length + otherCalls.length === 0) {
+    return ["The recorder saw no DynamoDB call, so it was not checked that any step has its recorded effect. If the " +
+      "service uses DynamoDB, its endpoint is fixed: see --redirect."];
+  }
   return [
     ...sentence("No step makes these recorded calls",
       recorded.filter(({ shape }) => !shapes.has(shape)).map(({ name }) => name)),

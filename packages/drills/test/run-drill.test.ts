@@ -46,6 +46,10 @@ interface MockOptions {
   readonly diesAt?: number;
   /** From this time on, the client is gone before its response. */
   readonly cutOffAt?: number;
+  /** From this time on, each call takes 300 ms. */
+  readonly slowAt?: number;
+  /** The CPUs are fully busy until this time. */
+  readonly busyUntil?: number;
   readonly startApplication?: DrillDeps["startApplication"];
   readonly runCommand?: DrillDeps["runCommand"];
   readonly error?: string | null;
@@ -69,7 +73,7 @@ interface MockOptions {
 function cluster({
   isUsed = true, error = null, injectionError = "", failsAt = () => false, isMuteAt = () => false,
   isGoneAt = () => false, runAt = () => "1", diesAt = Infinity, startApplication, cutOffAt = Infinity, alarmAt = () => "OK",
-  watched = metric("SystemErrors"), runCommand, processes = ["node-1"],
+  watched = metric("SystemErrors"), runCommand, processes = ["node-1"], slowAt = Infinity, busyUntil = 0,
 }: MockOptions = {}) {
   const clock = new ManualClock();
   const actions: string[] = [];
@@ -90,7 +94,7 @@ function cluster({
   };
   const deps: DrillDeps = {
     clock, fetchJson, random: createRealRandom(), runCommand,
-    service, startApplication,
+    service, startApplication, readCpu: () => ({ busyMs: Math.min(busyUntil, clock.now()), totalMs: clock.now() }),
     async inject({ forMs: _for, ...fault }) {
       if (fault.target === "az-9") return { hasBegun: false, faults: [], problems: [injectionError] };
       actions.push(`${clock.now()} ${fault.kind} ${fault.target}`);
@@ -108,6 +112,7 @@ function cluster({
       const requests = numbers.map((number) =>
         ({ ...request(number * 100 - 10, "UpdateItem", counting, { error, status }), number }));
       for (const each of requests) if (each.number * 100 >= cutOffAt) each.status = 0;
+      for (const each of requests) if (each.number * 100 >= slowAt) each.began -= 295;
       return [{ router: "router-1", run: runAt(clock.now()), detail: "full", now: start + clock.now(), missed: 0, requests }];
     },
   };
@@ -444,4 +449,19 @@ test("an alarm does not pass if it had no time to leave the expected state, or w
   assert.deepEqual([early.outcome, early.assertions[0]?.result], ["none", "untested"]);
   const deleted = await cluster({ alarmAt: (ms) => (ms < 4_000 ? "OK" : undefined) }).run(withAlarm(60_000));
   assert.deepEqual([deleted.outcome, deleted.assertions[0]?.actual], ["none", "its state could not be read"]);
+});
+
+test("busy CPUs leave slow calls without a verdict, unless a fault explains them", async () => {
+  const judge = async (target: string, busyUntil: number, assertion: Drill["assertions"][number]) => {
+    const drill = { ...drillOf({ atMs: 0, fault: { kind: "slow-disk", target, ms: 200, forMs: 2_000 } }), recoveryMs: 8_000 };
+    const { outcome, limitedBy } = await cluster({ slowAt: 1_500, busyUntil }).run({ ...drill, assertions: [assertion] });
+    return limitedBy === undefined ? outcome : `${outcome} by ${limitedBy}`;
+  };
+  const [recovery, latency] = [{ kind: "recovery", msMax: 5_000 }, { kind: "latency", percentile: 90, msMax: 100 }] as const;
+  for (const assertion of [recovery, latency]) {
+    assert.equal(await judge("node-1", Infinity, assertion), "none by machine");
+    assert.equal(await judge("node-1", 4_000, assertion), "failed");
+  }
+  assert.equal(await judge("nodes", Infinity, recovery), "none by machine");
+  assert.equal(await judge("nodes", Infinity, latency), "failed");
 });

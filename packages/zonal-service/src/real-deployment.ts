@@ -2,7 +2,7 @@
 // instances in processes or containers, or the URL of a service that is already running.
 import { lookup } from "node:dns/promises";
 import { Agent as TlsAgent } from "node:https";
-import { cpus, networkInterfaces } from "node:os";
+import { networkInterfaces } from "node:os";
 import { Agent } from "@azimuth/foundation/real-http.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { Listener } from "@azimuth/harness/guard/real-listeners.ts";
@@ -15,9 +15,9 @@ import { openContainers, type ContainerAccess } from "./containers/real-containe
 import { externalTarget, type Deployment, type DeploymentRequest } from "./deployment.ts";
 import { idleConnectionMs, openInstances, type NetworkDeps, type Targets } from "./instances/real-instances.ts";
 import { hostInProcesses, type ProcessDeps } from "./instances/real-processes.ts";
-import type { CpuTimes } from "./machine-load.ts";
 import { isOwnAddress } from "./network/own-hosts.ts";
 import { withHeaderLimit } from "./network/real-proxy.ts";
+import { readCpu } from "./real-cpu.ts";
 import { ServiceError } from "./spec.ts";
 import { sendHttp } from "./traffic/real-client.ts";
 
@@ -154,10 +154,4 @@ async function requireOwnHost({ hostname }: URL): Promise<void> {
   if (addresses.length > 0 && addresses.every(({ address }) => isOwnAddress(address, networks))) return;
   throw new ServiceError(`${hostname} is not this machine or one of its containers, so nothing was sent to it. ` +
     "--allow-remote permits that.");
-}
-
-function readCpu(): CpuTimes {
-  const times = cpus().map((cpu) => cpu.times);
-  const busyMs = times.reduce((sum, { user, sys, irq }) => sum + user + sys + irq, 0);
-  return { busyMs, totalMs: times.reduce((sum, { nice, idle }) => sum + nice + idle, busyMs) };
 }

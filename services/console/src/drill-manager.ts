@@ -29,6 +29,7 @@ export interface DrillManagerDeps {
   readonly random: Random;
   readonly fetchJson: FetchJson;
   readonly builtInDrills: () => readonly DrillText[];
+  readonly readCpu?: DrillDeps["readCpu"];
   readonly listOutsideFaults?: DrillDeps["listOutsideFaults"];
 }
 

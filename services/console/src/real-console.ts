@@ -20,6 +20,7 @@ import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts"
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
 import { createAddressBook } from "@azimuth/rpc/address-book.ts";
 import { parseConsoleArguments, type ConsoleArguments } from "./arguments.ts";
+import { readCpu } from "@azimuth/zonal-service/real-cpu.ts";
 import { createConsole, pageHeaders, type ConsoleConfig } from "./console.ts";
 import type { DrillText } from "./drill-manager.ts";
 import { createSimulateCommand } from "./experiments/real-simulate-command.ts";
@@ -67,7 +68,7 @@ async function start(host: ConsoleHost): Promise<void> {
   scope.onEnd(() => stopping.abort());
   const handler = createConsole({
     clock, random: createRealRandom(), fetchJson: openFetchJson(host, flags, log), pageFile, labFiles,
-    builtInDrills: () => drillsIn(drillsDirectory),
+    builtInDrills: () => drillsIn(drillsDirectory), readCpu,
     experiments: {
       builtIn: () => drillsIn(join(drillsDirectory, "experiments")), simulate: createSimulateCommand(stopping.signal),
     },

@@ -35,6 +35,7 @@ import { optimizeOnlyHotCode } from "@azimuth/local-cluster/installation.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
 import { withKeptConnections } from "@azimuth/operator/http.ts";
+import { readCpu } from "@azimuth/zonal-service/real-cpu.ts";
 import { CommandError } from "../command-error.ts";
 import type { ServiceOptions } from "../commands/service-flags.ts";
 import { dataDirectory } from "../invocation.ts";
@@ -235,7 +236,7 @@ async function openDeps(context: CommandContext, { where, temporary }: ClusterCh
   const directory = dataDirectory(invocation, where.data);
   const own: OutsideDeps = {
     clock: createRealClock(), random: createRealRandom(), runCommand: undefined,
-    fetchJson: temporary?.fetchJson ?? withKeptConnections(fetchJsonOf(directory)),
+    fetchJson: temporary?.fetchJson ?? withKeptConnections(fetchJsonOf(directory)), readCpu,
   };
   const url = consoleOf(where, environment);
   if (url !== undefined) {

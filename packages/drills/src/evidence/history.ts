@@ -6,7 +6,7 @@ import type { Drill } from "../spec/drill.ts";
 import type { AssertionResult } from "./assertion-result.ts";
 import type { ConsumedCapacity } from "./consumed-capacity.ts";
 import type { TimedEvent } from "./drill-events.ts";
-import type { DrillTimes } from "./drill-times.ts";
+import type { DrillTimes, Timed } from "./drill-times.ts";
 import type { LoggedFault } from "./logged-fault.ts";
 import type { NoVerdict } from "./no-verdict.ts";
 import type { RegionLayout } from "./region-access.ts";
@@ -42,6 +42,8 @@ export interface DrillRecord {
   readonly capacity?: ConsumedCapacity | undefined;
   readonly scope?: "calls" | "users" | undefined;
   readonly limitedBy?: NoVerdict["limitedBy"];
+  /** The seconds in which the CPUs were fully busy. With a service, its record has them instead. */
+  readonly overloads?: readonly Timed[] | undefined;
   /** Present if the drill has a service. */
   readonly service?: ServiceRecord | undefined;
 }

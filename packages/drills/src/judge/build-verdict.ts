@@ -32,9 +32,9 @@ import { isAlarmAssertion, isCustomAssertion, isUserAssertion } from "../spec/dr
 import { injectedEffect } from "../spec/legacy-names.ts";
 import { cutOffMs } from "../spec/thresholds.ts";
 import { findMissingEvidence } from "./all/situations.ts";
-import { checkAssertion, checkExit, type Evidence } from "./assertions.ts";
+import { checkExit, type Evidence } from "./assertions.ts";
 import type { DrillVerdict, InjectedFault } from "./drill-verdict.ts";
-import { blameMachine } from "./excuse-overload.ts";
+import { blameMachine, describeDroppedOfCalls, judgeCallAssertion } from "./excuse-overload.ts";
 import { judgeUsers, type UsersJudgment } from "./judge-users.ts";
 import { checkOf, noVerdict, outcomeOf, untestedChecks, type Check } from "./outcome.ts";
 import { checkRules, failuresFor, findProblems } from "./problems/find-problems.ts";
@@ -99,7 +99,7 @@ export function buildVerdict(history: History): DrillVerdict {
     ...checkFaults(run, touched, tolerate), ...users?.checks ?? [], ...noVerdict(skipReason, run.limitedBy),
     ...checkLackOfFault(run, touched), ...untestedChecks(examination.untested),
     ...untestedChecks(traffic.missed > 0 ? [`${traffic.missed} requests exceeded the recording limit`] : []),
-    ...assertions.map(checkOf),
+    ...assertions.map(checkOf), ...noVerdict(examination.overload, "machine"),
     ...guarantees.map(({ result }): Check => ({ result: result === "violated" ? "failed" : "passed" })),
   ], drill.template === undefined ? "" : " --skip NAME leaves out an action or an alarm.");
   const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
@@ -157,6 +157,8 @@ interface Examination extends Pick<DrillVerdict, "findings" | "warnings" | "guar
   readonly touched: readonly number[];
   /** A clause for each further thing that was not tested. */
   readonly untested: readonly string[];
+  /** The reason if the machine's load explains a failed assertion. */
+  readonly overload?: string | undefined;
   readonly regions?: DrillVerdict["regions"] | undefined;
 }
 
@@ -174,8 +176,7 @@ const unexamined: Examination =
 
 function examine(
   { drill, log, layout, descriptions, undescribed, faults, audit, application, alarms = [], untestedActions = [],
-    service }:
-    History,
+    service, overloads }: History,
   { readBack, regional, regionOutages, users, tolerate }: Recorded,
   seen: Pick<Evidence, "calls" | "stats" | "resilience" | "times" | "unrecorded">,
 ): Examination {
@@ -213,10 +214,13 @@ function examine(
     unanalysedTables: unanalysedTablesOf(watched), missingAnalysis: findMissingAnalysis(traffic, kept), tolerate,
   };
   const assertions = application === null ? [] : [checkExit(application, drill.mayExit === true, seen.times)];
+  const dropped: string[] = [];
   for (const assertion of drill.assertions) {
     if (isAlarmAssertion(assertion) || isUserAssertion(assertion)) continue;
     const isCustom = users !== undefined && isCustomAssertion(assertion);
-    assertions.push({ ...checkAssertion(assertion, evidence), ...(isCustom && { isCustom }) });
+    const judged = judgeCallAssertion(assertion, evidence, { drill, faults, overloads, log });
+    assertions.push({ ...judged.result, ...(isCustom && { isCustom }) });
+    if (judged.dropped !== undefined) dropped.push(judged.dropped);
   }
   assertions.push(...alarms, ...untestedActions);
   if (audit !== undefined) {
@@ -234,7 +238,7 @@ function examine(
   return {
     findings: withExamples(evidence.findings), warnings: withExamples(evidence.warnings), assertions,
     guarantees: [...checkGuarantees(segments, traffic.clockErrorMs), ...regions?.guarantees ?? []],
-    regions: regions?.summary,
+    regions: regions?.summary, overload: describeDroppedOfCalls(dropped),
     touched: faults.map((fault) => countTouched(fault, effects)),
     untested: [findUncheckedPeriod(seen.calls, watched, seen.times) ?? []].flat(),
     notes: [

@@ -1,13 +1,17 @@
-// Keeps a service from being blamed for an overloaded machine (measure/overload.ts). A check that the overload explains
-// is dropped and named, and the drill then has no verdict.
+// Keeps a service or an application from being blamed for an overloaded machine (measure/overload.ts). A check that the
+// overload explains is dropped and named, and the drill then has no verdict.
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { untested, type AssertionResult } from "../evidence/assertion-result.ts";
-import type { UserOverload } from "../measure/overload.ts";
+import type { History } from "../evidence/history.ts";
+import type { Call } from "../evidence/traffic/calls.ts";
+import { computeCallStats } from "../measure/calls/call-stats.ts";
+import { findStarvedCalls, type UserOverload } from "../measure/overload.ts";
 import { durationOf } from "../measure/raised-latency.ts";
 import { findAbsentInstances } from "../measure/users/absent-instances.ts";
 import { countsUnderOverload } from "../rules/apply-rules.ts";
 import type { UserAssertion } from "../spec/drill.ts";
 import { slowMs } from "../spec/thresholds.ts";
+import { checkAssertion, type Evidence } from "./assertions.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
 import { checkUserAssertion, type UserEvidence } from "./user-assertions.ts";
 
@@ -38,8 +42,34 @@ export function judgeAssertion(
   const periods = evidence.periods.filter(({ state, began, reason }) =>
     state !== "unhealthy" || reason !== "timeout" || !overload.delay.explains({ began, ended: began }));
   const otherwise = checkUserAssertion(assertion, { ...evidence, requests, absence, periods }).result;
-  if (otherwise === "failed" || otherwise === result.result) return { result };
-  const { name, actual } = result;
+  return otherwise === "failed" || otherwise === result.result ? { result } : drop(result);
+}
+
+/** Does the same for an assertion about the DynamoDB calls of a drill without a service. */
+export function judgeCallAssertion(
+  assertion: Parameters<typeof checkAssertion>[0], evidence: Evidence,
+  { drill, faults, overloads = [], log }: Pick<History, "drill" | "faults" | "overloads" | "log">,
+): JudgedAssertion {
+  const [result, { times, resilience }] = [checkAssertion(assertion, evidence), evidence];
+  // An application may have overloaded the machine with its own backlog.
+  const isOwnLoad = drill.load === undefined && resilience.backlog?.hasDelayedRecovery === true;
+  if (result.result !== "failed" || overloads.length === 0 || isOwnLoad) return { result };
+  const starved = new Set(findStarvedCalls(evidence.calls, faults, overloads));
+  const calls = evidence.calls.map((call) =>
+    (starved.has(call) && call.ended >= times.faultsBegan ? answeredAtOnce(call) : call));
+  // Both sides are measured alike, so that only the changed calls can make the difference.
+  const failsWith = (own: readonly Call[]): boolean => checkAssertion(assertion,
+    { ...evidence, calls: own, stats: computeCallStats(own, times, log.unserved) }).result === "failed";
+  return failsWith(evidence.calls) && !failsWith(calls) ? drop(result) : { result };
+}
+
+function answeredAtOnce(call: Call): Call {
+  const ended = call.began + 1;
+  const attempts = call.attempts.slice(0, 1).map((each) => ({ ...each, ended, status: 200, error: null }));
+  return { ...call, ended, attempts, outcome: "completed" };
+}
+
+function drop({ name, actual }: AssertionResult): JudgedAssertion {
   return { dropped: `"${name}": ${actual}`, result: untested(name, `${actual}, on an overloaded machine`) };
 }
 
@@ -48,6 +78,11 @@ export function describeDropped(judged: readonly JudgedAssertion[], { clause }: 
   const dropped = judged.flatMap((each) => each.dropped ?? []);
   return dropped.length === 0 ? undefined
     : `Users failed, but the machine was overloaded: ${clause}. Not judged: ${dropped.join("; ")}.`;
+}
+
+export function describeDroppedOfCalls(dropped: readonly string[]): string | undefined {
+  return dropped.length === 0 ? undefined
+    : `The machine was overloaded: calls were slow while its CPUs were fully busy. Not judged: ${dropped.join("; ")}.`;
 }
 
 /** Names the machine as the limit of a drill that has not passed, if the overload may be the reason. */

@@ -14,7 +14,7 @@ import { isFailure, isThrottled, type Call } from "../evidence/traffic/calls.ts"
 import { injectedEffect } from "../spec/legacy-names.ts";
 import {
   aftermathMs, overloadCallsMin, overloadPercentMin, overloadPercentile, overloadSlowCallsMin, overloadSlowShareMax,
-  slowFactor, slowMs, stallMsMax, stalledPercentMax, starvedStartSecondsMin, unsentMin, unsentPercentMax,
+  quietMs, slowFactor, slowMs, stallMsMax, stalledPercentMax, starvedStartSecondsMin, unsentMin, unsentPercentMax,
 } from "../spec/thresholds.ts";
 import { findSlowCalls, OwnDelay } from "./own-delay.ts";
 import { percentileOf } from "./percentile.ts";
@@ -77,6 +77,18 @@ function wasShed(request: RequestRecord): boolean {
   return error === "ThrottlingException" && injectedEffect(request) === null && !/throttlingReasons/i.test(output);
 }
 
+/** Returns the calls that no fault explains, and that were answered or shed while the CPUs were fully busy. */
+export function findStarvedCalls(
+  calls: readonly Call[], faults: readonly LoggedFault[], overloads: readonly Timed[],
+): readonly Call[] {
+  // The calls that have queued up in a busy second end after it.
+  const busy = new Spans(overloads.map(({ began, ended }) => ({ began, ended: ended + quietMs })));
+  const faulty = new Spans(faults.filter((fault) => !slowsOneZone(fault, faults))
+    .flatMap((fault) => explainedSpansOf(fault, faults)));
+  return calls.filter((call) => busy.countOverlapping(call) > 0 && faulty.countOverlapping(call) === 0 &&
+    call.attempts.every((each) => injectedEffect(each) === null && (!isFailure(each) || wasShed(each))));
+}
+
 export interface UserOverload {
   /** For example "the load balancer was stalled for 2 s". */
   readonly clause: string;
@@ -105,7 +117,7 @@ export function measureOverload(
     : describeStalls(record.machine, requests) ?? describeSlowDatabase(calls, times);
   if (general !== undefined) return { clause: general, delay, isSevere: true, explains: () => true };
   // The cluster hides the loss of one zone, unless it lacks the CPU time for the failover and the catch-up.
-  const faulty = new Spans(faults.filter((fault) => !keepsQuorum(fault, faults))
+  const faulty = new Spans(faults.filter((fault) => !keepsQuorum(fault, faults) && !slowsOneZone(fault, faults))
     .flatMap((fault) => explainedSpansOf(fault, faults)));
   const busyMs = record.overloads.reduce((sum, each) => sum + durationOf(each), 0);
   const delayMs = delay.msIn({ began: times.began, ended: Infinity });
@@ -179,8 +191,16 @@ function explainedSpansOf(fault: LoggedFault, all: readonly LoggedFault[]): read
 }
 
 function keepsQuorum(fault: LoggedFault, all: readonly LoggedFault[]): boolean {
-  const { spec: { kind, target = "" }, began, ended } = fault;
+  return /^(kill|stop|pause|cut|shift|terminate)$/.test(fault.spec.kind) && isAloneInOneZone(fault, all);
+}
+
+/** The cluster moves its leaders away from a slow disk, but may not notice one while all its nodes wait for a CPU. */
+function slowsOneZone(fault: LoggedFault, all: readonly LoggedFault[]): boolean {
+  return fault.spec.kind === "slow-disk" && isAloneInOneZone(fault, all);
+}
+
+function isAloneInOneZone(fault: LoggedFault, all: readonly LoggedFault[]): boolean {
+  const { spec: { target = "" }, began, ended } = fault;
   const isAlone = all.every((other) => other === fault || other.began > ended || other.ended < began);
-  return isAlone && /^(kill|stop|pause|cut|shift|terminate)$/.test(kind) &&
-    /(^(az|node|instance)|@az)-\d+$/.test(target);
+  return isAlone && /(^(az|node|instance)|@az)-\d+$/.test(target);
 }

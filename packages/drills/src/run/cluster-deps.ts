@@ -25,6 +25,7 @@ export interface OutsideDeps {
   readonly random: Random;
   readonly fetchJson: FetchJson;
   readonly runCommand: DrillDeps["runCommand"];
+  readonly readCpu?: DrillDeps["readCpu"];
   readonly listOutsideFaults?: DrillDeps["listOutsideFaults"];
 }
 

@@ -5,6 +5,7 @@ import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
 import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
+import type { CpuTimes } from "@azimuth/zonal-service/machine-load.ts";
 import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import type { RegionAccess } from "../evidence/region-access.ts";
@@ -43,6 +44,8 @@ export interface DrillDeps extends ServiceDeps {
   readRequests(after: Readonly<Record<string, number>>, limit?: number): Promise<readonly RecordedRequests[]>;
   /** Returns the routers' counts of consumed capacity, or undefined if one is missing. */
   readonly readUsage?: (() => Promise<readonly TableOrIndexUsage[] | undefined>) | undefined;
+  /** Returns the CPU time of this machine. Without it, busy CPUs excuse no slow call. */
+  readonly readCpu?: (() => CpuTimes) | undefined;
   /** Absent where the cluster cannot have several regions. */
   readonly regions?: RegionAccess | undefined;
   /** Starts a command with the AWS variables of the cluster; absent where no commands are run. */

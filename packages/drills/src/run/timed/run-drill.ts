@@ -5,6 +5,7 @@
 import { commandText, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
+import { MachineWatch } from "@azimuth/zonal-service/machine-load.ts";
 import { placePrograms, programsOf } from "@azimuth/zonal-service/programs.ts";
 import { hasInstances, ServiceError, type ServiceSpec, type TrafficSpec } from "@azimuth/zonal-service/spec.ts";
 import { maskOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
@@ -136,6 +137,7 @@ class DrillRun {
   #service: ServiceRun | undefined;
   #placements: readonly Placement[] = [];
   #plan: RegionPlan | undefined;
+  #machine: MachineWatch | undefined;
   #hasRegions = false;
   history: History | undefined;
   readonly seed: number;
@@ -210,7 +212,7 @@ class DrillRun {
     this.history = await collectHistory(this.#deps, {
       drill: { ...this.#drill, ...(traffic && { traffic: withoutCredentials(traffic) }) },
       service, limitedBy: this.#limitedBy, scope: this.#drill.service === undefined ? "calls" : "users",
-      faults: this.#faults.faults, why, application, seed: this.seed,
+      faults: this.#faults.faults, why, application, seed: this.seed, overloads: this.#machine?.overloads,
       isStopped: why !== undefined && !hasOwnReason && this.#injectionError === undefined,
       isOpenEnded: this.#options.meanwhile !== undefined, needsFault: this.#options.needsFault,
       hasLostConsole: this.#faults.hasLostConsole, events: this.events, notes: this.#notes, alarms,
@@ -418,7 +420,8 @@ class DrillRun {
 
   /** Follows the request logs, and emits a progress event every second. */
   async #follow(ending: Ending): Promise<void> {
-    const { clock } = this.#deps;
+    const { clock, readCpu } = this.#deps;
+    if (readCpu && this.#service === undefined) this.#machine = new MachineWatch(clock, readCpu, () => {});
     let [reported, reportedUsers] = [0, this.#service?.evidence.requests.length];
     const ticking = clock.every(progressEveryMs, () => {
       void this.#faults.poll().then(() => this.#service?.followFaults(this.#faults.activeOthers));
@@ -431,6 +434,7 @@ class DrillRun {
     });
     await this.#traffic.follow(ending);
     ticking.cancel();
+    this.#machine?.stop();
   }
 
   #enter(phase: DrillPhase, message: string): void {

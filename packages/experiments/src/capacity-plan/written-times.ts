@@ -35,7 +35,7 @@ export function spanOf(times: readonly WrittenTime[]): number {
 /** Returns the milliseconds since midnight of a time such as 9:30, 09:30:15 or 9:30 PM. */
 export function clockMs(text: string): number | undefined {
   const [, hours, minutes = 0, seconds = "0", half] = clockPattern.exec(text) ?? [];
-  if (hours === undefined) return undefined;
+  if (hours === undefined || Number(minutes) > 59 || Number.parseInt(seconds) > 60) return undefined;
   const hour = half === undefined ? Number(hours) : (Number(hours) % 12) + (half.toUpperCase() === "P" ? 12 : 0);
   return Math.round(1_000 * (3_600 * hour + 60 * Number(minutes) + Number(seconds.replace(",", "."))));
 }
@@ -51,10 +51,11 @@ function timeIn(written: string, isDayFirst: boolean): WrittenTime | undefined {
   const [first = 0, second = 0, third = 0] = date.replace(/^(\d{4})(\d\d)/, "$1-$2-").split(/\D/).map(Number);
   const yearLast = isDayFirst || date.includes(".") ? [third, second, first] : [third, first, second];
   const [year = 0, month = 0, day = 0] = first > 99 ? [first, second, third] : yearLast;
-  if (month < 1 || month > 12 || day < 1 || day > 31) return undefined;
+  const [midnight, timeMs] = [Date.UTC(year < 100 ? 2_000 + year : year, month - 1, day), clockMs(time)];
+  if (month < 1 || month > 12 || new Date(midnight).getUTCDate() !== day || timeMs === undefined) return undefined;
   const offsetMs = 60_000 * (60 * Number(zone) + Number(`${zone[0]}${minutes}`));
   return {
-    ms: Date.UTC(year < 100 ? 2_000 + year : year, month - 1, day) + (clockMs(time) ?? 0) - offsetMs,
+    ms: midnight + timeMs - offsetMs,
     before: text.slice(0, match.index), after: text.slice(match.index + match[0].length),
   };
 }

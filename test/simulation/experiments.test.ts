@@ -42,7 +42,7 @@ test("a write takes two round trips and a sync, and only an eventually consisten
 test("a single node is an M/D/1 queue, and serves no more than its service time allows", async () => {
   const [half, overloaded] = await measure({
     cluster: { zones: 1, replicas: 1, serviceTime: "10ms" }, load: { reads: "100%" }, steady: "9s", vary: { "load.kv": [50, 150] },
-  });
+  }, "none");
   within(half?.busiestNodePercent, 44, 56);
   within(half?.p90Ms, 20, 32);
   within(overloaded?.servedPerSecond, 95, 100);

@@ -65,3 +65,13 @@ for (const losesWrites of [false, true]) {
     assert.equal(Object.entries(items.get("drill-kv-1")!).map(([name, { S }]) => name + S).join("").length, 200);
   });
 }
+
+test("a load of only reads is untested", async () => {
+  const client = { withRetries: () => client, call: async () => ({ kind: "ok", body: {} }) };
+  const load = new KvLoad({ clock: { now: () => 0 } as never, random: createSeededRandom(1) }, {
+    rate: [], readPercent: 100, consistency: "strong", itemBytes: 200, keys: 3, distribution: "uniform", skew: 0, retries: 0, backoffMs: 0,
+  });
+  await load.act(client as never);
+  const { passed, isUntested } = await load.audit(client as never);
+  assert.deepEqual({ passed, isUntested }, { passed: false, isUntested: true });
+});

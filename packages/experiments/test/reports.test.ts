@@ -9,7 +9,7 @@ import { resultsHtml } from "../src/report/results-html.ts";
 import { abortedRun, judgeRun } from "../src/run/judge-run.ts";
 import { outageOf } from "../src/run/measure-run.ts";
 import { performRun } from "../src/run/perform-run.ts";
-import { plan } from "./simulate.ts";
+import { plan, simulate } from "./simulate.ts";
 
 const source = `
 description: <script>alert(1)</script>
@@ -30,16 +30,28 @@ test("a lost write or a stale strong read fails a run, and an unread key leaves 
   assert.deepEqual(outcomes, ["passed", "failed", "failed", "none"]);
 });
 
-test("a run in which no write was acknowledged has no verdict", () => {
-  const requests = record.requests.map((request) => ({ ...request, hasSucceeded: request.kind === "read" }));
-  assert.equal(judgeRun(point, { ...record, requests }).outcome, "none");
-});
+for (const [reason, text, summary] of [
+  ["only reads", "load: { kv: 20, reads: 100% }", /^0 of 1 run passed/],
+  ["sends no request", "load: { kv: 0.01 }", /^0 of 1 run passed/],
+  ["loses all items", "load: { kv: 20 }\ncluster: { zones: 1, replicas: 1 }\nsteps: [{ node: lose, target: az-1 }]", /destroyed \d+ items/],
+] as const) {
+  test(`a run that ${reason} has no verdict`, async () => {
+    const results = await simulate(`${text}\nsteady: 1s\nrecovery: 0s`);
+    assert.equal(results.outcome, "none");
+    assert.match(results.problems.join(), /no acknowledged write to read back/);
+    assert.match(results.summary, summary);
+  });
+}
 
 test("an assertion is checked, and does not pass without requests", () => {
   const limited = (msMax: number) => ({ ...point, assertions: [{ kind: "latency" as const, percentile: 99, msMax }] });
   assert.equal(judgeRun(limited(1), record).outcome, "failed");
   assert.equal(judgeRun(limited(100), record).outcome, "passed");
   assert.equal(judgeRun(limited(100), { ...record, requests: [] }).outcome, "none");
+  const requests = [true, false].map((hasSucceeded) => ({ ...record.requests[0]!, hasSucceeded }));
+  const outcomes = [49, 50].map((percentMax) =>
+    judgeRun({ ...point, assertions: [{ kind: "errors", percentMax }] }, { ...record, requests }).outcome);
+  assert.deepEqual(outcomes, ["failed", "passed"]);
 });
 
 test("an interrupted experiment has its finished runs and no verdict, and shows missing values as missing", () => {

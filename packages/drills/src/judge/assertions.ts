@@ -11,7 +11,6 @@ import { endsWithWrongChecksum, wrongChecksumText } from "../evidence/traffic/wr
 import type { CallStats } from "../measure/calls/call-stats.ts";
 import type { TrafficLoss } from "../measure/calls/traffic-loss.ts";
 import type { Finding } from "../measure/findings/finding.ts";
-import { percentileOf } from "../measure/percentile.ts";
 import type { RegionsSummary } from "../measure/regions/regions-summary.ts";
 import { backlogFix, checkResilience } from "../measure/resilience/check-resilience.ts";
 import { backlogText, type Resilience } from "../measure/resilience/resilience.ts";
@@ -19,6 +18,7 @@ import type { Tolerate } from "../measure/tolerances.ts";
 import type { AlarmAssertion, Assertion, UserAssertion } from "../spec/drill.ts";
 import { findingTypes, singleRegionTypes } from "../spec/ignore-rules.ts";
 import { quietMs } from "../spec/thresholds.ts";
+import { checkFailedShare, checkLatency } from "./call-limits.ts";
 import { checkRegionAssertion } from "./regions/region-assertions.ts";
 
 export interface Evidence {
@@ -61,7 +61,6 @@ export interface Unrecorded {
   readonly hasHiddenLoss: boolean;
 }
 
-const noCalls = "no DynamoDB call was made";
 const hiddenLoss = "the recorded traffic stopped or collapsed, but a router that does not respond may have served it";
 
 export function checkAssertion(
@@ -72,11 +71,8 @@ export function checkAssertion(
   switch (assertion.kind) {
     case "errors":
       return checkErrors(assertion.percentMax, evidence);
-    case "latency": {
-      const ms = percentileOf(calls.map(({ began, ended }) => ended - began), assertion.percentile);
-      const name = `p${assertion.percentile} latency is at most ${durationText(assertion.msMax)}`;
-      return ms === undefined ? untested(name, noCalls) : resultOf(name, ms <= assertion.msMax, durationText(ms));
-    }
+    case "latency":
+      return checkLatency(assertion, calls);
     case "outage": {
       const name = `no table is unavailable for more than ${durationText(assertion.msMax)}`;
       if (loss !== undefined) return resultOf(name, false, lossText(loss, times));
@@ -110,15 +106,15 @@ export function checkAssertion(
 
 function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
   const { stats, calls } = evidence;
-  const name = `at most ${percentMax}% of calls fail after retries`;
-  if (stats.calls === 0) return untested(name, noCalls);
-  const percent = (100 * stats.failed) / stats.calls;
+  const share = checkFailedShare(percentMax, stats);
+  const { name, result, actual } = share;
+  if (result === "untested") return share;
   const down = evidence.regions?.traffic.find(({ calls: count, downMs }) => count > 0 && downMs > 0);
-  if (down !== undefined && percent <= percentMax) {
+  if (down !== undefined && result === "passed") {
     return untested(name, `the calls to ${down.region} were not recorded while it was down; assert "outage"`);
   }
   const { routers = [], undecided = 0, isTotal = false } = evidence.unrecorded ?? {};
-  if (percent <= percentMax) {
+  if (result === "passed") {
     if (isTotal) return untested(name, 'no call was recorded while all routers were down; assert "outage"');
     if (100 * (stats.failed + undecided) > percentMax * (stats.calls + undecided)) {
       return untested(name, `${undecided} calls failed, unless ${routers.join(" or ")} served their retries`);
@@ -135,7 +131,7 @@ function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
   }
   const basis = routers.length === 0 ? ""
     : ` of the recorded calls; some to ${routers.join(" and ")} are unknown`;
-  return resultOf(name, percent <= percentMax, `${Number(percent.toFixed(2))}%${basis}`);
+  return { name, result, actual: `${actual}${basis}` };
 }
 
 /** Checks how the application exited. With `mayExit` it is a job that may finish during the drill. */

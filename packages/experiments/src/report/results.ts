@@ -89,14 +89,13 @@ function spreadOf(values: readonly number[]): Spread | null {
 
 function summaryOf({ points }: Experiment, runs: readonly FinishedRun[]): string {
   const passed = runs.filter(({ outcome }) => outcome === "passed");
-  if (passed.length < runs.length) return `${passed.length} of ${runsText(runs.length)} passed their checks.`;
   const keys = sumOf(runs.map(({ checkedKeys }) => checkedKeys));
   const destroyed = sumOf(runs.map((run) => run.measures.destroyedItems ?? 0));
+  const loss = destroyed === 0 ? "" : `The steps destroyed ${destroyed} items with a majority of their replicas. `;
+  if (passed.length < runs.length) return `${loss}${passed.length} of ${runsText(runs.length)} passed their checks.`;
   if (points.every(({ load }) => load === undefined)) return `${runsText(runs.length)} finished, without a load.`;
-  if (keys + destroyed === 0) return "No write was acknowledged, so there was no data to check.";
   const checked = `${runsText(runs.length)} read back ${keys} written keys`;
-  return destroyed === 0 ? `No acknowledged write was lost: ${checked}.`
-    : `The steps destroyed ${destroyed} items with a majority of their replicas. No other write was lost: ${checked}.`;
+  return `${loss}No ${destroyed === 0 ? "acknowledged" : "other"} write was lost: ${checked}.`;
 }
 
 function sentencesOf(experiment: Experiment<AnyPoint>, runs: readonly AnyRun[], member: "problems" | "notes") {

@@ -1,8 +1,11 @@
 // Reduces the record of a run to its result: the outcome of its checks, its measures and its timeline.
-import { measureNames, valueText, type MeasureValues } from "../measures.ts";
+import type { AssertionResult } from "@azimuth/drills/evidence/assertion-result.ts";
+import { checkFailedShare, checkLatency } from "@azimuth/drills/judge/call-limits.ts";
+import { judgeKvCheck } from "@azimuth/drills/run/load/kv.ts";
+import { measureNames, type MeasureValues } from "../measures.ts";
 import type { Point, SimulatedAssertion } from "../plan/experiment.ts";
 import type { Sample } from "./cluster-watch.ts";
-import { latencyOf, measureRun, percentOf, recoveredForMs } from "./measure-run.ts";
+import { measureRun, recoveredForMs } from "./measure-run.ts";
 import type { RunRecord, RunResult } from "./run-record.ts";
 import { timeSeriesOf } from "./time-series.ts";
 
@@ -10,19 +13,15 @@ const eventsMax = 200;
 
 export function judgeRun(point: Point, record: RunRecord): RunResult {
   const { times, check, steps, events } = record;
-  const failures = [
-    check.lostKeys > 0 && `${check.lostKeys} keys lost an acknowledged write.`,
-    check.staleStrongReads > 0 && `${check.staleStrongReads} strongly consistent reads were stale.`,
-    ...point.assertions.map((assertion) => failureOf(assertion, record)),
-  ].filter(isText);
-  const writes = record.requests.filter(({ kind }) => kind === "write");
+  const ofLoad = point.load === undefined ? { failures: [], gaps: [] } : judgeKvCheck(check);
+  const { failed = [], untested = [] } =
+    Object.groupBy(point.assertions.map((assertion) => checkAssertion(assertion, record)), ({ result }) => result);
+  // The sentences omit the measured values, so that a report can list each once for all runs.
+  const failures = [...ofLoad.failures.map(sentenceOf), ...failed.map(({ name }) => `The assertion "${name}" failed.`)];
   const gaps = [
-    ...record.stepProblems,
-    check.unreadKeys > 0 && `${check.unreadKeys} written keys could not be read back.`,
-    writes.length > 0 && writes.every(({ hasSucceeded }) => !hasSucceeded) &&
-      "No write was acknowledged, so none could be read back.",
-    point.assertions.length > 0 && record.requests.length === 0 && "The assertions had no request to check.",
-  ].filter(isText);
+    ...record.stepProblems, ...ofLoad.gaps.map(sentenceOf),
+    ...untested.map(({ name, actual }) => `The assertion "${name}" is untested, because ${actual}.`),
+  ];
   const since = (at: number): number => Math.round(at - times.began);
   return {
     outcome: outcomeOf({ hasFailure: failures.length > 0, hasGap: gaps.length > 0 }),
@@ -54,16 +53,17 @@ export function outcomeOf({ hasFailure, hasGap }: { hasFailure: boolean; hasGap:
 }
 
 /** An assertion covers all requests, as in a drill. */
-function failureOf(assertion: SimulatedAssertion, { requests }: RunRecord): string | false {
-  if (assertion.kind === "errors") {
-    const percent = percentOf(requests, ({ hasSucceeded }) => !hasSucceeded) ?? 0;
-    return percent > assertion.percentMax && `More than ${assertion.percentMax}% of the requests failed.`;
-  }
-  const { percentile, msMax } = assertion;
-  return (latencyOf(requests, percentile) ?? 0) > msMax && `The p${percentile} was above ${valueText("ms", msMax)}.`;
+function checkAssertion(assertion: SimulatedAssertion, { requests }: RunRecord): AssertionResult {
+  if (assertion.kind === "latency") return checkLatency(assertion, requests);
+  const failed = requests.filter(({ hasSucceeded }) => !hasSucceeded).length;
+  return checkFailedShare(assertion.percentMax, { calls: requests.length, failed });
 }
 
-function notesOf({ nodeSteps }: Point, record: RunRecord): readonly string[] {
+function sentenceOf(clause: string): string {
+  return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
+}
+
+function notesOf({ load, nodeSteps }: Point, record: RunRecord): readonly string[] {
   const { samples, times, requests, steps } = record;
   const last = samples.at(-1) as Sample;
   const movedUnderLoad = samples.findLast(({ at }) => at <= times.loadEnded)?.movedBytes ?? 0;
@@ -80,6 +80,7 @@ function notesOf({ nodeSteps }: Point, record: RunRecord): readonly string[] {
       'The load ended before replicas were copied. A longer "recovery" measures requests during the copying.',
     nodeSteps.some(({ change }) => change === "add") && record.events.every(({ kind }) => kind !== "move") &&
       "No replica moved to a new node, because the placement is ring or its zone had too few replicas to share.",
+    load?.kv.readPercent === 100 && 'The load only read an empty table. With "reads: 99%", it also writes items.',
     failsAtEnd && "Requests were still failing when the load ended.",
   ].filter(isText);
 }

@@ -141,7 +141,7 @@ export function latencyOf(requests: readonly KvRequest[], percentile: number): n
   return rounded(percentileOf(requests.map(durationOf), percentile) ?? null);
 }
 
-export function percentOf(requests: readonly KvRequest[], holds: (request: KvRequest) => boolean): number | null {
+function percentOf(requests: readonly KvRequest[], holds: (request: KvRequest) => boolean): number | null {
   return ratioOf(100 * requests.filter(holds).length, requests.length);
 }
 

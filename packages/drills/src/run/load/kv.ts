@@ -119,14 +119,13 @@ export class KvLoad implements Load {
   }
 
   async audit(client: ServiceClient): Promise<LoadAudit> {
-    const { checkedKeys, lostKeys, unreadKeys, staleStrongReads } = await this.check(client, this.writtenKeys());
-    const isViolated = lostKeys + staleStrongReads > 0;
-    const lacksEvidence = unreadKeys > 0 || (checkedKeys === 0 && this.#options.readPercent < 100);
+    const check = await this.check(client, this.writtenKeys());
+    const { failures, gaps } = judgeKvCheck(check);
+    const problems = [...failures, ...gaps];
     return {
-      passed: !isViolated && !lacksEvidence,
-      isUntested: !isViolated && lacksEvidence,
-      message: `${checkedKeys} keys were read back, and ${unreadKeys} could not be read; ` +
-        `${lostKeys} lost an acknowledged write, and ${staleStrongReads} strong reads were stale`,
+      passed: problems.length === 0,
+      isUntested: failures.length === 0 && gaps.length > 0,
+      message: problems.join("; ") || `${check.checkedKeys} keys were read back, and no strong read was stale`,
     };
   }
 
@@ -147,6 +146,22 @@ export class KvLoad implements Load {
     const unreadKeys = waiting.length;
     return { checkedKeys: keys.length - unreadKeys, lostKeys, unreadKeys, staleStrongReads: this.#staleStrongReads };
   }
+}
+
+/** Returns a clause for each violation, and for each lack of evidence. The load has passed if there is neither. */
+export function judgeKvCheck(
+  { checkedKeys, lostKeys, unreadKeys, staleStrongReads }: KvCheck,
+): Readonly<Record<"failures" | "gaps", readonly string[]>> {
+  return {
+    failures: [
+      lostKeys > 0 && `${lostKeys} keys lost an acknowledged write`,
+      staleStrongReads > 0 && `${staleStrongReads} strongly consistent reads were stale`,
+    ].filter((clause) => clause !== false),
+    gaps: [
+      unreadKeys > 0 && `${unreadKeys} written keys could not be read back`,
+      checkedKeys + unreadKeys === 0 && "there was no acknowledged write to read back",
+    ].filter((clause) => clause !== false),
+  };
 }
 
 /** Returns the item, or its absence, for each key that could be read. */

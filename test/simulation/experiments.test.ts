@@ -156,3 +156,17 @@ test("a cluster whose timeout is shorter than its round trip is measured as unav
   const [run] = await measure({ cluster, load: { kv: 10, timeout: "1s", retries: 0 } }, "none");
   within(run?.availabilityPercent, 0, 50);
 });
+
+test("the time to a new leader does not count from an earlier fault that the leader has survived", async () => {
+  const target = "leader of Items";
+  const [run] = await measure({
+    cluster: { partitions: 1 }, steps: [{ fault: "delay", ms: 1, target, for: "5s" }, { at: "3s", fault: "kill", target, for: "1s" }],
+  });
+  within(run?.failoverMs, 2, 250);
+});
+
+test("a step that another step has made impossible leaves the run without a verdict", async () => {
+  await measure({ steps: [{ node: "lose", target: "az-1" }, { node: "lose", target: "az-1" }] }, "none");
+  const steps = ["stop", "kill"].map((fault) => ({ at: "0s", fault, target: "node-1", for: "1s" }));
+  await measure({ load: { kv: 20 }, steps }, "none");
+});

@@ -46,7 +46,7 @@ const clusterMeasures = {
   stalenessMs: measure("oldest stale read", "ms", "the longest time for which a returned item had been outdated"),
 
   failoverMs: measure("time to a new leader", "ms",
-    "the mean time from a step until a partition that its target led had another leader"),
+    "the mean time from the latest step on a partition's leader until the partition had another"),
   elections: measure("elections", "number", "the number of elections and leadership transfers"),
   noQuorumMs: measure("time without a quorum", "ms",
     "the time for which some partition had no majority of running, connected replicas"),

@@ -66,6 +66,8 @@ for (const [text, message] of [
   ["steps: [{ fault: slow-disk, ms: 5, target: router-1, for: 1s }]", /does not apply to router-1/],
   ["steps: [{ node: lose, target: 4 random nodes }]", /the cluster has 3/],
   ["assertions: [{ findings: 0 }]", /but not findings/],
+  ["steps: [{ fault: responses, effect: lost, table: Orders, for: 1s }]", /only the table Items, and not Orders/],
+  ["steps: [{ fault: endpoint, effect: silent, operation: Query, for: 1s }]", /only GetItem and PutItem, and not Query/],
   ["measures: [speed]", /no measure "speed"/],
 ] as const) {
   test(`an experiment is refused: ${JSON.stringify(text)}`, () => assert.throws(() => plan(text), message));

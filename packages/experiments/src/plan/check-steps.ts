@@ -1,4 +1,5 @@
 // Rejects the steps that a simulation cannot perform, and the targets that its cluster does not have, before any run.
+import { kvTable } from "@azimuth/drills/run/load/kv.ts";
 import { isCatalogFault, type DrillStep, type NodeStep } from "@azimuth/drills/spec/drill.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { definitionOf, isEligible, isReplicationFault } from "@azimuth/faults/fault-names.ts";
@@ -11,6 +12,7 @@ type Kind = "storage-node" | "request-router" | "zone";
 
 /** The effects of `endpoint` that need no HTTP connection. */
 const endpointEffects: readonly string[] = ["silent", "unavailable"];
+const kvOperations: readonly string[] = ["GetItem", "PutItem"];
 
 /** Returns the step's fault if a simulation has it. */
 export function simulatedFault({ fault, replaces }: DrillStep): FaultSpec {
@@ -21,7 +23,15 @@ export function simulatedFault({ fault, replaces }: DrillStep): FaultSpec {
   if (isReplicationFault(fault.kind) || fault.kind === "index-lag") throw refuse(`the fault ${fault.kind}`);
   if (fault.kind === "endpoint" && !endpointEffects.includes(fault.effect)) throw refuse(`the effect ${fault.effect}`);
   if (fault.kind === "corrupt" && (fault.part ?? "value") === "value") throw refuse("the corruption of a value");
+  if (fault.kind === "answers" || fault.kind === "endpoint") checkFilter(fault);
   return fault;
+}
+
+function checkFilter({ table = kvTable, operation }: Extract<FaultSpec, { kind: "answers" | "endpoint" }>): void {
+  if (table !== kvTable) throw new ExperimentError(`a simulation has only the table ${kvTable}, and not ${table}`);
+  if (operation !== undefined && !kvOperations.includes(operation)) {
+    throw new ExperimentError(`the load kv sends only ${kvOperations.join(" and ")}, and not ${operation}`);
+  }
 }
 
 export function checkTargets(

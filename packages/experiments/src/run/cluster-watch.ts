@@ -28,7 +28,8 @@ export class ClusterWatch {
   /** The state of the partitions at the last sample. */
   groups: readonly GroupState[] = [];
   readonly #cluster: SimulatedCluster;
-  readonly #affectedByPartition = new Map<number, { readonly node: string; readonly since: number }>();
+  /** The time of the latest step that affected the leader of each partition. */
+  readonly #affectedByPartition = new Map<number, number>();
   /** For each under-replicated partition, the index that all replicas must apply; Infinity while one is missing. */
   readonly #catchUpIndexByPartition = new Map<number, number>();
   #isStopped = false;
@@ -44,12 +45,14 @@ export class ClusterWatch {
     this.#isStopped = true;
   }
 
-  /** Starts the time to a new leader for the partitions that these nodes led at the last sample. */
+  /**
+   * Starts the time to a new leader for the partitions that these nodes led at the last sample. It starts again for a
+   * leader that an earlier step has not removed.
+   */
   noteAffected(nodes: readonly string[]): void {
     const since = this.#cluster.world.now();
     for (const { record: { partition }, leader } of this.groups) {
-      if (leader === undefined || !nodes.includes(leader.node) || this.#affectedByPartition.has(partition)) continue;
-      this.#affectedByPartition.set(partition, { node: leader.node, since });
+      if (leader !== undefined && nodes.includes(leader.node)) this.#affectedByPartition.set(partition, since);
     }
   }
 
@@ -101,8 +104,8 @@ export class ClusterWatch {
     if (this.#isStopped) return;
     this.events.push(event);
     if (event.kind !== "election") return;
-    const affected = this.#affectedByPartition.get(event.partition);
-    if (affected !== undefined) this.failoversMs.push(event.at - affected.since);
+    const since = this.#affectedByPartition.get(event.partition);
+    if (since !== undefined) this.failoversMs.push(event.at - since);
     this.#affectedByPartition.delete(event.partition);
   }
 }

@@ -31,6 +31,8 @@ export class StepRunner {
   readonly #watch: ClusterWatch;
   readonly #random: Random;
   readonly #faults: DrillFaults;
+  /** The shutdowns whose nodes are still handing over their partitions. */
+  readonly #waiting = new Set<StepSpan>();
 
   constructor(cluster: SimulatedCluster, watch: ClusterWatch, random: Random) {
     this.#cluster = cluster;
@@ -51,6 +53,10 @@ export class StepRunner {
   /** Ends the faults that are still active. */
   stop(): void {
     this.#faults.stop();
+    for (const { description } of this.#waiting) {
+      this.problems.push(`The step "${description}" did not complete its handover of leaders.`);
+    }
+    this.#waiting.clear();
   }
 
   #beginFault(fault: FaultSpec): void {
@@ -65,10 +71,12 @@ export class StepRunner {
     if (fault.kind === "wipe" || fault.kind === "corrupt") for (const name of names) this.damagedNodes.add(name);
     const affectsNodes = !["answers", "endpoint", "stale-reads"].includes(fault.kind);
     if (affectsNodes) this.#watch.noteAffected(names);
+    this.#waiting.add(span);
     const inject = (): void => {
+      if (!this.#waiting.delete(span)) return;
       const injected = this.#faults.injectInto({ processes: names, peers }, fault, () => {
         span.ended = world.now();
-        this.#watch.noteHealed(names);
+        if (affectsNodes) this.#watch.noteHealed(names);
       });
       if (injected === undefined) this.problems.push(`The step "${span.description}" found no process to affect.`);
       balancer.noteCrashes();
@@ -101,7 +109,7 @@ export class StepRunner {
     const { world } = this.#cluster;
     const names = change === "add" ? Array.from({ length: count }, () => this.#addNode(target))
       : this.#resolve(target).filter((name) => world.nodes.has(name));
-    if (names.length === 0) return;
+    if (names.length === 0) return void this.problems.push(`The step "node: ${change}" found no node to affect.`);
     const participle = { add: "added", drain: "drained", lose: "lost" }[change];
     this.#addSpan(`${names.join(", ")} ${names.length === 1 ? "is" : "are"} ${participle}`, false);
     if (change === "drain") for (const name of names) this.#drain(name);

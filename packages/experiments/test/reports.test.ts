@@ -88,3 +88,8 @@ test("an axis contains its values, and no failure is rounded to 100%", () => {
   assert.equal(variableAxis({ name: "x", texts: ["1", "10", "100"], numbers: [1, 10, 100] }).place(1).toFixed(3), "0.500");
   assert.equal(valueText("percent", 99.999), "99.99%");
 });
+
+test("a timeline says when it counts only the first events", () => {
+  const events = [{ atMs: 1, kind: "election", sentence: "node-1 leads" }];
+  assert.match(resultsHtml(summarize(experiment, [{ ...run, events, omittedEvents: 5 }]), ""), /election among the first 1: 1/);
+});

@@ -46,11 +46,12 @@ at some time in each interval
 </svg></div>`;
 }
 
-function eventRows({ events, durationMs }: FinishedRun): string {
+function eventRows({ events, omittedEvents, durationMs }: FinishedRun): string {
+  const scope = omittedEvents === 0 ? "" : ` among the first ${events.length}`;
   return [...Map.groupBy(events, ({ kind }) => kind)].map(([kind, own]) => {
     const marks = own.map(({ atMs }) =>
       `<rect class="answered" x="${((100 * atMs) / durationMs).toFixed(2)}%" width="2" height="10"/>`);
-    return `<div class="fault-row">Events of the kind ${kind}: ${own.length}<svg height="10" aria-hidden="true">
+    return `<div class="fault-row">Events of the kind ${kind}${scope}: ${own.length}<svg height="10" aria-hidden="true">
 <rect class="track" width="100%" height="10"/>${marks.join("")}</svg></div>`;
   }).join("");
 }

@@ -59,3 +59,9 @@ test("an impossible experiment gets one sentence", () => {
   assert.deepEqual([status, stdout], [2, ""]);
   assert.match(stderr, /^[^\n]*bad\.yaml: 3 replicas need 3 nodes[^\n]*\.\n$/);
 });
+
+test("a name that the file system rejects gets one sentence", () => {
+  const { status, stderr } = simulate("a".repeat(300));
+  assert.equal(status, 2);
+  assert.match(stderr, /^azimuth: There is no file a+, .*\n$/);
+});

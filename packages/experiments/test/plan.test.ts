@@ -54,6 +54,7 @@ for (const [text, message] of [
   ["variants: [{ name: a }, { name: b, cluster: { zones: 2 } }]\nvary: { cluster.zones: [1] }", /a variant sets it too/],
   ["load: { kv: 10, reads: 0.9 }", /a percentage like 90%/],
   ["load: { kv: { 0s: 1, 1min: 5 } }", /the ramp lasts 60 s, but the run only 15 s/],
+  ["load: { kv: { 0s: 2000, 1s: 0.0000001 } }", /at least 0.01 per second/],
   ["load: { kv: 50000 }", /750000 requests, and the limit is 500000/],
   ["load: { kv: 1000, itemSize: 400KB }", /the limit is 1 GB/],
   ["load: { kv: 100 }\nsteady: 50min\nrepeat: 50\nvary: { cluster.zones: [1, 2] }", /of CPU time/],

@@ -1,5 +1,5 @@
 // Finds, lists and copies the files of `azimuth simulate`: the user's own, and the built-in experiments.
-import { readdirSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { withLineFeeds } from "@azimuth/drills/spec/file/white-space.ts";
 import { ExperimentError } from "@azimuth/experiments/plan/experiment-error.ts";
@@ -26,7 +26,7 @@ export function builtInExperiments(): readonly { readonly name: string; readonly
 /** `file` is a path relative to `folder`, or the name of a built-in experiment. */
 export function readExperiment(folder: string, file: string): ExperimentFile {
   const path = resolve(folder, file);
-  const isOwn = statSync(path, { throwIfNoEntry: false })?.isDirectory() === false;
+  const isOwn = existsSync(path) && !statSync(path).isDirectory();
   if (isOwn) return readAt(path, file);
   if (builtInNames().includes(file)) return readBuiltIn(file);
   throw new CommandError(`There is no file ${file}, and no such built-in experiment; there are ${namesText()}.`);

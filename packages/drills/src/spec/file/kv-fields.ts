@@ -5,11 +5,16 @@ import { oneOf, quantity } from "./quantity-fields.ts";
 import { readAmount, readPercent, type Fields } from "./yaml-fields.ts";
 
 const perSecondMax = 100_000;
+/** Arrivals are drawn at the peak rate, so a far lower one would block the process while it looks for the next. */
+const perSecondMin = 0.01;
 const skewMax = 5;
 const rateExample = `a number per second up to ${perSecondMax}, or a ramp such as { 0s: 100, 30s: 500 }`;
 
 export function readKvLoad(fields: Fields): LoadSpec {
   const rate = fields.require("kv", rateExample, readRate);
+  if (rate.some(({ perSecond }) => perSecond > 0 && perSecond < perSecondMin)) {
+    throw fields.error("kv", `a rate of kv that is not 0 must be at least ${perSecondMin} per second`);
+  }
   const kv = { rate, ...readKvRequests(fields), ...readRetries(fields) };
   const timeoutMs = Math.round(quantity("time", "1ms", "1min")(fields, "timeout") ?? 15_000);
   fields.end();

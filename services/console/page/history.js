@@ -17,9 +17,9 @@ let readAt = -Infinity;
  * Returns what is known from a time on. If older data must be read first, it calls `redraw` when that has arrived.
  * @param {Picture} picture @param {number} from @param {() => void} redraw
  */
-export function historySince({ at, traffic, users, seenFaults, outsideFaults }, from, redraw) {
+export function historySince({ at, traffic, users, seenFaults, outsideFaults, serviceFaults }, from, redraw) {
   const recent = traffic[0]?.from ?? at;
-  const faults = [...seenFaults, ...outsideFaults];
+  const faults = [...seenFaults, ...outsideFaults, ...serviceFaults];
   if (from >= recent) return { seconds: traffic, users, faults };
   if (at - readAt > refreshMs) {
     readAt = at;
@@ -28,7 +28,7 @@ export function historySince({ at, traffic, users, seenFaults, outsideFaults }, 
       redraw();
     }, () => (readAt = -Infinity));
   }
-  const earlier = [...history?.faults ?? [], ...history?.outsideFaults ?? []];
+  const earlier = [...history?.faults ?? [], ...history?.outsideFaults ?? [], ...history?.serviceFaults ?? []];
   return {
     seconds: [...history?.traffic.filter((second) => second.from < recent) ?? [], ...traffic],
     users: [

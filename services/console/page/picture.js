@@ -61,7 +61,9 @@ function summaryOfRegions(regions, links) {
 }
 
 /** @param {ClusterNow} now @param {Pick<ClusterStatus, "partitions">} [earlier] */
-function regionPictureOf({ status, faults, seenFaults, outsideFaults, events, traffic, drill, service }, earlier) {
+function regionPictureOf(
+  { status, faults, seenFaults, outsideFaults, serviceFaults = [], events, traffic, drill, service }, earlier,
+) {
   const accents = new Map(status.zones.map((zone, index) => [zone.name, zoneColour(index)]));
   const accentByNode = new Map(status.nodes.map(({ name, zone }) => [name, accents.get(zone) ?? noAccent]));
   /** @param {string | null} node */
@@ -112,7 +114,7 @@ function regionPictureOf({ status, faults, seenFaults, outsideFaults, events, tr
     writingZones: zonesOf(written.map(({ leader }) => leader)),
     tables,
     tableNames: status.tables.filter((name) => !name.startsWith("$")),
-    faults, seenFaults, outsideFaults, events, traffic, drill, users,
+    faults, seenFaults, outsideFaults, serviceFaults, events, traffic, drill, users,
     hasService: instances.length > 0,
     accentOf,
   };

@@ -3,7 +3,8 @@
 
 /** @typedef {import("../src/traffic-line.ts").TrafficSecond} Second */
 /** @typedef {import("@azimuth/faults/outside-fault.ts").OutsideFault} OutsideFault */
-/** @typedef {import("../src/event-log.ts").SeenFault | OutsideFault} SeenFault */
+/** @typedef {import("@azimuth/drills/run/service/live-report.ts").LiveFault} LiveFault */
+/** @typedef {import("../src/event-log.ts").SeenFault | OutsideFault | LiveFault} SeenFault */
 /** @typedef {{ from: number, to: number }} Period */
 /** @typedef {ReturnType<typeof layoutOf>} Layout */
 

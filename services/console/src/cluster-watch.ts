@@ -13,13 +13,13 @@ import { collectBriefRequests, requestsMax } from "@azimuth/operator/collect-req
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import type { FaultSources } from "@azimuth/operator/send-fault.ts";
-import type { UserSecond } from "@azimuth/drills/run/service/live-report.ts";
+import type { LiveFault, UserSecond } from "@azimuth/drills/run/service/live-report.ts";
 import type { Runner } from "./drill-orders.ts";
 import type { DrillView } from "./drill-view.ts";
 import { EventLog, type EventList, type LoggedEvent, type SeenFault } from "./event-log.ts";
 import { EventReader } from "./event-reader.ts";
 import { FaultHistoryReader, type FaultChanges } from "./fault-history.ts";
-import { ServiceWatch, type ServiceNow } from "./service-watch.ts";
+import { ServiceFaults, ServiceWatch, type ServiceNow } from "./service-watch.ts";
 import { secondsKept, TrafficLine, type TrafficSecond } from "./traffic-line.ts";
 
 export interface ClusterNow {
@@ -29,6 +29,8 @@ export interface ClusterNow {
   readonly seenFaults: readonly SeenFault[];
   /** The faults of that time that were not injected. */
   readonly outsideFaults: readonly OutsideFault[];
+  /** The faults of that time that a drill injected only into its service. */
+  readonly serviceFaults?: readonly LiveFault[];
   /** The newest events, newest first. */
   readonly events: readonly LoggedEvent[];
   /** The traffic statistics for each second. */
@@ -51,6 +53,8 @@ export interface ClusterHistory {
   readonly events: readonly LoggedEvent[];
   /** The faults that were not injected. */
   readonly outsideFaults: readonly OutsideFault[];
+  /** The faults that a drill injected only into its service. */
+  readonly serviceFaults: readonly LiveFault[];
   /** The statistics of each second that had requests, oldest first. */
   readonly traffic: readonly TrafficSecond[];
   /** The same for the requests of a service's users. */
@@ -90,6 +94,7 @@ export class ClusterWatch {
   readonly #startedAt: number;
   readonly log = new EventLog();
   readonly service: ServiceWatch;
+  readonly serviceFaults: ServiceFaults;
   #polling: Promise<ClusterNow> | undefined;
   #readingTraffic: Promise<void> | undefined;
   /** The routers that ran in the last status, so that a poll does not wait for one that is down. */
@@ -108,6 +113,7 @@ export class ClusterWatch {
     this.#deps = deps;
     this.#sources = sources;
     this.service = new ServiceWatch(deps.clock);
+    this.serviceFaults = new ServiceFaults(deps.clock, this.log);
     this.#eventReader = new EventReader(fetchJson, sources);
     this.#startedAt = deps.clock.wallNow();
     this.#faults = new FaultHistoryReader(fetchJson, sources);
@@ -126,7 +132,7 @@ export class ClusterWatch {
     const { faults, events } = this.log;
     return {
       from, to, faults, events, outsideFaults: this.#deps.outsideFaults(), traffic: this.#traffic.history(from, to),
-      users: this.service.history(from),
+      users: this.service.history(from), serviceFaults: this.serviceFaults.poll(),
     };
   }
 
@@ -185,7 +191,7 @@ export class ClusterWatch {
       status, traffic, drill: this.#deps.drill(), service: this.service.now(runner !== undefined), runner,
       faults: changes.active.map((fault) => ({ ...fault, sentence: describeFault(fault.fault) })),
       seenFaults: this.log.faults.filter(isShown), outsideFaults: this.#deps.outsideFaults().filter(isShown),
-      events: this.#newestEvents(),
+      serviceFaults: this.serviceFaults.poll().filter(isShown), events: this.#newestEvents(),
     };
   }
 

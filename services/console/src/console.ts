@@ -156,6 +156,7 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     "/api/record": (body) => serveRecords(deps.fetchJson, { routers, timeoutMs: actionTimeoutMs }, body),
     "/api/service": (body) => {
       watch.service.take(body);
+      watch.serviceFaults.take(body);
       return (body as { readonly wantsFaults?: unknown } | null)?.wantsFaults === true
         ? listFaults(deps, config) : { status: 200, body: {} };
     },

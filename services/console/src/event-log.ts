@@ -147,6 +147,10 @@ export class EventLog {
     return this.#add({ id: ++this.#counted, at, kind: "fault", sentence, tone });
   }
 
+  noteEnded({ sentence, since, ended }: Pick<SeenFault, "sentence" | "since"> & { readonly ended: number }): void {
+    this.note(ended, `Ended after ${secondsText(ended - since)}: ${sentence}`, "good");
+  }
+
   #add(event: LoggedEvent): LoggedEvent {
     this.#events.push(event);
     if (this.#events.length > eventsMax) {
@@ -239,7 +243,7 @@ export class EventLog {
   }
 
   #noteEnd({ fault, since }: CurrentFault, ended: number): void {
-    this.note(ended, `Ended after ${secondsText(ended - since)}: ${describeFault(fault)}`, "good");
+    this.noteEnded({ sentence: describeFault(fault), since, ended });
   }
 
   #followIncidents({ at, partitions }: ClusterStatus, traffic: Observation["traffic"]): void {

@@ -61,13 +61,16 @@ export class FaultHistoryReader {
   }
 }
 
-/** Merges the agents' parts of one fault, which have the same id and overlap in time. */
+/**
+ * Merges the agents' parts of one fault, which have the same id and overlap in time. A fault that gets a new duration
+ * has two parts, which may only touch.
+ */
 function mergeEnded(parts: readonly EndedFault[]): readonly EndedFault[] {
   const merged: EndedFault[] = [];
   for (const part of parts.toSorted((one, other) => one.since - other.since)) {
     const position = merged.findLastIndex(({ id }) => id === part.id);
     const known = merged[position];
-    if (known === undefined || known.ended <= part.since) {
+    if (known === undefined || known.ended < part.since) {
       merged.push(part);
       continue;
     }

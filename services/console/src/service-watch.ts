@@ -1,11 +1,14 @@
 // Keeps what a drill or the load balancer of a Compose service reports about the user's service (POST /api/service):
-// the states of its instances, and an hour of its users' requests. The console only listens, and calls no service.
-import { shownStates, type LiveMember, type UserSecond } from "@azimuth/drills/run/service/live-report.ts";
+// the states of its instances, its faults, and an hour of its users' requests. The console calls no service.
+import {
+  faultsReported, shownStates, type LiveFault, type LiveMember, type UserSecond,
+} from "@azimuth/drills/run/service/live-report.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { splitQualifiedName } from "@azimuth/regions/region-names.ts";
 import { isInstanceName, type Placement } from "@azimuth/zonal-service/instances/placement.ts";
+import type { EventLog } from "./event-log.ts";
 import { secondsKept, secondsShown } from "./traffic-line.ts";
 
 export interface ServiceNow {
@@ -23,6 +26,8 @@ export interface ShownMember extends Omit<LiveMember, "state"> {
 const silenceMs = { late: 4_000, gone: 15_000 } as const;
 const membersMax = 50;
 const nameLengthMax = 64;
+const faultsMax = 1_000;
+const sentenceLengthMax = 300;
 const states = [...shownStates, "running", "starting"] as const;
 
 export class ServiceWatch {
@@ -89,4 +94,49 @@ function parseSecond(second: unknown): UserSecond {
     from: Math.floor(count("from") / 1_000) * 1_000, answered: count("answered"), failed: count("failed"), retries: 0,
     medianMs: count("medianMs"), p99Ms: count("p99Ms"), longestMs: count("longestMs"),
   };
+}
+
+/** The faults that a drill injects only into the service, such as a restart. No host agent knows them. */
+export class ServiceFaults {
+  readonly #clock: Pick<Clock, "wallNow">;
+  readonly #log: EventLog;
+  readonly #knownByKey = new Map<string, { readonly fault: LiveFault; readonly reportedAt: number }>();
+
+  constructor(clock: Pick<Clock, "wallNow">, log: EventLog) {
+    this.#clock = clock;
+    this.#log = log;
+  }
+
+  /** Takes the faults of a LiveReport. Invalid ones are left out. */
+  take(report: unknown): void {
+    for (const given of listAt(report, "faults").slice(-faultsReported)) {
+      const sentence = stringAt(given, "sentence")?.slice(0, sentenceLengthMax);
+      const [since, ended] = [numberAt(given, "since"), numberAt(given, "ended")];
+      if (sentence === undefined || !isTime(since)) continue;
+      const key = `${since} ${sentence}`;
+      if (!this.#knownByKey.has(key)) this.#log.note(since, sentence, "bad");
+      const fault = this.#knownByKey.get(key)?.fault ?? { sentence, since, ended: null };
+      this.#knownByKey.set(key, { fault, reportedAt: this.#clock.wallNow() });
+      if (isTime(ended)) this.#end(fault, ended);
+    }
+    for (const key of [...this.#knownByKey.keys()].slice(0, -faultsMax)) this.#knownByKey.delete(key);
+  }
+
+  /** Ends the faults that are no longer reported, as after a drill was killed, and returns all. */
+  poll(): readonly LiveFault[] {
+    return [...this.#knownByKey.values()].map(({ fault, reportedAt }) => {
+      if (fault.ended === null && this.#clock.wallNow() - reportedAt > silenceMs.late) this.#end(fault, reportedAt);
+      return { ...fault };
+    });
+  }
+
+  #end(fault: LiveFault, at: number): void {
+    const ended = Math.max(fault.since, at);
+    if (fault.ended === null) this.#log.noteEnded({ ...fault, ended });
+    fault.ended = ended;
+  }
+}
+
+function isTime(ms: number | null): ms is number {
+  return ms !== null && new Date(ms).getTime() >= 0;
 }

@@ -289,3 +289,15 @@ test("the status has the instances of a service only while one reports them", as
   await handler({ method: "POST", path: "/api/service", headers: {}, body: { members } });
   assert.deepEqual(await services(), [{ members }, { members }]);
 });
+
+test("the chart and the events have the faults that a drill reports for its service", async () => {
+  const handler = setUp().handler([]);
+  const faults = [{ sentence: "instance-1 restarts", since: 1_000, ended: null }];
+  await handler({ method: "POST", path: "/api/service", headers: {}, body: { faults } });
+  for (const path of ["/api/now", "/api/history"]) {
+    const { body } = await handler({ method: "GET", path, headers: {}, body: undefined });
+    const { serviceFaults, events } = body as { serviceFaults: unknown; events: { sentence: string }[] };
+    assert.deepEqual(serviceFaults, faults);
+    assert.ok(events.some(({ sentence }) => sentence === "instance-1 restarts"));
+  }
+});

@@ -4,6 +4,8 @@ import { test } from "node:test";
 import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
 import type { ClusterStatus, NodeState, PartitionView } from "@azimuth/operator/cluster-status.ts";
 import { EventLog } from "../src/event-log.ts";
+import { FaultHistoryReader } from "../src/fault-history.ts";
+import { ServiceFaults } from "../src/service-watch.ts";
 import { describeEvent } from "@azimuth/cluster/events/describe-event.ts";
 
 const quiet = { answered: 0, failed: 0, retries: 0, longestMs: null };
@@ -142,4 +144,26 @@ test("a failover is timed by its elections, however late the poll is, and other 
   log.take([election(10_700, { previous: "node-1" })]);
   log.observe({ status: status(12_000, ["node-3"]), faults, traffic: () => quiet });
   assert.deepEqual(sentences(log), ["az-2 is killed; 2 leaders moved in 0.2 s"]);
+});
+
+test("a fault of only the service is logged once, and ends as reported or when its drill is gone", () => {
+  let now = 2_000;
+  const log = new EventLog();
+  const faults = new ServiceFaults({ wallNow: () => now }, log);
+  const [restart, cut] = [{ sentence: "instance-1 restarts", since: 1_000 }, { sentence: "cache is cut off", since: 1_800 }];
+  for (const ended of [null, 1_500, 1_500]) faults.take({ faults: [{ ...restart, ended }, cut, null, { ...cut, since: 1e300 }] });
+  assert.deepEqual(faults.poll(), [{ ...restart, ended: 1_500 }, { ...cut, ended: null }]);
+  now += 6_000;
+  assert.equal(faults.poll()[1]?.ended, 2_000);
+  assert.deepEqual(sentences(log).toReversed(),
+    [restart.sentence, `Ended after 0.5 s: ${restart.sentence}`, cut.sentence, `Ended after 0.2 s: ${cut.sentence}`]);
+});
+
+test("a fault that a drill ends by giving it a new duration is one fault", async () => {
+  const part = (since: number, ended: number) => ({ ...current({ kind: "pause", target: "node-1" }, since, ["node-1"]), ended });
+  const parts = [part(1_000, 4_000), part(4_000, 4_001), part(5_000, 6_000)];
+  const reader = new FaultHistoryReader(
+    async (url) => ({ kind: "reply", status: 200, body: { faults: url.endsWith("/ended") ? parts : [], endedCount: 3 } }),
+    { agents: ["127.0.0.1:1"], timeoutMs: 1 } as never);
+  assert.deepEqual((await reader.poll()).ended, [part(1_000, 4_001), part(5_000, 6_000)]);
 });

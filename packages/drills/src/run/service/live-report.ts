@@ -11,6 +11,16 @@ export interface LiveReport {
   readonly members: readonly LiveMember[];
   /** The last complete seconds, by the end of each request. The latency includes the requests that failed. */
   readonly seconds: readonly UserSecond[];
+  /** The drill's latest faults that affect only the service. The host agents know all others. */
+  readonly faults?: readonly LiveFault[];
+}
+
+/** Times are in milliseconds since 1970. */
+export interface LiveFault {
+  readonly sentence: string;
+  readonly since: number;
+  /** The end time, or null while the fault is active. */
+  ended: number | null;
 }
 
 export interface LiveMember extends Pick<Placement, "name" | "zone"> {
@@ -27,6 +37,7 @@ export interface UserSecond extends TimeBucket {
 
 /** Each second is sent several times, so that a late report leaves no gap. */
 export const secondsReported = 4;
+export const faultsReported = 50;
 const secondMs = 1_000;
 /** An instance that is in several states is shown in the first of these. */
 export const shownStates = [

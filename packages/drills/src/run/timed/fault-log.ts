@@ -10,6 +10,7 @@ import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import type { LoggedFault } from "../../evidence/logged-fault.ts";
 import { estimateClockOffset } from "../../evidence/traffic/router-clock.ts";
 import type { DrillDeps } from "../drill-deps.ts";
+import type { LiveFault } from "../service/live-report.ts";
 
 type FaultLogDeps = Pick<DrillDeps, "listFaults" | "listOutsideFaults">;
 
@@ -28,6 +29,8 @@ export class FaultLog {
   hasLostConsole = false;
   /** The instances of the drill's service, which polled faults also affect. */
   placements: readonly Placement[] = [];
+  /** The steps' faults that affect only the service, including the active ones. */
+  readonly ofService: LiveFault[] = [];
 
   constructor(deps: FaultLogDeps, clock: Clock, onOther: (message: string) => void) {
     this.#deps = deps;

@@ -41,7 +41,7 @@ import { startLoad, type RunningLoad } from "../load/run-load.ts";
 import { ServiceClient } from "../load/service-client.ts";
 import { makeGlobal } from "../regions/make-global.ts";
 import { runAssertionCommands, runToEnd } from "../run-commands.ts";
-import type { LiveReport } from "../service/live-report.ts";
+import { faultsReported, type LiveReport } from "../service/live-report.ts";
 import { replaceMsMax } from "../service/replace-instances.ts";
 import { ServiceRun } from "../service/service-run.ts";
 import { AlarmWatch } from "./alarm-watch.ts";
@@ -234,7 +234,8 @@ class DrillRun {
   }
 
   liveReport(): LiveReport | undefined {
-    return this.#service?.liveReport();
+    const report = this.#service?.liveReport();
+    return report && { ...report, faults: this.#faults.ofService.slice(-faultsReported) };
   }
 
   async #prepare(): Promise<RunningLoad | undefined> {

@@ -17,6 +17,7 @@ import type { StartApplication } from "../application.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 import type { ServiceClient } from "../load/service-client.ts";
 import { commandMsMax, runToEnd } from "../run-commands.ts";
+import type { LiveFault } from "../service/live-report.ts";
 import { replaceInstances, replaceMsMax, untilServing, type ReplaceContext } from "../service/replace-instances.ts";
 import type { FaultLog } from "./fault-log.ts";
 import { resolveTargets, type ResolvedStep } from "./resolve-targets.ts";
@@ -113,7 +114,9 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   }
   const began = clock.wallNow();
   const onService = onInstances && context.deployment?.inject(onInstances);
+  const live: LiveFault = { sentence: describeStepFault(fault), since: began, ended: null };
   if (onCluster !== undefined) context.faults.own(nameOf(onCluster));
+  else context.faults.ofService.push(live);
   const held = onCluster && replacing ? { ...onCluster, forMs: forMs + replaceMsMax(replacing.service) } : onCluster;
   const { hasBegun = true, faults = [], problems = [] } = (held && await context.deps.inject(held)) ?? {};
   const injectedAt = clock.wallNow();
@@ -132,6 +135,7 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   if (onCluster && replacing) await context.deps.inject({ ...onCluster, forMs: 1 });
   await onService?.end(context.ending);
   const ended = clock.wallNow();
+  live.ended = ended;
   // A sync fails at the next write, whenever that comes.
   const until = fault.kind === "failed-sync" && forMs === 0 ? Infinity : ended + faultSlackMs;
   context.faults.add({

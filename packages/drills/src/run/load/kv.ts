@@ -121,11 +121,11 @@ export class KvLoad implements Load {
   async audit(client: ServiceClient): Promise<LoadAudit> {
     const check = await this.check(client, this.writtenKeys());
     const { failures, gaps } = judgeKvCheck(check);
-    const problems = [...failures, ...gaps];
     return {
-      passed: problems.length === 0,
+      passed: failures.length + gaps.length === 0,
       isUntested: failures.length === 0 && gaps.length > 0,
-      message: problems.join("; ") || `${check.checkedKeys} keys were read back, and no strong read was stale`,
+      message: `${check.checkedKeys} keys were read back, and ${check.unreadKeys} could not be read; ` +
+        `${check.lostKeys} lost an acknowledged write, and ${check.staleStrongReads} strong reads were stale`,
     };
   }
 

@@ -57,6 +57,7 @@ export interface Options {
   /** The latency of a DynamoDB call that no fault affects. */
   readonly callMsAt?: (ms: number) => number;
   readonly stopAt?: number;
+  readonly onTurn?: (running: RunningDrill) => void;
   /** Whether the database acknowledges writes without storing them. */
   readonly losesWrites?: boolean;
   /** The start of a progress message at which the drill is stopped. */
@@ -138,7 +139,10 @@ export async function runVirtual(text: string, model: Model, options: Options = 
   const running: RunningDrill = startDrill(deps, drill, {
     watch: ({ event }) => void (options.stopOn && event.kind === "note" && event.message.startsWith(options.stopOn) && running.stop()),
   });
-  const verdict = await untilEnded(running.verdict, () => void (clock.now() === options.stopAt && running.stop()));
+  const verdict = await untilEnded(running.verdict, () => {
+    options.onTurn?.(running);
+    if (clock.now() === options.stopAt) running.stop();
+  });
   const failures = verdict.assertions.filter(({ result }) => result !== "passed").map(({ name, result }) => `${result}: ${name}`);
   const causes = verdict.users?.causes.map(({ cause }) => cause);
   const historyLines = [...running.historyLines?.() ?? []];

@@ -65,3 +65,9 @@ test("a name that the file system rejects gets one sentence", () => {
   assert.equal(status, 2);
   assert.match(stderr, /^azimuth: There is no file a+, .*\n$/);
 });
+
+test("run --drill refuses a rate that only a simulation has", () => {
+  writeFileSync(join(cwd, "fast.yaml"), "name: fast\nload: { kv: 2001 }");
+  const { stderr } = spawnSync(process.execPath, [command[0]!, "run", "--drill", "fast.yaml"], { cwd, encoding: "utf8" });
+  assert.match(stderr, /only `azimuth simulate` has a load.kv above 2000/);
+});

@@ -59,6 +59,9 @@ async function readDrill(
   const { file, consistency, globalTables } = command;
   const { findDrill } = await import("../drills/drill-files.ts");
   const drill = findDrill(invocation.folder, file, { ...command, parameters: launch.options.parameters });
+  const { checking } = await import("../experiments/experiment-files.ts");
+  const { checkForRealCluster } = await import("@azimuth/experiments/plan/real-cluster.ts");
+  if (!isComparison(drill)) checking(file, () => checkForRealCluster([drill]));
   return { ...drill, ...(consistency && { consistency }), ...(globalTables && { globalTables }) };
 }
 

@@ -9,6 +9,7 @@ import "./kinds/data/partial-request.ts";
 import "./kinds/data/duplicate.ts";
 import "./kinds/data/applied-twice.ts";
 import "./kinds/data/unprocessed-items.ts";
+import "./kinds/data/write-after-deletion.ts";
 import "./kinds/data/stale-check.ts";
 import "./kinds/data/mixed-users.ts";
 import "./kinds/data/refused-write.ts";

@@ -71,6 +71,12 @@ test("a stale page does not lack an item and also the one that was deleted after
   });
 });
 
+test("a PartiQL statement on a global index is not told to read consistently", async () => {
+  assert.match(await expectKinds(["stale-read"], journey("GET"), stored(async (own, id) =>
+    [(await own.db("ExecuteStatement", { Statement: `SELECT * FROM "items"."byMail" WHERE mail = '${id}'` }))["Items"][0] ? 200 : 404])),
+  /reads the index byMail/);
+});
+
 /** Reads further pages while `goesOn` holds for the last. */
 async function list(own: Instance, id: string, more: object, goesOn: (page: Document) => boolean): Promise<readonly object[]> {
   const page = await query(own, id, more);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
-  byMail, create, get, ifRejected, increment, isNew, key, ok, post, put, query, set, signUp, transact, write,
+  byMail, create, get, ifRejected, increment, isNew, key, ok, post, put, query, set, signUp, transact, updateAndDelete, updates, write,
 } from "./sample-services.ts";
 import { simulateCalls, type SimulatedService } from "./simulated-service.ts";
 
@@ -27,6 +27,33 @@ const flaws: Readonly<Record<string, readonly [kind: string, summary: RegExp, tr
     'requests: [{ send: "PUT /a/{id}", save: { own: id } }, "PATCH /colour/{own}/red", "PATCH /size/{own}/large"]', edits],
   "an edit and a deletion": ["lost-update", /brought back the item/,
     journey("PUT /a/{id}", "PATCH /size/{id}/{x}", "DELETE /a/{id}"), edits],
+  "a read that stores its item again": ["lost-update", /GET .* the other request's `size`/,
+    journey("PUT /a/{id}", "GET /a/{id}", "PATCH /size/{id}/{x}"), (isFixed) => async (own, request) =>
+      (request.method === "GET" && !isFixed ? put(own, request.id, await get(own, request.id)).then(ok) : edits(true)(own, request))],
+  "an edit that undoes only a distant step": ["lost-update", /overtaken by PATCH \/size/,
+    journey("PUT /a/{id}", "POST /a/{id}/{x}", ...["b", "c", "d", "size"].map((name) => `PATCH /${name}/{id}/{y}`)),
+    (isFixed) => async (own, { method, route, id, value: S }) => (method === "PUT" ? put(own, id, { size: { S: "none" } })
+      : method === "PATCH" || isFixed ? set(own, id, route, S) : own.db("UpdateItem", {
+        Key: key(id), UpdateExpression: "SET a = :a, #s = :s", ExpressionAttributeNames: { "#s": "size" },
+        ExpressionAttributeValues: { ":a": { S }, ":s": (await get(own, id))?.["size"] },
+      })).then(ok)],
+  "an edit that ends its instance after a deletion": ["crash", /overtaken by DELETE/,
+    journey("PUT /a/{id}", "PATCH /size/{id}/{x}", "DELETE /a/{id}"), (isFixed) => async (own, request) =>
+      (request.method !== "PATCH" || isFixed ? edits(true)(own, request) : !await get(own, request.id) ? [404]
+        : set(own, request.id, "size", request.value).then(ok, async (error) => (await ifRejected(404)(error), own.exit())))],
+  "a new part of a deleted item": ["write-after-deletion", /overtaken by DELETE/, journey("PUT /a/{id}", "PUT /b/{id}", "DELETE /a/{id}"),
+    (isFixed) => async (own, { method, route, id }) => {
+      const TableName = "items";
+      if (method === "DELETE") {
+        const { Items } = await query(own, id, { Limit: 9 });
+        if (Items.length > 0) await transact(own, ...Items.map((Key: object) => ({ Delete: { TableName, Key } })));
+        return [200];
+      }
+      if (route === "a") return put(own, id).then(ok);
+      if (!await get(own, id)) return [404];
+      const check = { ConditionCheck: { TableName, Key: key(id), ConditionExpression: "attribute_exists(pk)" } };
+      return transact(own, { Put: { TableName, Item: key(id, "part") } }, ...(isFixed ? [check] : [])).then(ok, ifRejected(404));
+    }],
   "a PUT that may only create": ["unguarded-write", /other values.* replaced the other request's `owner`/, journey("PUT /a/{id}/{x}"),
     (isFixed) => async (own, { id, value: S }) => (await get(own, id) ? [409]
       : (isFixed ? transact(own, create(id, { owner: { S } })) : put(own, id, { owner: { S } })).then(ok, ifRejected(409)))],
@@ -60,6 +87,7 @@ const flaws: Readonly<Record<string, readonly [kind: string, summary: RegExp, tr
 const correct: Readonly<Record<string, readonly [traffic: string, serve: Serve]>> = {
   "two steps that set one attribute of a common item": [journey("POST /a/b/on", "POST /a/b/off"), async (own, { id, value }) =>
     (await get(own, id), put(own, id, { state: { S: value } }).then(ok))],
+  "an update that may create an item under the user's own id": [journey("PUT /a/{id}", "PATCH /a/{id}", "DELETE /a/{id}"), updates(false)],
   "a write that reads back what any user wrote last": [write, async (own, { id }) =>
     (await put(own, "last", { by: { S: id } }), [200, await get(own, "last")])],
   "a list with the items of all users": [write, async (own, { id }) =>
@@ -91,6 +119,21 @@ for (const [name, [kind, summary, traffic, serve]] of Object.entries(flaws)) {
 }
 
 for (const [name, service] of Object.entries(correct)) test(`the service with ${name} passes`, () => assertPasses(...service));
+
+test("the part of an item that a race has brought back is deleted again", async () => {
+  let parts = -1;
+  await simulateCalls({
+    traffic: updateAndDelete,
+    async serve(own, request) {
+      if (request.method === "DELETE") {
+        parts = await own.db("Scan", { ConsistentRead: true, Limit: 999 })
+          .then(({ Items }) => Items.filter((item: object) => !("mail" in item)).length);
+      }
+      return updates(false)(own, request);
+    },
+  });
+  assert.equal(parts, 0);
+});
 
 test("a race is repeated if the second request was too slow to overtake the first", async () => {
   let [writing, wasSlow] = [0, false];

@@ -31,6 +31,14 @@ export const signUp = (isFixed: boolean): SimulatedService["serve"] => async (ow
   if (!isFixed) await put(own, ...login);
   return transact(own, create(id), ...(isFixed ? [create(...login)] : [])).then(ok, ifRejected(409));
 };
+export const updateAndDelete = 'journeys: [{ steps: [{ send: POST /a, save: { own: id } }, "PATCH /a/{own}", "DELETE /a/{own}"] }]';
+export const updates = (isFixed: boolean): SimulatedService["serve"] => async (own, { method, id: given }) => {
+  const id = given || own.newId();
+  if (method === "DELETE") return own.db("DeleteItem", { Key: key(id) }).then(ok);
+  if (method !== "PATCH") return put(own, id, { mail: { S: "a" } }).then(() => [200, { id }]);
+  const update = { ...increment(id), UpdateExpression: "SET n = :n", ...(isFixed && { ConditionExpression: "attribute_exists(pk)" }) };
+  return own.db("UpdateItem", update).then(ok, ifRejected(404));
+};
 export const batchOf = (id: string) => ({ items: ["a", "b", "c"].map((sk) => ({ PutRequest: { Item: key(id, sk) } })) });
 
 export const [read, write, post] = ["requests: [GET /a]", 'requests: ["PUT /a/{id}"]', 'requests: ["POST /a/{id}"]'];

@@ -1,7 +1,7 @@
 // The cases of the kinds that the scenario `calls` finds. In a handler, an error that nothing catches gives a 503.
 import {
   batchOf, byMail, create, get, ifRejected, increment, isNew, key, listed, number, ok, post, put, query, read, stored, transact, verified,
-  signUp, write,
+  signUp, updateAndDelete, updates, write,
 } from "../calls/sample-services.ts";
 import { calls, type Case } from "./case.ts";
 
@@ -47,6 +47,8 @@ export const callsCases: Readonly<Record<string, Case>> = {
   }),
 
   "refused-write": (isFixed) => calls(withValue, signUp(isFixed)),
+
+  "write-after-deletion": (isFixed) => calls(updateAndDelete, updates(isFixed)),
 
   "interleaved-writes": (isFixed) => calls(withValue, async (own, { id, value }) => {
     const copies = ["page", "list"].map((sk) => ({ Put: { TableName: "items", Item: { ...key(id, sk), title: { S: value } } } }));

@@ -129,7 +129,7 @@ export function carries({ call }: SeenCall, values: readonly string[]): boolean 
   return values.some((value) => text.includes(value));
 }
 
-export function itemIdOf({ table, key }: Change): string {
+export function itemIdOf({ table, key }: Pick<Change, "table" | "key">): string {
   return `${table.name} ${canonical(key)}`;
 }
 

@@ -1,4 +1,5 @@
 // Compares a race of two different requests with the same two in turn. Its result must be that of one of the orders.
+import type { Change } from "@azimuth/harness/data/database.ts";
 import { isEqualValue, itemText, keyOf, type Item } from "@azimuth/harness/data/item.ts";
 import { generalized } from "@azimuth/zonal-service/traffic/facts.ts";
 import type { FaultTrial } from "../../evidence/samples/calls-history.ts";
@@ -39,7 +40,9 @@ export function compareOrders({ sample, references, rival }: FaultTrial): OrderC
   // The plain race judges two equal requests that both succeed.
   if (refusals.length === 2 || (refusal === undefined && rival?.kind === "copy")) return undefined;
   const calls = sample.calls.filter(({ isRival = false }) => !refusal || isRival === (refusal === sample.rival));
-  if (changesOf({ ...sample, calls }).length === 0) return undefined;
+  // A refused request may undo its own writes, but a successful one may not undo the other's.
+  const changes = refusal ? changesOf({ ...sample, calls }) : calls.flatMap((seen) => seen.changes);
+  if (changes.length === 0) return undefined;
   const alike = references.filter((each) => successesOf(each).join() === successesOf(sample).join());
   const usual = references.flatMap(overwritesIn);
   const overwrite = overwritesIn(sample).find(({ write, table, name }) =>
@@ -51,6 +54,13 @@ export function compareOrders({ sample, references, rival }: FaultTrial): OrderC
   const mayBothSucceed = references.some((each) => successesOf(each).every(Boolean));
   const haveBothWon = refusal === undefined && !mayBothSucceed && lastOf(sample).isIdempotent !== true;
   return items || overwrite || haveBothWon ? { refusal, mayBothSucceed, items, overwrite } : undefined;
+}
+
+/** Returns the items that the rival has deleted and that exist again, each as it was before and after the race. */
+export function recreationsIn(sample: Sample): readonly Change[] {
+  const deleted =
+    sample.calls.flatMap(({ isRival, changes }) => (isRival ? changes.filter(({ after }) => !after) : []));
+  return changesOf(sample).filter((change) => change.after && deleted.map(itemIdOf).includes(itemIdOf(change)));
 }
 
 function byExtent(one: ItemComparison, other: ItemComparison): number {

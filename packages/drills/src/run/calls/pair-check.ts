@@ -25,12 +25,13 @@ export class PairCheck {
   /** Throws a SampleError. */
   async try(target: Target): Promise<TrialResult> {
     const { findings, log, timeoutMs } = this.#deps;
-    const { kind, held, rival } = this.#pair;
+    const { kind, held, rival, createdWith, isFurther } = this.#pair;
+    if (isFurther && findings.has("lost-update", held.check.step)) return "no effect";
     const sample = await this.#take(target);
     if (sample.rival === undefined) return "no effect";
     const trialOf = (): FaultTrial => ({
-      step: held.check.step, fault: "race", rival: { kind, route: rival.check.step.route }, example: target.example,
-      sample, references: this.#references,
+      step: held.check.step, fault: "race", rival: { kind, route: rival.check.step.route, createdWith },
+      example: target.example, sample, references: this.#references,
     });
     const likely: Order = isAcknowledged(sample.rival) ? "rival first" : "rival last";
     const orders = new Set<Order>([kind === "user" ? "two instances" : likely, "rival first", "rival last"]);

@@ -1,14 +1,14 @@
 // Takes samples of two different requests, in turn or at once. Neither is repeated after a failure, so a sample shows
 // what a refused request has left.
-import { valuesIn } from "@azimuth/harness/data/item.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
-import { isGenerated } from "@azimuth/problems/compare/value-forms.ts";
 import {
   carries, lastOf, rivalPlaceholder, type Answer, type Order, type Sample, type SeenCall,
 } from "../../evidence/samples/sample.ts";
+import { recreationsIn } from "../../measure/samples/compare-orders.ts";
 import type { Handler } from "./call-recorder.ts";
 import type { Pair, Party } from "./plan-pairs.ts";
 import { racesMax, SampleError, type Arrived, type SamplerDeps } from "./sampler.ts";
+import { generatedIdsIn } from "./step-items.ts";
 import type { Target } from "./usual-calls.ts";
 
 interface Request {
@@ -72,9 +72,16 @@ export class PairSampler {
     const schedule = isOfUsers && (order === undefined || order === "two instances")
       ? this.#alternating(held, rival, isOwn) : this.#overtaking(held, rival, order ?? isTarget);
     const [began, watch] = [clock.now(), recorder.watch([held.instance, rival.instance], schedule.handle)];
+    const findCrash = sampler.watchCrashes();
     const [first, second] = await schedule.run().finally(() => watch.close());
     const calls = watch.calls.filter(isOwn);
     waiting.noteChanges(calls.flatMap(({ changes }) => changes));
+    const sample: Sample = {
+      began, responded: clock.now(), attempts: [first], rival: second, calls, awaited: calls, values, placeholders,
+      order, crash: await findCrash(first, second),
+    };
+    if (sample.crash !== undefined) return sample;
+    if (pair.createdWith !== undefined && recreationsIn(sample).length > 0) await this.#deleteAgain(rival);
     if (first.instance !== held.instance || (second !== undefined && second.instance !== rival.instance)) {
       throw new SampleError("an instance was out of rotation");
     }
@@ -89,10 +96,13 @@ export class PairSampler {
         waiting.add({ visit, step, changes: [...changes, ...own] });
       }
     }
-    return {
-      began, responded: clock.now(), attempts: [first], rival: second, calls, awaited: calls, values, placeholders,
-      order,
-    };
+    return sample;
+  }
+
+  /** A part of an item may make every later request fail that lists it. */
+  async #deleteAgain({ instance, send }: Request): Promise<void> {
+    const watch = this.#deps.recorder.watch([instance]);
+    await send().finally(() => watch.close());
   }
 
   #requestOf({ check: { step, sampler }, varied }: Party, user: Arrived, at: number): Request {
@@ -155,8 +165,7 @@ export class PairSampler {
 
 /** Returns the ids that the service has given to the user's items, which the user may never see. */
 function generatedKeysOf({ changes }: Arrived): Sample["placeholders"] {
-  const words = valuesIn(changes.map(({ key }) => key)).flatMap((text) => text.match(/[\w-]{16,}/g) ?? []);
-  return new Map(words.filter(isGenerated).map((word) => [word, "{generated key}"]));
+  return new Map(generatedIdsIn(changes.map(({ key }) => key)).map((id) => [id, "{generated key}"]));
 }
 
 /** Returns the values that only one of the two users has. */

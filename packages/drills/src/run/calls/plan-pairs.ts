@@ -1,15 +1,15 @@
 // Chooses the pairs of different requests that race, from the calls that each step has made without a fault.
 import { canonical } from "@azimuth/harness/data/item.ts";
-import { withoutGenerated } from "@azimuth/problems/compare/value-forms.ts";
+import { writeTerms } from "@azimuth/problems/calls/write-terms.ts";
+import { isRangeRead } from "@azimuth/problems/faults/pages.ts";
 import type { Rival } from "../../evidence/samples/calls-history.ts";
 import { keysOf, writesOf, type Sample, type SeenCall } from "../../evidence/samples/sample.ts";
-import { relativeChangesOf } from "../../measure/samples/compare-items.ts";
 import { callFaults } from "./call-faults.ts";
 import type { StepCheck } from "./step-check.ts";
+import { itemsOf, replaceableBy, type NamedItem, type StepItems } from "./step-items.ts";
 import type { Target } from "./usual-calls.ts";
 
-export interface Pair {
-  readonly kind: Rival["kind"];
+export interface Pair extends Omit<Rival, "route"> {
   /** The request that waits at a call, and the one that overtakes it. */
   readonly held: Party;
   readonly rival: Party;
@@ -17,6 +17,8 @@ export interface Pair {
   readonly start: StepCheck;
   /** The calls at which the first request waits, each in its own sample. */
   readonly targets: readonly Target[];
+  /** Set if the pair is needless once the first request is known to lose updates. */
+  readonly isFurther?: boolean;
 }
 
 export interface Party {
@@ -26,16 +28,17 @@ export interface Party {
 }
 
 /** Each sample repeats the journey up to its step, so the pairs must not grow with the square of the steps. */
-const rivalsMax = 3;
+const nearRivalsMax = 3;
 const singleKeysMax = 2;
 
 /** The pairs of users come first, so that the same two users can go through a whole journey. */
 export function planPairs(checks: readonly StepCheck[]): readonly Pair[] {
   const usable = checks.filter(({ step, hasCalls }) => hasCalls && step.instances.length > 1);
   const writing = usable.filter(({ step, writes }) => writes && step.label === step.route);
+  const itemsByCheck = new Map(writing.map((check) => [check, itemsOf(check)]));
   return [
     ...usable.flatMap(withOtherUser),
-    ...writing.flatMap((check) => [...withOtherValues(check), ...withOtherSteps(check, writing)]),
+    ...writing.flatMap((check) => [...withOtherValues(check), ...withOtherSteps(check, itemsByCheck)]),
   ].filter(({ targets }) => targets.length > 0);
 }
 
@@ -72,16 +75,48 @@ function withOtherValues(check: StepCheck): readonly Pair[] {
   }));
 }
 
-/** A deletion comes first, and then the nearest steps. */
-function withOtherSteps(check: StepCheck, all: readonly StepCheck[]): readonly Pair[] {
-  const items = existingItemsOf(check).map(({ name }) => name);
-  const candidates = all.flatMap((other) => {
-    const common = existingItemsOf(other).filter(({ name }) => items.includes(name));
-    const distance = all.indexOf(other) - all.indexOf(check);
-    const pair = distance === 0 || common.length === 0 ? undefined : pairOf(check, other, distance > 0);
-    return pair ? [{ pair, rank: common.some(({ isDeleted }) => isDeleted) ? 0 : Math.abs(distance) }] : [];
+/**
+ * Of the steps that change one of its items, deletions come first, and then the nearest. Beyond those, a step races
+ * only where its calls show a risk, which they rarely do in a correct service.
+ */
+function withOtherSteps(check: StepCheck, itemsByCheck: ReadonlyMap<StepCheck, StepItems>): readonly Pair[] {
+  const [own, position] = [itemsByCheck.get(check) as StepItems, [...itemsByCheck.keys()].indexOf(check)];
+  const generated = [...itemsByCheck].flatMap(([{ step }, items]) =>
+    (check.step.earlier.includes(step) ? items.generated ?? [] : []));
+  const candidates = [...itemsByCheck].flatMap(([other, items], at) => {
+    const pair = other === check ? undefined : pairOf(check, other, at > position);
+    const common = items.changed.filter(({ name }) => own.changed.some((each) => each.name === name));
+    const rank = common.some(({ isDeleted }) => isDeleted) ? 0 : Math.abs(at - position);
+    return pair ? [{ pair, items, rank, isCommon: common.length > 0 }] : [];
+  }).sort((one, other) => one.rank - other.rank);
+  const near = candidates.filter(({ isCommon }) => isCommon).slice(0, nearRivalsMax);
+  const covered = new Set(near.flatMap(({ items }) => replaceableBy(own, items)));
+  return [...new Set([...near, ...candidates])].map(({ pair, items }, at) => {
+    const { size } = covered;
+    for (const attribute of replaceableBy(own, items)) covered.add(attribute);
+    const { targets, createdWith } = againstDeletion(pair, { own, rival: items }, generated);
+    const usual = at < near.length || covered.size > size ? pair.targets : [];
+    const isFurther = at >= near.length && targets.length === 0;
+    return { ...pair, targets: [...new Set([...usual, ...targets])], createdWith, isFurther };
   });
-  return candidates.sort((one, other) => one.rank - other.rank).slice(0, rivalsMax).map(({ pair }) => pair);
+}
+
+/** Finds the writes that need an item which the rival deletes, and have no condition that it exists. */
+function againstDeletion(
+  pair: Pair, { own, rival }: Readonly<Record<"own" | "rival", StepItems>>, generated: readonly NamedItem[],
+): Pick<Pair, "targets" | "createdWith"> {
+  const uses = own.uses.filter(({ name }) => rival.changed.some((each) => each.isDeleted && each.name === name));
+  if (uses.every(({ name }) => uses.some((use) => use.name === name && writeTerms(use.members).isConditional))) {
+    return { targets: [] };
+  }
+  for (const { name, table, attributes } of generated) {
+    const update = uses.find((use) => use.name === name && use.action === "Update");
+    if (update !== undefined) return { targets: [update.target], createdWith: { table, attributes } };
+  }
+  if (uses.some(({ action }) => action === "Put")) return { targets: pair.targets };
+  // Only a deletion that lists items can be meant to remove the new one too.
+  const lists = pair.rival.check.usual.targets.some(({ example }) => isRangeRead(example.call));
+  return { targets: lists && own.creates ? pair.held.check.usual.targets.filter(isWrite).slice(0, 1) : [] };
 }
 
 /** The later step is sent early. If it needs a value from a step in between, the earlier one is sent again instead. */
@@ -96,16 +131,6 @@ function pairOf(held: StepCheck, rival: StepCheck, isHeldEarlier: boolean): Pair
   const partyOf = (check: StepCheck) => ({ check, varied: canBeEarly || check === later ? [] : check.step.ownNames });
   const start = canBeEarly ? earlier : later;
   return { kind: "step", held: partyOf(held), rival: partyOf(rival), start, targets: targetsOf(held) };
-}
-
-/** Returns the items that the step changes but does not create, by names that are the same for all users. */
-function existingItemsOf({ learned }: StepCheck): readonly { name: string; isDeleted: boolean }[] {
-  const sample = learned.at(-1) as Sample;
-  return relativeChangesOf({ ...sample, calls: sample.awaited }).filter(({ before }) => before !== undefined)
-    .map(({ table, key, after }) => {
-      const pattern = withoutGenerated(canonical(key)).replaceAll(/\{[\w ]+\}|\*/g, "0");
-      return { name: `${table.name} ${pattern}`, isDeleted: after === undefined };
-    });
 }
 
 /** A request that makes a single write, and has not read its table, cannot be overtaken. */

@@ -140,6 +140,18 @@ export class Sampler {
     }
   }
 
+  /** Returns a function that finds an instance which has exited since now. It waits if a connection has broken. */
+  watchCrashes(): (...answers: readonly (Answer | undefined)[]) => Promise<Sample["crash"]> {
+    const { instances } = this.#deps;
+    const before = instances();
+    const find = () => instances().find(({ crashes }, position) => crashes > (before[position]?.crashes ?? 0));
+    return async (...answers) => {
+      const isBroken = answers.some((each) => each?.failure === "bad gateway" || each?.failure === "broken");
+      for (let ms = 0; isBroken && ms < exitMs && !find(); ms += tickMs) await this.wait(tickMs);
+      return find();
+    };
+  }
+
   /** Sends a refused step without a fault, which renews the login of `before`. A journey begins again. */
   async #logIn(visit: Visit, step: Step, at = 0): Promise<void> {
     const watch = this.#deps.recorder.watch(step.instances);
@@ -181,12 +193,11 @@ export class Sampler {
   }
 
   async #sample({ visit, changes, placeholders }: Arrived, trial: Trial): Promise<Sample> {
-    const { recorder, instances } = this.#deps;
+    const { recorder } = this.#deps;
     const { at = 0, fault, isTwice } = trial;
-    const [step, values, before] = [this.#step, [...placeholders.keys()], instances()];
+    const [step, values, findCrash] = [this.#step, [...placeholders.keys()], this.watchCrashes()];
     const [injection, response, began] = [new Ending(), new Ending(), this.#deps.clock.now()];
     const isOwn = (seen: SeenCall): boolean => this.usual?.isOwn(seen, values, recorder.background) ?? true;
-    const findCrash = () => instances().find(({ crashes }, position) => crashes > (before[position]?.crashes ?? 0));
     let racing: Promise<Answer> | undefined;
     const positions = isTwice || fault === callFaults.race ? [at, at + 1] : [at];
     const watch: Watch = recorder.watch(positions.map((each) => instanceOf(step, each)), this.#handlerOf(trial, {
@@ -205,11 +216,10 @@ export class Sampler {
       const awaited = watch.calls.filter((seen) => seen.call.ended < Infinity && isOwn(seen));
       response.end();
       const raced = await racing;
-      const isBroken = first.failure === "bad gateway" || first.failure === "broken";
-      for (let ms = 0; isBroken && ms < exitMs && !findCrash(); ms += tickMs) await this.wait(tickMs);
+      const hasCrashed = await findCrash(first, raced) !== undefined;
       const hasHung = first.failure === "timeout" || first.failure === "gateway timeout";
       const repeat = (answer: Answer, own: number) => this.#repeat(answer, watch, () => this.#send(visit, step, own));
-      const isRepeated = injection.isOver && !hasHung && findCrash() === undefined;
+      const isRepeated = injection.isOver && !hasHung && !hasCrashed;
       const attempts = [first, ...(isRepeated ? await repeat(first, at) : [])] as const;
       const rival = isTwice ? await this.#send(visit, step, at + 1)
         : raced && [raced, ...await repeat(raced, at + 1)].at(-1);
@@ -218,7 +228,7 @@ export class Sampler {
       this.#deps.waiting.noteChanges(calls.flatMap((seen) => seen.changes));
       const isVerified = step.verification !== undefined && attempts.at(-1)?.failure === null && rival === undefined;
       const verification = isVerified ? await this.#send(visit, step.verification as Step, at) : undefined;
-      const crash = findCrash();
+      const crash = await findCrash();
       if (crash === undefined && !hasHung) requireAsPlanned(instanceOf(step, at), attempts, calls);
       if (fault === undefined && !hasHung) {
         this.#latenciesMs = [...this.#latenciesMs, first.ended - first.began].slice(-latenciesMax);

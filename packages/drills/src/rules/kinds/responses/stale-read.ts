@@ -1,6 +1,7 @@
 // An eventually consistent read, or a read of a global index, misses a write that the user has just had acknowledged.
 import { objectsIn } from "@azimuth/harness/data/request-parts.ts";
 import { staleIndexFix } from "@azimuth/problems/advice/fixes.ts";
+import { indexNameOf } from "../../../evidence/traffic/statements.ts";
 import type { WrongRequest } from "../../../measure/failures/wrong-request.ts";
 import type { ComparedSample } from "../../../measure/samples/compared-sample.ts";
 import { named, type NamedCall } from "../../../measure/samples/find-write.ts";
@@ -23,12 +24,14 @@ defineRule({
 });
 
 function advise({ operation, tables, parts }: NamedCall, local: readonly { IndexName?: unknown }[] = []): Advice {
-  const index = parts[0]?.members["IndexName"] as string | undefined;
+  const members = parts[0]?.members ?? {};
+  const index = indexNameOf(members) as string | undefined;
   const isGlobalIndex = index !== undefined && !local.some(({ IndexName }) => IndexName === index);
   const indexFix = `This ${operation} reads the index ${index}. ${staleIndexFix} A list that must be current needs a ` +
     "table with the index's key. If users can bear the delay, accept the problem.";
   const tableFix = `This ${operation} is eventually consistent. Set \`ConsistentRead\` to true for it.`;
-  const subject = [operation, ...tables.toSorted(), index];
+  // The keys in accepted files lack the index of a PartiQL statement.
+  const subject = [operation, ...tables.toSorted(), members["IndexName"] as string | undefined];
   return { subject, fix: isGlobalIndex ? indexFix : tableFix, isLag: isGlobalIndex };
 }
 

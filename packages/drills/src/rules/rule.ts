@@ -37,7 +37,7 @@ export interface Rule extends Checks, Explanations {
   readonly recheckNeeds: readonly ("the same rate" | "a repeated request" | "overwritten values")[];
   /** The types of a drill's `ignore` rule that hide it in the scenario `calls`. */
   readonly ignoreTypes: readonly NonNullable<IgnoreRule["type"]>[];
-  /** Where the fix belongs if several paths through the code share the call's line; at that line by default. */
+  /** Where in the call's stack the fix belongs; at the call itself by default. */
   readonly line?: LineToChange;
   /** Set if it takes seconds to show, so that `calls` confirms it once for all calls. */
   readonly isSlowToShow?: true;
@@ -116,7 +116,7 @@ export interface Occurrence extends Diagnosis, Partial<Pick<DrillProblem, "count
   readonly normal?: OperationParts | undefined;
 }
 
-export interface SampleDiagnosis extends Advice {
+export interface SampleDiagnosis extends Advice, Pick<Rule, "line"> {
   /** The call to change; by default the one that had the fault. */
   readonly culprit?: SeenCall | undefined;
   /** Corrects the place of that call. */

@@ -77,6 +77,19 @@ test("a PartiQL statement on a global index is not told to read consistently", a
   /reads the index byMail/);
 });
 
+test("a failed request may leave an entry in a log, but no link to the item that it has not written", async () => {
+  for (const isLink of [true, false]) {
+    await expectKinds(isLink ? ["partial-request"] : [], journey("POST"), async (own, { method, id }) => {
+      if (method === "PUT") return put(own, `user ${id}`, { own: { L: [] } }).then(ok);
+      await transact(own, { Update: {
+        ...increment(`user ${id}`), UpdateExpression: "SET own = list_append(own, :n)",
+        ExpressionAttributeValues: { ":n": { L: [{ S: isLink ? id : `tried ${id}` }] } },
+      } });
+      return put(own, id).then(ok);
+    });
+  }
+});
+
 /** Reads further pages while `goesOn` holds for the last. */
 async function list(own: Instance, id: string, more: object, goesOn: (page: Document) => boolean): Promise<readonly object[]> {
   const page = await query(own, id, more);

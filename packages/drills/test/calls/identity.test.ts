@@ -10,7 +10,7 @@ import { allHtml } from "../../src/report/all/all-html.ts";
 import { summaryText } from "../../src/report/all/all-text.ts";
 import type { Scope } from "../../src/rules/drill-problem.ts";
 import { allOf } from "../all-result.ts";
-import { byMail, get, number, ok, put, stored, verified } from "./sample-services.ts";
+import { byMail, get, key, number, ok, put, stored, verified } from "./sample-services.ts";
 import { simulateCalls, type Instance } from "./simulated-service.ts";
 
 /** Gives the instance's calls a stack, whose innermost line comes first. */
@@ -69,6 +69,37 @@ test("a lost update is in the function that reads and then writes", async () => 
       return put(at(own, "store:5", "count:4", `${route}:7`), "a", { n: number(n + 1) }).then(ok);
     },
   })), ["count:4"]);
+});
+
+test("a lost update is not in a helper with one caller, also if the stack is shorter after an await", async () => {
+  const stack = (...lines: readonly (readonly [string, number])[]) => lines.map(([file, line]) => ({ file, line }));
+  assert.deepEqual(openLines(await simulateCalls({
+    traffic: "requests: [POST /like]",
+    async serve({ db }) {
+      const { Item } =
+        await db("GetItem", { Key: key("a"), ConsistentRead: true }, stack(["store", 2], ["like", 3], ["web", 9], ["login", 1]));
+      const n = number(Number(Item?.n.N ?? 0) + 1);
+      return db("PutItem", { Item: { ...key("a"), n } }, stack(["store", 5], ["like", 4], ["web", 9])).then(ok);
+    },
+  })), ["like:4"]);
+});
+
+test("one refusal for all calls of a route is at the line that leads to them all", async () => {
+  assert.deepEqual(openLines(await simulateCalls({
+    traffic: "requests: [GET /a]",
+    serve: (own) => get(at(own, "store:2", "page:3", "web:9"), "a").then(() => get(at(own, "store:5", "page:4", "web:9"), "b"))
+      .then(ok, () => [400]),
+  })), ["web:9"]);
+});
+
+test("a helper has the handler if all its callers refuse, but pass on the errors of other calls", async () => {
+  assert.deepEqual(openLines(await simulateCalls({
+    traffic: "requests: [GET /a, GET /b, GET /c]",
+    async serve(own, { route }) {
+      await get(at(own, "store:2", `${route}:6`), "settings");
+      return get(at(own, "store:5", `${route}:7`), route).then(ok, () => [400]);
+    },
+  })), ["store:5"]);
 });
 
 test("the summary shows a difference at the end of a long text", async () => {

@@ -143,7 +143,7 @@ export class CallFindings {
 
   #problemOf(occurrence: Occurrence, paths: readonly CodePath[]): DrillProblem {
     const { step, fault, rival, finding, sample, normal } = occurrence;
-    const { culprit: seen, rule: { line } } = finding;
+    const { culprit: seen, rule, line = rule.line } = finding;
     const place = atLineToChange(this.#placeOf(seen), { seen, sample, line }, paths);
     const caller = line === "handler" ? callerOf(place, paths) : undefined;
     return {

@@ -1,5 +1,5 @@
-// Moves a problem from a line that several paths through the code share, as in a storage layer, to the caller that has
-// the bug. It uses only the stacks and the outcomes of the trials, and reads no source.
+// Chooses the line of a call's stack that has the bug, which behind a storage layer is often not that of the call.
+// It uses only the stacks and the outcomes of the trials, and reads no source.
 import { canonical } from "@azimuth/harness/data/item.ts";
 import { withoutGenerated } from "@azimuth/problems/compare/value-forms.ts";
 import { lineText, type Place, type SourceLine } from "@azimuth/problems/problem.ts";
@@ -12,10 +12,12 @@ export type LineToChange = "handler" | "sequence";
 
 /** One path through the code to a call. */
 export interface CodePath {
+  readonly label: string;
   readonly lines: readonly string[];
   /** The call's keys without the values that vary. */
   readonly keyForm: string;
-  /** Whether the failure of the call has reached the user as a server error. */
+  /** The status that the user got when the call failed, and whether that is a server error. */
+  readonly status: number;
   readonly passesError: boolean;
 }
 
@@ -25,10 +27,15 @@ interface Culprit {
   readonly line: LineToChange | undefined;
 }
 
+/** Fewer callers that respond alike may well have a handler each. */
+const callersMin = 3;
+
 export function codePathsOf(trials: readonly FaultTrial[]): readonly CodePath[] {
-  return trials.filter(({ fault, isSecond }) => fault === "error" && !isSecond).flatMap(({ sample }) =>
-    sample.calls.filter(({ hasFault }) => hasFault).slice(0, 1).map((seen) =>
-      ({ lines: linesOf(seen), keyForm: keyFormOf(seen, sample), passesError: sample.attempts[0].status >= 500 })));
+  return trials.filter(({ fault, isSecond }) => fault === "error" && !isSecond).flatMap(({ sample, step }) => {
+    const [{ label }, [{ status }]] = [step, sample.attempts];
+    return sample.calls.filter(({ hasFault }) => hasFault).slice(0, 1).map((seen) =>
+      ({ label, lines: linesOf(seen), keyForm: keyFormOf(seen, sample), status, passesError: status >= 500 }));
+  });
 }
 
 export function atLineToChange(place: Place, { seen, sample, line }: Culprit, paths: readonly CodePath[]): Place {
@@ -40,18 +47,36 @@ export function atLineToChange(place: Place, { seen, sample, line }: Culprit, pa
   const others = sharing.filter(({ passesError, keyForm }) =>
     line === "sequence" || passesError || keyForm !== keyFormOf(seen, sample));
   const parting = outward.find((frame) => others.every(({ lines }) => !lines.includes(lineText(frame))));
-  const sequence = line === "sequence" && sharing.length > 0 ? sequenceLineOf(seen, sample) : undefined;
-  return { ...place, site: outward.find((frame) => frame === parting || frame === sequence) ?? site };
+  const shown = line === "sequence" ? sequenceLineOf(seen, sample) : handlerLineOf(seen, sample, paths);
+  return { ...place, site: shown ?? parting ?? site };
 }
 
 /** Returns the call's line in the innermost function that also makes another call of the request. */
 function sequenceLineOf(seen: SeenCall, { calls }: Sample): SourceLine | undefined {
-  const own = linesOf(seen).toReversed();
-  const depths = calls.filter(({ instance }) => instance === seen.instance).map((other) => {
-    const lines = linesOf(other).toReversed();
-    return own.findIndex((line, depth) => line !== lines[depth]);
-  });
-  return seen.call.origin.frames.toReversed()[Math.max(-1, ...depths)];
+  const { call: { origin: { frames } }, instance } = seen;
+  const stacks = calls.filter((other) => other.instance === instance).map(({ call }) => call.origin.frames);
+  // The stack of a call that follows an `await` may lack the outer frames of the first call.
+  const mayBeSame = (one?: SourceLine, other?: SourceLine) => !one || !other || lineText(one) === lineText(other);
+  return frames.find((own, depth) => stacks.some((stack) => !stack.map(lineText).includes(lineText(own)) &&
+    stack.some(({ file }, at) => file === own.file && mayBeSame(frames[depth + 1], stack[at + 1]))));
+}
+
+/** Finds a line that explains the status of several paths, all of which lead through it. */
+function handlerLineOf(seen: SeenCall, { attempts: [{ status }] }: Sample, paths: readonly CodePath[]) {
+  const own = paths.find((path) => path.lines.join() === linesOf(seen).join() && path.status === status);
+  if (own === undefined) return undefined;
+  const countOf = (some: readonly CodePath[]): number => new Set(some.map(({ lines }) => lines.join())).size;
+  const candidates = seen.call.origin.frames
+    .map((frame) => ({ frame, through: paths.filter(({ lines }) => lines.includes(lineText(frame))) }))
+    .filter(({ through }) => through.every((path) => path.status === status));
+  // A caller that passes on the errors of its other calls has no handler for all of them.
+  const ofHelper = candidates.find(({ through }) => countOf(through) >= callersMin &&
+    through.some(({ label }) => paths.some((other) => other.label === label && other.passesError)));
+  // A storage layer often returns a default, but it rarely chooses the same refusal in each of its functions.
+  const route = paths.filter(({ label }) => label === own.label);
+  const ofRoute = candidates.find(({ through }) => status >= 400 && countOf(route) > 1 &&
+    countOf(through) === countOf(route) && route.every((path) => through.includes(path)));
+  return (ofHelper ?? ofRoute)?.frame;
 }
 
 /** Returns the line at which the place's stack parts from those of all other paths, unless that is its site. */

@@ -18,7 +18,6 @@ defineRule({
   countsUnderOverload: true,
   recheckNeeds: [],
   ignoreTypes: ["lost update"],
-  line: "sequence",
   checkSample: recreatesPart,
   fromSample: { "wrong after race": leavesOrphan },
 });
@@ -44,7 +43,7 @@ function leavesOrphan({ route, orders, sample, references }: ComparedSample): Sa
   const isUsuallyDeleted = references.some((each) =>
     changesBy(each, false).some((change) => !change.before && deletionsOfRival(each).includes(itemIdOf(change))));
   return !hasReadDeleted || !isUsuallyDeleted ? undefined : {
-    subject: [route],
+    subject: [route], line: "sequence",
     fix: "The code reads an item, and then creates one that belongs to it. Send the write in a TransactWriteItems " +
       "with a ConditionCheck that the first item still exists and is not marked as deleted. Let the deletion set " +
       `that mark before it lists the other items. ${transactionLimits}`,

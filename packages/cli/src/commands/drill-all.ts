@@ -24,7 +24,7 @@ export const drillAll = defineCommand({
     only: { value: "SCENARIO", repeatable: true, description: "Run only this scenario, such as calls or silence" },
     "calls-limit": {
       value: "DURATION",
-      description: "The time limit of the scenario calls (default: 30s for each route, at least 5min)",
+      description: "The time limit of the scenario calls (default: 1min for each route, at least 5min)",
     },
     recheck: { value: "PROBLEM", description: "Check whether this problem of the last run is fixed, with its options" },
     accept: { description: "Record the problems, so that later runs fail only for new ones" },

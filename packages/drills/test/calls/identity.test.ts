@@ -102,6 +102,13 @@ test("a helper has the handler if all its callers refuse, but pass on the errors
   })), ["store:5"]);
 });
 
+test("a crash is in the route that lacks the handler which another caller has", async () => {
+  assert.deepEqual(openLines(await simulateCalls({
+    traffic, serve: (own, { route, id }) =>
+      get(at(own, "store:2", `${route}:7`, `web:${route === "logo" ? 1 : 2}`), id).then(ok, () => (route === "logo" ? own.exit() : [503])),
+  })), ["web:1"]);
+});
+
 test("the summary shows a difference at the end of a long text", async () => {
   const { problems } = await simulateCalls({
     traffic: 'requests: ["PUT /a/{id}"]',

@@ -135,6 +135,15 @@ test("the part of an item that a race has brought back is deleted again", async 
   assert.equal(parts, 0);
 });
 
+test("further races at a call that has lost one come after all other faults", async () => {
+  const faults: string[] = [];
+  await simulateCalls({
+    traffic: journey("POST /a/{id}/{x}"), watch: (message) => faults.push(.../\S+(?= at PutItem)/.exec(message) ?? []),
+    serve: async (own, { id }) => (await get(own, id) ? [409] : put(own, id).then(ok)),
+  });
+  assert.deepEqual(faults.slice(-2), ["throttling", "race"]);
+});
+
 test("a race is repeated if the second request was too slow to overtake the first", async () => {
   let [writing, wasSlow] = [0, false];
   const { problems } = await simulateCalls({

@@ -90,6 +90,11 @@ export class CallFindings {
     return this.#all.some((each) => each.finding.rule.kind === kind && each.step === (step ?? each.step));
   }
 
+  hasLostRace({ signature }: SeenCall): boolean {
+    return this.#all.some(({ fault, sample }) =>
+      fault === "race" && sample.calls.some((seen) => seen.hasFault && seen.signature === signature));
+  }
+
   /** Returns the number of routes of the instance's service that have this kind of problem. */
   countRoutes(kind: string, instance: string): number {
     return new Set(this.#all.filter(({ finding: { rule, subject } }) =>

@@ -35,6 +35,11 @@ export interface CallsDeps extends Omit<StepDeps, "findings" | "log" | "waiting"
 
 export type CheckedCalls = Pick<CallsHistory, "trials" | "omittedTrials" | "lateWrites" | "progress">;
 
+interface StepFault {
+  readonly check: StepCheck;
+  readonly fault: PlannedFault;
+}
+
 interface Untried {
   readonly check: StepCheck;
   readonly fault: string;
@@ -107,13 +112,13 @@ class CallsCheck {
     await this.#provokeLateWrites(unwritten);
     await this.#tryAll(rounds.flatMap((names) => [
       ...this.#working.flatMap((check) => check.plan(names).map((fault) => ({ check, fault }))),
-      ...(names.includes("race") ? this.#planTwoRequests() : []),
+      ...(names.includes("applied-error") ? this.#planTwoRequests() : []),
     ]));
     await sleep(clock, this.#late.lastAt + lateWriteMsMax - clock.now(), ending);
     this.#lateWrites = unwritten.map(({ step, unawaited }) => this.#late.trialOf(step, unawaited));
   }
 
-  #planTwoRequests(): readonly { readonly check: StepCheck; readonly fault: PlannedFault }[] {
+  #planTwoRequests(): readonly StepFault[] {
     const deps = this.#stepDeps;
     const races = planPairs(this.#working).flatMap((pair) => {
       const own = new PairCheck(deps, pair);
@@ -161,19 +166,32 @@ class CallsCheck {
     }
   }
 
-  async #tryAll(all: readonly { readonly check: StepCheck; readonly fault: PlannedFault }[]): Promise<void> {
-    let failures = 0;
-    for (const [position, { check, fault }] of all.entries()) {
+  /** A race at a call that has already lost one is slow and rarely shows more, so the time limit meets those first. */
+  *#inOrder(all: readonly StepFault[]): Generator<StepFault> {
+    const postponed: StepFault[] = [];
+    for (const planned of all) {
+      const { name, target } = planned.fault;
+      if (name === "race" && this.#findings.hasLostRace(target.example)) postponed.push(planned);
+      else yield planned;
+    }
+    yield* postponed;
+  }
+
+  async #tryAll(all: readonly StepFault[]): Promise<void> {
+    let [failures, position] = [0, 0];
+    let previous: StepCheck | undefined;
+    for (const { check, fault } of this.#inOrder(all)) {
       const { name, target } = fault;
-      if (check !== all[position - 1]?.check) {
+      position++;
+      if (check !== previous) {
         check.resume();
-        failures = 0;
+        [failures, previous] = [0, check];
       }
       const stopReason = this.#stopReason;
       let reason = stopReason ?? this.#reasonByDropped.get(check) ?? this.#findNeedless(check, fault);
       if (reason === undefined) {
         const place = `${callText(target.example)} of ${check.step.label}`;
-        this.#deps.report(`Fault ${position + 1} of ${all.length}: ${name} at ${place}.`);
+        this.#deps.report(`Fault ${position} of ${all.length}: ${name} at ${place}.`);
         try {
           reason = await this.#try(check, fault);
         } catch (error) {

@@ -47,7 +47,7 @@ export interface CallsOptions {
 }
 
 /** The default time limit has this much for each step, but at least `limitMsMin`. */
-const stepLimitMs = 30_000;
+const stepLimitMs = 60_000;
 const limitMsMin = 300_000;
 const pollMs = 100;
 

@@ -16,6 +16,7 @@ defineRule({
   countsUnderOverload: false,
   recheckNeeds: [],
   ignoreTypes: [],
+  line: "missing handler",
   isSlowToShow: true,
   checkSample,
   fromFailure,

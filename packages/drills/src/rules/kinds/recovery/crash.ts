@@ -23,6 +23,7 @@ defineRule({
   countsUnderOverload: false,
   recheckNeeds: [],
   ignoreTypes: [],
+  line: "missing handler",
   isSlowToShow: true,
   checkSample,
   checkDrill: findFurtherCrashes,

@@ -144,6 +144,21 @@ test("further races at a call that has lost one come after all other faults", as
   assert.deepEqual(faults.slice(-2), ["throttling", "race"]);
 });
 
+test("an instance that serves one request at a time waits for the other user only at its first call", async () => {
+  let slowCallsMax = 0;
+  const serve: Serve = (own, { id }) => (own.memory["last"] = Promise.allSettled([own.memory["last"]]).then(async () => {
+    let slowCalls = 0;
+    for (const name of "abc") {
+      const began = own.now();
+      await get(own, `${name} ${id}`);
+      if (own.now() - began > 150) slowCallsMax = Math.max(slowCallsMax, ++slowCalls);
+    }
+    return ok();
+  }));
+  await assertPasses('requests: ["GET /a/{id}"]', serve);
+  assert.equal(slowCallsMax, 1);
+});
+
 test("a race is repeated if the second request was too slow to overtake the first", async () => {
   let [writing, wasSlow] = [0, false];
   const { problems } = await simulateCalls({

@@ -150,7 +150,8 @@ export class PairSampler {
     const send = (request: Request) => request.send().finally(() => ((hasResponse = true), turn.end()));
     return {
       handle: async (seen, next) => {
-        if (hasResponse || seen.call.attempts.length > 1 || !isOwn(seen)) return next();
+        // An instance that serves one request at a time would let each further call wait in vain.
+        if (hasResponse || this.#wasRivalLate || seen.call.attempts.length > 1 || !isOwn(seen)) return next();
         turn.end();
         const own = (turn = new Ending());
         if (racing === undefined) [seen.hasFault, racing] = [true, send(rival)];

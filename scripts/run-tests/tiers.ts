@@ -23,6 +23,11 @@ const toleratesLoad: readonly string[] = [
   "acceptance", "adapters", "compatibility", "ecosystem", "exercises", "explore", "guard", "lab", "moto", "python",
   "transfer", "upgrade",
 ];
+/** The files of other folders that check no latency, run no drill, and wait for each state with a generous limit. */
+export const tolerantFiles: readonly string[] = [
+  "access/access", "access/ports", "cluster/abandoned-tour", "cluster/declared-tables", "cluster/locate",
+  "cluster/outside-secrets", "cluster/replica-access", "cluster/tls", "console/drill-problems", "drills/report-pages",
+].map((name) => `test/${name}.test.ts`);
 /** These run a drill with a service. */
 const timedUpgrade = /^test\/upgrade\/(d0f350f3|7367380e|00d26476)\//;
 
@@ -36,6 +41,7 @@ export function tierOf(path: string, graph: ImportGraph): Tier {
   if (path.startsWith("test/smoke/")) return "smoke";
   if (path.startsWith("test/sdks/")) return "sdks";
   if (path.startsWith("test/simulation/") || longTests.includes(path)) return "simulation";
+  if (tolerantFiles.includes(path)) return "processes";
   const modules = graph.modulesOf(path);
   const startsProcesses = processModules.some((module) => modules.has(module));
   const isTolerant = toleratesLoad.some((folder) => path.startsWith(`test/${folder}/`));

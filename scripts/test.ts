@@ -29,9 +29,11 @@ Options:
   --part P   run only the files that need no real clock (cpu-bound), those
              that need other languages' SDKs (sdks), or the rest (real-time)
   --no-skip  count a test that is skipped for lack of a program as failed
+  --isolate  give each file of the tier unit a process of its own, as all
+             other files have
   --list     print the selected files and run nothing
-  --times    print the 30 slowest files
-  --record   save the files' times in .ci/times.json, for the plans of .ci/run
+  --times    print the 30 slowest files; a simulation counts its CPU time
+  --record   save the files' times in .ci/times.json, which orders and plans runs
   --verbose  print the output of passing tests, as for a single file
   --help     print this help
 
@@ -44,7 +46,7 @@ Examples:
 const flag = { type: "boolean", default: false } as const;
 const options = {
   quick: flag, all: flag, part: { type: "string" }, list: flag, times: flag, record: flag, verbose: flag,
-  tier: { type: "string", multiple: true }, "no-skip": flag, help: { ...flag, short: "h" },
+  tier: { type: "string", multiple: true }, "no-skip": flag, isolate: flag, help: { ...flag, short: "h" },
 } as const;
 const { values, positionals: words } = orExit(() => parseArgs({ options, allowPositionals: true }),
   (error) => `${error.message.split(". ")[0]}; \`npm test -- --help\` lists the options.`);
@@ -94,11 +96,12 @@ async function runSelection(selection: Selection, fileCount: number): Promise<vo
   await countUnexpectedErrors(progress, async () => {
     // The tests of other processes often wait, so one more file keeps the CPUs busy.
     const spare = values.tier?.includes("processes") === true ? 1 : 0;
-    await run.runFiles(selection.parallel, Math.max(2, availableParallelism()) + spare);
+    const modeByFile = values.isolate ? undefined : selection.modeByFile;
+    await run.runFiles(selection.parallel, Math.max(2, availableParallelism()) + spare, modeByFile);
     await run.runFiles(selection.serial, 1);
   });
   progress.stop();
-  if (values.record) recordTimes(run.secondsByFile);
+  if (values.record) await recordTimes(run.secondsByFile);
   const isFailure = (reason: string): boolean => values["no-skip"] && !expectedSkips.has(reason);
   for (const [reason, count] of run.skipsByReason) if (isFailure(reason)) progress.tally.failed += count;
   const { passed, failed, skipped } = progress.tally;

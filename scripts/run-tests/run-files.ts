@@ -1,12 +1,29 @@
 // Runs test files on Node's test runner, counts their results and prints each failure as it occurs. The output of a
 // file is printed only if the file has a failure, unless the run is verbose.
+import { getPriority } from "node:os";
 import { relative, resolve, sep } from "node:path";
-import { run, type EventData } from "node:test";
+import { run } from "node:test";
 import { root } from "../source-files.ts";
 import type { Progress } from "./progress.ts";
+import { listenForResults, type Report } from "./results.ts";
+import { SharedProcess, type ProcessOptions } from "./shared-process.ts";
 
+/**
+ * A `shared` file runs in a process with other files, and an `isolated` one in its own. A `cpu-time` file is isolated
+ * too, and its time is the CPU time of its process, because it may run at a low priority.
+ */
+export type Mode = "shared" | "isolated" | "cpu-time";
+
+/** At a low priority, a test may get almost no CPU time for many minutes. */
+const baseMinutes = getPriority() > 0 ? 60 : 15;
 /** The long run of the fuzzer takes its minutes, and a fifth of them for the parsers. */
-const fileTimeoutMs = (15 + 1.2 * Number(process.env["AZIMUTH_FUZZ_MINUTES"] ?? 0)) * 60_000;
+const testTimeoutMs = (baseMinutes + 1.2 * Number(process.env["AZIMUTH_FUZZ_MINUTES"] ?? 0)) * 60_000;
+
+const execArgv = [
+  "--disable-warning=ExperimentalWarning", "--require", resolve(root, "scripts", "find-sources.cjs"),
+  // Simulations and property tests allocate quickly, and save a tenth of their time with fewer collections.
+  "--min-semi-space-size=32",
+];
 
 export class TestRun {
   readonly secondsByFile = new Map<string, number>();
@@ -14,81 +31,68 @@ export class TestRun {
   readonly skipsByReason = new Map<string, number>();
   readonly #progress: Progress;
   readonly #isVerbose: boolean;
-  readonly #outputByFile = new Map<string, string>();
+  readonly #options: ProcessOptions;
 
-  constructor(progress: Progress, isVerbose: boolean) {
+  constructor(progress: Progress, isVerbose: boolean, timeoutMs = testTimeoutMs) {
     this.#progress = progress;
     this.#isVerbose = isVerbose;
+    this.#options = { execArgv, timeout: timeoutMs };
   }
 
-  async runFiles(files: readonly string[], concurrency: number): Promise<void> {
-    if (files.length === 0) return;
-    const stream = run({
-      files: files.map((path) => resolve(root, path)), concurrency, timeout: fileTimeoutMs,
-      execArgv: [
-        "--disable-warning=ExperimentalWarning", "--require", resolve(root, "scripts", "find-sources.cjs"),
-        // Simulations and property tests allocate quickly, and save a tenth of their time with fewer collections.
-        "--min-semi-space-size=32",
-      ],
-    });
-    stream.on("test:dequeue", (data) => void (isFile(data) && this.#progress.running.add(pathOf(data.name))));
-    stream.on("test:complete", (data) => isFile(data) && this.#completeFile(data));
-    stream.on("test:pass", (data) => this.#countPass(data));
-    stream.on("test:fail", (data) => this.#countFailure(data));
-    stream.on("test:stderr", (data) => this.#keepOutput(data));
-    stream.on("test:stdout", (data) => this.#keepOutput(data));
-    for await (const _event of stream);
+  /** Starts the files in their order. A file without a mode is isolated. */
+  async runFiles(files: readonly string[], concurrency: number, modeByFile?: ReadonlyMap<string, Mode>): Promise<void> {
+    // Each of Node's runs listens to the events of this process.
+    process.setMaxListeners(process.getMaxListeners() + concurrency);
+    const queue = files.values();
+    await Promise.all(Array.from({ length: concurrency }, async () => {
+      const shared = new SharedProcess(this.#options);
+      for (const path of queue) {
+        this.#progress.running.add(path);
+        this.secondsByFile.set(path, await this.#runFile(path, modeByFile?.get(path) ?? "isolated", shared));
+        this.#progress.running.delete(path);
+        this.#progress.tally.files++;
+      }
+      shared.stop();
+    }));
   }
 
-  #completeFile({ name, details }: EventData.TestComplete): void {
-    if (this.#progress.running.delete(pathOf(name))) this.#progress.tally.files++;
-    this.secondsByFile.set(pathOf(name), details.duration_ms / 1000);
+  /** Returns the file's seconds. */
+  async #runFile(path: string, mode: Mode, shared: SharedProcess): Promise<number> {
+    const [file, report, began] = [resolve(root, path), this.#createReport(path), performance.now()];
+    let cpuSeconds: number | undefined;
+    if (mode === "shared") await shared.runFile(file, report);
+    else if (mode === "cpu-time") {
+      const own = new SharedProcess(this.#options);
+      cpuSeconds = await own.runFile(file, report);
+      own.stop();
+    } else {
+      const stream = run({ files: [file], ...this.#options });
+      listenForResults(stream, report);
+      for await (const _event of stream);
+    }
+    return cpuSeconds ?? (performance.now() - began) / 1000;
   }
 
-  #keepOutput({ file, message }: EventData.TestStdout): void {
-    if (this.#isVerbose) this.#progress.print(message);
-    else this.#outputByFile.set(pathOf(file), (this.#outputByFile.get(pathOf(file)) ?? "") + message);
-  }
-
-  #countPass(data: EventData.TestPass): void {
-    if (isFile(data)) return;
-    const reason = data.skip ?? data.todo;
-    // A skipped suite does not declare its tests, so it counts as one.
-    if (reason !== undefined) this.#countSkip(reason);
-    else if (data.details.type !== "suite") this.#progress.tally.passed++;
-  }
-
-  #countSkip(given: string | boolean): void {
-    const reason = typeof given === "string" ? given : "this system lacks what the test needs";
-    this.#progress.tally.skipped++;
-    this.skipsByReason.set(reason, (this.skipsByReason.get(reason) ?? 0) + 1);
-  }
-
-  #countFailure(data: EventData.TestFail): void {
-    // A suite fails because one of its tests did, which is already counted. A file that fails as a whole is not.
-    const { failureType } = data.details.error as Error & { readonly failureType?: string };
-    if (failureType === "subtestsFailed") return;
-    if (data.todo !== undefined) return this.#countSkip(data.todo);
-    this.#progress.tally.failed++;
-    const path = pathOf(data.file ?? data.name);
-    const output = this.#outputByFile.get(path) ?? "";
-    this.#outputByFile.delete(path);
-    this.#progress.print(`\n${output}FAILED ${data.name} ` +
-      `(${path}:${data.line ?? 1})\n${explain(data.details.error)}\n`);
+  #createReport(path: string): Report {
+    const { tally } = this.#progress;
+    let output = "";
+    return (result) => {
+      if (result.kind === "pass") tally.passed++;
+      else if (result.kind === "skip") {
+        tally.skipped++;
+        this.skipsByReason.set(result.reason, (this.skipsByReason.get(result.reason) ?? 0) + 1);
+      } else if (result.kind === "failure") {
+        tally.failed++;
+        const importer = pathOf(result.file) === pathOf(path) ? "" : `, in ${pathOf(path)}`;
+        this.#progress.print(`\n${output}FAILED ${result.name} ` +
+          `(${pathOf(result.file)}:${result.line}${importer})\n${result.explanation}\n`);
+        output = "";
+      } else if (this.#isVerbose) this.#progress.print(result.text);
+      else output += result.text;
+    };
   }
 }
 
 function pathOf(file: string): string {
   return relative(root, resolve(root, file)).replaceAll(sep, "/");
-}
-
-function explain(error: Error): string {
-  const cause = error.cause instanceof Error ? error.cause : error;
-  const text = cause.stack ?? cause.message;
-  return text.split("\n").filter((line) => !line.includes("node:internal")).map((line) => `  ${line}`).join("\n");
-}
-
-/** The runner reports each file as one more test. */
-function isFile({ nesting, name }: { readonly nesting: number; readonly name: string }): boolean {
-  return nesting === 0 && name.endsWith(".test.ts");
 }

@@ -5,6 +5,8 @@ import { sep } from "node:path";
 import { root } from "../source-files.ts";
 import { importsChange, isOwnTest } from "./changes.ts";
 import { ImportGraph } from "./import-graph.ts";
+import { readRecordedTimes } from "./recorded-times.ts";
+import type { Mode } from "./run-files.ts";
 import { defaultTiers, tierOf, type Tier } from "./tiers.ts";
 
 export interface Filter {
@@ -25,6 +27,7 @@ export type Part = (typeof parts)[number];
 export interface Selection {
   readonly parallel: readonly string[];
   readonly serial: readonly string[];
+  readonly modeByFile: ReadonlyMap<string, Mode>;
   /** The files that the run leaves out only because of their tier. */
   readonly omittedByTier: ReadonlyMap<Tier, readonly string[]>;
 }
@@ -36,6 +39,12 @@ const cpuBoundFolders: readonly string[] = [
   "packages/partition/", "packages/raft/", "packages/replication/", "packages/transfer/", "test/simulation/",
   "packages/explore/",
 ];
+
+/** This module rewrites the modules that its process loads later. */
+const loaderHook = "packages/lab/src/bugs/load-planted.ts";
+
+/** A new file may be long, so it starts early. */
+const unrecordedSeconds = 30;
 
 export function listTestFiles(): readonly string[] {
   const patterns = ["{packages,services}/*/test/**/*.test.ts", "{scripts,deploy}/test/*.test.ts", "test/**/*.test.ts"];
@@ -53,9 +62,18 @@ export function selectFiles(files: readonly string[], { words, tiers, changedPat
   const { selected = [], omitted = [] } = Object.groupBy(matching, (path) => isSelected(path) ? "selected" : "omitted");
   const { serial = [], parallel = [] } =
     Object.groupBy(selected, (path) => tierOf(path, graph) === "timing" ? "serial" : "parallel");
-  // The files of test/ take longest. One that started last would run alone while the other cores are idle.
-  parallel.sort((one, other) => Number(other.startsWith("test/")) - Number(one.startsWith("test/")));
-  return { parallel, serial, omittedByTier: Map.groupBy(omitted, (path) => tierOf(path, graph)) };
+  // A long file that started last would run alone while the other cores are idle.
+  const secondsByPath = readRecordedTimes();
+  const secondsOf = (path: string): number => secondsByPath[path] ?? unrecordedSeconds;
+  parallel.sort((one, other) => secondsOf(other) - secondsOf(one));
+  const modeByFile = new Map(selected.map((path) => [path, modeOf(path, graph)]));
+  return { parallel, serial, modeByFile, omittedByTier: Map.groupBy(omitted, (path) => tierOf(path, graph)) };
+}
+
+function modeOf(path: string, graph: ImportGraph): Mode {
+  const tier = tierOf(path, graph);
+  if (tier === "simulation") return "cpu-time";
+  return tier === "unit" && !graph.modulesOf(path).has(loaderHook) ? "shared" : "isolated";
 }
 
 function partOf(path: string): Part {

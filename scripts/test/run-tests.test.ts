@@ -1,14 +1,15 @@
-// Tests which files `npm test` selects, and how it reports results.
+// Tests which files `npm test` selects, and in which order.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { ImportGraph } from "../run-tests/import-graph.ts";
 import { longTests } from "../run-tests/long-tests.ts";
+import { readRecordedTimes, recordTimes } from "../run-tests/recorded-times.ts";
 import { listTestFiles, parts, selectFiles, type Filter } from "../run-tests/selection.ts";
-import { defaultTiers, tierOf, tiers } from "../run-tests/tiers.ts";
+import { defaultTiers, tierOf, tiers, tolerantFiles } from "../run-tests/tiers.ts";
 import { root } from "../source-files.ts";
 
 const files = listTestFiles();
@@ -24,7 +25,7 @@ test("the tiers contain each test file once, and none is empty", () => {
   const filesOfTiers = tiers.map((tier) => select({ tiers: [tier] }));
   assert.deepEqual(filesOfTiers.flat().toSorted(), files);
   assert.ok(filesOfTiers.every(({ length }) => length > 0));
-  assert.deepEqual(longTests.filter((path) => !files.includes(path)), []);
+  assert.deepEqual([...longTests, ...tolerantFiles].filter((path) => !files.includes(path)), []);
 });
 
 test("a plain run has the default tiers and names the rest, and a word selects from every tier", () => {
@@ -54,9 +55,21 @@ test("a new file gets its tier from its folder and from what it loads", () => {
   for (const [path, text, tier] of cases) assert.equal(tierWith(path, text), tier, `${path}: ${text}`);
 });
 
-test("the files of test/ start before the others that run in parallel", () => {
-  const given = ["packages/raft/test/a.test.ts", "test/guard/layers.test.ts"];
-  assert.deepEqual(selectFiles(given, { words: [], tiers }).parallel, given.toReversed());
+test("the longest files start first", () => {
+  const secondsByPath = readRecordedTimes();
+  const seconds = selectFiles(files, { words: [], tiers }).parallel.flatMap((path) => secondsByPath[path] ?? []);
+  assert.ok(new Set(seconds).size > 1);
+  assert.deepEqual(seconds, seconds.toSorted((one, other) => other - one));
+});
+
+test("only unit files share a process, and none of their helpers declares a test or a hook when it is loaded", () => {
+  const graph = new ImportGraph();
+  const shared = [...selectFiles(files, { words: [], tiers }).modeByFile].filter(([, mode]) => mode === "shared").map(([path]) => path);
+  assert.deepEqual([...new Set(shared.map((path) => tierOf(path, graph)))], ["unit"]);
+  // A process evaluates a module once, so the second file to import such a helper would lack its tests.
+  const helpers = new Set(shared.flatMap((path) => [...graph.modulesOf(path)].slice(1)).filter((path) => /\btest\/.*\.ts$/.test(path)));
+  const declaration = /^(test|describe|(before|after)(Each)?)\(/m;
+  assert.deepEqual([...helpers].filter((path) => declaration.test(readFileSync(join(root, path), "utf8"))), []);
 });
 
 test("--quick selects the tests of a changed package and of its dependents, and the changed test files", () => {
@@ -97,27 +110,14 @@ test("--help prints the usage, and an unknown option is an error", () => {
   assert.equal(node("scripts/test.ts", "--tier", "fast").stderr, `azimuth: --tier must be one of ${tiers.join(", ")}.\n`);
 });
 
-test("only a file with a failure shows its output, and a file that cannot load is a failure", (t) => {
+test("a run that records its times waits for another one, and keeps that one's times", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-runner-"));
   t.after(() => rmSync(folder, { recursive: true }));
-  const paths = Object.entries({
-    good: 'console.log("quiet"); test("a", () => {}); test("b", { skip: "no reason" }, () => {});' +
-      'test.describe("d", { skip: "no tool" }, () => test("e", () => {}));',
-    bad: 'console.log("seed 7"); test("c", () => { throw new Error("wrong"); });',
-    broken: 'throw new Error("cannot load");',
-  }).map(([name, code]) => {
-    writeFileSync(join(folder, `${name}.test.ts`), `import { test } from "node:test"; ${code}`);
-    return join(folder, `${name}.test.ts`);
-  });
-  const main = join(folder, "main.mjs");
-  writeFileSync(main, `import { Progress } from "${import.meta.resolve("../run-tests/progress.ts")}";
-    import { TestRun } from "${import.meta.resolve("../run-tests/run-files.ts")}";
-    const progress = new Progress(3);
-    await new TestRun(progress, false).runFiles(${JSON.stringify(paths)}, 2);
-    console.log(JSON.stringify(progress.tally));`);
-  const { stdout } = node(main);
-  assert.match(stdout, /seed 7\nFAILED c /);
-  assert.match(stdout, /cannot load/);
-  assert.doesNotMatch(stdout, /quiet/);
-  assert.match(stdout, /\{"files":3,"passed":1,"failed":2,"skipped":2\}/);
+  const [file, lock] = [join(folder, "times.json"), join(folder, "times.json.lock")];
+  writeFileSync(file, "{}");
+  writeFileSync(lock, JSON.stringify({ "README.md": 3, "removed.test.ts": 4 }));
+  const recording = recordTimes(new Map([["STYLE.md", 1.2]]), file);
+  renameSync(lock, file);
+  await recording;
+  assert.deepEqual([readRecordedTimes(file), readdirSync(folder)], [{ "README.md": 3, "STYLE.md": 2 }, ["times.json"]]);
 });

@@ -70,7 +70,7 @@ test("a changed file is reloaded; a missing file or handler is reported", async 
   assert.match(String((await call(invoker, "empty") as { error: string }).error), /exports no function named handler/);
 });
 
-test("an HTTP function is posted the event; statuses and Lambda's errors are understood", async () => {
+test("an HTTP function is posted the event; statuses and Lambda's errors are understood", async (context) => {
   const server = createServer((request, response) => {
     const answers: Record<string, () => void> = {
       "/well": () => response.end(`{"batchItemFailures":[]}`),
@@ -84,10 +84,11 @@ test("an HTTP function is posted the event; statuses and Lambda's errors are und
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const names = ["well", "empty", "error", "busy", "lambda", "hang"];
+  context.after(() => server.close().closeAllConnections());
+  const names = ["well", "empty", "error", "busy", "lambda"];
   const lost = join(folder, "lost.jsonl");
-  const invoker = open(Object.fromEntries(names.map((name) => [name, `${url}/${name}`])), 500, { lost, web: `${url}/empty` });
-  const answers = await Promise.all(names.map((name) => call(invoker, name)));
+  const invoker = open(Object.fromEntries(names.map((name) => [name, `${url}/${name}`])), undefined, { lost, web: `${url}/empty` });
+  const answers = await Promise.all([...names.map((name) => call(invoker, name)), call(open({ hang: `${url}/hang` }, 500), "hang")]);
   assert.deepEqual(answers, [
     { kind: "returned", output: { batchItemFailures: [] } }, { kind: "returned", output: undefined },
     { kind: "failed", error: "HTTP 500 broken" }, { kind: "unreachable", error: "HTTP 429" },

@@ -124,8 +124,9 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
   const noun = chosen.length === 1 ? "scenario" : "scenarios";
   if (recheck) print(`Checking problem ${recheck.problem.number}: ${visibleLines(recheck.problem.title)}.\n`);
   const ofCalls = chosen.some(({ name }) => name === "calls") ? " `calls` may take that long for each route." : "";
-  print(`Running ${chosen.length} ${noun} of about 20 s each, or a minute with many routes, slow workers or a low ` +
-    `rate.${ofCalls}\n`);
+  print(chosen.length === 1 && ofCalls ? "Running the scenario `calls`, which may take a minute for each route.\n"
+    : `Running ${chosen.length} ${noun} of about 20 s each, or a minute with many routes, slow workers or a low ` +
+      `rate.${ofCalls}\n`);
   print(`Ctrl-C ends the run early, and lists the problems so far.\n\n${headingText}\n`);
   try {
     await runScenarios({

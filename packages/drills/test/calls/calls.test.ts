@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allHtml } from "../../src/report/all/all-html.ts";
 import { allJunit } from "../../src/report/all/all-reports.ts";
+import { summaryText } from "../../src/report/all/all-text.ts";
 import { limitsOf, stateOf } from "../../src/report/all/all-wording.ts";
 import { runCallsScenario } from "../../src/run/all/calls-scenario.ts";
 import { coverageOf, coverageText } from "../../src/judge/all/coverage.ts";
@@ -73,10 +74,19 @@ test("a difference that a second run does not show is no problem", async () => {
   assert.deepEqual([problems, errors > 1], [[], true]);
 });
 
+test("a wrong value in a long list is shown beside the usual one", async () => {
+  const listWith = (name: string) => [...Array.from({ length: 50 }, (_, at) => ({ name: `user ${at}` })), { name }];
+  const { problems: [problem], stopReason } = await simulateCalls(
+    { traffic: read, serve: async (own) => [200, listWith(await get(own, "a").then(() => "ann", () => "unknown"))] });
+  assert.match(problem?.summary ?? "", /"\[\]\.name": "unknown" instead of "\[\]\.name": "ann"/);
+  assert.equal(stopReason, undefined);
+});
+
 test("the time limit names what it has left untried, and a route that never works gives no verdict", async () => {
   const late = await runScenario({ ...correct, traffic: "requests: [GET /a, GET /b]", limitMs: 2_500 });
   assert.match(late.calls?.untried.join() ?? "", /GET \/b and GET \/a with silence and throttling: the time limit of 2.5 s/);
   assert.equal(coverageText(coverageOf([late])), "Checked 2 of 2 routes and 2 calls. 2 routes got only some faults.");
+  assert.match(summaryText(allOf([late]), { colour: false }, { hasReport: true }), /not tried, because the time limit .*\nall: /);
   assert.equal(stateOf(await runScenario({ ...correct, limitMs: 1 })), "none");
   const broken = await runScenario({ traffic: read, serve: async () => [403] });
   assert.match(broken.calls?.gap?.message ?? "", /GET \/a with any fault: it got HTTP 403 without a fault/);

@@ -37,13 +37,14 @@ const timePattern = new RegExp([
   String.raw`(?<![\w.-])(\d{10}|\d{13}|\d{16}|\d{19})(?:\.\d+)?(?![\w-])`,
 ].join("|"), "g");
 
-export function factsOf(json: unknown, options: FactOptions): Facts {
+/** `join` combines the values at one path, none of which has a line break. */
+export function factsOf(json: unknown, options: FactOptions, join = joined): Facts {
   const facts: [string, Fact][] = [];
   // Each level is complete before the next, so the paths that a limit leaves out are the deepest.
   const pending = [{ path: "", name: "", depth: 0, values: [json] }];
   for (const { path, name, depth, values } of pending) {
     if (facts.length === pathsMax) return Object.fromEntries([...facts, [cutPath, ["", ""]]]);
-    facts.push([path, [joined(values.map(typeOf)), joined(values.flatMap((each) => valueOf(each, name, options)))]]);
+    facts.push([path, [joined(values.map(typeOf)), join(values.flatMap((each) => valueOf(each, name, options)))]]);
     if (depth === depthMax) continue;
     const elements = values.flatMap((each) => (Array.isArray(each) ? each.slice(0, elementsMax) as unknown[] : []));
     if (elements.length > 0) {

@@ -44,6 +44,8 @@ export interface CallsProgress {
   readonly routes: readonly CheckedRoute[];
   /** A sentence for each thing that was not tried. */
   readonly untried: readonly string[];
+  /** A clause if the run has ended before its last fault. */
+  readonly stopReason?: string | undefined;
   /** The operations that any program has called. Absent unless every route has worked. */
   readonly operations?: readonly string[] | undefined;
   /** Whether any of those calls was an eventually consistent read. */

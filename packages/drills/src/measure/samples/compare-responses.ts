@@ -34,7 +34,20 @@ export function compareResponses(references: readonly Sample[], sample: Sample):
   const [own = {}, ...facts] = all.map((each, position) => factsOf(documents[position], optionsOf(each)));
   const order = ["loss", "value", "added"];
   return new Norm(facts).differencesOf(own).filter(({ isUncertain }) => !isUncertain)
-    .toSorted((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind));
+    .toSorted((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind))
+    .map((each, position) => (position === 0 && each.found === each.usual ? withElements(each, all) : each));
+}
+
+/** Names a value that only one side has. The facts of a long list have only a digest of its values. */
+function withElements(difference: Difference, samples: readonly Sample[]): Difference {
+  const { path } = difference;
+  const [found = [], usual = []] = samples.slice(0, 2).map((each) =>
+    factsOf(parseJson(lastOf(each).body), optionsOf(each), (texts) => texts.join("\n"))[path]?.[1].split("\n"));
+  const textOf = (own: readonly string[], others: readonly string[]): string => {
+    const value = own.find((each) => !others.includes(each)) ?? "nothing";
+    return value.startsWith("#") ? difference.found : `${JSON.stringify(path)}: ${value}`;
+  };
+  return { ...difference, found: textOf(found, usual), usual: textOf(usual, found) };
 }
 
 function headOf(sample: Sample): string {

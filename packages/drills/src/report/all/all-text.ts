@@ -38,6 +38,8 @@ export function summaryText(all: AllResult, style: ProblemStyle, { hasReport = f
     ...(hasReport && outcome !== "none" ? ["", caveatsLine(all)] : caveatLines(all, style)), ...gapLines(all, style),
     ...(problems.length === 0 && end !== "passed" ? [] : ["", paint(problemsHeadline(problems), "bold")]),
     ...problems.flatMap((problem) => ["", ...problemLines(problem, style)]), "",
+    ...all.scenarios.flatMap(({ calls }) => calls?.stopReason ?? [])
+      .map((reason) => paint(`Some faults were not tried, because ${visibleLines(reason)}.`, "yellow")),
     `all: ${paint(end, tone)}. ${tallyOf(all)}, in ${durationText(ended - began)}. ` +
       `${coverageText(coverageOf(all.scenarios))}\n`,
   ].join("\n");

@@ -93,7 +93,8 @@ class CallsCheck {
       if (!(error instanceof ServiceError)) throw error;
       gap = { message: error.message };
     }
-    const progress = { ...this.#progress(), ...(gap && { gap }) };
+    const stopReason = this.#untried.find(({ reason }) => reason === this.#stopReason)?.reason;
+    const progress = { ...this.#progress(), ...(stopReason && { stopReason }), ...(gap && { gap }) };
     return { trials: this.#log.trials, omittedTrials: this.#log.omitted, lateWrites: this.#lateWrites, progress };
   }
 

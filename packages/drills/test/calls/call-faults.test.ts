@@ -126,6 +126,11 @@ test("the advice names the request's idempotency key, and the limits of a token"
     own.db("UpdateItem", increment("a")).then(ok)), /twice the capacity.*header `once`.*ten minutes/);
 });
 
+test("the report names a call of a request that gets no faults", async () => {
+  assert.match(await expectKinds([], read, (own) => own.db("DescribeTable", {}).then(() => get(own, "a")).then(ok)),
+    /did not check DescribeTable/);
+});
+
 test("a route that fails without a fault is quoted", async () => {
   const { gap } = await simulateCalls({ traffic: read, serve: async () => [400, "sold out"] });
   assert.match(gap?.message ?? "", /HTTP 400 without a fault \(sold out\)/);

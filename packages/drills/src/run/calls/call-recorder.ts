@@ -53,6 +53,8 @@ export class CallRecorder {
   readonly #writes: WriteObserver;
   readonly #reads: CurrentReads;
   readonly #exampleBySignature = new Map<string, Call>();
+  /** For each operation that concerns no items, whether it has occurred only during requests. */
+  readonly #isOfRequestsByOther = new Map<string, boolean>();
   #watch: OpenWatch | undefined;
   /** The signatures that have occurred apart from a request. A request may make such a call too. */
   readonly background = new Set<string>();
@@ -91,6 +93,18 @@ export class CallRecorder {
     if (this.background.size < signaturesMax) this.background.add(signature);
   }
 
+  forgetBackground(): void {
+    this.background.clear();
+    this.#isOfRequestsByOther.clear();
+  }
+
+  /** Sentences on the errors and the calls that the service's requests have not been checked with. */
+  get untried(): readonly string[] {
+    const others = [...this.#isOfRequestsByOther].filter(([, isOfRequests]) => isOfRequests).map(([name]) => name);
+    const text = `The scenario \`calls\` did not check ${others.sort().join(", ")}: only calls for items get faults.`;
+    return [...this.retries.untried, ...(others.length > 0 ? [text] : [])];
+  }
+
   get origins(): CallOrigins {
     const origins = [...this.#exampleBySignature]
       .map(([signature, { names, origin }]) => ({ signature, shape: names.name.shape, stack: origin.frames }));
@@ -110,7 +124,11 @@ export class CallRecorder {
     // A service may create a table that was missing.
     const isUnknown = call.access !== "other" && call.tables.length < call.tableNames.length;
     if (isUnknown || call.access === "definition") for (const name of call.tableNames) database.forget(name);
-    if (!isItemCall(call)) return attempt.pass();
+    if (!isItemCall(call)) {
+      const known = this.#isOfRequestsByOther;
+      if (known.size < signaturesMax) known.set(operation, watch !== undefined && (known.get(operation) ?? true));
+      return attempt.pass();
+    }
     const seen = watch?.calls.findLast((each) => each.call === call) ?? this.#describe(call, attempt);
     if (watch === undefined || watch.calls.length >= watchedCallsMax) {
       this.noteBackground(seen);

@@ -201,8 +201,8 @@ class CallsCheck {
           if (fault.try === undefined && ++failures > 1) this.#reasonByDropped.set(check, reason);
         }
       }
-      const isTooLate = stopReason !== undefined && fault.try === undefined;
-      if (reason !== undefined) this.#untried.push({ check, fault: name, reason, isTooLate });
+      const text = name === "error" && fault.try !== undefined ? "error in a second request" : name;
+      if (reason !== undefined) this.#untried.push({ check, fault: text, reason, isTooLate: stopReason !== undefined });
     }
   }
 
@@ -228,7 +228,7 @@ class CallsCheck {
   }
 
   #progress(): CallsProgress {
-    const { operations, hasEventualReads, retries } = this.#deps.recorder;
+    const { operations, hasEventualReads, untried: unchecked } = this.#deps.recorder;
     const untried = [...Map.groupBy(this.#untried, ({ reason }) => reason)].map(([reason, own]) => ({
       // A verification may need a worker's time, and the timed scenarios give it that.
       isGap: own.some(({ check, fault, isTooLate }) => check.step.label === check.step.route &&
@@ -240,7 +240,7 @@ class CallsCheck {
     }));
     const gap = untried.find(({ isGap }) => isGap)?.text;
     return {
-      runs: this.#judged.length, untried: [...untried.map(({ text }) => text), ...retries.untried],
+      runs: this.#judged.length, untried: [...untried.map(({ text }) => text), ...unchecked],
       routes: [...Map.groupBy(this.#checks, ({ step }) => step.route)].map(([route, own]) => this.#route(route, own)),
       ...(this.#reasonByDropped.size === 0 && { operations: [...operations].sort(), hasEventualReads }),
       ...(gap !== undefined && { gap: { message: gap } }),

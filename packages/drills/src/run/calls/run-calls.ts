@@ -160,7 +160,7 @@ export class CallsRun {
     const player = new Player({ evidence, secrets, send, environment, isSticky }, traffic, this.#drill.seed ?? 0);
     kept.logins = await player.prepare(kept.logins);
     // The calls of the start and of the logins are no background work.
-    recorder.background.clear();
+    recorder.forgetBackground();
     const instancesOf = (name = service.name): readonly string[] => {
       const all = this.#instances((program) => program.name === name);
       // A standby fails its health check, and a user with a sticky session stays with the instance of the login.

@@ -159,6 +159,12 @@ test("an instance that serves one request at a time waits for the other user onl
   assert.equal(slowCallsMax, 1);
 });
 
+test("an update after a deletion shows again on the routes of its problem alone", async () => {
+  const service = { traffic: updateAndDelete, serve: updates(false) };
+  const { key: expected, routes } = (await simulateCalls(service)).problems[0]!;
+  assert.deepEqual((await simulateCalls({ ...service, routes })).problems.map((each) => each.key), [expected]);
+});
+
 test("a race is repeated if the second request was too slow to overtake the first", async () => {
   let [writing, wasSlow] = [0, false];
   const { problems } = await simulateCalls({

@@ -83,8 +83,14 @@ export interface Rival {
   /** It is an equal request, one with other values, another step of the user, or the same step of another user. */
   readonly kind: "copy" | "values" | "step" | "user";
   readonly route: string;
-  /** Present if it deletes an item that an earlier step has created with these attributes, under a generated id. */
-  readonly createdWith?: { readonly table: string; readonly attributes: readonly string[] } | undefined;
+  /** Present if it deletes an item that an earlier step has created under a generated id. */
+  readonly createdWith?: Creation | undefined;
+}
+
+export interface Creation {
+  readonly route: string;
+  readonly table: string;
+  readonly attributes: readonly string[];
 }
 
 export type FollowUp =

@@ -151,9 +151,11 @@ export class CallFindings {
     const { culprit: seen, rule, line = rule.line } = finding;
     const place = atLineToChange(this.#placeOf(seen), { seen, sample, line }, paths);
     const caller = line === "handler" ? callerOf(place, paths) : undefined;
+    // A recheck learns only these routes.
+    const routes = [step, rival, rival?.createdWith].flatMap((each) => each?.route ?? []);
     return {
       ...describeDiagnosis({ ...finding, places: [finding.relocate?.(place) ?? place] }, messageOf(occurrence)),
-      count: 1, routes: [...new Set([step.route, rival?.route ?? step.route])], needsNoFault: false,
+      count: 1, routes: [...new Set(routes)], needsNoFault: false,
       calls: [{ route: (seen.isRival && rival?.route) || step.route, operation: numberedCallText(seen, sample) }],
       ...(caller && { callers: [caller] }),
       faulty: { ...this.#show(occurrence, sample), faults: fault === undefined ? [] : [faultText(occurrence)] },

@@ -2,7 +2,7 @@
 import { canonical } from "@azimuth/harness/data/item.ts";
 import { writeTerms } from "@azimuth/problems/calls/write-terms.ts";
 import { isRangeRead } from "@azimuth/problems/faults/pages.ts";
-import type { Rival } from "../../evidence/samples/calls-history.ts";
+import type { Creation, Rival } from "../../evidence/samples/calls-history.ts";
 import { keysOf, writesOf, type Sample, type SeenCall } from "../../evidence/samples/sample.ts";
 import { callFaults } from "./call-faults.ts";
 import type { StepCheck } from "./step-check.ts";
@@ -103,15 +103,16 @@ function withOtherSteps(check: StepCheck, itemsByCheck: ReadonlyMap<StepCheck, S
 
 /** Finds the writes that need an item which the rival deletes, and have no condition that it exists. */
 function againstDeletion(
-  pair: Pair, { own, rival }: Readonly<Record<"own" | "rival", StepItems>>, generated: readonly NamedItem[],
+  pair: Pair, { own, rival }: Readonly<Record<"own" | "rival", StepItems>>,
+  generated: readonly (NamedItem & Creation)[],
 ): Pick<Pair, "targets" | "createdWith"> {
   const uses = own.uses.filter(({ name }) => rival.changed.some((each) => each.isDeleted && each.name === name));
   if (uses.every(({ name }) => uses.some((use) => use.name === name && writeTerms(use.members).isConditional))) {
     return { targets: [] };
   }
-  for (const { name, table, attributes } of generated) {
+  for (const { name, ...createdWith } of generated) {
     const update = uses.find((use) => use.name === name && use.action === "Update");
-    if (update !== undefined) return { targets: [update.target], createdWith: { table, attributes } };
+    if (update !== undefined) return { targets: [update.target], createdWith };
   }
   if (uses.some(({ action }) => action === "Put")) return { targets: pair.targets };
   // Only a deletion that lists items can be meant to remove the new one too.

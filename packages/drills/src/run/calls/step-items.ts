@@ -6,6 +6,7 @@ import { expressionText, itemOf, partsOf, type RequestPart } from "@azimuth/harn
 import { writeTerms } from "@azimuth/problems/calls/write-terms.ts";
 import { isGenerated, withoutGenerated } from "@azimuth/problems/compare/value-forms.ts";
 import { generalized } from "@azimuth/zonal-service/traffic/facts.ts";
+import type { Creation } from "../../evidence/samples/calls-history.ts";
 import { itemIdOf, lastOf, type Sample } from "../../evidence/samples/sample.ts";
 import { changesOf, relativeChangesOf } from "../../measure/samples/compare-items.ts";
 import type { StepCheck } from "./step-check.ts";
@@ -18,7 +19,7 @@ export interface StepItems {
   readonly uses: readonly ItemUse[];
   readonly creates: boolean;
   /** The first item that it creates under an id which the service has just generated. */
-  readonly generated: NamedItem | undefined;
+  readonly generated: (NamedItem & Creation) | undefined;
 }
 
 export interface NamedItem {
@@ -33,7 +34,7 @@ interface ItemUse extends RequestPart {
   readonly target: Target;
 }
 
-export function itemsOf({ learned, usual }: StepCheck): StepItems {
+export function itemsOf({ step: { route }, learned, usual }: StepCheck): StepItems {
   const last = learned.at(-1) as Sample;
   const sample = { ...last, calls: last.awaited };
   const formOf = (text: string): string =>
@@ -58,7 +59,7 @@ export function itemsOf({ learned, usual }: StepCheck): StepItems {
   const generated = created.find(({ key }) => generatedIdsIn([key]).some((id) => !known.includes(id) &&
     !sample.values.some((value) => id.includes(value))));
   return {
-    uses, creates: created.length > 0, generated: generated && named(generated),
+    uses, creates: created.length > 0, generated: generated && { ...named(generated), route },
     changed: relativeChangesOf(sample).filter(({ before }) => before !== undefined)
       .map((change) => ({ ...named(change), isDeleted: change.after === undefined })),
   };

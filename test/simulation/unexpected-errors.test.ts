@@ -46,7 +46,7 @@ test("a table command that the control plane cannot decide gets a 500", async (t
   const operation = routerOperations.get("CreateTable")!;
   const parse = operation.parse.bind(operation);
   const planted = t.mock.method(operation, "parse", (...given: Parameters<typeof parse>) =>
-    ({ ...parse(...given), command: { operation: "CreateTable", definition: { name: "broken" } } }));
+    ({ ...parse(...given), command: { operation: "CreateTable", definition: { name: "broken", newIndexes: null } } }));
   assert.equal((await send("CreateTable", creation("others"))).status, 500);
   assert.deepEqual(sources, ["request"]);
   planted.mock.restore();

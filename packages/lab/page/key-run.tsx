@@ -1,11 +1,11 @@
 // The run of a partition key: how the range of hashes was divided in each minute, and one minute's load by partition.
-import { partitionCeiling } from "@azimuth/capacity/partition-meter.ts";
+import { dynamoDbRules } from "@azimuth/capacity/capacity-rules.ts";
 import { useState } from "preact/hooks";
 import type { KeyRun, PartitionLoad } from "../src/keys/run-workload.ts";
 import { describeKey, describeValue, formatCount, runMinutes } from "../src/keys/workload.ts";
 import { LoadBar, LoadLegend } from "./loads.tsx";
 
-const capacity = partitionCeiling.writeUnits;
+const capacity = dynamoDbRules.ceiling.writeUnits;
 
 export function KeyRunCards({ run }: { run: KeyRun | undefined }) {
   const [selected, select] = useState(runMinutes - 1);

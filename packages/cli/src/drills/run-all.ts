@@ -8,7 +8,9 @@ import type { AllResult } from "@azimuth/drills/judge/all/all-result.ts";
 import { headingText, recheckText, rowText, summaryText } from "@azimuth/drills/report/all/all-text.ts";
 import { attemptFileOf } from "@azimuth/drills/report/all/attempts-wording.ts";
 import { listProblems } from "@azimuth/drills/judge/all/list-problems.ts";
-import { hasRecurred, judgeRecheck, scenariosToRecheck, type Recheck } from "@azimuth/drills/judge/all/recheck.ts";
+import {
+  hasRecurred, judgeRecheck, routesToRecheck, scenariosToRecheck, type Recheck,
+} from "@azimuth/drills/judge/all/recheck.ts";
 import { runScenarios } from "@azimuth/drills/run/all/run-scenarios.ts";
 import { outcomeOfAll, type ScenarioResult } from "@azimuth/drills/judge/all/scenario-result.ts";
 import { callsTitle, findScenario, scenariosOf, type Scenario } from "@azimuth/drills/spec/scenarios.ts";
@@ -144,7 +146,7 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
         if (current instanceof CallsRun) saveHistory("calls.attempt-1", current);
         let loggedAt = deps.clock.now();
         current = new CallsRun(deps, kept, each, {
-          limitMs: command.callsLimitMs, routes: recheck?.problem.routes,
+          limitMs: command.callsLimitMs, routes: recheck && routesToRecheck(recheck.problem),
           onProblem({ key, title, places: [place = {}] }) {
             if (!isKnown(key)) print(`${erase}  Found: ${visibleLines(`${title}   ${placeText(place)}`)}\n`);
           },

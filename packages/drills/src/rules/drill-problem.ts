@@ -15,6 +15,8 @@ export interface DrillProblem extends Omit<Problem, "check" | "isAccepted"> {
   /** The number of requests or calls that showed it, and their routes as far as those are known. */
   readonly count: number;
   readonly routes: readonly string[];
+  /** The routes that only create the item concerned. A recheck must learn their calls too. */
+  readonly setupRoutes?: readonly string[] | undefined;
   /** The calls at which the scenario `calls` has shown it. */
   readonly calls?: readonly RouteCall[] | undefined;
   /** The callers of its line, if that line is shared and any of them may handle the error. */
@@ -23,6 +25,8 @@ export interface DrillProblem extends Omit<Problem, "check" | "isAccepted"> {
   readonly part?: string | undefined;
   /** Set if responses have only shown the lag of a global index, and all stored data is right. */
   readonly isLag?: boolean | undefined;
+  /** Set if stored data is wrong, in a kind that may also affect only a response. */
+  readonly hasWrongData?: boolean | undefined;
   /** A request that shows it, and one of the same route that does not. */
   readonly faulty: ShownOperation | null;
   readonly normal: ShownOperation | null;

@@ -92,6 +92,8 @@ export interface Advice {
   readonly fix: string;
   /** Set if a response has only shown the lag of a global index. */
   readonly isLag?: boolean;
+  /** Set if stored data is wrong, in a kind that may also affect only a response. */
+  readonly hasWrongData?: boolean;
   /** The output of the instance concerned. */
   readonly output?: string | undefined;
 }

@@ -13,6 +13,7 @@ export interface UnreportedError {
   readonly dependency?: string | undefined;
   /** False if the request may have used the result of an earlier request's call. */
   readonly isOwnCall: boolean;
+  readonly hasWrongData?: boolean;
 }
 
 /** Returns undefined if the status is that of the other kind. */
@@ -39,7 +40,7 @@ export function afterFailedCall(advise: Advise): NonNullable<Rule["fromSymptom"]
 function afterOwnFailure(request: WrongRequest, advise: Advise): Diagnosis | undefined {
   const failed = request.context.calls.failedCallOf(request.wrong);
   if (failed === undefined) return undefined;
-  const advice = advise({ ...responseOf(request), isOwnCall: true });
+  const advice = advise({ ...responseOf(request), isOwnCall: true, hasWrongData: request.symptom.type !== "wrong" });
   return advice && { ...advice, places: placesOf(request, [failed]) };
 }
 

@@ -42,7 +42,8 @@ test("a transaction that the program repeats after a 500 needs its first token",
 
 test("an SDK that retries for a minute gets a final error, and the report names what that leaves open", async () => {
   const text = await expectKinds(["hidden-error", "hang"], write, (own, { id }) => put(own, id).then(ok, ok), { isOld: true });
-  assert.match(text, /ended with AccessDeniedException, PUT.*did not check how the service handles InternalServerError and Provisioned/s);
+  assert.match(text, /drill injected AccessDeniedException to end the SDK's retries\), PUT/);
+  assert.match(text, /PUT.*did not check how the service handles InternalServerError and Provisioned/s);
 });
 
 test("errors that use up the SDK's retry quota hide no later problem", async () => {

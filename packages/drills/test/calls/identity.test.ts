@@ -60,6 +60,46 @@ test("a function that hides an error from all its callers is one problem, which 
   assert.match(summaryText(listed(calls), { colour: false }), /From +logo:7, bill:7/);
 });
 
+test("a hidden error shows the route on which it damages data, and does not suggest accepting it", async () => {
+  for (const writer of ["logo", "bill"]) {
+    const { problems } = listed(await simulateCalls({
+      traffic,
+      async serve(own, { route, id }) {
+        const S = await get(at(own, "names:2", `${route}:7`), id).then(() => "known", () => "unknown");
+        return route === writer ? put(at(own, `${route}:8`), id, { name: { S } }).then(ok) : [200, { name: S }];
+      },
+    }));
+    assert.deepEqual(problems.map(({ routes, places }) => [routes.length, places[0]!.stack![1]!.file]), [[2, writer]]);
+    assert.match(problems[0]!.summary, new RegExp(`GET /${writer}.* made the change`));
+    assert.doesNotMatch(problems[0]!.fix, /accept/);
+  }
+});
+
+test("a stale read shows the route on which it damages data", async () => {
+  const { problems } = await simulateCalls({
+    traffic: 'journeys: [{ steps: ["PUT /a/{id}", "GET /a/{id}", "PUT /copy/{id}"] }]',
+    async serve(own, { method, route, id }) {
+      if (method === "PUT" && route === "a") return put(own, id).then(ok);
+      const S = await get(own, id, false) ? "known" : "unknown";
+      return method === "GET" ? [200, { name: S }] : put(own, `copy ${id}`, { name: { S } }).then(ok);
+    },
+  });
+  assert.match(problems[0]!.summary, /PUT \/copy.* made the change/);
+});
+
+test("a toggle that its repetition switches back has a warning beside the route's other one", async () => {
+  const { warnings } = await simulateCalls({
+    traffic: 'journeys: [{ steps: ["PUT /a/{id}", "PATCH /a/{id}"] }]',
+    async serve(own, { method, id }) {
+      const isOn = method === "PATCH" && (await get(own, id))?.["n"].N === "0";
+      const count = method === "PUT" ? 0 : Number((await get(own, `count ${id}`))?.["n"].N) + (isOn ? 1 : -1);
+      await put(at(own, "like:3"), `count ${id}`, { n: number(count) });
+      return put(at(own, "like:4"), id, { n: number(Number(isOn)) }).then(ok);
+    },
+  });
+  assert.deepEqual(warnings.map((text) => text.includes("made no change")), [false, true], warnings.join("\n"));
+});
+
 test("a lost update is in the function that reads and then writes", async () => {
   assert.deepEqual(openLines(await simulateCalls({
     traffic: "requests: [POST /like, POST /vote, PUT /reset]",

@@ -1,6 +1,7 @@
 // Tests the races of different requests, and the faults at a second request, each with a flawed and a correct service.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { routesToRecheck } from "../../src/judge/all/recheck.ts";
 import {
   byMail, create, get, ifRejected, increment, isNew, key, ok, post, put, query, set, signUp, transact, updateAndDelete, updates, write,
 } from "./sample-services.ts";
@@ -135,6 +136,26 @@ test("the part of an item that a race has brought back is deleted again", async 
   assert.equal(parts, 0);
 });
 
+test("a step that has lost one update still races with the others, and its problem names each attribute", async () => {
+  const { problems, untried } = await simulateCalls({
+    traffic: journey("PUT /a/{id}", "GET /a/{id}", "PATCH /colour/{id}/{x}", "PATCH /size/{id}/{y}"),
+    serve: async (own, { method, route, id, value }) =>
+      (method === "PATCH" ? set(own, id, route, value) : put(own, id, method === "GET" ? await get(own, id) : {})).then(ok),
+  });
+  assert.deepEqual([problems.length, untried], [1, []]);
+  assert.match(problems[0]!.summary, /request's `colour`.* also left `size` wrong/);
+});
+
+test("steps that write one item and have not raced are named", async () => {
+  const { problems, untried, gap } = await simulateCalls({
+    traffic: journey("PUT /a/{id}", "POST /a/{id}/{x}", ...[..."bcde"].map((name) => `PATCH /${name}/{id}/{y}`)),
+    serve: (own, request) =>
+      (request.method === "PATCH" ? set(own, request.id, request.route, request.value).then(ok) : edits(true)(own, request)),
+  });
+  assert.deepEqual([problems, gap, untried], [[], undefined,
+    ["The scenario `calls` did not check POST /a/{id}/{x} when it is overtaken by PATCH /e/{id}/{y}, which may write the same item."]]);
+});
+
 test("further races at a call that has lost one come after all other faults", async () => {
   const faults: string[] = [];
   await simulateCalls({
@@ -161,7 +182,9 @@ test("an instance that serves one request at a time waits for the other user onl
 
 test("an update after a deletion shows again on the routes of its problem alone", async () => {
   const service = { traffic: updateAndDelete, serve: updates(false) };
-  const { key: expected, routes } = (await simulateCalls(service)).problems[0]!;
+  const problem = (await simulateCalls(service)).problems[0]!;
+  assert.deepEqual(problem.routes, ["DELETE /a/{own}", "PATCH /a/{own}"]);
+  const [expected, routes] = [problem.key, routesToRecheck(problem)];
   assert.deepEqual((await simulateCalls({ ...service, routes })).problems.map((each) => each.key), [expected]);
 });
 

@@ -32,6 +32,10 @@ export function scenariosToRecheck({ scenarios, severity }: ListedProblem): List
     : [...new Set([...quick, ...scenarios])].slice(0, scenariosMax);
 }
 
+export function routesToRecheck({ routes, setupRoutes = [] }: DrillProblem): readonly string[] {
+  return [...routes, ...setupRoutes];
+}
+
 export function hasRecurred(problem: ListedProblem, result: ScenarioResult): boolean {
   return problemsOf(result).some((each) => isSame({ ...each, keys: [each.key] }, problem));
 }
@@ -68,7 +72,7 @@ function findLackOfEvidence(problem: ListedProblem, all: readonly ScenarioResult
   const { severity, routes, normal, faulty, needsNoFault } = problem;
   const needs = ruleOf(problem)?.recheckNeeds ?? [];
   const single = all.find(({ calls }) => calls)?.calls;
-  const untried = single && routes.find((name) => !single.routes.some((own) =>
+  const untried = single && routesToRecheck(problem).find((name) => !single.routes.some((own) =>
     own.route === name && own.isComplete && own.exception !== "redirected"));
   if (single?.operations?.length === 0) return all.find(({ calls }) => calls)?.untested ?? "it saw no DynamoDB call";
   if (untried !== undefined || single?.gap !== undefined) return `not every fault was tried on ${untried ?? routes[0]}`;

@@ -15,6 +15,7 @@ import { atLineToChange, callerOf, codePathsOf, type CodePath } from "../../meas
 import { ruleOf } from "../../rules/apply-rules.ts";
 import type { DrillProblem } from "../../rules/drill-problem.ts";
 import { finalErrorName, textByFault, type FaultName } from "../../spec/call-fault-names.ts";
+import { listText } from "../../spec/wording.ts";
 import { describeDiagnosis } from "../problems/find-problems.ts";
 import { bySeverity, mergeByKey, mergeProblems } from "../problems/merge-problems.ts";
 import { judgeLateWrites, judgeTrial, type CallFinding } from "./judge-sample.ts";
@@ -109,13 +110,17 @@ export class CallFindings {
 
   get problems(): readonly DrillProblem[] {
     const paths = codePathsOf(this.#context().trials);
-    const all = this.#open.filter(({ finding }) => !finding.isWarning).map((each) => this.#problemOf(each, paths));
+    const occurrenceByProblem = new Map(this.#open.filter(({ finding }) => !finding.isWarning)
+      .map((each) => [this.#problemOf(each, paths), each]));
+    const all = [...occurrenceByProblem.keys()];
     // The summary must be that of the first place, which is the most frequent.
     const byPlace = Map.groupBy(all, ({ key, places }) => `${key} ${places.map(placeText).join()}`);
     const sorted = [...byPlace.values()].sort((one, other) => other.length - one.length).flat();
     return [...Map.groupBy(sorted, ({ key }) => key).values()].flatMap((same) =>
-      partsOf(same, paths).map((own, _, { length }) =>
-        ({ ...mergeProblems(own), ...(length > 1 && { part: partName(own) }) }))).sort(bySeverity);
+      partsOf(same, paths).map((own, _, { length }) => ({
+        ...withOtherAttributes(mergeProblems(own), own.flatMap((each) => occurrenceByProblem.get(each) ?? [])),
+        ...(length > 1 && { part: partName(own) }),
+      }))).sort(bySeverity);
   }
 
   /** Returns the problems that no earlier call has returned, each as it was first seen. */
@@ -125,9 +130,10 @@ export class CallFindings {
     return mergeByKey(added.map((each) => this.#problemOf(each, codePathsOf(this.#context().trials))));
   }
 
-  /** A route has one warning of a kind, and none if it has that problem. */
+  /** A route has one warning of a kind, and none if it has that problem. A request that undid itself has its own. */
   get warnings(): readonly string[] {
-    const groups = Map.groupBy(this.#open, ({ step, finding }) => `${step.route} ${finding.rule.kind}`);
+    const groups = Map.groupBy(this.#open, ({ step, finding, sample }) =>
+      `${step.route} ${finding.rule.kind} ${hasUndoneItself(sample)}`);
     return [...[...groups.values()].filter((own) => own.every(({ finding }) => finding.isWarning))
       .map(([first]) => messageOf(first as Occurrence)), ...this.#unconfirmedByLabel.values()];
   }
@@ -151,12 +157,12 @@ export class CallFindings {
     const { culprit: seen, rule, line = rule.line } = finding;
     const place = atLineToChange(this.#placeOf(seen), { seen, sample, line }, paths);
     const caller = line === "handler" ? callerOf(place, paths) : undefined;
-    // A recheck learns only these routes.
-    const routes = [step, rival, rival?.createdWith].flatMap((each) => each?.route ?? []);
+    const routes = [step, rival].flatMap((each) => each?.route ?? []);
     return {
       ...describeDiagnosis({ ...finding, places: [finding.relocate?.(place) ?? place] }, messageOf(occurrence)),
       count: 1, routes: [...new Set(routes)], needsNoFault: false,
       calls: [{ route: (seen.isRival && rival?.route) || step.route, operation: numberedCallText(seen, sample) }],
+      ...(rival?.createdWith && { setupRoutes: [rival.createdWith.route] }),
       ...(caller && { callers: [caller] }),
       faulty: { ...this.#show(occurrence, sample), faults: fault === undefined ? [] : [faultText(occurrence)] },
       normal: normal === undefined ? null : this.#show(occurrence, normal),
@@ -180,6 +186,20 @@ export class CallFindings {
         `${table.name} ${after === undefined ? `${itemText(key)} is deleted` : itemText(after)}`)),
     };
   }
+}
+
+function hasUndoneItself(sample: Sample): boolean {
+  return changesOf(sample).length === 0 && sample.calls.some(({ changes }) => changes.length > 0);
+}
+
+/** The summary shows one race, and only the reader can tell which of the damaged attributes matters most. */
+function withOtherAttributes(problem: DrillProblem, all: readonly Occurrence[]): DrillProblem {
+  const namesOf = ({ finding }: Occurrence) => finding.paths?.flatMap((path) => path.split(/[.[]/, 1)) ?? [];
+  const shown = all.filter((each) => problem.summary.startsWith(messageOf(each))).flatMap(namesOf);
+  const names = new Set(all.filter(({ rival }) => rival?.kind === "step").flatMap(namesOf));
+  const others = [...names].filter((name) => name !== "" && !shown.includes(name)).map((name) => `\`${name}\``);
+  return others.length === 0 ? problem
+    : { ...problem, summary: `${problem.summary} Races with other steps also left ${listText(others)} wrong.` };
 }
 
 /** Divides the occurrences of one key by their lines. Lines that show on the same routes may have one cause. */
@@ -217,7 +237,7 @@ function messageOf(occurrence: Occurrence): string {
 function faultText({ sample, fault, rival }: Occurrence): string {
   const faulty = sample.calls.find(({ hasFault }) => hasFault) as SeenCall;
   const isDenied = fault !== "silence" && faulty.call.attempts.at(-1)?.error === finalErrorName;
-  const end = isDenied ? ` and ended with ${finalErrorName}` : "";
+  const end = isDenied ? ` (the drill injected ${finalErrorName} to end the SDK's retries)` : "";
   return `${callText(faulty)} ${rival ? raceText(rival) : textByFault[fault as FaultName]}${end}`;
 }
 

@@ -111,12 +111,12 @@ function problemOf({ context }: ProblemEvidence, occurrence: Ruled<Occurrence>):
 export function describeDiagnosis(
   diagnosis: Ruled<Diagnosis>, message: string,
 ): Omit<DrillProblem, "count" | "routes" | "needsNoFault" | "faulty" | "normal"> {
-  const { rule, subject, dependency = "DynamoDB", detail, fix, places, output, isLag } = diagnosis;
+  const { rule, subject, dependency = "DynamoDB", detail, fix, places, output, isLag, hasWrongData } = diagnosis;
   const { kind, severity, effect, title } = rule;
   return {
     key: digest(JSON.stringify([kind, ...subject]), keyLength), kind, severity, effect, fix, places,
     title: title.replace("DEPENDENCY", () => dependency), summary: [message, detail].filter(Boolean).join(" "),
-    ...(output && { output: outputExcerpt(output) }),
+    ...(output && { output: outputExcerpt(output) }), ...(hasWrongData && { hasWrongData }),
     ...(isLag && { isLag, title: "A response shows the lag of a global index", effect: "Late" }),
   };
 }

@@ -10,7 +10,7 @@ export function mergeByKey(all: readonly DrillProblem[]): readonly DrillProblem[
   return [...Map.groupBy(all, idOf).values()].map(mergeProblems).sort(bySeverity);
 }
 
-/** The result has the words and the requests of the clearest occurrence. */
+/** The result has the words and the requests of the worst occurrence, and among equals of the most frequent. */
 export function mergeProblems(same: readonly DrillProblem[]): DrillProblem {
   const sorted = same.toSorted(byClarity);
   // The scenario `calls` knows best which line of a stack to change.
@@ -20,12 +20,17 @@ export function mergeProblems(same: readonly DrillProblem[]): DrillProblem {
   const precise = all.some(({ table }) => table !== undefined) ? all.filter(({ table }) => table !== undefined) : all;
   const calls = distinct(same.flatMap((each) => each.calls ?? []), routeCallText);
   const callers = distinct(same.flatMap((each) => each.callers ?? []), lineText);
+  const setupRoutes = [...new Set(same.flatMap((each) => each.setupRoutes ?? []))];
+  const worst = sorted[0] as DrillProblem;
+  // Two scenarios may choose different lines of one stack.
+  const places = distinct(distinct(precise, placeText), pathOf);
+  const isOfDamage = (place: Place): number => Number(worst.hasWrongData === true && place === all[0]);
   return {
-    ...sorted[0] as DrillProblem, needsNoFault: same.some(({ needsNoFault }) => needsNoFault),
+    ...worst, needsNoFault: same.some(({ needsNoFault }) => needsNoFault),
     routes: [...new Set(same.flatMap(({ routes }) => routes))].sort(),
     ...(calls.length > 0 && { calls }), ...(callers.length > 0 && { callers }),
-    // Two scenarios may choose different lines of one stack.
-    places: distinct(distinct(precise, placeText), pathOf).slice(0, placesMax),
+    ...(setupRoutes.length > 0 && { setupRoutes }),
+    places: places.toSorted((one, other) => isOfDamage(other) - isOfDamage(one)).slice(0, placesMax),
   };
 }
 
@@ -40,7 +45,8 @@ function distinct<Entry>(all: readonly Entry[], keyOf: (entry: Entry) => string)
 }
 
 export function byClarity(one: DrillProblem, other: DrillProblem): number {
-  return byLag(one, other) || other.count - one.count;
+  return byLag(one, other) || Number(other.hasWrongData === true) - Number(one.hasWrongData === true) ||
+    other.count - one.count;
 }
 
 /** The order does not depend on counts, so the same problems get the same numbers under any seed. */

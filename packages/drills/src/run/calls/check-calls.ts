@@ -17,7 +17,7 @@ import { lateWriteMsMax } from "../../spec/thresholds.ts";
 import { rounds } from "./call-faults.ts";
 import { LateWrites } from "./late-writes.ts";
 import { PairCheck } from "./pair-check.ts";
-import { planPairs } from "./plan-pairs.ts";
+import { findRivals, planPairs } from "./plan-pairs.ts";
 import { SampleError } from "./sampler.ts";
 import { planSecondRequests } from "./second-request.ts";
 import { StepCheck, type PlannedFault, type StepDeps } from "./step-check.ts";
@@ -72,6 +72,8 @@ class CallsCheck {
   readonly #reasonByDropped = new Map<StepCheck, string>();
   readonly #judged: { readonly check: StepCheck; readonly target: Target }[] = [];
   readonly #untried: Untried[] = [];
+  /** The steps that write an item of a step, and have not overtaken it in a race with a clear result. */
+  #unracedByCheck: ReadonlyMap<StepCheck, Set<StepCheck>> = new Map();
 
   constructor(deps: CallsDeps, steps: readonly Step[]) {
     const { clock, recorder, limitMs } = deps;
@@ -121,10 +123,16 @@ class CallsCheck {
 
   #planTwoRequests(): readonly StepFault[] {
     const deps = this.#stepDeps;
+    this.#unracedByCheck = findRivals(this.#working);
     const races = planPairs(this.#working).flatMap((pair) => {
       const own = new PairCheck(deps, pair);
+      const race = async (target: Target) => {
+        const result = await own.try(target);
+        if (result === "judged") this.#unracedByCheck.get(pair.held.check)?.delete(pair.rival.check);
+        return result;
+      };
       return pair.targets.map((target) =>
-        ({ check: pair.held.check, fault: { name: "race", target, try: () => own.try(target) } as const }));
+        ({ check: pair.held.check, fault: { name: "race", target, try: () => race(target) } as const }));
     });
     const second = this.#working.flatMap((check) => planSecondRequests(deps, check).map((fault) => ({ check, fault })));
     return [...second, ...races];
@@ -238,9 +246,12 @@ class CallsCheck {
         `${namesText(own.map(({ check }) => check.step.label), namesShown)} with ` +
         `${namesText(own.map(({ fault }) => fault), namesShown)}: ${reason}.`,
     }));
+    const unraced = [...this.#unracedByCheck].filter(([, rivals]) => rivals.size > 0).map(([{ step }, rivals]) =>
+      `The scenario \`calls\` did not check ${step.label} when it is overtaken by ` +
+      `${namesText([...rivals].map((rival) => rival.step.label), rivals.size)}, which may write the same item.`);
     const gap = untried.find(({ isGap }) => isGap)?.text;
     return {
-      runs: this.#judged.length, untried: [...untried.map(({ text }) => text), ...unchecked],
+      runs: this.#judged.length, untried: [...untried.map(({ text }) => text), ...unraced, ...unchecked],
       routes: [...Map.groupBy(this.#checks, ({ step }) => step.route)].map(([route, own]) => this.#route(route, own)),
       ...(this.#reasonByDropped.size === 0 && { operations: [...operations].sort(), hasEventualReads }),
       ...(gap !== undefined && { gap: { message: gap } }),

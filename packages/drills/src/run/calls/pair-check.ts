@@ -25,8 +25,7 @@ export class PairCheck {
   /** Throws a SampleError. */
   async try(target: Target): Promise<TrialResult> {
     const { findings, log, timeoutMs } = this.#deps;
-    const { kind, held, rival, createdWith, isFurther } = this.#pair;
-    if (isFurther && findings.has("lost-update", held.check.step)) return "no effect";
+    const { kind, held, rival, createdWith } = this.#pair;
     const sample = await this.#take(target);
     if (sample.rival === undefined) return "no effect";
     const trialOf = (): FaultTrial => ({

@@ -17,8 +17,6 @@ export interface Pair extends Omit<Rival, "route"> {
   readonly start: StepCheck;
   /** The calls at which the first request waits, each in its own sample. */
   readonly targets: readonly Target[];
-  /** Set if the pair is needless once the first request is known to lose updates. */
-  readonly isFurther?: boolean;
 }
 
 export interface Party {
@@ -33,13 +31,32 @@ const singleKeysMax = 2;
 
 /** The pairs of users come first, so that the same two users can go through a whole journey. */
 export function planPairs(checks: readonly StepCheck[]): readonly Pair[] {
-  const usable = checks.filter(({ step, hasCalls }) => hasCalls && step.instances.length > 1);
-  const writing = usable.filter(({ step, writes }) => writes && step.label === step.route);
-  const itemsByCheck = new Map(writing.map((check) => [check, itemsOf(check)]));
+  const itemsByCheck = itemsOfWriters(checks);
+  const writing = [...itemsByCheck.keys()];
   return [
-    ...usable.flatMap(withOtherUser),
+    ...checks.filter(canRace).flatMap(withOtherUser),
     ...writing.flatMap((check) => [...withOtherValues(check), ...withOtherSteps(check, itemsByCheck)]),
   ].filter(({ targets }) => targets.length > 0);
+}
+
+/** Returns, for each step that can be overtaken, all steps that change an item which it writes, planned or not. */
+export function findRivals(checks: readonly StepCheck[]): ReadonlyMap<StepCheck, Set<StepCheck>> {
+  const all = [...itemsOfWriters(checks)];
+  return new Map(all.filter(([check]) => targetsOf(check).length > 0).map(([check, { changed, uses }]) => {
+    const writes = uses.filter(({ target, action }) => isWrite(target) && action !== "ConditionCheck");
+    const names = new Set([...changed, ...writes].map(({ name }) => name));
+    const rivals = all.filter(([other, items]) => other !== check && items.changed.some(({ name }) => names.has(name)));
+    return [check, new Set(rivals.map(([other]) => other))];
+  }));
+}
+
+function itemsOfWriters(checks: readonly StepCheck[]): ReadonlyMap<StepCheck, StepItems> {
+  const writing = checks.filter(canRace).filter(({ step, writes }) => writes && step.label === step.route);
+  return new Map(writing.map((check) => [check, itemsOf(check)]));
+}
+
+function canRace({ step, hasCalls }: StepCheck): boolean {
+  return hasCalls && step.instances.length > 1;
 }
 
 /** Whether all users write one item, so that each sample begins with what the one before has left. */
@@ -96,8 +113,7 @@ function withOtherSteps(check: StepCheck, itemsByCheck: ReadonlyMap<StepCheck, S
     for (const attribute of replaceableBy(own, items)) covered.add(attribute);
     const { targets, createdWith } = againstDeletion(pair, { own, rival: items }, generated);
     const usual = at < near.length || covered.size > size ? pair.targets : [];
-    const isFurther = at >= near.length && targets.length === 0;
-    return { ...pair, targets: [...new Set([...usual, ...targets])], createdWith, isFurther };
+    return { ...pair, targets: [...new Set([...usual, ...targets])], createdWith };
   });
 }
 

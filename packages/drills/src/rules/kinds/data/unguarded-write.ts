@@ -25,6 +25,7 @@ function admitsBoth(compared: ComparedSample): SampleDiagnosis {
     fix: "The code reads, decides and then writes. Put what it has checked into the write's ConditionExpression, " +
       "such as attribute_not_exists for a new item or attribute_exists for a deletion, and refuse the request if " +
       "that fails. Send the write in a TransactWriteItems, so that the SDK's retry cannot fail the condition. " +
-      "If it stores a value that was computed from the read, such as a longer list, also require the old value.",
+      "If it stores a value that was computed from the read, such as a longer list, also require the old value. " +
+      "If the code only skips this write when its item exists, go on after the failed condition and do not refuse.",
   };
 }

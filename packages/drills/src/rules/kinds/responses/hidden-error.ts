@@ -17,7 +17,8 @@ defineRule({
   ignoreTypes: ["wrong", "lost", "changed"],
   line: "handler",
   fromSample: {
-    "misleading response": respondsAfterFailure, "wrong response": respondsAfterFailure, "wrong data": ofFirstAttempt,
+    "misleading response": respondsAfterFailure, "wrong response": respondsAfterFailure,
+    "wrong data": (compared) => ofFirstAttempt(compared, true),
     "wrong response after repetition": ofCachedFailure, "wrong data after repetition": storesCachedFailure,
     "skipped check": passesFailedCheck,
   },
@@ -25,34 +26,37 @@ defineRule({
 });
 
 function advise(error: UnreportedError): Advice | undefined {
-  const { route, status, dependency, isOwnCall } = error;
+  const { route, status, dependency, isOwnCall, hasWrongData = false } = error;
   if (status >= 400) return undefined;
   const caching = isOwnCall ? "" : ", and cache no result of a failed call";
+  const effect = hasWrongData ? "The hidden error leaves stored data wrong or missing."
+    : "If the fallback is intended, accept it.";
   return {
-    subject: [route, dependency], dependency,
+    subject: [route, dependency], dependency, hasWrongData,
     fix: `The code goes on after an error of ${failedCallText(error)}, and responds with ${status}. Let that error ` +
-      `end the request with 503${caching}. If the fallback is intended, accept it.`,
+      `end the request with 503${caching}. ${effect}`,
   };
 }
 
 function respondsAfterFailure(compared: ComparedSample): SampleDiagnosis | undefined {
-  return hasFailedCall(compared) ? ofFirstAttempt(compared) : undefined;
+  return hasFailedCall(compared) ? ofFirstAttempt(compared, false) : undefined;
 }
 
-function ofFirstAttempt({ route, service, first, faulty }: ComparedSample): SampleDiagnosis | undefined {
-  return withCancellationFix(advise({ route, service, status: first.status, isOwnCall: true }), faulty);
+function ofFirstAttempt(compared: ComparedSample, hasWrongData: boolean): SampleDiagnosis | undefined {
+  const { route, service, first, faulty } = compared;
+  return withCancellationFix(advise({ route, service, status: first.status, isOwnCall: true, hasWrongData }), faulty);
 }
 
 function passesFailedCheck({ route }: ComparedSample): SampleDiagnosis {
   return {
-    subject: [route, undefined],
+    subject: [route, undefined], hasWrongData: true,
     fix: "The code takes an error of this read for a passed check, and writes. Let the error end the request with 503.",
   };
 }
 
 /** The repetition had no fault, so the instance has kept something from the failed attempt. */
-function ofCachedFailure({ route, service, last }: ComparedSample): SampleDiagnosis | undefined {
-  return advise({ route, service, status: last.status, isOwnCall: false });
+function ofCachedFailure({ route, service, last, items }: ComparedSample): SampleDiagnosis | undefined {
+  return advise({ route, service, status: last.status, isOwnCall: false, hasWrongData: items !== undefined });
 }
 
 function storesCachedFailure(compared: ComparedSample): SampleDiagnosis | undefined {

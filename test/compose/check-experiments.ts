@@ -50,12 +50,15 @@ async function checkKillByHand({ run, consoleUrl }: Project): Promise<void> {
     for (const giveUpAt = performance.now() + 60_000; ; await wait(500)) {
       const { service } = await (await fetch(`${consoleUrl}/api/now`)).json() as ClusterNow;
       if (service !== undefined && holds(service)) return;
-      assert.ok(performance.now() < giveUpAt, `the console never showed ${what}: ${JSON.stringify(service?.members)}`);
+      assert.ok(performance.now() < giveUpAt, `the console never showed ${what}: ${JSON.stringify(service)}`);
     }
   };
   await until("users", ({ seconds }) => (seconds.at(-1)?.from ?? 0) > Date.now() - 2_500);
+  const killedAt = Date.now();
   await run("docker compose run --rm azimuth kill az-3");
-  await until("the loss", ({ members, seconds }) => members[2]?.state === "killed" && (seconds.at(-1)?.failed ?? 0) > 0);
+  // Requests fail only until the load balancer removes the instance, which can be before the command has ended.
+  await until("the loss", ({ members, seconds }) =>
+    members[2]?.state === "killed" && seconds.some(({ from, failed }) => from + 1_000 > killedAt && failed > 0));
   await run("docker compose run --rm azimuth restart az-3");
   await until("the recovery", ({ members }) => members.every(({ state }) => state === "running"));
 }

@@ -1,6 +1,7 @@
 // Tests of scrubbing on a small simulated cluster: what it finds, what it repairs, and whom it must not accuse.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { partitionPrefix } from "@azimuth/operations/request/position.ts";
 import type { ScrubResult } from "@azimuth/operator/scrub/scrub-report.ts";
 import { controlKey } from "@azimuth/storage/keys/control-key.ts";
@@ -8,6 +9,7 @@ import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
 import { checkCopies, waitForCopies } from "../src/checks/final-checks.ts";
 import { within } from "../src/checks/within.ts";
 import { damageDatabase, damageValue } from "../src/faults/disk-damage.ts";
+import { DrillFaults } from "../src/faults/drill-faults.ts";
 import type { WorldOptions } from "../src/world/world.ts";
 import { lifeOf, plant, startSmallCluster, type SmallCluster } from "./small-cluster.ts";
 
@@ -126,6 +128,30 @@ test("a damaged leader and its fresh copy do not outvote the good replica, even 
   }
   assert.equal((await scrub(cluster, { trust: good, retried: ["incomplete", "damaged"] })).outcome, "equal");
   assert.ok(!findingsOf(cluster).includes(good));
+  await assertRepaired(cluster);
+});
+
+test("a scrub that trusts a degraded follower replaces nothing until that node has recovered", async () => {
+  const small = await startSmallCluster(undefined, { partitionsPerTable: 1, scrub: onlyNewCopies, acceptsFaults: true });
+  const cluster = { ...small, group: small.operator.map().partitions[0]!.partition };
+  await call(cluster, "PutItem", { Item: { ...Key, total: { N: "120" } } });
+  await pass(cluster, 500);
+  const [leader, wiped, good] = byRole(cluster);
+  await corrupt(cluster, leader);
+  cluster.world.loseDisk(wiped);
+  cluster.world.startNode(wiped);
+  await pass(cluster, 10_000);
+  const faults = new DrillFaults(cluster.world, createSeededRandom("faults"));
+  const { end } = faults.inject({ kind: "delay", target: good, ms: 100 })!;
+  await pass(cluster, 10_000);
+  assert.notEqual(lifeOf(cluster, good).node.status().degraded, undefined);
+  for (let attempt = 0; attempt < 3; attempt++) {
+    assert.equal((await scrub(cluster, { trust: good, retried: [] })).outcome, "incomplete");
+    await pass(cluster, 5000);
+  }
+  assert.deepEqual(findingsOf(cluster), []);
+  end();
+  assert.equal((await scrub(cluster, { trust: good, retried: ["incomplete", "damaged"] })).outcome, "equal");
   await assertRepaired(cluster);
 });
 

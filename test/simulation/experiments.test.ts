@@ -170,3 +170,28 @@ test("a step that another step has made impossible leaves the run without a verd
   const steps = ["stop", "kill"].map((fault) => ({ at: "0s", fault, target: "node-1", for: "1s" }));
   await measure({ load: { kv: 20 }, steps }, "none");
 });
+
+const briefLoad = "load: { kv: 40, keys: 2, timeout: 200ms, retries: 0 }\nsteady: 1s\nrecovery: 0s\ncluster: { partitions: 1 }";
+const lost = "fault: responses, effect: lost, for: 1s";
+for (const [steps, untested] of [
+  [`{ ${lost}, key: drill-kv-3 }`, 1], [`{ ${lost}, keyPrefix: order }`, 1], [`{ ${lost}, sortKey: a }`, 1],
+  [`{ ${lost}, nth: 5000 }`, 1], ["{ fault: endpoint, effect: silent, key: a, for: 1s }", 1],
+  ["{ fault: responses, effect: partial, for: 1s }", 1], ["{ fault: stale-reads, for: 1s }", 1],
+  [`{ ${lost}, at: 0s }, { ${lost}, at: 0s, key: a }, { ${lost}, at: 0s, keyPrefix: b }`, 2],
+  [`{ fault: responses, effect: late, ms: 500, for: 1s }, { fault: responses, effect: late, ms: 500, nth: 5000, for: 1s }`, 1],
+  [`{ ${lost}, key: drill-kv-1, nth: 2 }`, 0], [`{ ${lost}, key: a, optional: true }`, 0],
+  ["{ fault: endpoint, effect: silent, for: 1s }", 0], ["{ fault: responses, effect: late, ms: 600000, for: 1s }", 0],
+  [`{ ${lost}, target: router-1 }, { fault: kill, target: router-1, for: 100ms }`, 0],
+  [`{ at: 0s, fault: clock-jump, target: router-1, ms: 60000, for: 1s }, { ${lost}, at: 0s, target: router-1 }`, 0],
+] as const) {
+  test(`a run has a verdict only if each fault of requests affected one: ${steps}`, async () => {
+    const { outcome, runs } = await simulate(`${briefLoad}\nsteps: [${steps}]`);
+    assert.equal(runs[0]!.problems.filter((problem) => problem.endsWith("affected no request.")).length, untested);
+    assert.equal(outcome, untested === 0 ? "passed" : "none");
+  });
+}
+
+test("stale reads are tested by eventually consistent reads, and no fault of requests is without a load", async () => {
+  await measure({ load: { kv: 40, consistency: "eventual" }, steps: [{ fault: "stale-reads", for: "1s" }] });
+  await measure({ steps: [{ fault: "endpoint", effect: "unavailable", for: "1s" }] }, "none");
+});

@@ -69,6 +69,7 @@ for (const [text, message] of [
   ["assertions: [{ findings: 0 }]", /but not findings/],
   ["steps: [{ fault: responses, effect: lost, table: Orders, for: 1s }]", /only the table Items, and not Orders/],
   ["steps: [{ fault: endpoint, effect: silent, operation: Query, for: 1s }]", /only GetItem and PutItem, and not Query/],
+  ["steps: [{ fault: responses, effect: lost, caller: alice, for: 1s }]", /anonymous; remove "caller"/],
   ["measures: [speed]", /no measure "speed"/],
 ] as const) {
   test(`an experiment is refused: ${JSON.stringify(text)}`, () => assert.throws(() => plan(text), message));

@@ -27,7 +27,9 @@ export function simulatedFault({ fault, replaces }: DrillStep): FaultSpec {
   return fault;
 }
 
-function checkFilter({ table = kvTable, operation }: Extract<FaultSpec, { kind: "answers" | "endpoint" }>): void {
+function checkFilter(fault: Extract<FaultSpec, { kind: "answers" | "endpoint" }>): void {
+  const { table = kvTable, operation, caller } = fault;
+  if (caller !== undefined) throw new ExperimentError('the requests of a simulation are anonymous; remove "caller"');
   if (table !== kvTable) throw new ExperimentError(`a simulation has only the table ${kvTable}, and not ${table}`);
   if (operation !== undefined && !kvOperations.includes(operation)) {
     throw new ExperimentError(`the load kv sends only ${kvOperations.join(" and ")}, and not ${operation}`);

@@ -29,7 +29,7 @@ export interface Point extends AnyPoint {
   readonly cluster: ClusterSettings;
   readonly load: (LoadSpec & { readonly kv: KvOptions }) | undefined;
   /** The times of the steps count from the end of the steady state. */
-  readonly faults: readonly { readonly atMs: number; readonly fault: FaultSpec }[];
+  readonly faults: readonly { readonly atMs: number; readonly fault: FaultSpec; readonly isOptional?: boolean }[];
   readonly nodeSteps: readonly NodeStep[];
   readonly steadyMs: number;
   /** The duration of the load: the steady state, the steps and the recovery. */

@@ -41,7 +41,8 @@ function planPoint(whole: Drill, variant: Variant): Point {
   const load = kvLoadOf(drill);
   const cluster = settingsOf(drill.cluster);
   const steps = withStartTimes(drill.steps.filter((step) => !step.needsRegions && !step.needsInstances));
-  const faults = steps.map((step) => ({ atMs: step.atMs, fault: simulatedFault(step) }));
+  const faults = steps.map((step) =>
+    ({ atMs: step.atMs, fault: simulatedFault(step), ...(step.isOptional === true && { isOptional: true }) }));
   checkTargets(cluster, faults.map(({ fault }) => fault), nodeSteps);
   const stepsMs = Math.max(0, ...steps.map(({ endMs }) => endMs), ...nodeSteps.map(({ atMs }) => atMs));
   const durationMs = steadyMs + stepsMs + recoveryMs;

@@ -13,6 +13,7 @@ import { machineDefaults } from "../plan/cluster-settings.ts";
 import type { Point } from "../plan/experiment.ts";
 import { healingMsMax } from "../plan/limits.ts";
 import { ClusterWatch, type Sample } from "./cluster-watch.ts";
+import { FaultEvidence } from "./fault-evidence.ts";
 import { inspectControlPlane } from "./inspect-groups.ts";
 import type { RunRecord } from "./run-record.ts";
 import { holds, SimulatedCluster } from "./simulated-cluster.ts";
@@ -35,16 +36,18 @@ export async function performRun(point: Point, seed: number, progress?: (ms: num
   await world.advance(Math.round(world.now() + warmUpMs * (1 + random.next())));
 
   const began = world.now();
+  const evidence = new FaultEvidence(world, point);
   const advanceWhile = async (condition: () => boolean, until: number): Promise<void> => {
     while (world.now() < until && condition()) {
       await world.advance(Math.min(until, world.now() + sliceMs));
+      evidence.read();
       progress?.(world.now() - began);
     }
   };
   const hasSteps = point.faults.length + point.nodeSteps.length > 0;
   const [measuredFrom, loadEnded] = [began + (hasSteps ? point.steadyMs : 0), began + point.durationMs];
   const watch = new ClusterWatch(cluster);
-  const steps = new StepRunner(cluster, watch, random.split("steps"));
+  const steps = new StepRunner(cluster, watch, evidence, random.split("steps"));
   const traffic = startTraffic(cluster, point, random.split("load"));
   await advanceWhile(() => true, measuredFrom);
   machines.takeUsage();
@@ -59,14 +62,18 @@ export async function performRun(point: Point, seed: number, progress?: (ms: num
 
   const times = { began, measuredFrom, loadEnded, ended: world.now() };
   const { samples, events, failoversMs, awaitsLeader } = watch;
-  return {
+  const record = {
     times, samples, events, failoversMs, awaitsLeader, usage,
-    requests: traffic.requests, steps: steps.spans, stepProblems: steps.problems,
+    requests: traffic.requests, steps: steps.spans,
     partitionByKey: locateKeys(cluster, traffic.requests),
     hasControlQuorum: inspectControlPlane(cluster)?.hasQuorum === true,
     replicaCounts: countReplicas(cluster, watch),
     ...await checkWrites(cluster, watch, { steps, load: traffic.load }),
   };
+  // A request that a fault held until the end of the load has its record only now.
+  evidence.read();
+  const untested = evidence.untested.map((description) => `The step "${description}" affected no request.`);
+  return { ...record, stepProblems: [...steps.problems, ...untested] };
 }
 
 /** Begins each request at its time, however many earlier ones are waiting. */

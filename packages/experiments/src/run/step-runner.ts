@@ -10,6 +10,7 @@ import { DrillFaults } from "@azimuth/simulation/faults/drill-faults.ts";
 import type { Point } from "../plan/experiment.ts";
 import { parseTarget } from "../plan/targets.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";
+import { isRequestFault, type FaultEvidence } from "./fault-evidence.ts";
 import { greatest, inspectControlPlane } from "./inspect-groups.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 
@@ -29,14 +30,16 @@ export class StepRunner {
   readonly damagedNodes = new Set<string>();
   readonly #cluster: SimulatedCluster;
   readonly #watch: ClusterWatch;
+  readonly #evidence: FaultEvidence;
   readonly #random: Random;
   readonly #faults: DrillFaults;
   /** The shutdowns whose nodes are still handing over their partitions. */
   readonly #waiting = new Set<StepSpan>();
 
-  constructor(cluster: SimulatedCluster, watch: ClusterWatch, random: Random) {
+  constructor(cluster: SimulatedCluster, watch: ClusterWatch, evidence: FaultEvidence, random: Random) {
     this.#cluster = cluster;
     this.#watch = watch;
+    this.#evidence = evidence;
     this.#random = random.split("targets");
     this.#faults = new DrillFaults(cluster.world, random.split("faults"));
   }
@@ -47,7 +50,7 @@ export class StepRunner {
     // A step that begins as another ends must find the cluster healed, so it comes last in that instant.
     const schedule = (atMs: number, perform: () => void): void => void world.wake(atMs, () => world.wake(0, perform));
     for (const step of nodeSteps) schedule(step.atMs, () => this.#changeNodes(step));
-    for (const { atMs, fault } of faults) schedule(atMs, () => this.#beginFault(fault));
+    for (const step of faults) schedule(step.atMs, () => this.#beginFault(step));
   }
 
   /** Ends the faults that are still active. */
@@ -59,7 +62,7 @@ export class StepRunner {
     this.#waiting.clear();
   }
 
-  #beginFault(fault: FaultSpec): void {
+  #beginFault({ fault, isOptional }: Point["faults"][number]): void {
     const { world, balancer } = this.#cluster;
     const { names, peers } = this.#resolveSides(fault);
     if (names.length === 0) return;
@@ -69,16 +72,20 @@ export class StepRunner {
       this.problems.push(`The step "${span.description}" found no link to affect.`);
     }
     if (fault.kind === "wipe" || fault.kind === "corrupt") for (const name of names) this.damagedNodes.add(name);
-    const affectsNodes = !["answers", "endpoint", "stale-reads"].includes(fault.kind);
+    const affectsNodes = !isRequestFault(fault);
     if (affectsNodes) this.#watch.noteAffected(names);
     this.#waiting.add(span);
     const inject = (): void => {
       if (!this.#waiting.delete(span)) return;
+      this.#evidence.read();
       const injected = this.#faults.injectInto({ processes: names, peers }, fault, () => {
         span.ended = world.now();
         if (affectsNodes) this.#watch.noteHealed(names);
       });
       if (injected === undefined) this.problems.push(`The step "${span.description}" found no process to affect.`);
+      else if (isRequestFault(fault) && isOptional !== true) {
+        this.#evidence.watch({ fault, description: span.description, processes: injected.names });
+      }
       balancer.noteCrashes();
       this.#watch.sample();
     };

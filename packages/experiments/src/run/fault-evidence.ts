@@ -1,0 +1,89 @@
+// Finds the faults of requests (`responses`, `endpoint`, `stale-reads`) that affected no request, and so tested
+// nothing. As in a drill, the evidence is in the routers' request logs. A log is bounded and ends with its process, so
+// it is read throughout the run, and before each fault.
+import { matchesKey, namesKeys } from "@azimuth/faults/key-filter.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { World } from "@azimuth/simulation/world/world.ts";
+import type { Point } from "../plan/experiment.ts";
+
+export type RequestFault = Extract<FaultSpec, { readonly kind: "answers" | "endpoint" | "stale-reads" }>;
+
+export interface WatchedFault {
+  readonly fault: RequestFault;
+  readonly description: string;
+  readonly processes: readonly string[];
+}
+
+export class FaultEvidence {
+  readonly #world: World;
+  readonly #point: Point;
+  /** The faults without evidence so far, each with the virtual time at which it began. */
+  readonly #beganByFault = new Map<WatchedFault, number>();
+  /** The number of the last record that was read from each log. A restarted router has a new log. */
+  readonly #lastByLog = new WeakMap<object, number>();
+
+  constructor(world: World, point: Point) {
+    this.#world = world;
+    this.#point = point;
+  }
+
+  /** The descriptions of the faults that have affected no request until the last `read`. */
+  get untested(): readonly string[] {
+    return [...this.#beganByFault.keys()].map(({ description }) => description);
+  }
+
+  /** Notes a fault that begins now. */
+  watch(fault: WatchedFault): void {
+    this.#beganByFault.set(fault, this.#world.now());
+  }
+
+  /** Reads the records that are new since the last call. */
+  read(): void {
+    for (const { name, life } of this.#world.routers.values()) {
+      const log = life?.router.recorder;
+      for (let hasMore = true; log !== undefined && hasMore;) {
+        const watched = [...this.#beganByFault].filter(([{ processes }]) => processes.includes(name));
+        const page = log.read(this.#lastByLog.get(log) ?? 0, watched.length === 0 ? 0 : Infinity);
+        const last = page.requests.at(-1)?.number ?? page.newest;
+        this.#lastByLog.set(log, last);
+        hasMore = last < page.newest;
+        // A record has the router's wall-clock time, which a fault may have changed.
+        const offsetMs = this.#world.now() - page.now;
+        for (const [each, began] of watched) {
+          const { fault } = each;
+          const isAffected = (request: RequestRecord): boolean => {
+            const sinceMs = request.began + offsetMs - began;
+            return sinceMs >= 0 && sinceMs <= (fault.forMs ?? Infinity) && this.#affects(fault, request);
+          };
+          const isHolding = page.pending.some(({ isDelayed }) => isDelayed) && this.#holdsAlone(fault);
+          if (isHolding || page.requests.some(isAffected)) this.#beganByFault.delete(each);
+        }
+      }
+    }
+  }
+
+  /** The filters tell apart simultaneous faults with the same effect. */
+  #affects(fault: RequestFault, { operation, disturbance, keys }: RequestRecord): boolean {
+    if (fault.kind === "stale-reads") return operation === "GetItem" && this.#point.load?.kv.consistency === "eventual";
+    const hasKey = (text: string): boolean =>
+      matchesKey(fault, { partition: (JSON.parse(text) as { id: { S: string } }).id.S, sort: undefined });
+    return disturbance === effectOf(fault) && (fault.operation ?? operation) === operation &&
+      (!namesKeys(fault) || keys.some(hasKey));
+  }
+
+  /** A response that is held beyond the run's end has no record. It is evidence if only this fault can hold it. */
+  #holdsAlone(fault: RequestFault): boolean {
+    const holding = this.#point.faults.filter((step) => ["late", "silent"].includes(effectOf(step.fault)));
+    return holding.length === 1 && holding[0]?.fault === fault;
+  }
+}
+
+export function isRequestFault(fault: FaultSpec): fault is RequestFault {
+  return fault.kind === "answers" || fault.kind === "endpoint" || fault.kind === "stale-reads";
+}
+
+function effectOf(fault: FaultSpec): string {
+  if (fault.kind === "answers") return fault.disturbance;
+  return fault.kind === "endpoint" ? fault.effect : "";
+}

@@ -83,6 +83,12 @@ test("a table file and a sample in any format give the sizes and a sparse index"
   await assert.rejects(plan("table: { sample: s.jsonl }\nload: { put: 5 }", {}), /no item of the table; line 1/);
 });
 
+test("only an index of the table file can be left out", async () => {
+  const without = (name: string) => plan(`table: { file: t.yaml, indexes: { ${name}: false } }\nload: { put: 5 }`, { "t.yaml": template });
+  assert.deepEqual((await without("Open")).input.table.indexes, []);
+  await assert.rejects(without("Opne"), /the table has no index Opne to leave out; it has Open$/);
+});
+
 test("a warning names all used units that are fixed because they come from the table file", async () => {
   const units = "ProvisionedThroughput: { ReadCapacityUnits: 5, WriteCapacityUnits: 5 }";
   const files = { "t.yaml": template.replace("BillingMode: PAY_PER_REQUEST", units) };

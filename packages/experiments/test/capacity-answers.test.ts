@@ -151,3 +151,59 @@ test("the guide's example is valid, and the reference defines every measure", as
   const reference = page("reference/capacity-model.md");
   for (const name of capacityMeasureNames) assert.ok(reference.includes(`| \`${name}\` | ${measures[name].meaning} |`), name);
 });
+
+test("a name that nothing defines is refused, also if it only leaves something out", async () => {
+  for (const [text, message] of [
+    ["table: { indexes: { ByStatus: false } }", /no index ByStatus to leave out; it has none/],
+    [`${byStatus}variants: [{ name: a }, { name: b, table: { indexes: { ByState: false } } }]`, /no index ByState .* it has ByStatus$/],
+    [`${byStatus}vary: { table.indexes.ByState: [false] }`, /no index ByState/],
+    ["table: { parameters: { Stage: prod } }", /line 4: "parameters" needs a "file"/],
+    ["table: { indexes: { I: } }", /line 4: /],
+  ] as const) await assert.rejects(simulationOf(`${head}load: { put: 5 }\n${text}`), message, text);
+});
+
+const localIndex = "key: [a, b], indexes: { L: { key: [a, c], local: true, projection: KEYS_ONLY } }";
+for (const [name, table, load, expected] of [
+  ["a transactional read", "itemSize: 16KB", "{ get: 900, transaction: true }", /7,200\. A read of 16 KB costs 4 units\. A transaction/],
+  ["a small entry of a local index", `itemSize: 100KB, ${localIndex}`, "{ query: 900, index: L }", /needs 450\.$/],
+  ["a page of a local index", localIndex, "{ query: 900, index: L, items: 400 }", /4,500\. A read of 39.1 KB costs 5 units/],
+  ["the largest load", "itemSize: 1KB", "[{ query: 900, items: 80 }, { get: 1, consistency: strong }]", /80 KB costs 10 units/],
+  ["the table beside an index", "itemSize: 8KB, indexes: { I: { key: a } }",
+    "[{ query: 1, index: I, items: 100 }, { get: 900, consistency: strong }]", /8 KB costs 2 units/],
+] as const) {
+  test(`the answer gives the units of ${name}`, async () => {
+    const { runs } = await simulate(`table: { maxReads: 100, ${table} }\nload: ${load}\nduration: 20s`);
+    assert.match(runs[0]!.answer![0]!, expected);
+  });
+}
+
+test("the needed units are not rounded below the limit", async () => {
+  const { runs } = await simulate("table: { maxWrites: 1241 }\nload: { put: 1244 }\nduration: 10min");
+  assert.match(runs[0]!.answer![0]!, /1,241 write units a second and needs 1,244/);
+});
+
+test("a load's own hot key is not blamed on the order of the items", async () => {
+  for (const keys of ["{ sorted: 100 }", "{ every: 1d }"]) {
+    const { runs } = await simulate(`keys: { id: ${keys} }\nload: [{ put: 3000, keys: { id: constant } }, { put: 1 }]\nduration: 1min`);
+    assert.match(runs[0]!.answer![0]!, /for the busiest value of id,/);
+  }
+});
+
+test("an hour costs its highest capacity, also if that lasts for less than an interval", async () => {
+  const text = "table: { writeUnits: { min: 10, max: 10000, start: 10000 } }\nload: { put: 1 }\nduration: 3d";
+  // The first hour alone has 10,000 units at 0.00065 USD.
+  assert.ok((await simulate(text)).runs[0]!.measures.costDollars! > 6.5);
+});
+
+test("a run without a request has no measure of throttling", async () => {
+  const { outcome, measures: values } = (await simulate("load: { put: { 1h: 0, 2h: 5 } }\nduration: 1min")).runs[0]!;
+  assert.deepEqual([outcome, values.worstThrottledPercent, values.throttledMs], ["none", null, null]);
+});
+
+test("an experiment whose time series would not fit into a report is refused", async () => {
+  const indexes = Array.from({ length: 12 }, (_, at) => `I${at}: { key: a }`).join(", ");
+  const text = `table: { indexes: { ${indexes} } }\nload: { put: 1 }
+repeat: 50
+vary: { load.put: [1, 2, 3, 4], load.scale: [1, 2, 3, 4, 5] }`;
+  await assert.rejects(simulationOf(head + text), /4680000 intervals of tables and indexes, and the limit is 500000/);
+});

@@ -53,6 +53,9 @@ export function readTable(fields: Fields): TableSpec {
   if ((indexes?.names().length ?? 0) > indexesMax) {
     throw fields.error("indexes", `a table has up to ${indexesMax} indexes`);
   }
+  if (parameters !== undefined && fields.node("file") === undefined) {
+    throw fields.error("parameters", '"parameters" needs a "file"');
+  }
   const table = {
     file: fields.read("file", "a path", readText),
     name: fields.read("name", "a string", readText),

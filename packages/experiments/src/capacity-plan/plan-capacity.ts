@@ -34,6 +34,8 @@ type ReadOnce = <Value>(key: readonly unknown[], read: (files: InputFiles) => Pr
 /** The lengths of an interval. Each divides an hour, which is the unit of provisioned cost. */
 const intervalsSeconds = [10, 60, 300, 600, 1_800, 3_600];
 const intervalsMax = 360;
+/** The intervals of all tables and global indexes in all runs. Each takes about 300 bytes of the JSON report. */
+const reportIntervalsMax = 500_000;
 const secondsDefault = 3_600;
 const workerBytes = { idle: 300 * 2 ** 20, max: 2 * 2 ** 30 };
 
@@ -47,7 +49,13 @@ export async function planCapacity(file: CapacityFile, files?: InputFiles): Prom
     return readByKey.get(text) as ReturnType<typeof read>;
   };
   const points: CapacityPoint[] = [];
-  for (const point of file.points) points.push(await planPoint(point, once));
+  const designs: Design[] = [];
+  for (const point of file.points) {
+    const design = await designOf(point, once);
+    designs.push(design);
+    points.push(await planPoint(point, design, once));
+  }
+  checkIndexNames(file, designs);
   checkKeyNames(file, points);
   const { name, description, variables, repeat = 1, seed = 1 } = file;
   const measures = file.measures && checkMeasures(file.measures, capacityMeasureNames);
@@ -58,6 +66,7 @@ export async function planCapacity(file: CapacityFile, files?: InputFiles): Prom
       `the limit is ${valueText("bytes", workerBytes.max)}; use less data or load, or larger partitions`);
   }
   checkExperimentSize(experiment, cpuSeconds);
+  checkReportSize(experiment);
   return experiment;
 }
 
@@ -69,11 +78,15 @@ export function estimateModelCost({ points, repeat }: Experiment<CapacityPoint>)
   };
 }
 
-async function planPoint(point: PointSpec, once: ReadOnce): Promise<CapacityPoint> {
-  const { table: spec, shards, limits, values } = point;
-  const { file, sample: sampleFile } = spec;
-  const design = changedDesign(spec, file === undefined ? undefined
+async function designOf({ table: spec }: PointSpec, once: ReadOnce): Promise<Design> {
+  const { file } = spec;
+  return changedDesign(spec, file === undefined ? undefined
     : await once([file, spec.name, spec.parameters], (files) => readDesign(file, spec, files)));
+}
+
+async function planPoint(point: PointSpec, design: Design, once: ReadOnce): Promise<CapacityPoint> {
+  const { table: spec, shards, limits, values } = point;
+  const { sample: sampleFile } = spec;
   const sample = sampleFile === undefined ? undefined
     : await once([sampleFile, design], (files) => readSample(sampleFile, files.rows(sampleFile, design), design));
   const table = modelTableOf(point, design, sample);
@@ -122,6 +135,16 @@ function tableWarnings(point: PointSpec, design: Design, { indexes = [] }: Model
   ];
 }
 
+/** An index that is left out, but that no table file or variant has, is probably misspelt. */
+function checkIndexNames(file: CapacityFile, designs: readonly Design[]): void {
+  const known = new Set(designs.flatMap((design) =>
+    [...design.indexNamesInFile, ...design.indexes.map(({ name }) => name)]));
+  const unknown = file.points.flatMap(({ table }) => [...table.indexes.keys()]).find((name) => !known.has(name));
+  if (unknown === undefined) return;
+  const names = [...known].join(", ") || "none";
+  throw new ExperimentError(`the table has no index ${unknown} to leave out; it has ${names}`);
+}
+
 /** A name that is a key in no variant is probably misspelt. */
 function checkKeyNames(file: CapacityFile, points: readonly CapacityPoint[]): void {
   const known = new Set(points.flatMap(({ input }) => Object.keys(input.attributes)));
@@ -130,4 +153,12 @@ function checkKeyNames(file: CapacityFile, points: readonly CapacityPoint[]): vo
     .find((name) => !known.has(name));
   if (unknown === undefined) return;
   throw new ExperimentError(`${unknown} is in no key of the table or its indexes, which have ${[...known].join(", ")}`);
+}
+
+function checkReportSize({ points, repeat }: Experiment<CapacityPoint>): void {
+  const intervals = repeat * sumOf(points.map(({ input: { seconds, periodSeconds = 60, table: { indexes = [] } } }) =>
+    Math.ceil(seconds / periodSeconds) * (1 + indexes.filter(({ kind }) => kind === "global").length)));
+  if (intervals <= reportIntervalsMax) return;
+  throw new ExperimentError(`the reports would have ${intervals} intervals of tables and indexes, and the limit is ` +
+    `${reportIntervalsMax}; use fewer runs or indexes`);
 }

@@ -11,14 +11,16 @@ import type { InputFiles } from "./input-files.ts";
 
 export interface Design extends Omit<NewTable, "newIndexes" | "tags" | "deletionProtection"> {
   readonly indexes: readonly NewIndex[];
+  /** The names of the table file's indexes, including those that are not modelled or are left out. */
+  readonly indexNamesInFile: readonly string[];
   readonly warnings: readonly string[];
 }
 
 const noUnits = { readUnits: 0, writeUnits: 0 };
 const id = { name: "id", type: "S" } as const;
 const defaultDesign: Design = {
-  name: "Items", key: { partition: id, sort: undefined }, attributes: [id], indexes: [], warnings: [],
-  billingMode: "PAY_PER_REQUEST", throughput: noUnits, tableClass: "STANDARD",
+  name: "Items", key: { partition: id, sort: undefined }, attributes: [id], indexes: [], indexNamesInFile: [],
+  warnings: [], billingMode: "PAY_PER_REQUEST", throughput: noUnits, tableClass: "STANDARD",
 };
 
 export async function readDesign(file: string, { name, parameters }: TableSpec, files: InputFiles): Promise<Design> {
@@ -37,7 +39,8 @@ export async function readDesign(file: string, { name, parameters }: TableSpec, 
   for (const index of newIndexes) if (index.vector) warnings.push(`The vector index ${index.name} is not modelled.`);
   const indexes = newIndexes.filter(({ vector }) => vector === undefined)
     .map((index) => ({ ...index, warmThroughput: warm(index.name) }));
-  return { ...table, warmThroughput: warm(""), indexes, warnings };
+  const indexNamesInFile = newIndexes.map((index) => index.name);
+  return { ...table, warmThroughput: warm(""), indexes, indexNamesInFile, warnings };
 }
 
 function definitionOf(file: string, { name, requests: [creation] }: TableSetup): NewTable {

@@ -4,7 +4,7 @@ import { readUnits, writeUnits } from "@azimuth/operations/request/capacity.ts";
 import { blockerReason } from "@azimuth/placement/blocker-reason.ts";
 import { dynamoDbLimits } from "@azimuth/simulation/capacity-model/limits.ts";
 import type {
-  Burst, Cause, CauseTotal, ModelInput, ModelResource, ModelResult,
+  Burst, Cause, CauseTotal, ModelInput, ModelResource, ModelResult, Traffic,
 } from "@azimuth/simulation/capacity-model/types.ts";
 import { countText, quoted, secondsText, shareText } from "../capacity-plan/input-text.ts";
 import { valueText } from "../measures.ts";
@@ -127,7 +127,8 @@ function momentText(second: number, round: (value: number) => number): string {
 function reasonOf(cause: Cause & Place, input: ModelInput): string {
   const owner = ownerText(cause.index);
   const limit = countText(cause.limitUnits, `${cause.exceededBy ?? cause.direction} unit`);
-  const needs = `needs ${countText(Number(cause.offeredUnits.toPrecision(3)))}`;
+  const roughUnits = Number(cause.offeredUnits.toPrecision(3));
+  const needs = `needs ${countText(roughUnits > cause.limitUnits ? roughUnits : cause.offeredUnits)}`;
   switch (cause.kind) {
     case "provisioned": return `${owner} is provisioned with ${limit} a second and ${needs}`;
     case "scaling-lag": return `auto scaling lags behind the load: ${owner} has ${limit} a second when it ${needs}`;
@@ -147,7 +148,7 @@ function reasonOf(cause: Cause & Place, input: ModelInput): string {
   }
 }
 
-function resourceOf({ index }: Place, { table }: ModelInput): ModelResource {
+function resourceOf({ index }: Pick<Place, "index">, { table }: ModelInput): ModelResource {
   return table.indexes?.find(({ name }) => name === index) ?? table;
 }
 
@@ -161,8 +162,15 @@ function keyText(cause: HotKey, input: ModelInput): string {
     .some(({ value }) => `#${cause.value}#`.includes(`#${value}#`));
   if (isNamed) return `the value ${quoted(cause.value)} of ${name}`;
   const shard = all.some(({ shards }) => shards) ? "a shard of " : "";
-  if (all.some(({ kind }) => kind === "sorted")) return `${shard}the current value of ${name} in the sorted load`;
-  return `${shard}the ${all.some(({ kind }) => kind === "time-bucket") ? "current" : "busiest"} value of ${name}`;
+  // A load with a unique key has no hot value. If the others differ in kind, the value may be that of any of them.
+  const kindsOfLoads = loadsOf(cause, input).map(({ operation, attributes }) => partitionKey.map((key) => {
+    const ofItems = input.attributes[key]?.kind;
+    return attributes?.[key]?.kind ?? (ofItems === "sorted" && operation !== "put" ? "unique" : ofItems);
+  })).filter((kinds) => !kinds.includes("unique"));
+  const isAlways = (kind: "sorted" | "time-bucket"): boolean =>
+    kindsOfLoads.length > 0 && kindsOfLoads.every((kinds) => kinds.includes(kind));
+  if (isAlways("sorted")) return `${shard}the current value of ${name} in the sorted load`;
+  return `${shard}the ${isAlways("time-bucket") ? "current" : "busiest"} value of ${name}`;
 }
 
 function splitText({ blocker }: HotKey): string {
@@ -172,15 +180,18 @@ function splitText({ blocker }: HotKey): string {
   return `No split helps, because ${blockerReason(blocker)}`;
 }
 
-/** Explains why requests need more units than their number suggests. */
+/** Explains why requests need more units than their number suggests, for the load that needs the most. */
 function unitsText(cause: CauseTotal, input: ModelInput): string {
-  const { itemBytes } = resourceOf(cause, input);
   const direction = cause.exceededBy ?? cause.direction;
   const isWrite = direction === "write";
-  const loads = input.traffic.filter(({ operation }) => ["put", "update"].includes(operation) === isWrite);
+  const loads = loadsOf(cause, input);
   const isOfTable = cause.index === undefined;
-  const bytes = itemBytes * Math.max(...loads.map(({ index, items = 1 }) => (index === cause.index ? items : 1)));
-  const units = isWrite ? writeUnits(0, bytes) : readUnits(bytes, loads.some(({ isConsistent }) => isConsistent));
+  const [{ bytes, units } = { bytes: 0, units: 0 }] = loads.map((load) => {
+    const size = (load.items ?? 1) * resourceOf(isWrite ? cause : load, input).itemBytes;
+    const cost = isWrite ? writeUnits(0, size) : readUnits(size, Boolean(load.isConsistent || load.isTransactional));
+    const peak = load.rate.reduce((most, { perSecond }) => Math.max(most, perSecond), 0);
+    return { bytes: size, units: cost, perSecond: cost * peak };
+  }).toSorted((one, other) => other.perSecond - one.perSecond);
   return [
     units > 1 && ` A ${direction} of ${valueText("bytes", bytes)} costs ${countText(units, "unit")}.`,
     isOfTable && loads.some(({ isTransactional }) => isTransactional) && " A transaction doubles the units.",
@@ -189,4 +200,14 @@ function unitsText(cause: CauseTotal, input: ModelInput): string {
     loads.some(({ indexWrites }) => indexWrites?.[cause.index ?? ""] === 2) &&
       " An update of the index's key writes to it twice.",
   ].filter(Boolean).join("");
+}
+
+/** Returns the loads whose units are the figures of a cause. The queries of a local index take the table's. */
+function loadsOf(cause: Cause & Place, { table, traffic }: ModelInput): readonly Traffic[] {
+  const isWrite = (cause.exceededBy ?? cause.direction) === "write";
+  return traffic.filter(({ operation, index, indexWrites }) => {
+    if (["put", "update"].includes(operation) !== isWrite) return false;
+    if (isWrite) return cause.index === undefined || indexWrites?.[cause.index] !== 0;
+    return table.indexes?.find(({ name, kind }) => kind === "global" && name === index)?.name === cause.index;
+  });
 }

@@ -28,9 +28,9 @@ export function measureModel({ input, tableClass }: CapacityPoint, seed: number)
     throttledPercent: throttledPercentOf(series),
     readThrottledPercent: throttledPercentOf(series, ["read"]),
     writeThrottledPercent: throttledPercentOf(series, ["write"]),
-    worstThrottledPercent: Math.max(0, ...percents),
+    worstThrottledPercent: percents.length === 0 ? null : Math.max(...percents),
     finalThrottledPercent: percents.at(-1) ?? null,
-    throttledMs: 1_000 * sumOf(throttling.map(({ seconds }) => seconds)),
+    throttledMs: percents.length === 0 ? null : 1_000 * sumOf(throttling.map(({ seconds }) => seconds)),
     servedPerSecond: rounded(requestsOf(series, "served") / (endsAt ?? input.seconds)),
     completionMs: completedAt === undefined ? null : 1_000 * completedAt,
     partitions: table?.partitions ?? null,
@@ -64,7 +64,7 @@ function costOf(periods: readonly Period[], position: number, tableClass: TableC
     return sumOf(states.map(({ consumed, seconds }) => seconds * onDemandCost(consumed, tableClass)));
   }
   return sumOf([...Map.groupBy(states, ({ second }) => Math.floor(second / 3_600)).values()].map((hour) =>
-    Math.max(...hour.map(({ provisioned }) => (provisioned ? provisionedCost(provisioned, 1, tableClass) : 0)))));
+    Math.max(...hour.map(({ peakProvisioned: peak }) => (peak ? provisionedCost(peak, 1, tableClass) : 0)))));
 }
 
 export function rounded(value: number): number {

@@ -46,6 +46,7 @@ function runPeriod(
   const { second, sources, resources } = model;
   const sums = { read: { offered: 0, throttled: 0 }, write: { offered: 0, throttled: 0 } };
   const units = resources.map(() => ({ ...noUnits }));
+  const peaks = resources.map(() => ({ ...noUnits }));
   model.runUntil(end, (seconds) => {
     const throttling = throttlingOf(model);
     for (const { direction, offered } of sources) sums[direction].offered += offered * seconds;
@@ -53,6 +54,9 @@ function runPeriod(
     resources.forEach((resource, at) => {
       units[at]!.readUnits += resource.units("read", "served") * seconds;
       units[at]!.writeUnits += resource.units("write", "served") * seconds;
+      const { readUnits, writeUnits } = resource.capacity.provisioned ?? noUnits;
+      peaks[at]!.readUnits = Math.max(peaks[at]!.readUnits, readUnits);
+      peaks[at]!.writeUnits = Math.max(peaks[at]!.writeUnits, writeUnits);
     });
     observe(throttling, seconds);
   });
@@ -64,7 +68,7 @@ function runPeriod(
     resources: resources.map(({ settings: { name }, partitions, bytes, items, capacity: { provisioned } }, at) => ({
       name, partitions: partitions.length, bytes: Math.round(bytes), items: Math.round(items),
       consumed: { readUnits: rateOf(units[at]!.readUnits), writeUnits: rateOf(units[at]!.writeUnits) },
-      ...(provisioned && { provisioned }),
+      ...(provisioned && { provisioned, peakProvisioned: peaks[at]! }),
     })),
   };
 }

@@ -160,6 +160,8 @@ export interface ResourceState {
   /** The average units per second in the period. */
   readonly consumed: Throughput;
   readonly provisioned?: Throughput;
+  /** The most units that were provisioned during the period. */
+  readonly peakProvisioned?: Throughput;
 }
 
 export type CauseTotal = Cause & {

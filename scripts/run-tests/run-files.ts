@@ -65,12 +65,23 @@ export class TestRun {
       const own = new SharedProcess(this.#options);
       cpuSeconds = await own.runFile(file, report);
       own.stop();
-    } else {
-      const stream = run({ files: [file], ...this.#options });
-      listenForResults(stream, report);
-      for await (const _event of stream);
-    }
+    } else await this.#runIsolated(file, report);
     return cpuSeconds ?? (performance.now() - began) / 1000;
+  }
+
+  /** Node passes a file that exits with code 0 before its tests have ended. Only its missing summary shows that. */
+  async #runIsolated(file: string, report: Report): Promise<void> {
+    const stream = run({ files: [file], ...this.#options });
+    const seen = { summary: false, failure: false };
+    stream.on("test:summary", (data) => void (seen.summary ||= data.file !== undefined));
+    listenForResults(stream, (result) => {
+      seen.failure ||= result.kind === "failure";
+      report(result);
+    });
+    for await (const _event of stream);
+    if (seen.summary || seen.failure) return;
+    const explanation = "  The process ended before its tests did, or the file declares no test.";
+    report({ kind: "failure", name: file, file, line: 1, explanation });
   }
 
   #createReport(path: string): Report {

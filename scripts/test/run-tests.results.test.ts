@@ -45,6 +45,14 @@ for (const mode of ["isolated", "shared"] as const) {
     assert.doesNotMatch(output, /quiet/);
     assert.match(output, /\{"files":3,"passed":1,"failed":2,"skipped":2\}/);
   });
+
+  test(`a file that exits with code 0 before its last test fails (${mode})`, () => {
+    const output = runFiles(mode, {
+      good: 'test("a", () => {});',
+      exit: 'test("a", () => {}); test("b", () => new Promise(() => setTimeout(process.exit, 100, 0))); test("c", () => {});',
+    });
+    assert.deepEqual(failedFiles(output), ["exit"], output);
+  });
 }
 
 test("files share a process until one fails, but no hooks, timers, variables or working directory", () => {

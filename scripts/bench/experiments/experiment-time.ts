@@ -1,5 +1,6 @@
 // Measures `npm run bench -- --experiments`: the time of each built-in experiment, the time and memory of a large
 // cluster, and how the time grows with the duration. Each figure is that of the whole command.
+import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
@@ -48,10 +49,11 @@ async function runSimulate(file: string, { directory, isInterrupted }: Experimen
   const began = performance.now();
   const words = ["packages/cli/src/main.ts", "simulate", file, "--reports", directory];
   const command = startChild(process.execPath, words, root);
+  const exit = once(command.process, "exit");
   let megabytes = 0;
   while ((command.process.exitCode ?? command.process.signalCode) === null) {
     megabytes = Math.max(megabytes, megabytesOfTree(command.process.pid as number));
-    await (isInterrupted() ? command.stop() : wait(pollMs));
+    await (isInterrupted() ? command.stop() : Promise.race([wait(pollMs), exit]));
   }
   if (command.process.exitCode !== 0) throw new Error(`the experiment did not pass:\n${command.output()}`);
   return { seconds: (performance.now() - began) / 1000, megabytes };

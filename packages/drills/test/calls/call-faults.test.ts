@@ -132,6 +132,14 @@ test("the report names a call of a request that gets no faults", async () => {
     /did not check DescribeTable/);
 });
 
+test("the report names such a call of a request also if a health check makes it too", async () => {
+  const { untried } = await simulateCalls({
+    traffic: read, serve: (own) => own.db("DescribeTable", {}).then(() => get(own, "a")).then(ok),
+    work: (own) => own.db("DescribeTable", {}).then(() => own.sleep(500)),
+  });
+  assert.match(untried.join("\n"), /did not check DescribeTable/);
+});
+
 test("a route that fails without a fault is quoted", async () => {
   const { gap } = await simulateCalls({ traffic: read, serve: async () => [400, "sold out"] });
   assert.match(gap?.message ?? "", /HTTP 400 without a fault \(sold out\)/);

@@ -53,8 +53,8 @@ export class CallRecorder {
   readonly #writes: WriteObserver;
   readonly #reads: CurrentReads;
   readonly #exampleBySignature = new Map<string, Call>();
-  /** For each operation that concerns no items, whether it has occurred only during requests. */
-  readonly #isOfRequestsByOther = new Map<string, boolean>();
+  /** The operations that concern no items and have occurred during a request, though perhaps in a health check. */
+  readonly #otherOperations = new Set<string>();
   #watch: OpenWatch | undefined;
   /** The signatures that have occurred apart from a request. A request may make such a call too. */
   readonly background = new Set<string>();
@@ -95,12 +95,12 @@ export class CallRecorder {
 
   forgetBackground(): void {
     this.background.clear();
-    this.#isOfRequestsByOther.clear();
+    this.#otherOperations.clear();
   }
 
   /** Sentences on the errors and the calls that the service's requests have not been checked with. */
   get untried(): readonly string[] {
-    const others = [...this.#isOfRequestsByOther].filter(([, isOfRequests]) => isOfRequests).map(([name]) => name);
+    const others = [...this.#otherOperations];
     const text = `The scenario \`calls\` did not check ${others.sort().join(", ")}: only calls for items get faults.`;
     return [...this.retries.untried, ...(others.length > 0 ? [text] : [])];
   }
@@ -125,8 +125,7 @@ export class CallRecorder {
     const isUnknown = call.access !== "other" && call.tables.length < call.tableNames.length;
     if (isUnknown || call.access === "definition") for (const name of call.tableNames) database.forget(name);
     if (!isItemCall(call)) {
-      const known = this.#isOfRequestsByOther;
-      if (known.size < signaturesMax) known.set(operation, watch !== undefined && (known.get(operation) ?? true));
+      if (watch !== undefined && this.#otherOperations.size < signaturesMax) this.#otherOperations.add(operation);
       return attempt.pass();
     }
     const seen = watch?.calls.findLast((each) => each.call === call) ?? this.#describe(call, attempt);

@@ -1,6 +1,7 @@
 // Reduces the record of a run to its result: the outcome of its checks, its measures and its timeline.
 import type { AssertionResult } from "@azimuth/drills/evidence/assertion-result.ts";
 import { checkFailedShare, checkLatency } from "@azimuth/drills/judge/call-limits.ts";
+import { sentenceOf } from "@azimuth/drills/measure/resilience/resilience.ts";
 import { judgeKvCheck } from "@azimuth/drills/run/load/kv.ts";
 import { measureNames, type MeasureValues } from "../measures.ts";
 import type { Point, SimulatedAssertion } from "../plan/experiment.ts";
@@ -57,10 +58,6 @@ function checkAssertion(assertion: SimulatedAssertion, { requests }: RunRecord):
   if (assertion.kind === "latency") return checkLatency(assertion, requests);
   const failed = requests.filter(({ hasSucceeded }) => !hasSucceeded).length;
   return checkFailedShare(assertion.percentMax, { calls: requests.length, failed });
-}
-
-function sentenceOf(clause: string): string {
-  return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
 }
 
 function notesOf({ load, nodeSteps }: Point, record: RunRecord): readonly string[] {

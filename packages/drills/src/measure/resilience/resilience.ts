@@ -33,7 +33,11 @@ export function resilienceText(resilience: Resilience): readonly string[] {
     ...(stillWaiting === null ? [] : [stillWaitingText(stillWaiting)]),
     ...(backlog === null || backlog.ms === 0 ? [] : [backlogText(backlog)]),
   ];
-  return clauses.map((clause) => `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`);
+  return clauses.map(sentenceOf);
+}
+
+export function sentenceOf(clause: string): string {
+  return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
 }
 
 export function amplificationText(retries: RetryAmplification): string {

@@ -58,9 +58,13 @@ export function compareOrders({ sample, references, rival }: FaultTrial): OrderC
 
 /** Returns the items that the rival has deleted and that exist again, each as it was before and after the race. */
 export function recreationsIn(sample: Sample): readonly Change[] {
-  const deleted =
-    sample.calls.flatMap(({ isRival, changes }) => (isRival ? changes.filter(({ after }) => !after) : []));
-  return changesOf(sample).filter((change) => change.after && deleted.map(itemIdOf).includes(itemIdOf(change)));
+  const deleted = deletionsOfRival(sample);
+  return changesOf(sample).filter((change) => change.after && deleted.includes(itemIdOf(change)));
+}
+
+/** Returns the ids of the items that the rival has deleted. */
+export function deletionsOfRival({ calls }: Sample): readonly string[] {
+  return calls.flatMap(({ isRival, changes }) => (isRival ? changes.filter(({ after }) => !after) : [])).map(itemIdOf);
 }
 
 function byExtent(one: ItemComparison, other: ItemComparison): number {

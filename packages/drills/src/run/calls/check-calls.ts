@@ -17,7 +17,7 @@ import { lateWriteMsMax } from "../../spec/thresholds.ts";
 import { rounds } from "./call-faults.ts";
 import { LateWrites } from "./late-writes.ts";
 import { PairCheck } from "./pair-check.ts";
-import { findRivals, planPairs } from "./plan-pairs.ts";
+import { planRaces } from "./plan-pairs.ts";
 import { SampleError } from "./sampler.ts";
 import { planSecondRequests } from "./second-request.ts";
 import { StepCheck, type PlannedFault, type StepDeps } from "./step-check.ts";
@@ -123,8 +123,9 @@ class CallsCheck {
 
   #planTwoRequests(): readonly StepFault[] {
     const deps = this.#stepDeps;
-    this.#unracedByCheck = findRivals(this.#working);
-    const races = planPairs(this.#working).flatMap((pair) => {
+    const { pairs, rivalsByCheck } = planRaces(this.#working);
+    this.#unracedByCheck = rivalsByCheck;
+    const races = pairs.flatMap((pair) => {
       const own = new PairCheck(deps, pair);
       const race = async (target: Target) => {
         const result = await own.try(target);

@@ -29,9 +29,20 @@ export interface Party {
 const nearRivalsMax = 3;
 const singleKeysMax = 2;
 
+export interface RacePlan {
+  readonly pairs: readonly Pair[];
+  /** For each step that can be overtaken, all steps that change an item which it writes, planned or not. */
+  readonly rivalsByCheck: ReadonlyMap<StepCheck, Set<StepCheck>>;
+}
+
+export function planRaces(checks: readonly StepCheck[]): RacePlan {
+  const writing = checks.filter(canRace).filter(({ step, writes }) => writes && step.label === step.route);
+  const itemsByCheck = new Map(writing.map((check) => [check, itemsOf(check)]));
+  return { pairs: planPairs(checks, itemsByCheck), rivalsByCheck: findRivals(itemsByCheck) };
+}
+
 /** The pairs of users come first, so that the same two users can go through a whole journey. */
-export function planPairs(checks: readonly StepCheck[]): readonly Pair[] {
-  const itemsByCheck = itemsOfWriters(checks);
+function planPairs(checks: readonly StepCheck[], itemsByCheck: ReadonlyMap<StepCheck, StepItems>): readonly Pair[] {
   const writing = [...itemsByCheck.keys()];
   return [
     ...checks.filter(canRace).flatMap(withOtherUser),
@@ -39,20 +50,14 @@ export function planPairs(checks: readonly StepCheck[]): readonly Pair[] {
   ].filter(({ targets }) => targets.length > 0);
 }
 
-/** Returns, for each step that can be overtaken, all steps that change an item which it writes, planned or not. */
-export function findRivals(checks: readonly StepCheck[]): ReadonlyMap<StepCheck, Set<StepCheck>> {
-  const all = [...itemsOfWriters(checks)];
+function findRivals(itemsByCheck: ReadonlyMap<StepCheck, StepItems>): RacePlan["rivalsByCheck"] {
+  const all = [...itemsByCheck];
   return new Map(all.filter(([check]) => targetsOf(check).length > 0).map(([check, { changed, uses }]) => {
     const writes = uses.filter(({ target, action }) => isWrite(target) && action !== "ConditionCheck");
     const names = new Set([...changed, ...writes].map(({ name }) => name));
     const rivals = all.filter(([other, items]) => other !== check && items.changed.some(({ name }) => names.has(name)));
     return [check, new Set(rivals.map(([other]) => other))];
   }));
-}
-
-function itemsOfWriters(checks: readonly StepCheck[]): ReadonlyMap<StepCheck, StepItems> {
-  const writing = checks.filter(canRace).filter(({ step, writes }) => writes && step.label === step.route);
-  return new Map(writing.map((check) => [check, itemsOf(check)]));
 }
 
 function canRace({ step, hasCalls }: StepCheck): boolean {

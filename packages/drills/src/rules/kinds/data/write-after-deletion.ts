@@ -1,9 +1,8 @@
 // A write does not require that an item still exists, and another request has just deleted it. An update then creates
 // a part of the item again, or a new item stays although the deletion removes all that belong to the deleted one.
-import type { Change } from "@azimuth/harness/data/database.ts";
 import { transactionLimits } from "@azimuth/problems/advice/fixes.ts";
-import { answerText, itemIdOf, keysOf, type Sample } from "../../../evidence/samples/sample.ts";
-import { recreationsIn } from "../../../measure/samples/compare-orders.ts";
+import { answerText, itemIdOf, keysOf } from "../../../evidence/samples/sample.ts";
+import { deletionsOfRival, recreationsIn } from "../../../measure/samples/compare-orders.ts";
 import type { ComparedSample } from "../../../measure/samples/compared-sample.ts";
 import { defineRule, type SampleDiagnosis, type SampleOccurrence } from "../../rule.ts";
 
@@ -40,20 +39,12 @@ function leavesOrphan({ route, orders, sample, references }: ComparedSample): Sa
   const deleted = deletionsOfRival(sample);
   const hasReadDeleted = sample.calls.some((seen) =>
     !seen.isRival && seen.call.access === "read" && deleted.some((id) => keysOf(seen).includes(id)));
-  const isUsuallyDeleted = references.some((each) =>
-    changesBy(each, false).some((change) => !change.before && deletionsOfRival(each).includes(itemIdOf(change))));
+  const isUsuallyDeleted = references.some((each) => each.calls.some(({ isRival, changes }) =>
+    !isRival && changes.some((change) => !change.before && deletionsOfRival(each).includes(itemIdOf(change)))));
   return !hasReadDeleted || !isUsuallyDeleted ? undefined : {
     subject: [route], line: "sequence",
     fix: "The code reads an item, and then creates one that belongs to it. Send the write in a TransactWriteItems " +
       "with a ConditionCheck that the first item still exists and is not marked as deleted. Let the deletion set " +
       `that mark before it lists the other items. ${transactionLimits}`,
   };
-}
-
-function deletionsOfRival(sample: Sample): readonly string[] {
-  return changesBy(sample, true).filter(({ after }) => after === undefined).map(itemIdOf);
-}
-
-function changesBy({ calls }: Sample, isOfRival: boolean): readonly Change[] {
-  return calls.filter(({ isRival = false }) => isRival === isOfRival).flatMap(({ changes }) => changes);
 }

@@ -90,7 +90,8 @@ test("the parts contain each file once, and no CPU-bound file or simulation depe
   const [cpuBound = [], ...others] = parts.map((part) => select({ tiers, part }));
   assert.deepEqual([...cpuBound, ...others.flat()].toSorted(), files);
   assert.ok(cpuBound.includes("test/simulation/corpus.test.ts"));
-  const realTimeUse = /\btimeout: \d|setTimeout|real-clock|performance\.now|Date\.now/;
+  // A timeout with a unit is a field of a simulated drill.
+  const realTimeUse = /\btimeout: (?!\d+m?s\b)\d|setTimeout|real-clock|performance\.now|Date\.now/;
   const needNoClock = [...cpuBound, ...select({ tiers: ["simulation"] })];
   assert.deepEqual(needNoClock.filter((path) => realTimeUse.test(readFileSync(join(root, path), "utf8"))), []);
   assert.equal(node("scripts/test.ts", "--part", "fast").stderr, "azimuth: --part must be one of cpu-bound, real-time, sdks.\n");

@@ -45,9 +45,10 @@ export class FaultEvidence {
       for (let hasMore = true; log !== undefined && hasMore;) {
         const watched = [...this.#beganByFault].filter(([{ processes }]) => processes.includes(name));
         const page = log.read(this.#lastByLog.get(log) ?? 0, watched.length === 0 ? 0 : Infinity);
-        const last = page.requests.at(-1)?.number ?? page.newest;
+        const { newest = 0, pending = [] } = page;
+        const last = page.requests.at(-1)?.number ?? newest;
         this.#lastByLog.set(log, last);
-        hasMore = last < page.newest;
+        hasMore = last < newest;
         // A record has the router's wall-clock time, which a fault may have changed.
         const offsetMs = this.#world.now() - page.now;
         for (const [each, began] of watched) {
@@ -56,7 +57,7 @@ export class FaultEvidence {
             const sinceMs = request.began + offsetMs - began;
             return sinceMs >= 0 && sinceMs <= (fault.forMs ?? Infinity) && this.#affects(fault, request);
           };
-          const isHolding = page.pending.some(({ isDelayed }) => isDelayed) && this.#holdsAlone(fault);
+          const isHolding = pending.some(({ isDelayed }) => isDelayed) && this.#holdsAlone(fault);
           if (isHolding || page.requests.some(isAffected)) this.#beganByFault.delete(each);
         }
       }

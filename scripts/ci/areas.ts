@@ -71,7 +71,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
   experiments: {
     sources: [...folders("packages", "experiments", "cli/src/experiments"), "drills/experiments/"],
     tests: ["test/simulation/experiments.", "test/drills/experiment-file.", "packages/cli/test/simulate."],
-    affects: ["console"],
+    affects: ["console", "package"],
   },
   settings: {
     sources: [

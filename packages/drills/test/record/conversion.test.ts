@@ -75,6 +75,14 @@ test("a step that fails is left out with its reason, and so is one that needs it
 `);
 });
 
+test("a route that always failed is named as unchecked, unlike one that also worked or was only refused", async () => {
+  const statuses = [200, 500, 404, 503, 200];
+  const { send, requests } = userOf(() => ({ ...json({}), status: statuses.shift() ?? 0 }));
+  for (const line of ["GET /", "GET /broken", "GET /gone", "GET /flaky", "GET /flaky"]) send(line);
+  const { report } = await rehearse(requests, () => json({}));
+  assert.match(report, /\n2 of 2 routes replay\.\nNo drill of this file checks these routes, .*: GET \/broken\.\n$/);
+});
+
 test("a form that no longer redirects is reported as such", async () => {
   const { send, requests } = userOf(({ method }) => (method === "POST" ? redirect("/") : page("")));
   send("POST /pay");

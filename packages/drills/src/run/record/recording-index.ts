@@ -45,6 +45,8 @@ export class RecordingIndex {
   readonly visits: Visit[] = [];
   /** Why the service has not accepted a request of the route. */
   readonly refusalByRoute = new Map<string, string>();
+  /** The routes of which a request got a server error or no response. */
+  readonly failedRoutes = new Set<string>();
   readonly usesByText = new Map<string, Use[]>();
   readonly offersByText = new Map<string, Offered[]>();
   /** The hidden fields and the members of JSON that hold a credential. */
@@ -77,6 +79,7 @@ export class RecordingIndex {
       const refusal = findRefusal(visit, nextByWrite.get(request));
       if (refusal === undefined) this.#add(visit, offers, wanted);
       else this.refusalByRoute.set(visit.route, refusal);
+      if (request.response.status < 200 || request.response.status >= 500) this.failedRoutes.add(visit.route);
     }
   }
 

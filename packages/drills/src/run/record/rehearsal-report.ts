@@ -21,9 +21,12 @@ export function rehearsalText({ index, journeys, sticky }: Draft, warnings: read
       ? { replays: true, text: `replays   ${route}${reason ? `, but not each time: ${reason}` : ""}` }
       : { replays: false, text: `left out  ${route}: ${reason ?? "the file has no room for more steps"}` };
   });
-  const refused = [...index.refusalByRoute].filter(([route]) => !routes.has(route))
-    .map(([route, refusal]) => `ignored   ${route}: it got ${refusal} in the recording`);
-  const lines = [...rows.map(({ text }) => text), ...refused];
+  const refused = [...index.refusalByRoute].filter(([route]) => !routes.has(route));
+  const broken = refused.filter(([route]) => index.failedRoutes.has(route)).map(([route]) => route);
+  const lines = [
+    ...rows.map(({ text }) => text),
+    ...refused.map(([route, refusal]) => `ignored   ${route}: it got ${refusal} in the recording`),
+  ];
   const count = rows.filter(({ replays }) => replays).length;
   const lacking = index.visits.filter(({ lacksBody }) => lacksBody).length;
   const large = journeys.flat().filter(({ visit: { body, fields } }) =>
@@ -31,7 +34,8 @@ export function rehearsalText({ index, journeys, sticky }: Draft, warnings: read
   return visibleLines(index.secrets.removeFrom([
     "", ...lines.slice(0, routesShownMax).map((line) => `  ${line}`),
     ...lines.length > routesShownMax ? [`  and ${lines.length - routesShownMax} more`] : [],
-    "", `${count} of ${routes.size} routes replay.`, ...warnings,
+    "", `${count} of ${routes.size} routes replay.`,
+    ...sentence("No drill of this file checks these routes, which failed without any fault", broken), ...warnings,
     ...new Set(large.map(({ visit }) => `${visit.route} got a smaller file than in the recording, because a step ` +
       `holds at most ${uploadBytesMax / 1_024} KB of an upload.`)),
     ...count < routes.size && lacking > 0
@@ -46,11 +50,6 @@ export function describeUncompared(
   { index: { visits }, journeys, otherCalls }: Draft, made: readonly ObservedCall[],
 ): readonly string[] {
   const steps = journeys.flat().filter(({ omission }) => omission === undefined);
-  const sentence = (start: string, all: readonly string[]): readonly string[] => {
-    const names = [...new Set(all)];
-    const more = names.length > namesShownMax ? ` and ${names.length - namesShownMax} more` : "";
-    return names.length === 0 ? [] : [`${start}: ${names.slice(0, namesShownMax).join(", ")}${more}.`];
-  };
   if (otherCalls === undefined) {
     return ["A HAR file has no DynamoDB calls, so it was not checked that each step has its recorded effect, or that " +
       "each call has a step. A recording without --har checks both."];
@@ -69,6 +68,13 @@ export function describeUncompared(
     ...sentence("These calls occurred outside the recorded requests, and were not compared",
       otherCalls.map(({ name }) => name)),
   ];
+}
+
+/** Returns a sentence that lists the names, or none if there are no names. */
+function sentence(start: string, all: readonly string[]): readonly string[] {
+  const names = [...new Set(all)];
+  const more = names.length > namesShownMax ? ` and ${names.length - namesShownMax} more` : "";
+  return names.length === 0 ? [] : [`${start}: ${names.slice(0, namesShownMax).join(", ")}${more}.`];
 }
 
 /** Says what an environment variable must hold. The file itself has a header's scheme, such as "Bearer". */

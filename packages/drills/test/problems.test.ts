@@ -77,7 +77,7 @@ test("a recheck says fixed only if the problem could have recurred, and did not"
     return `${outcome}: ${conclusion}`;
   };
   assert.equal(recheck(1, [flawed[0]!]), "failed: Problem 1 is still there.");
-  assert.equal(recheck(1, [flawed[1]!]), "passed: Problem 1 is fixed.", "another known problem does not count");
+  assert.equal(recheck(1, [flawed[1]!]), "passed: Problem 1 is fixed. The run also met the known problem 2.");
   assert.equal(recheck(1, [flawed[3]!]), "none: Problem 1 could not be checked: no user had to repeat the request.");
   assert.equal(recheck(2, await judge("shop-stuck-breaker")), "failed: Problem 2 did not recur, but this run found another.");
   assert.match(recheck(2, await judge("stale-read-fixed")), /^none: .* responses of GET \/products were not compared/);

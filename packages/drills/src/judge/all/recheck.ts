@@ -65,7 +65,12 @@ export function judgeRecheck({ problem, earlier }: Recheck, all: AllResult): Rec
   }
   if (added.length > 0) return conclude("failed", "did not recur, but this run found another");
   const lack = findLackOfEvidence(problem, all.scenarios);
-  return lack === undefined ? conclude("passed", "is fixed") : conclude("none", `could not be checked: ${lack}`);
+  if (lack !== undefined) return conclude("none", `could not be checked: ${lack}`);
+  // These explain why a scenario of this run has failed.
+  const others = earlier.filter((known) => all.problems.some((each) => !each.isAccepted && isSame(each, known)));
+  const remark = others.length === 0 ? "" : `. The run also met the known problem${others.length > 1 ? "s" : ""} ` +
+    others.map((known) => known.number).join(", ");
+  return conclude("passed", `is fixed${remark}`);
 }
 
 function findLackOfEvidence(problem: ListedProblem, all: readonly ScenarioResult[]): string | undefined {

@@ -39,8 +39,8 @@ const clusterMeasures = {
   copyP99Ms: latency("p99 while copying", "the p99 latency of the requests that began while snapshots were sent"),
   recoveryMs:
     measure("time to recover", "ms", "the time from the end of the last fault or peak until the last failure"),
-  writeOutageMs:
-    measure("longest write outage", "ms", "the longest time for which a partition had writes and acknowledged none"),
+  writeOutageMs: measure("longest write outage", "ms",
+    "the longest time for which a partition had writes and acknowledged none. It omits a failover between two writes"),
 
   stalePercent: measure("stale reads", "percent", "the share of successful reads that missed an acknowledged write"),
   stalenessMs: measure("oldest stale read", "ms", "the longest time for which a returned item had been outdated"),

@@ -40,6 +40,8 @@ COPY docker-compose.yml ./
 RUN install -d -o node -g node /data /cache /archive /files /tls /credentials
 # `docker exec CONTAINER azimuth status` finds the cluster in the default data directory.
 RUN ln -s /data data && ln -s /azimuth/deploy/compose/azimuth /usr/local/bin/azimuth
+# The exercises in JavaScript find their SDK from any folder.
+RUN mkdir -p /node_modules/@aws-sdk && ln -s /azimuth/node_modules/@aws-sdk/client-dynamodb* /node_modules/@aws-sdk/
 # Compose files for DynamoDB Local expect its user, its home and `java`, and their health checks use Bash's syntax.
 RUN useradd --non-unique --uid 1000 --gid node --home-dir /home/dynamodblocal dynamodblocal \
   && groupadd --non-unique --gid 1000 dynamodblocal \

@@ -1,4 +1,4 @@
-// Runs the experiments with the shop, faults from Docker, and `azimuth compose` on a user's project.
+// Runs the experiments with the shop, faults from Docker, an exercise, and `azimuth compose` on a user's project.
 //   node scripts/run.cjs test/compose/check-experiments.ts      needs Compose 2, and the images of .ci/containers
 import assert from "node:assert/strict";
 import { readFileSync, statSync } from "node:fs";
@@ -41,6 +41,7 @@ function checkShop(folder: string): Promise<void> {
     await project.run(`SHOP_FLAW=write-behind ${up}`);
     assert.match(await project.run(drill, 1), /acknowledged by instance-2 within .* before it was killed/);
     await checkKillByHand(project);
+    await checkExercise(project);
   });
 }
 
@@ -61,6 +62,13 @@ async function checkKillByHand({ run, consoleUrl }: Project): Promise<void> {
     members[2]?.state === "killed" && seconds.some(({ from, failed }) => from + 1_000 > killedAt && failed > 0));
   await run("docker compose run --rm azimuth restart az-3");
   await until("the recovery", ({ members }) => members.every(({ state }) => state === "running"));
+}
+
+/** The image has all that a student's program needs. */
+async function checkExercise({ run }: Project): Promise<void> {
+  const [begin = "", check = ""] = blockOf("docs/guides/exercises.md", "docker compose").split("\n");
+  assert.doesNotMatch(await run(begin), /npm install/);
+  assert.match(await run(check, 1), /^passed [^]*^FAILED +A payment moves the money once/m);
 }
 
 function checkOwnProject(name: string, flags: string): Promise<void> {

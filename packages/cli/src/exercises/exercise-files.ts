@@ -1,6 +1,6 @@
 // Reads the tasks, starters and solutions in the installation's folder exercises, and writes a student's copy.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { exerciseCatalog, exerciseNames, type ExerciseName } from "@azimuth/harness/exercise-catalog.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
 import { CommandError } from "../command-error.ts";
@@ -39,17 +39,25 @@ export function writeExercise(context: CommandContext, name: ExerciseName, langu
   } catch (error) {
     throw new CommandError(`The folder ${name} cannot be written: ${(error as Error).message}.`);
   }
-  const streams = name === "stream-consumer" ? " @aws-sdk/client-dynamodb-streams" : "";
-  const sdk = { python: "pip install boto3", javascript: `npm install @aws-sdk/client-dynamodb${streams}` };
+  const modules = ["@aws-sdk/client-dynamodb"];
+  if (name === "stream-consumer") modules.push("@aws-sdk/client-dynamodb-streams");
+  const sdk = { python: "pip install boto3", javascript: `npm install ${modules.join(" ")}` };
+  const hasSdk = language === "javascript" && modules.every((each) => hasModule(folder, each));
   const words = `exercise check ${name}${language === "other" ? " -- COMMAND" : ""}`;
   print(`Wrote ${[...files.keys()].map((file) => join(name, file)).join(", ")}.\n` +
-    (language === "other" ? "" : `The starter needs the AWS SDK: ${sdk[language]}\n`) +
+    (language === "other" || hasSdk ? "" : `The starter needs the AWS SDK: ${sdk[language]}\n`) +
     `Read the task, and grade your program from this folder: ${invocation.line(words, invocation.defaultData)}\n`);
 }
 
 export function programText(name: ExerciseName, language: Language, version: "starter" | "solution"): string {
   const file = `${name}-${version}.${extensions[language]}`;
   return read(language, language === "python" ? file.replaceAll("-", "_") : file);
+}
+
+/** Returns whether a program in the folder can import the module. */
+function hasModule(folder: string, name: string): boolean {
+  const parent = dirname(folder);
+  return existsSync(join(folder, "node_modules", name)) || (parent !== folder && hasModule(parent, name));
 }
 
 /** Returns the task with the protocol as its last section. */

@@ -76,6 +76,6 @@ function findProgram({ invocation, environment }: CommandContext, name: Exercise
   const probe = ["-c", "import importlib.util, sys; sys.exit(importlib.util.find_spec('boto3') is None)"];
   const python = pythonNames.find((each) => spawnSync(each, probe, { env: environment, stdio: "ignore" }).status === 0);
   if (python !== undefined) return { command: [python, file], folder, environment };
-  throw new CommandError("No Python with boto3 is on the PATH: run `pip install boto3`, or give the command after --. " +
-    "Azimuth's container runs only the starters of --language javascript.");
+  throw new CommandError("No Python with boto3 is on the PATH: run `pip install boto3`, or give the command " +
+    "after --. Azimuth's container runs only the starters of --language javascript.");
 }

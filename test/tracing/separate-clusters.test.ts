@@ -67,7 +67,9 @@ test("a batch and a transaction have a span for each of their commands", async (
 test("a throttled request names the capacity that was used up", async () => {
   await traced.createTable("Small", 1);
   const put = new PutItemCommand({ TableName: "Small", Item: { Id: { S: "a" }, Text: { S: "x".repeat(300_000) } } });
-  // The table's burst capacity is at most 300 units, and an accepted put takes 293.
-  for (let count = 0; count < 2; count++) await traced.traceOf(traced.client.send(put));
-  assertCause(await traced.traceOf(traced.client.send(put)), "throttled", "Small", "TableWriteProvisionedThroughputExceeded");
+  // The table's burst capacity is at most 300 units, and an accepted put takes 293. Each lease in the bucket's first
+  // half second gets an advance, which admits one more put.
+  let trace = await traced.traceOf(traced.client.send(put));
+  for (let count = 1; count < 5 && trace.causeKind !== "throttled"; count++) trace = await traced.traceOf(traced.client.send(put));
+  assertCause(trace, "throttled", "Small", "TableWriteProvisionedThroughputExceeded");
 });

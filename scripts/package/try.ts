@@ -21,8 +21,11 @@ const oldestNode = "18.20.8";
 const [oldestNpm, newestNpm] = ["9.9.4", "12.2.3"];
 /** The timeout, about ten times what an idle machine needs. */
 const limitMs = 900_000;
-/** The services are in the package twice: as programs, and as the script of the single-process cluster. */
-const packageBytesMax = 5_800_000;
+/**
+ * The size that docs/install.md states. The services are in the package twice: as programs, and as the script of the
+ * single-process cluster.
+ */
+const packageBytesMax = 6_000_000;
 
 /** For each test runner: its command, a test file for test/runners/suite.cjs, and the summary that it must print. */
 const runners = {

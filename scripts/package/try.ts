@@ -108,7 +108,7 @@ async function run(folder: string, node: string, ...command: string[]): Promise<
 
 /** Returns the CSV file of a built-in experiment. */
 async function simulate({ folder, node }: Place): Promise<string> {
-  await run(folder, node, "npx", "azimuth", "simulate", "failover", "--repeat", "1");
+  await run(folder, node, "node_modules/.bin/azimuth", "simulate", "failover", "--repeat", "1");
   return readFileSync(join(folder, "drill-reports", "failover.csv"), "utf8");
 }
 

@@ -68,7 +68,7 @@ async function checkKillByHand({ run, consoleUrl }: Project): Promise<void> {
 async function checkExercise({ run }: Project): Promise<void> {
   const [begin = "", check = ""] = blockOf("docs/guides/exercises.md", "docker compose").split("\n");
   assert.doesNotMatch(await run(begin), /npm install/);
-  assert.match(await run(check, 1), /^passed [^]*^FAILED +A payment moves the money once/m);
+  assert.match(await run(check, 1), /^FAILED +A payment moves the money once[^]*attempt 1: applied, response lost/m);
 }
 
 function checkOwnProject(name: string, flags: string): Promise<void> {

@@ -61,7 +61,7 @@ async function startConsole(context: TestContext, preload = "") {
   return { child, url, folder, request, view, until };
 }
 
-test("a visitor changes a value, presses Run and sees the plots", { ...needsBrowser, timeout }, async (context) => {
+test("a visitor changes a value, presses Run and sees the plots", needsBrowser, async (context) => {
   // At the lowest priority, the runs would not finish while other tests use every core.
   const { url, folder } = await startConsole(context, 'import os from "node:os"; os.setPriority = () => {};');
   const browser = await openBrowser();
@@ -113,7 +113,7 @@ test("a visitor changes a value, presses Run and sees the plots", { ...needsBrow
   await assertAccessible(page, "an experiment on a phone");
 });
 
-test("a visitor runs the capacity model, but cannot name a file", { ...needsBrowser, timeout }, async (context) => {
+test("a visitor runs the capacity model, but cannot name a file", needsBrowser, async (context) => {
   const { url } = await startConsole(context, 'import os from "node:os"; os.setPriority = () => {};');
   const browser = await openBrowser();
   context.after(() => browser.close());

@@ -10,7 +10,7 @@ import { needsBrowser, openBrowser } from "../../services/console/test/browser.t
 
 const TableName = "Orders";
 
-test("the console of a cluster with traffic", { ...needsBrowser, timeout: 400_000 }, async (context) => {
+test("the console of a cluster with traffic", needsBrowser, async (context) => {
   await using cluster = await startCluster();
   await using browser = await openBrowser();
   const client = new DynamoDB(cluster.clientOptions);

@@ -14,7 +14,7 @@ import { fullRunJobs, listJobs, totalSeconds, type Job } from "./jobs.ts";
 import { divideIntoShards, planWithin, selectAreas } from "./plan.ts";
 
 /** The time of `npm test` on the machine of the recorded times. */
-const npmTestSeconds = 120;
+const npmTestSeconds = 175;
 /** A plan uses at most this share of the remaining time, because a machine's speed also varies during a run. */
 const usableShare = 0.65;
 

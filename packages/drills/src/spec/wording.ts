@@ -1,4 +1,4 @@
-// The phrases for lists and counts, which the messages of all folders use.
+// The phrases for lists, counts and sentences, which the messages of all folders use.
 
 export function listText(words: readonly string[]): string {
   return new Intl.ListFormat("en-GB").format(words);
@@ -10,4 +10,8 @@ export function countText(count: number, noun: string): string {
 
 export function timesText(count: number): string {
   return count === 1 ? "once" : `${count} times`;
+}
+
+export function sentenceOf(clause: string): string {
+  return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
 }

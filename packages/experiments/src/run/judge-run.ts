@@ -1,8 +1,8 @@
 // Reduces the record of a run to its result: the outcome of its checks, its measures and its timeline.
 import type { AssertionResult } from "@azimuth/drills/evidence/assertion-result.ts";
 import { checkFailedShare, checkLatency } from "@azimuth/drills/judge/call-limits.ts";
-import { sentenceOf } from "@azimuth/drills/measure/resilience/resilience.ts";
 import { judgeKvCheck } from "@azimuth/drills/run/load/kv.ts";
+import { sentenceOf } from "@azimuth/drills/spec/wording.ts";
 import { measureNames, type MeasureValues } from "../measures.ts";
 import type { Point, SimulatedAssertion } from "../plan/experiment.ts";
 import type { Sample } from "./cluster-watch.ts";

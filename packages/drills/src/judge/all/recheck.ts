@@ -4,6 +4,7 @@ import { placeText } from "@azimuth/problems/problem.ts";
 import { ruleOf } from "../../rules/apply-rules.ts";
 import { routeCallText, type DrillProblem, type ListedProblem } from "../../rules/drill-problem.ts";
 import { callsScenario } from "../../spec/scenarios.ts";
+import { listText } from "../../spec/wording.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { AllResult } from "./all-result.ts";
 import { hasChosenRate, rateOf } from "./rates.ts";
@@ -69,7 +70,7 @@ export function judgeRecheck({ problem, earlier }: Recheck, all: AllResult): Rec
   // These explain why a scenario of this run has failed.
   const others = earlier.filter((known) => all.problems.some((each) => !each.isAccepted && isSame(each, known)));
   const remark = others.length === 0 ? "" : `. The run also met the known problem${others.length > 1 ? "s" : ""} ` +
-    others.map((known) => known.number).join(", ");
+    listText(others.map((known) => String(known.number)));
   return conclude("passed", `is fixed${remark}`);
 }
 

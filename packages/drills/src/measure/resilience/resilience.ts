@@ -3,6 +3,7 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { DrillTimes } from "../../evidence/drill-times.ts";
 import type { Call } from "../../evidence/traffic/calls.ts";
+import { sentenceOf } from "../../spec/wording.ts";
 import type { CallStats } from "../calls/call-stats.ts";
 import { measureBacklog, type Backlog } from "./backlog.ts";
 import { measureRetries, type RetryAmplification } from "./retry-amplification.ts";
@@ -34,10 +35,6 @@ export function resilienceText(resilience: Resilience): readonly string[] {
     ...(backlog === null || backlog.ms === 0 ? [] : [backlogText(backlog)]),
   ];
   return clauses.map(sentenceOf);
-}
-
-export function sentenceOf(clause: string): string {
-  return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
 }
 
 export function amplificationText(retries: RetryAmplification): string {

@@ -163,5 +163,5 @@ test("the lag of an index fails the run in its own words, and one line stands fo
     listed(await simulateCalls({ traffic: verified, serve: stored(async (own, id) => [(await byMail(own, id))["Count"] ? 200 : 404]) }));
   assert.match(summaryText(all, { colour: false }, { hasReport: true }),
     /^\nThe report lists 1 gap or assumption\.\n\n1 problem\n\n1 {2}A response shows the lag of a global index.*all: FAILED/s);
-  assert.match(allHtml(all), /class="problem lag".*>index lag<.*No fault reached a program/s);
+  assert.match(allHtml(all), /class="problem lag".*>index lag<.*No fault reached a route/s);
 });

@@ -129,7 +129,8 @@ export function limitsOf(all: AllResult): readonly string[] {
     ...[failoverText(verdicts) ?? []].flat(),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),
     ...inAll("unused").map(unusedText), ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
-    "No fault reached a program that the drill does not list in `services`, such as a cache or another database.",
+    "No fault reached a route that the traffic does not request, or a program that the drill does not list in " +
+      "`services`, such as a cache or another database.",
   ];
 }
 

@@ -93,3 +93,15 @@ test("a timeline says when it counts only the first events", () => {
   const events = [{ atMs: 1, kind: "election", sentence: "node-1 leads" }];
   assert.match(resultsHtml(summarize(experiment, [{ ...run, events, omittedEvents: 5 }]), ""), /election among the first 1: 1/);
 });
+
+test("a plot names its variables in words, and the table by their fields", () => {
+  const varied = plan("load: { kv: 30 }\nsteps: [{ fault: kill, target: az-1, for: 1s }]\n" +
+    "vary: { load.kv: [10, 20], steps.0.fault: [kill, pause] }");
+  const html = resultsHtml(summarize(varied, [run]), "");
+  for (const text of [">Requests per second</text>", ">Fault of step 1:</span>", ">steps.0.fault</th>"]) {
+    assert.ok(html.includes(text), text);
+  }
+  for (const name of ["table.indexes.ByStatus.writeUnits", "keys.customerId", "load.0.put"]) {
+    assert.equal(variableAxis({ name, texts: ["1"], numbers: [1] }).title, name);
+  }
+});

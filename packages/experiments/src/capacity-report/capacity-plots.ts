@@ -1,4 +1,5 @@
 // Chooses the capacity model's plots over time: those of one run, and those that compare the runs.
+import { labelOf } from "@azimuth/drills/spec/file/field-names.ts";
 import type { Period } from "@azimuth/simulation/capacity-model/types.ts";
 import type { Unit } from "../measures.ts";
 import { measureAxis } from "../report/axes.ts";
@@ -28,7 +29,7 @@ export function comparisonPlots(results: CapacityResults): readonly Plot[] {
   if (runs.length < 2 || runs.length > timeLinesMax) return [];
   const linesOf = (valueOf: ValueOfPeriod): readonly Line[] =>
     runs.map((run) => lineOf(run, results.points[run.point]?.values.join(", ") ?? "", valueOf));
-  const legend = results.variables.join(", ");
+  const legend = results.variables.map(labelOf).join(", ");
   return [
     plotOf("throttled over time", legend, linesOf((period) => throttledPercentOf([period])), "percent"),
     plotOf("served per second", legend, linesOf(({ read, write }) => read.served + write.served)),

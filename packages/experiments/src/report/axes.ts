@@ -1,4 +1,5 @@
 // The axes of the plots: where a value lies, and which values are marked.
+import { labelOf } from "@azimuth/drills/spec/file/field-names.ts";
 import { multipleOf, valueText, type Unit } from "../measures.ts";
 import type { Variable } from "./variable-values.ts";
 
@@ -47,10 +48,10 @@ function logarithmicTimeAxis(least: number, most: number): Axis {
 /** Returns the axis of a variable, whose values are given by their positions in `texts`. */
 export function variableAxis({ name, texts, numbers }: Variable): Axis {
   const marks = texts.map((text, value) => ({ value, text }));
+  const title = labelOf(name);
   if (numbers === undefined || numbers.length === 1) {
-    return { title: name, marks, place: (position) => (position + 0.5) / texts.length };
+    return { title, marks, place: (position) => (position + 0.5) / texts.length };
   }
-  const title = name.startsWith("load.kv") ? `${name} in requests/s` : name;
   const smallest = Math.min(...numbers);
   const isLogarithmic = smallest > 0 && Math.max(...numbers) / smallest >= logarithmicFrom.variable;
   const scaled = isLogarithmic ? numbers.map(Math.log) : numbers;

@@ -1,4 +1,5 @@
 // Chooses the contents of an experiment's plots: a measure against the variable, and the first runs over time.
+import { labelOf } from "@azimuth/drills/spec/file/field-names.ts";
 import { measures, valueText, type Measure, type MeasureName, type Unit } from "../measures.ts";
 import type { Interval } from "../run/run-record.ts";
 import { measureAxis, variableAxis } from "./axes.ts";
@@ -42,7 +43,7 @@ export function measurePlot(results: AnyResults, name: MeasureName): Plot {
   ];
   const axis = variableAxis(first);
   return {
-    title: label, lines, legendTitle: second.name, isJoined: first.numbers !== undefined,
+    title: label, lines, legendTitle: labelOf(second.name), isJoined: first.numbers !== undefined,
     caption: sentences.join(" "), x: axis, y: measureAxis(unit, values, axis),
   };
 }
@@ -62,7 +63,7 @@ export function timePlots({ variables, points, runs }: Results): readonly Plot[]
     }));
     const drawn = lines.flatMap(({ values }) => values).flatMap(({ y }) => y ?? []);
     return {
-      title, lines, shades, caption: "", legendTitle: variables.join(", "), isJoined: true,
+      title, lines, shades, caption: "", legendTitle: variables.map(labelOf).join(", "), isJoined: true,
       x: { ...x, title: "time since the start of the load" },
       y: measureAxis(unit, drawn),
     };

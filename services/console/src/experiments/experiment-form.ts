@@ -1,5 +1,6 @@
 // Derives the inputs of the Experiments page from an experiment's file. An input is a range of the text, which the page
 // replaces, so the file keeps its comments and its line numbers. Only `azimuth simulate` validates the values.
+import { keysOf, labelOf } from "@azimuth/drills/spec/file/field-names.ts";
 import { excessOfYaml } from "@azimuth/drills/spec/file/yaml-limits.ts";
 import { isMap, isNode, isSeq, parseDocument } from "yaml";
 
@@ -18,11 +19,6 @@ export interface FormField {
 
 const fieldsMax = 100;
 const runFields = ["repeat", "seed", "duration", "steady", "recovery"];
-/** The labels of the fields whose names do not explain them. */
-const labelByName = new Map([
-  ["kv", "requests per second"], ["for", "duration"], ["at", "start"], ["put", "puts per second"],
-  ["update", "updates per second"], ["get", "gets per second"], ["query", "queries per second"],
-]);
 
 /** Returns no fields for a text that is not a YAML mapping, and none for a value of several lines. */
 export function readForm(text: string): ExperimentForm {
@@ -30,7 +26,7 @@ export function readForm(text: string): ExperimentForm {
   const root = document?.errors.length === 0 ? document.contents : undefined;
   if (!isMap(root)) return { question: "", fields: [] };
   const varied = entriesOf(root.get("vary"));
-  const variedPaths = new Set(varied.map(([name]) => pathOf(name).join(".")));
+  const variedPaths = new Set(varied.map(([name]) => keysOf(name).join(".")));
   const fixedAt = (...path: readonly (string | number)[]): readonly Entry[] =>
     entriesOf(root.getIn(path)).filter(([name]) => !variedPaths.has([...path, name].join(".")));
   const group = (title: string, entries: readonly Entry[]): readonly FormField[] => entries.flatMap(([name, node]) => {
@@ -57,22 +53,8 @@ function entriesOf(node: unknown): readonly Entry[] {
   return isMap(node) ? node.items.map(({ key, value }) => [String(key), value]) : [];
 }
 
-function pathOf(name: string): readonly string[] {
-  return name.split(/[.[\]]+/);
-}
-
 function rangeOf(node: unknown, text: string): Pick<FormField, "from" | "to"> | undefined {
   const [from = 0, to = 0] = (isNode(node) && node.range) || [];
   if (from === to || text.slice(from, to).includes("\n")) return undefined;
   return isSeq(node) && node.flow === true ? { from: from + 1, to: to - 1 } : { from, to };
-}
-
-/** Turns "cluster.electionTimeout" into "Election timeout", and "steps.0.for" into "Duration of step 1". */
-function labelOf(name: string): string {
-  const path = pathOf(name);
-  if (path[0] === "shards") return `Shards of ${path.at(-1)}`;
-  const words = path.map((key) => labelByName.get(key) ?? key.replaceAll(/(?=[A-Z])/g, " ").toLowerCase());
-  const withoutSection = words.length === 1 ? words : words.slice(1);
-  const label = path[0] === "steps" ? `${words.at(-1)} of step ${Number(path[1]) + 1}` : withoutSection.join(" at ");
-  return label.charAt(0).toUpperCase() + label.slice(1);
 }

@@ -2,6 +2,7 @@
 // of the file, which is then read again, so it is validated like any other and an error has its line.
 import { isMap, isScalar, isSeq, type YAMLMap } from "yaml";
 import type { Drill, Variant } from "../drill.ts";
+import { keysOf } from "./field-names.ts";
 import type { Fields } from "./yaml-fields.ts";
 
 /** One value of one varied field. */
@@ -66,7 +67,7 @@ function readSettings(vary: Fields, name: string, root: YAMLMap, check: PathChec
 
 /** Keeps every key but a step's position as text. For a number, the YAML library would create a list of that length. */
 function pathOf(name: string): Setting["path"] {
-  const keys = name.split(/[.[\]]+/);
+  const keys = keysOf(name);
   return keys.map((key, depth) => (keys[0] === "steps" && depth === 1 && /^\d+$/.test(key) ? Number(key) : key));
 }
 

@@ -25,6 +25,10 @@ export function remoteService(environment: Environment): Service {
   const { AWS_ENDPOINT_URL_DYNAMODB: endpoint, AWS_REGION: region = "us-east-1" } = environment;
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey } = environment;
   if (endpoint === undefined || accessKeyId === undefined || secretAccessKey === undefined) {
+    // The service `azimuth` of a Compose project reads the key from a file that the cluster writes when it is ready.
+    if (environment["AZIMUTH_CONTAINER_AGENT"] !== undefined) {
+      throw new CommandError("The cluster has not started yet: `docker compose up -d --wait` waits until it has.");
+    }
     throw new CommandError("For a remote cluster this needs AWS_ENDPOINT_URL_DYNAMODB, AWS_ACCESS_KEY_ID and " +
       "AWS_SECRET_ACCESS_KEY; docs/guides/containers.md shows how to set them.");
   }

@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 import { clientEnvironment } from "../src/client-environment.ts";
 import { parseCommandLine } from "../src/command-line.ts";
+import { remoteService } from "../src/find-service.ts";
 
 const cluster = {
   endpoint: "http://127.0.0.1:8123", region: "eu-west-1",
@@ -51,4 +52,10 @@ test("with --all-services every other AWS service is sent to the cluster too", (
 test("a configured secret may contain the shell's special characters", () => {
   const credentials = { accessKeyId: "root", secretAccessKey: "a'b\"$HOME`c\\" };
   assert.equal(shellWith({}, clientEnvironment({ ...cluster, credentials }))["AWS_SECRET_ACCESS_KEY"], credentials.secretAccessKey);
+});
+
+test("a missing key means in Compose that the cluster is still starting, and elsewhere that variables are missing", () => {
+  const environment = { AWS_ENDPOINT_URL_DYNAMODB: "http://balancer:8000" };
+  assert.throws(() => remoteService({ ...environment, AZIMUTH_CONTAINER_AGENT: "agent:1" }), /has not started yet/);
+  assert.throws(() => remoteService(environment), /needs AWS_ENDPOINT_URL_DYNAMODB, AWS_ACCESS_KEY_ID/);
 });

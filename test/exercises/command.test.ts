@@ -65,3 +65,12 @@ test("check finds a solution in Python, and its exit code and report say that it
   assert.equal(code, 0, output);
   assert.match(readFileSync(join(folder, "exercise-reports", "paged-report.xml"), "utf8"), /failures="0" skipped="0"/);
 });
+
+test("a solution is in the language of the student's program, unless another is asked for", async (context) => {
+  const { exercise } = studentFolder(context);
+  const solution = async (...flags: string[]) => (await exercise("solution", "payment", ...flags)).output;
+  const [python, javascript] = [programText("payment", "python", "solution"), programText("payment", "javascript", "solution")];
+  assert.equal(await solution(), python);
+  await exercise("new", "payment", "--language", "javascript");
+  assert.deepEqual([await solution(), await solution("--language", "python")], [javascript, python]);
+});

@@ -99,11 +99,18 @@ const solution = defineCommand({
   name: "exercise solution",
   summary: "Print the solution of an exercise",
   arguments: [nameArgument],
-  flags: { language: { value: "LANGUAGE", choices: languages, description: "Its language (default: python)" } },
+  flags: {
+    language: {
+      value: "LANGUAGE", choices: languages,
+      description: "Its language (default: that of your program in the folder NAME, or else python)",
+    },
+  },
   examples: [["azimuth exercise solution payment", "Show how to make a write idempotent"]],
-  parse: ({ args: [name = ""], flags }) =>
-    ({ kind: "exercise-solution", name: parseName(name), language: parseLanguage(flags.language, languages) }),
-  run: async ({ print }, { name, language }) => print((await files()).programText(name, language, "solution")),
+  parse: ({ args: [name = ""], flags }) => ({
+    kind: "exercise-solution", name: parseName(name),
+    language: flags.language === undefined ? undefined : parseLanguage(flags.language, languages),
+  }),
+  run: async (context, { name, language }) => (await files()).printSolution(context, name, language),
 });
 
 export const exerciseCommands = [list, create, check, solution] as const;

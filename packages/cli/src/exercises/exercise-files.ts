@@ -1,6 +1,6 @@
 // Reads the tasks, starters and solutions in the installation's folder exercises, and writes a student's copy.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { exerciseCatalog, exerciseNames, type ExerciseName } from "@azimuth/harness/exercise-catalog.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
 import { CommandError } from "../command-error.ts";
@@ -32,7 +32,10 @@ export function writeExercise(context: CommandContext, name: ExerciseName, langu
   }
   const folder = join(invocation.folder, name);
   const existing = [...files.keys()].find((file) => existsSync(join(folder, file)));
-  if (existing !== undefined) throw new CommandError(`${join(name, existing)} already exists, so nothing was written.`);
+  if (existing !== undefined) {
+    throw new CommandError(`${join(name, existing)} already exists, so nothing was written. To begin again, rename ` +
+      `the folder ${name}.`);
+  }
   try {
     mkdirSync(folder, { recursive: true });
     for (const [file, text] of files) writeFileSync(join(folder, file), text, { flag: "wx" });
@@ -47,6 +50,13 @@ export function writeExercise(context: CommandContext, name: ExerciseName, langu
   print(`Wrote ${[...files.keys()].map((file) => join(name, file)).join(", ")}.\n` +
     (language === "other" || hasSdk ? "" : `The starter needs the AWS SDK: ${sdk[language]}\n`) +
     `Read the task, and grade your program from this folder: ${invocation.line(words, invocation.defaultData)}\n`);
+}
+
+/** Without a language, it prints the solution in that of the student's program. */
+export function printSolution({ invocation, print }: CommandContext, name: ExerciseName, given?: Language): void {
+  const folder = basename(invocation.folder) === name ? invocation.folder : join(invocation.folder, name);
+  const has = (language: Language): boolean => existsSync(join(folder, `main.${extensions[language]}`));
+  print(programText(name, given ?? (has("javascript") && !has("python") ? "javascript" : "python"), "solution"));
 }
 
 export function programText(name: ExerciseName, language: Language, version: "starter" | "solution"): string {

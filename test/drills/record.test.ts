@@ -2,11 +2,13 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
 import { after, test, type TestContext } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import type { CommandContext } from "@azimuth/cli/context.ts";
 import { findServiceDrill } from "@azimuth/cli/drills/drill-files.ts";
@@ -89,4 +91,19 @@ test("an existing drill file and an unusable HAR file are refused before anythin
     assert.deepEqual([code, output.trim().split("\n").length], [2, 1]);
   }
   assert.equal(readFileSync(join(folder, "mine.yaml"), "utf8"), "mine");
+});
+
+test("an interruption before the service is ready says so, and does not blame its DynamoDB client", async (context) => {
+  writeFileSync(join(folder, "unready.cjs"), 'require("fs").writeFileSync("started", ""); setInterval(() => {}, 1000);');
+  const words = ["drill", "record", "unready.yaml", "--service", `"${process.execPath}" unready.cjs`, "--in-memory"];
+  const child = spawn(process.execPath, [join(root, "packages/cli/bin/azimuth.js"), ...words],
+    { cwd: folder, stdio: ["ignore", "pipe", "pipe"] });
+  context.after(() => child.kill());
+  const ended = Promise.all([once(child, "close"), text(child.stdout), text(child.stderr)]);
+  while (!existsSync(join(folder, "started")) && child.exitCode === null) await sleep(100);
+  child.kill("SIGINT");
+  const [[code], stdout, stderr] = await ended;
+  assert.equal(code, 2);
+  assert.match(stdout, /stopped before the service was ready/);
+  assert.doesNotMatch(stdout + stderr, /received no DynamoDB request/);
 });

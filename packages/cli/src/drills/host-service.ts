@@ -58,10 +58,13 @@ export function hostService(
       }, request);
       return {
         ...deployment,
-        start: (ending) => deployment.start(ending).catch((error: unknown) => {
-          hasFailedStart = true;
-          throw error;
-        }),
+        async start(ending) {
+          await deployment.start(ending).catch((error: unknown) => {
+            hasFailedStart = true;
+            throw error;
+          });
+          hasFailedStart ||= ending.isOver;
+        },
       };
     },
     hasFailedStart: () => hasFailedStart,

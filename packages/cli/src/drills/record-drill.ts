@@ -164,7 +164,11 @@ async function serve(deps: DrillDeps, { context, drill, recorder }: Plan, work: 
     });
     try {
       await deployment.start(ending);
-      if (ending.isOver) return exitCodes.none;
+      if (ending.isOver) {
+        report("The command was stopped before the service was ready. If the service never becomes ready, the " +
+          "command gives the reason at the end of its startup time.");
+        return exitCodes.none;
+      }
       isReady = true;
       const [names, { send, url }] = [namesOf((each) => each === service), deployment];
       const instances = service.balancer.sticky ? names.slice(0, 1) : names;

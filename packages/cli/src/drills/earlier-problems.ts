@@ -39,7 +39,8 @@ export function findEarlier({ invocation }: CommandContext, name: string, report
   const problem = earlier.find(({ number, key, keys }) => [String(number), key, ...keys].includes(name));
   if (problem !== undefined) return { problem, earlier };
   throw new CommandError(`The last run has no problem ${visible(name)}; it found ${earlier.length || "none"}. ` +
-    "Each run replaces the list, also one with --only, so repeat the scenario that showed the problem.");
+    "A recheck adds nothing to the list, and every other run replaces it, so repeat the scenario that showed the " +
+    "problem.");
 }
 
 /** Throws a CommandError. */

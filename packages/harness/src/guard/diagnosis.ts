@@ -94,7 +94,8 @@ function problemsText({ problems = [] }: SeenCall): string {
 
 export function refusalText(hosts: readonly string[]): string {
   return `Azimuth refused the program's connections to AWS: ${listText(hosts)}. Give the client the endpoint in ` +
-    "AWS_ENDPOINT_URL, or in a variable of its own with --env 'NAME={endpoint}'. --allow-aws permits calls to AWS.";
+    "AWS_ENDPOINT_URL, or in a variable of its own with --env 'NAME={endpoint}'. An older SDK reads no such " +
+    "variable, so the code must pass it as the client's endpoint. --allow-aws permits calls to AWS.";
 }
 
 function noRequestText({ events: { refusedHosts, closedPorts }, hasFailed, redirect }: Evidence): string {

@@ -36,7 +36,7 @@ const placesMax = 60;
 function checkSample(compared: ComparedSample): SampleOccurrence | undefined {
   const { fault, faulty, timeoutMs } = compared;
   if (fault !== "silence" || !isUnanswered(compared)) return undefined;
-  const repetition = " The request made this call more than once, and all those calls must end within that time.";
+  const repetition = " The SDK or the service repeated this call, and all repetitions must end within that time.";
   return {
     subject: [serviceNameOf(faulty.instance)],
     text: `got no response within the ${durationText(timeoutMs)} that its user waits`,

@@ -19,6 +19,13 @@ export interface CapacityRules {
   readonly peakFactor: number;
   /** The minutes after which traffic counts as a previous peak. */
   readonly peakMinutes: number;
+  /**
+   * The minutes from a breach of auto scaling's target to the new capacity. The developer guide gives no figure: the
+   * alarm can lag by a few minutes, and the update takes several.
+   */
+  readonly scalingDelayMinutes: number;
+  /** The seconds of an unused on-demand maximum that are kept. AWS may allow more, but promises none. */
+  readonly maximumBurstSeconds: number;
 }
 
 export const dynamoDbRules: CapacityRules = {
@@ -29,4 +36,6 @@ export const dynamoDbRules: CapacityRules = {
   tableQuota: tableUnitsMax,
   peakFactor: 2,
   peakMinutes: 30,
+  scalingDelayMinutes: 3,
+  maximumBurstSeconds: 1,
 };

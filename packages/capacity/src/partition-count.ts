@@ -14,23 +14,27 @@ export type CapacitySettings = Pick<TableDefinition, "billingMode" | "throughput
  * large.
  */
 export const partitionsPerTableMax = 1024;
+/** A full partition serves 61 seconds of its limit in its first minute, which must not double the partitions again. */
+const measuredBurstShare = 0.02;
 
 export function initialPartitionCount(settings: CapacitySettings): number {
   return Math.min(partitionsForCapacity(settings), partitionsPerTableMax);
 }
 
-/** Provisioned reads and writes can be used together. Warm throughput is for either: 12,000 and 4,000 need four. */
+/** Provisioned reads and writes each add partitions. A warm throughput of 12,000 and 4,000 needs four. */
 export function partitionsForCapacity(settings: CapacitySettings, { ceiling }: CapacityRules = dynamoDbRules): number {
   const { billingMode, throughput } = settings;
   const [reads, writes] = billingMode === "PROVISIONED" ? loadsOf(throughput, ceiling) : [0, 0];
   return Math.ceil(Math.max(1, reads + writes, ...loadsOf(warmThroughputOf(billingMode, settings), ceiling)));
 }
 
-/** Returns the partitions of an on-demand table. The count is rounded, because a peak includes short bursts. */
-export function partitionsForPeak(peak: Throughput, { ceiling, peakFactor, tableQuota }: CapacityRules): number {
-  const expected = (units: number): number => Math.min(tableQuota, peakFactor * units);
+/** Returns the partitions of an on-demand table. `burstShare` is the part of the peak that does not count. */
+export function partitionsForPeak(
+  peak: Throughput, { ceiling, peakFactor, tableQuota }: CapacityRules, burstShare = measuredBurstShare,
+): number {
+  const expected = (units: number): number => Math.min(tableQuota, peakFactor * units * (1 - burstShare));
   const throughput = { readUnits: expected(peak.readUnits), writeUnits: expected(peak.writeUnits) };
-  return Math.round(Math.max(1, ...loadsOf(throughput, ceiling)));
+  return Math.ceil(Math.max(1, ...loadsOf(throughput, ceiling)));
 }
 
 /** Returns the ranges that a table must halve to have the throughput of `count` partitions, the widest first. */

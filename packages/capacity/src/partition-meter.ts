@@ -1,8 +1,8 @@
 // Meters what one replica of a partition serves, in DynamoDB's units, and detects when that exceeds a partition's
-// limit: 3,000 read units or 1,000 write units per second, or a mix of both. So reads and writes share one measure, the
-// load: 1 is a partition's full throughput.
+// limits: 3,000 read units and 1,000 write units per second. The two are independent (developer guide, "Key range
+// throughput exceeded"), so each direction has its own load, where 1 is the partition's full throughput.
 //
-// The meter is a token bucket. A request is admitted while the balance is positive, and may overdraw it, because its
+// Each has a token bucket. A request is admitted while the balance is positive, and may overdraw it, because its
 // cost is known only afterwards. Later requests wait for the deficit to be refilled.
 //
 // All replicas serve eventually consistent reads, 4,500 units per second together. DynamoDB spreads them evenly, but
@@ -56,9 +56,9 @@ export class PartitionMeter {
   readonly #rules: MeterRules;
   #deps: HeatDeps;
   #ceiling: Throughput;
-  #heat: KeyHeat;
+  #heat: Record<Direction, KeyHeat>;
   readonly #metered = { ...nothingMetered };
-  #left = burstMax;
+  readonly #left = { read: burstMax, write: burstMax };
   #filledAt: number;
   /** The time at which the backlog of index writes is empty. */
   #drainedAt = -Infinity;
@@ -67,7 +67,7 @@ export class PartitionMeter {
     this.#rules = rules;
     this.#deps = deps;
     this.#ceiling = ceiling;
-    this.#heat = new KeyHeat(deps);
+    this.#heat = { read: new KeyHeat(deps), write: new KeyHeat(deps) };
     this.#filledAt = deps.clock.now();
   }
 
@@ -83,7 +83,7 @@ export class PartitionMeter {
 
   /** Forgets the heat, as after a split. */
   restartWindow(): void {
-    this.#heat = new KeyHeat(this.#deps);
+    this.#heat = { read: new KeyHeat(this.#deps), write: new KeyHeat(this.#deps) };
   }
 
   /** The totals since the replica was opened. */
@@ -91,17 +91,19 @@ export class PartitionMeter {
     return this.#metered;
   }
 
-  /** Refills the bucket, and returns its balance in seconds of full load. */
-  refill(): number {
+  /** Refills the buckets, and returns the balance of one in seconds of full load. */
+  refill(direction: Direction): number {
     const now = this.#deps.clock.now();
-    this.#left = Math.min(burstMax, this.#left + (now - this.#filledAt) / 1000);
+    const seconds = (now - this.#filledAt) / 1000;
+    this.#left.read = Math.min(burstMax, this.#left.read + seconds);
+    this.#left.write = Math.min(burstMax, this.#left.write + seconds);
     this.#filledAt = now;
-    return this.#left;
+    return this.#left[direction];
   }
 
   /** Whether the partition may serve one more request now. */
   admits(direction: Direction): boolean {
-    if (this.refill() > 0) return true;
+    if (this.refill(direction) > 0) return true;
     if (direction === "read") this.#metered.readsOver++;
     else this.#metered.writesOver++;
     return false;
@@ -115,13 +117,14 @@ export class PartitionMeter {
     const load = units / this.limitOf(access);
     if (access === "write") this.#metered.writeUnits += units;
     else this.#metered.readUnits += units;
-    if (!isOver) this.#left = Math.max(-deficitMax, this.#left - load);
-    this.#heat.note(key, load, isRange);
+    const direction = access === "write" ? "write" : "read";
+    if (!isOver) this.#left[direction] = Math.max(-deficitMax, this.#left[direction] - load);
+    this.#heat[direction].note(key, load, isRange);
   }
 
   /**
    * Adds writes to the backlog of an index partition, and returns the milliseconds until it fits into the buffer again.
-   * Pass the same writes to `consumed` with `isOver`, because they delay no reads.
+   * Pass the same writes to `consumed` with `isOver`, because they are never refused.
    */
   buffered(units: number): number {
     const now = this.#deps.clock.now();
@@ -144,12 +147,18 @@ export class PartitionMeter {
 
   /** Returns where to split, or why no split helps, if the partition was hot for a whole window. */
   split(scope: SplitScope): HeatSplit | undefined {
-    return this.#heat.split(scope);
+    const splits = { read: this.#heat.read.split(scope), write: this.#heat.write.split(scope) };
+    const busier = splits[this.#busierDirection()];
+    return [busier, splits.read, splits.write].find((split) => split?.at !== undefined) ?? busier;
   }
 
-  /** The measurement on which `split` is based. */
+  /** The measurement on which `split` is based, in the busier direction. */
   get heat(): PartitionHeat {
-    return { ...this.#heat.lastWindow, limit: this.#ceiling };
+    return { ...this.#heat[this.#busierDirection()].lastWindow, limit: this.#ceiling };
+  }
+
+  #busierDirection(): Direction {
+    return this.#heat.read.lastWindow.load > this.#heat.write.lastWindow.load ? "read" : "write";
   }
 
   /** Returns the units per second that are a full load. */

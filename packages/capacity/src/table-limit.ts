@@ -1,5 +1,5 @@
 // The limits of a table and of each of its global indexes, which hold for all its partitions together: what was
-// provisioned, or for an on-demand table its own maximum, else the account's quota. A table with provisioned capacity
+// provisioned, or for an on-demand table its own maximum, up to the account's quota. A table with provisioned capacity
 // keeps up to five minutes of unused capacity (developer guide, "Burst capacity").
 //
 // Writes reach an index through a buffer, and its table is throttled only when that is full. A buffer that drains at
@@ -39,8 +39,9 @@ export function tableLimit(
     return { kind: "ProvisionedThroughput", unitsPerSecond, savedUnits };
   }
   const maximum = unitsIn(limited.onDemandMaximum);
-  if (maximum === undefined || maximum === -1) {
+  if (maximum === undefined || maximum === -1 || maximum > rules.tableQuota) {
     return { kind: "AccountLimit", unitsPerSecond: rules.tableQuota, savedUnits: rules.tableQuota + buffer };
   }
-  return { kind: "MaxOnDemandThroughput", unitsPerSecond: maximum, savedUnits: maximum + buffer };
+  const savedUnits = maximum * rules.maximumBurstSeconds + buffer;
+  return { kind: "MaxOnDemandThroughput", unitsPerSecond: maximum, savedUnits };
 }

@@ -6,11 +6,11 @@
 // The bucket of a new or idle table begins full. Nothing is stored, so under a new leader a table in use has only the
 // units that its routers hold, and does not exceed its limit. A router's lease is lost when it dies.
 import type { Throughput } from "@azimuth/model/table.ts";
-import { dynamoDbRules, type CapacityRules } from "./capacity-rules.ts";
+import { dynamoDbRules } from "./capacity-rules.ts";
 import { isBurstGrant, leasePeriodMs, type LeaseRequest, type Grants } from "./lease.ts";
 import type { Direction } from "./partition-meter.ts";
 import type { TableLimit } from "./table-limit.ts";
-import { TrafficHistory } from "./traffic-history.ts";
+import { TrafficHistory, type HistoryRules } from "./traffic-history.ts";
 
 interface Bucket {
   level: number;
@@ -29,10 +29,10 @@ const forgottenAfterMs = 86_400_000;
 
 export class TokenBuckets {
   readonly #buckets = new Map<string, Bucket>();
-  readonly #peakMinutes: number;
+  readonly #rules: HistoryRules;
 
-  constructor({ peakMinutes }: Pick<CapacityRules, "peakMinutes"> = dynamoDbRules) {
-    this.#peakMinutes = peakMinutes;
+  constructor(rules: HistoryRules = dynamoDbRules) {
+    this.#rules = rules;
   }
 
   /** Grants a router's lease requests. `limitOf` returns undefined for a deleted table. */
@@ -55,12 +55,9 @@ export class TokenBuckets {
     return this.#bucketOf(lease, limit.savedUnits, now).level;
   }
 
-  /**
-   * Returns the units per second in each of the last 15 whole minutes, the newest last; undefined for one without
-   * traffic.
-   */
-  traffic(owner: number, direction: Direction, now: number): readonly (number | undefined)[] {
-    return this.#trafficOf(owner, direction).recent(now);
+  /** Returns the minutes on which auto scaling acts now, as `TrafficHistory.recent` does. */
+  traffic(owner: number, direction: Direction, now: number, observedSince: number): readonly (number | undefined)[] {
+    return this.#trafficOf(owner, direction).recent(now, observedSince);
   }
 
   /** Returns the units per second of the busiest minute that is at least `peakMinutes` old. */
@@ -75,7 +72,7 @@ export class TokenBuckets {
   }
 
   #trafficOf(owner: number, direction: Direction): TrafficHistory {
-    return this.#buckets.get(`${owner}/${direction}`)?.traffic ?? new TrafficHistory(this.#peakMinutes);
+    return this.#buckets.get(`${owner}/${direction}`)?.traffic ?? new TrafficHistory(this.#rules);
   }
 
   #grant(router: string, lease: LeaseRequest, { unitsPerSecond, savedUnits }: TableLimit, now: number): number {
@@ -120,7 +117,7 @@ export class TokenBuckets {
     const bucket = this.#buckets.get(name) ?? {
       level: isFirst === true ? savedUnits : 0,
       filledAt: now - leasePeriodMs, madeAt: now,
-      leaseByRouter: new Map(), traffic: new TrafficHistory(this.#peakMinutes),
+      leaseByRouter: new Map(), traffic: new TrafficHistory(this.#rules),
     };
     this.#buckets.set(name, bucket);
     return bucket;

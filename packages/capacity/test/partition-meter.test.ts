@@ -25,7 +25,7 @@ function meterBench() {
   return { clock, meter, run };
 }
 
-test("a partition serves 1,000 write units per second, or 3,000 read units, or a mix", () => {
+test("a partition serves 1,000 write units per second, and 3,000 read units", () => {
   const { meter, run } = meterBench();
   run("write", 4000, 1);
   assert.equal(run("write", 4000, 10), 10_000);
@@ -41,7 +41,7 @@ test("one large request is admitted, and later ones wait for the deficit", () =>
   meter.consumed("write", 3000, "5");
   assert.equal(meter.admits("write"), false);
   clock.advance(1999);
-  assert.equal(meter.admits("read"), false);
+  assert.deepEqual([meter.admits("write"), meter.admits("read")], [false, true]);
   clock.advance(2);
   assert.equal(meter.admits("write"), true);
   meter.consumed("write", 1_000_000, "5");
@@ -82,4 +82,16 @@ test("an index partition asks for a pause once its backlog exceeds ten seconds, 
   assert.deepEqual([meter.buffered(10_000), meter.buffered(500)], [0, 500]);
   clock.advance(400);
   assert.deepEqual([meter.buffered(0), meter.buffered(1e6)], [100, 5000]);
+});
+
+test("reads and writes do not add up to a hot partition, but either makes one", () => {
+  for (const [reads, writes, expected] of [[2100, 700, false], [2700, 10, true], [10, 900, true]] as const) {
+    const { clock, meter } = meterBench();
+    for (let second = 0; second < 10; second++, clock.advance(1000)) {
+      assert.ok(meter.admits("read") && meter.admits("write"));
+      meter.consumed("read", reads, `1${second}`);
+      meter.consumed("write", writes, `1${second}`);
+    }
+    assert.equal(splitAt(meter) !== undefined, expected);
+  }
 });

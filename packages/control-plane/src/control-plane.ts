@@ -132,6 +132,7 @@ class GroupZero implements ControlPlane {
   /** Whether the state or a report has changed since the tables were last planned. */
   #isTablePlanDue = false;
   #leading = false;
+  #leadingSince = 0;
   #closed = false;
   #announcedRevision = 0;
 
@@ -174,6 +175,7 @@ class GroupZero implements ControlPlane {
   leaderReady(term: number): void {
     this.#deps.log.info("leads the control plane", { term });
     this.#leading = true;
+    this.#leadingSince = this.#deps.clock.now();
     this.#tokenBuckets.clear();
     this.#autoadmin.start();
     this.#bootstrapIfNew();
@@ -238,7 +240,8 @@ class GroupZero implements ControlPlane {
   #scale(): void {
     if (!this.#leading || this.#closed) return;
     const { clock } = this.#deps;
-    const traffic: Traffic = (owner, direction) => this.#tokenBuckets.traffic(owner, direction, clock.now());
+    const traffic: Traffic = (owner, direction, ageMs) =>
+      this.#tokenBuckets.traffic(owner, direction, clock.now(), Math.max(this.#leadingSince, clock.now() - ageMs));
     const { state } = this.#machine;
     for (const command of planCapacity(state.tables.values(), traffic, this.#autoadmin.time(state).now)) {
       this.handle(command, () => {});

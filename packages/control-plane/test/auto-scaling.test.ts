@@ -2,9 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { LeaseRequest } from "@azimuth/capacity/lease.ts";
+import { TokenBuckets } from "@azimuth/capacity/token-buckets.ts";
 import type { ScalableTarget } from "@azimuth/model/scaling.ts";
 import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";
 import { decideScale } from "../src/decide/scaling.ts";
+import { planCapacity, type Traffic } from "../src/scaling/plan-capacity.ts";
 import { putTable } from "../src/state/control-records.ts";
 import { ControlState } from "../src/state/control-state.ts";
 import { FakeCluster, newTable } from "./fake-cluster.ts";
@@ -29,11 +31,16 @@ test("a table's write capacity follows what is written, within the bounds, and i
   cluster.run(11_000);
   assert.deepEqual(now().throughput, { readUnits: 9, writeUnits: 5 }, "the least");
   const draw: LeaseRequest = { tableId, owner: tableId, direction: "write", left: 0, used: 40, wanted: 40 };
-  for (let second = 0; second < 200; second += 2) {
+  for (let second = 0; second < 380; second += 2) {
+    if (second === 230) assert.equal(now().throughput.writeUnits, 5, "the alarm and the update take minutes");
     cluster.outcome({ operation: "DrawCapacity", router: "router-1", draws: [draw] });
     cluster.run(2000);
   }
   assert.deepEqual(now().throughput, { readUnits: 9, writeUnits: 40 });
+  cluster.run(17 * 60_000);
+  assert.equal(now().throughput.writeUnits, 40);
+  cluster.run(3 * 60_000);
+  assert.equal(now().throughput.writeUnits, 5, "an idle table scales in");
   cluster.outcome({ operation: "SetScaling", name: "orders", whose });
   assert.equal(now().scaling, undefined);
 });
@@ -48,4 +55,14 @@ test("a scaling command based on stale units does nothing", () => {
   const scale = { operation: "Scale", tableId: 7, direction: "write", units: 30 } as const;
   assert.equal(decideScale(state, { ...scale, from: 10 }, 0).effects.length, 0);
   assert.equal(decideScale(state, { ...scale, from: 20 }, 0).effects.length, 1);
+});
+
+test("the minutes before a target was registered do not count as idle", () => {
+  const now = 100 * 60_000;
+  const traffic: Traffic = (owner, direction, ageMs) => new TokenBuckets().traffic(owner, direction, now, now - ageMs);
+  const unitsAfter = (minutes: number) => planCapacity([{
+    tableId: 7, status: "ACTIVE", billingMode: "PROVISIONED", throughput: { readUnits: 1, writeUnits: 20 },
+    scaling: [{ ...target, createdAt: now - minutes * 60_000 }],
+  } as unknown as TableDefinition], traffic, now).map(({ units }) => units);
+  assert.deepEqual([unitsAfter(17), unitsAfter(18)], [[], [5]]);
 });

@@ -15,14 +15,14 @@ export const mutationsOfCapacity: readonly Mutation[] = [
   {
     name: "charge later requests for excess that was only metered",
     file: `${capacity}/partition-meter.ts`,
-    from: "    if (!isOver) this.#left =",
-    to: "    this.#left =",
+    from: "    if (!isOver) this.#left[direction] =",
+    to: "    this.#left[direction] =",
   },
   {
     name: "accumulate a partition's burst capacity without a limit",
     file: `${capacity}/partition-meter.ts`,
-    from: "    this.#left = Math.min(burstMax, this.#left + (now - this.#filledAt) / 1000);",
-    to: "    this.#left += (now - this.#filledAt) / 1000;",
+    from: "    this.#left.write = Math.min(burstMax, this.#left.write + seconds);",
+    to: "    this.#left.write += seconds;",
   },
   {
     name: "split a partition for a tiny share of its traffic",
@@ -79,7 +79,7 @@ export const mutationsOfCapacity: readonly Mutation[] = [
     to: "0",
   },
   {
-    name: "scale down an idle table",
+    name: "scale down a table whose traffic is unknown",
     file: `${control}/scaling/target-tracking.ts`,
     from: "last.every((used) => used !== undefined && holds(used))",
     to: "last.every((used) => holds(used ?? 0))",

@@ -7,8 +7,8 @@ import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";
 import type { ScaleCommand } from "@azimuth/cluster/control/commands.ts";
 import { scaledUnits } from "./target-tracking.ts";
 
-/** Units per second in each of the last whole minutes. */
-export type Traffic = (owner: number, direction: Direction) => readonly (number | undefined)[];
+/** Units per second in each of the last whole minutes. Idle minutes count only within the last `ageMs`. */
+export type Traffic = (owner: number, direction: Direction, ageMs: number) => readonly (number | undefined)[];
 
 export function planCapacity(
   tables: Iterable<TableDefinition>, traffic: Traffic, now: number,
@@ -27,7 +27,7 @@ function planTarget(
   if (indexName !== undefined && index?.status !== "ACTIVE") return [];
   const { throughput } = index ?? table;
   const provisioned = unitsOf(throughput, direction);
-  const perSecond = traffic(index?.indexId ?? table.tableId, direction);
+  const perSecond = traffic(index?.indexId ?? table.tableId, direction, now - target.createdAt);
   const units = scaledUnits(target, provisioned, perSecond, now);
   if (units === provisioned) return [];
   return [{ operation: "Scale", tableId: table.tableId, index: indexName, direction, from: provisioned, units }];

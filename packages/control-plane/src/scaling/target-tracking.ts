@@ -1,7 +1,7 @@
 // Computes the provisioned units that auto scaling gives a table, like the alarms that AWS sets up for a target
 // tracking policy: more when the traffic was above the target in each of the last two minutes, less when it was 20
-// points below it in each of the last fifteen. Minutes without any traffic have no data point, so a table that nobody
-// uses keeps its capacity, as on DynamoDB (developer guide, "Managing throughput capacity with auto scaling").
+// points below it in each of the last fifteen. DynamoDB publishes zeros for an idle table, so that scales in too.
+// The minutes arrive here with the delay of the alarm and the update (`scalingDelayMinutes`).
 //
 // Cooldowns follow Application Auto Scaling's user guide. A scale-in waits for the cooldown of the previous one, unless
 // a scale-out has ended that cooldown. A scale-out cooldown never holds back a larger scale-out, and every scale-out
@@ -12,11 +12,11 @@ const scaleOutMinutes = 2;
 const scaleInMinutes = 15;
 const slackPercent = 20;
 
-/** `perSecond`: units used in each of the last whole minutes, the newest last; undefined for one without traffic. */
+/** `perSecond`: units used in each of the last whole minutes, the newest last; undefined for an unobserved one. */
 export function scaledUnits(
   target: ScalableTarget, provisioned: number, perSecond: readonly (number | undefined)[], now: number,
 ): number {
-  const bounded = (units: number): number => Math.min(target.maxUnits, Math.max(target.minUnits, units));
+  const bounded = (units: number): number => Math.min(target.maxUnits, Math.max(1, target.minUnits, units));
   if (bounded(provisioned) !== provisioned) return bounded(provisioned);
   const proposals = target.policies.map((policy) => proposedUnits(policy, target, provisioned, perSecond, now));
   // With several policies, the one that asks for the most wins.

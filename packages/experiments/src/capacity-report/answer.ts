@@ -38,7 +38,6 @@ export function answerOf(input: ModelInput, result: ModelResult): Answer {
     ...cause, remedy: remedyByKind[cause.kind] +
       (cause.alsoExceeded ? ` ${remedyByKind[cause.alsoExceeded.kind]}` : ""),
     sentence: `${extentOf(cause, position, result)}, because ${reasonOf(cause, input)}.${unitsText(cause, input)}` +
-      (sharesPartitions(cause, result) ? " Reads and writes share a partition's limit." : "") +
       consistencyText(cause, input) + alsoExceededText(cause, input),
   }));
   const main = causes.filter(({ direction, requests }, position) => {
@@ -75,7 +74,7 @@ function alsoExceededText(cause: CauseTotal, input: ModelInput): string {
   const { alsoExceeded, direction, index } = cause;
   if (alsoExceeded === undefined) return "";
   const throughput = { readUnits: 0, writeUnits: 0 };
-  throughput[`${alsoExceeded.exceededBy ?? direction}Units`] = alsoExceeded.offeredUnits;
+  throughput[`${direction}Units`] = alsoExceeded.offeredUnits;
   const addsPartitions = cause.kind === "partitions" &&
     partitionsForCapacity({ billingMode: "PROVISIONED", throughput }) > cause.partitions;
   const reason = reasonOf({ ...alsoExceeded, direction, index }, input);
@@ -84,8 +83,8 @@ function alsoExceededText(cause: CauseTotal, input: ModelInput): string {
 }
 
 /** Explains why a partition serves more read units than its documented limit. */
-function consistencyText({ kind, index, direction, exceededBy }: CauseTotal, input: ModelInput): string {
-  if ((kind !== "hot-key" && kind !== "partitions") || (exceededBy ?? direction) !== "read") return "";
+function consistencyText({ kind, index, direction }: CauseTotal, input: ModelInput): string {
+  if ((kind !== "hot-key" && kind !== "partitions") || direction !== "read") return "";
   const isEventual = input.traffic.some((load) => ["get", "query"].includes(load.operation) && !load.isConsistent &&
     !load.isTransactional &&
     input.table.indexes?.find((each) => each.kind === "global" && each.name === load.index)?.name === index);
@@ -97,12 +96,6 @@ function consistencyText({ kind, index, direction, exceededBy }: CauseTotal, inp
 
 function ownerText(index: string | undefined): string {
   return index === undefined ? "the table" : `the index ${index}`;
-}
-
-function sharesPartitions({ kind, index, direction, exceededBy }: CauseTotal, { causes }: ModelResult): boolean {
-  if (exceededBy !== undefined) return true;
-  return (kind === "hot-key" || kind === "partitions") && index === undefined &&
-    causes.some((other) => other.kind === kind && other.index === index && other.direction !== direction);
 }
 
 /** The share is that of the intervals in which the cause throttles, so the stated times are their bounds. */
@@ -126,7 +119,7 @@ function momentText(second: number, round: (value: number) => number): string {
 
 function reasonOf(cause: Cause & Place, input: ModelInput): string {
   const owner = ownerText(cause.index);
-  const limit = countText(cause.limitUnits, `${cause.exceededBy ?? cause.direction} unit`);
+  const limit = countText(cause.limitUnits, `${cause.direction} unit`);
   const roughUnits = Number(cause.offeredUnits.toPrecision(3));
   const needs = `needs ${countText(roughUnits > cause.limitUnits ? roughUnits : cause.offeredUnits)}`;
   switch (cause.kind) {
@@ -182,7 +175,7 @@ function splitText({ blocker }: HotKey): string {
 
 /** Explains why requests need more units than their number suggests, for the load that needs the most. */
 function unitsText(cause: CauseTotal, input: ModelInput): string {
-  const direction = cause.exceededBy ?? cause.direction;
+  const { direction } = cause;
   const isWrite = direction === "write";
   const loads = loadsOf(cause, input);
   const isOfTable = cause.index === undefined;
@@ -204,7 +197,7 @@ function unitsText(cause: CauseTotal, input: ModelInput): string {
 
 /** Returns the loads whose units are the figures of a cause. The queries of a local index take the table's. */
 function loadsOf(cause: Cause & Place, { table, traffic }: ModelInput): readonly Traffic[] {
-  const isWrite = (cause.exceededBy ?? cause.direction) === "write";
+  const isWrite = cause.direction === "write";
   return traffic.filter(({ operation, index, indexWrites }) => {
     if (["put", "update"].includes(operation) !== isWrite) return false;
     if (isWrite) return cause.index === undefined || indexWrites?.[cause.index] !== 0;

@@ -48,7 +48,7 @@ function runMinute(model: CapacityModel, writesPerSecond: number): readonly Part
   const tallies = partitions.map((partition) =>
     ({ partition, range: partition.slices[0]?.range, throttledSeconds: 0 }));
   model.runUntil(model.second + 60, (seconds) => {
-    for (const tally of tallies) tally.throttledSeconds += seconds * (1 - tally.partition.leaderShare);
+    for (const tally of tallies) tally.throttledSeconds += seconds * (1 - tally.partition.leaderShare.write);
   });
   return tallies.map(({ partition, range, throttledSeconds }, position) => {
     const next = partitions[partitions.indexOf(partition) + 1];

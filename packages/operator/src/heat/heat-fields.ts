@@ -50,7 +50,7 @@ export function fieldsOf(
     const end = Math.max(begin, Math.min(from + (step + 1) * stepMs, span.until ?? Infinity, now));
     const seconds = Math.max(shortestMs, end - begin) / 1000;
     const [readUnits, writeUnits, tooMany, refused] = served;
-    const load = (readUnits / readsMax + writeUnits / writesMax) / seconds;
+    const load = Math.max(readUnits / readsMax, writeUnits / writesMax) / seconds;
     const isOverLimit = tooMany > overLimitShareMin * (readUnits + writeUnits + refused);
     return {
       from: begin, to: end, level: levelOf(load, tooMany, isOverLimit), load,

@@ -10,6 +10,7 @@ import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { Admission, largestFraction } from "./admission.ts";
 import type { Flow } from "./flow.ts";
 import { dynamoDbLimits } from "./limits.ts";
+import { Placement } from "./placement.ts";
 import { Resource } from "./resource.ts";
 import { indexesOf, Source } from "./source.ts";
 import type { ModelInput, ModelLimits } from "./types.ts";
@@ -21,6 +22,7 @@ const roundsPerWindowMin = 5;
 
 export class CapacityModel {
   readonly limits: ModelLimits;
+  readonly placement: Placement;
   readonly sources: readonly Source[];
   readonly table: Resource;
   /** The table, and then its global indexes. */
@@ -31,12 +33,13 @@ export class CapacityModel {
   readonly #stepSeconds: number;
   readonly #roundSeconds: number;
 
-  constructor(input: ModelInput) {
+  constructor(input: ModelInput, placement = new Placement(input.placement)) {
     const limits = { ...dynamoDbLimits, ...input.limits };
     const clock = { now: () => 1000 * this.second };
     const random = createSeededRandom(input.seed ?? 1);
-    const deps = { limits, clock, random, heatWindowMs: 1000 * limits.heatSeconds };
+    const deps = { limits, clock, random, placement, heatWindowMs: 1000 * limits.heatSeconds };
     this.limits = limits;
+    this.placement = placement;
     [this.#stepSeconds, this.#roundSeconds] = intervalsOf(input.seconds, limits);
     this.sources = input.traffic.map((traffic) => new Source(traffic, input));
     this.table = new Resource(input.table, input, this.sources, deps);
@@ -100,8 +103,6 @@ export class CapacityModel {
     const fraction = largestFraction((part) => {
       const seconds = part * longest;
       for (const source of this.sources) source.offered = source.rateAt(this.second + seconds / 2);
-      // Reads and writes share partitions, so the reads are solved beside the last share of the writes.
-      for (const admission of this.admissions) admission.admit();
       for (const admission of this.admissions) admission.solve(seconds);
       let progress = 0;
       for (const { source: { served, remaining, count }, changesAt } of this.#flows) {

@@ -51,8 +51,8 @@ export function throttlingOf({ admissions, resources, limits: { heatSeconds } }:
   }
   for (const resource of resources) {
     for (const partition of resource.busy) {
-      if (partition.leaderShare > 1 - shareMin) continue;
       for (const direction of resource.directions) {
+        if (partition.leaderShare[direction] > 1 - shareMin) continue;
         explain({ resource, partition, direction }, refusedBy(partition, direction));
       }
     }
@@ -64,10 +64,8 @@ export function throttlingOf({ admissions, resources, limits: { heatSeconds } }:
 export function exceededCapacity({ resource, direction, cause }: Throttling): Cause | undefined {
   const isOfPartition = cause.kind === "partitions" || cause.kind === "hot-key";
   if (!isOfPartition || resource.capacity.provisioned === undefined) return undefined;
-  const main = cause.exceededBy ?? direction;
-  const whole = resource.capacity.cause(main, resource.units(main, "offered"));
-  if (whole.offeredUnits <= fullLoad * whole.limitUnits) return undefined;
-  return main === direction ? whole : { ...whole, exceededBy: main };
+  const whole = resource.capacity.cause(direction, resource.units(direction, "offered"));
+  return whole.offeredUnits > fullLoad * whole.limitUnits ? whole : undefined;
 }
 
 export function sumOf<T>(list: readonly T[], valueOf: (element: T) => number): number {
@@ -91,7 +89,8 @@ function causesAt(contention: Contention, perSecond: number, heatSeconds: number
   const found = hotKeys.map(({ token, value, load }): Throttling => {
     const blocker = blockerOf(contention, token, heatSeconds);
     const shareOf = shareOfKey(token);
-    const holders = resource.holding(token).filter(({ slices }) => slices.some((slice) => shareOf(slice) > 0));
+    const holders = resource.holding(token)
+      .filter((partition) => slicesOf({ resource, partition, direction }).some((slice) => shareOf(slice) > 0));
     const cause: Cause = {
       kind: "hot-key", value, keys: 1, ...(blocker && { blocker }),
       ...(holders.length > 1 && { partitions: holders.length }),
@@ -138,25 +137,22 @@ function blockerOf(contention: Contention, token: string, heatSeconds: number) {
   return resource.keyBlocker;
 }
 
-/** Returns the units of some requests, and how many of them fit, in the direction that has most of their load. */
+/** Returns the units of some requests, and how many of them fit. */
 function figuresOf(contention: Contention, partitions: readonly Partition[], shareOf: ShareOf) {
   const { resource, direction } = contention;
-  const only = (wanted: Direction): ShareOf => (slice) => (slice.flow.source.direction === wanted ? shareOf(slice) : 0);
-  const main: Direction = loadOf(contention, only("read")) > loadOf(contention, only("write")) ? "read" : "write";
-  const shareOfMain = only(main);
   const figures = { offeredUnits: 0, limitUnits: 0 };
   for (const partition of partitions) {
-    const units = sumOf(partition.slices, (slice) => slice.flow.source.offered * slice.flow.units * shareOfMain(slice));
+    const units = sumOf(slicesOf({ resource, partition, direction }), (slice) =>
+      slice.flow.source.offered * slice.flow.units * shareOf(slice));
     figures.offeredUnits += units;
     figures.limitUnits += units / Math.max(1, loadOf({ resource, partition, direction }, shareOf));
   }
-  return main === direction ? figures : { ...figures, exceededBy: main };
+  return figures;
 }
 
 function loadOf(contention: Contention, shareOf: ShareOf): number {
-  const { partition } = contention;
-  const isBuffered = isBuffer(contention);
-  return sumOf(partition.slices, (slice) => slice.flow.isBuffered !== isBuffered ? 0
+  const { partition, direction } = contention;
+  return sumOf(partition.slices, (slice) => slice.flow.source.direction !== direction ? 0
     : slice.flow.source.offered * shareOf(slice) * partition.loadOf(slice.flow));
 }
 
@@ -177,7 +173,7 @@ function shareOfPoint(token: string, position: string): ShareOf {
 }
 
 function slicesOf(contention: Contention): readonly Slice[] {
-  return contention.partition.slices.filter(({ flow }) => flow.isBuffered === isBuffer(contention));
+  return contention.partition.slices.filter(({ flow }) => flow.source.direction === contention.direction);
 }
 
 function isBuffer({ resource, direction }: Contention): boolean {

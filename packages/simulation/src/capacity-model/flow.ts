@@ -2,6 +2,7 @@
 // load has one value at a time, so the keys are recomputed whenever that value changes.
 import { burstMax } from "@azimuth/capacity/partition-meter.ts";
 import { KeySpace } from "./key-space.ts";
+import { Placement } from "./placement.ts";
 import { SortKeys } from "./sort-keys.ts";
 import { countTolerance, keyNamesOf, type Source } from "./source.ts";
 import type { Distribution, ModelLimits, ModelResource, ModelTable } from "./types.ts";
@@ -30,8 +31,13 @@ export class Flow {
   readonly #partitionKey: readonly Distribution[];
   readonly #sortKey: readonly Distribution[];
   readonly #shareMin: number;
+  readonly #placement: Placement;
 
-  constructor(source: Source, resource: ModelResource, table: ModelTable, { ceiling, heatSeconds }: ModelLimits) {
+  constructor(
+    source: Source, resource: ModelResource, table: ModelTable, { ceiling, heatSeconds }: ModelLimits,
+    placement = new Placement(),
+  ) {
+    this.#placement = placement;
     this.source = source;
     this.units = source.unitsByResource.get(resource)!;
     this.isBuffered = resource !== table && source.direction === "write";
@@ -72,11 +78,12 @@ export class Flow {
         part.kind === "sorted" ? ["count", part.itemsPerValue] as const : ["second", part.seconds] as const;
       const number = Math.floor({ second, count }[measure] / length + 1e-6) + 1;
       this.changesAt[measure] = Math.min(this.changesAt[measure], number * length);
-      return { kind: "constant", value: String(number), shards: part.shards ?? 1 };
+      return { kind: "constant", value: `${part.prefix ?? ""}${number}`, shards: part.shards ?? 1 };
     };
     const [leading] = this.#sortKey;
     const periodStart = leading?.kind === "time-bucket" ? second - (second % leading.seconds) : undefined;
     const sortKeys = new SortKeys(this.#sortKey.map(current), periodStart);
-    this.keys = new KeySpace(frequentValues(this.#partitionKey.map(current), this.#shareMin), sortKeys);
+    const values = frequentValues(this.#partitionKey.map(current), this.#shareMin);
+    this.keys = new KeySpace(values, sortKeys, this.#placement);
   }
 }

@@ -1,7 +1,8 @@
 // The distribution of requests over the keys of a table or index. It gives each range its exact share, so no sampling
-// noise can throttle a partition. Frequent partition keys lie at their real tokens, and the others are spread evenly.
+// noise can throttle a partition. Frequent partition keys lie at their tokens, and the others are spread evenly.
 import { sharesKey, tokenDigits, tokenOfBoundary, type BoundedRange } from "@azimuth/placement/boundary.ts";
-import { hexOf, intervalOf, tokenOfValue, type SortKeys, type SortRange } from "./sort-keys.ts";
+import type { Placement } from "./placement.ts";
+import { hexOf, intervalOf, type SortKeys, type SortRange } from "./sort-keys.ts";
 import type { WeightedValue } from "./types.ts";
 import { byShare, restOf } from "./values.ts";
 
@@ -31,16 +32,19 @@ export interface KeyRange {
 export class KeySpace {
   readonly sortKeys: SortKeys;
   readonly rest: number;
+  /** The frequent keys, the busiest first. */
+  readonly frequent: readonly WeightedValue[];
   readonly #keys: readonly FrequentKey[];
 
-  constructor(values: readonly WeightedValue[], sortKeys: SortKeys) {
+  constructor(values: readonly WeightedValue[], sortKeys: SortKeys, placement: Placement) {
     // Different parts can be joined to the same text.
     const shareByValue = new Map<string, number>();
     for (const { value, share } of values) shareByValue.set(value, (shareByValue.get(value) ?? 0) + share);
     this.sortKeys = sortKeys;
+    this.frequent = values;
     this.rest = restOf(values);
     this.#keys = [...shareByValue]
-      .map(([value, share]) => ({ value, share, token: tokenOfValue(value), items: sortKeys.whole }))
+      .map(([value, share]) => ({ value, share, token: placement.tokenOf(value), items: sortKeys.whole }))
       .sort((one, other) => (one.token < other.token ? -1 : 1));
   }
 

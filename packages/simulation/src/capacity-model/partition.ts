@@ -5,16 +5,18 @@
 // overdrawn until its end. For steady rates this admits what single requests would get.
 import type { SplitScope } from "@azimuth/capacity/heat-split.ts";
 import type { HeatDeps } from "@azimuth/capacity/key-heat.ts";
-import { burstMax, PartitionMeter } from "@azimuth/capacity/partition-meter.ts";
+import { burstMax, PartitionMeter, type Direction } from "@azimuth/capacity/partition-meter.ts";
 import type { Boundary, BoundedRange } from "@azimuth/placement/boundary.ts";
 import { previousToken } from "@azimuth/placement/token.ts";
 import type { Flow } from "./flow.ts";
 import { extentOf, positionAt, type Extent, type KeyRange } from "./key-space.ts";
+import type { Placement } from "./placement.ts";
 import { StoredItems } from "./stored-items.ts";
 import type { ModelLimits } from "./types.ts";
 
 export interface ModelDeps extends HeatDeps {
   readonly limits: ModelLimits;
+  readonly placement: Placement;
 }
 
 /** The part of a flow that goes to one partition. */
@@ -34,8 +36,8 @@ export class Partition {
   readonly stored = new StoredItems();
   extent: Extent;
   slices: readonly Slice[] = [];
-  /** The share of its requests that the leader serves in the current step. */
-  leaderShare = 1;
+  /** The share of its reads and of its writes that the leader serves in the current step. */
+  readonly leaderShare = { read: 1, write: 1 };
   #followerShare = 1;
   readonly #deps: ModelDeps;
   readonly #leader: PartitionMeter;
@@ -62,17 +64,19 @@ export class Partition {
 
   /** Returns whether the buckets are full and the buffer is empty, and stay so at the round's highest rates. */
   isQuiet(): boolean {
-    const { load, bufferedLoad } = this.#measure(({ source }) => source.roundPeak);
-    this.leaderShare = this.#followerShare = 1;
-    return load <= 1 && bufferedLoad <= 1 && this.#leader.refill() === burstMax && this.#follower.refill() === burstMax
+    const { read, write, bufferedLoad } = this.#measure(({ source }) => source.roundPeak);
+    this.leaderShare.read = this.leaderShare.write = this.#followerShare = 1;
+    const balance = Math.min(this.#leader.refill("read"), this.#leader.refill("write"), this.#follower.refill("read"));
+    return Math.max(read, write, bufferedLoad) <= 1 && balance === burstMax
       && this.#leader.bufferLeft === this.#deps.limits.indexBufferSeconds;
   }
 
   /** Computes what the partition would serve in a step, apart from buffered writes. It charges nothing. */
   admit(seconds: number): void {
-    const { load, eventualLoad } = this.#measure(({ source }) => source.admitted);
-    this.leaderShare = 1 / Math.max(1, usageOf(load, 1, this.#leader.refill(), seconds));
-    this.#followerShare = 1 / Math.max(1, usageOf(eventualLoad, 1, this.#follower.refill(), seconds));
+    const { read, write, eventualLoad } = this.#measure(({ source }) => source.admitted);
+    this.leaderShare.read = 1 / Math.max(1, usageOf(read, 1, this.#leader.refill("read"), seconds));
+    this.leaderShare.write = 1 / Math.max(1, usageOf(write, 1, this.#leader.refill("write"), seconds));
+    this.#followerShare = 1 / Math.max(1, usageOf(eventualLoad, 1, this.#follower.refill("read"), seconds));
     for (const slice of this.slices) {
       const { flow, range } = slice;
       if (!flow.isBuffered) slice.served = flow.source.admitted * range.share * this.servedShareOf(flow);
@@ -80,8 +84,8 @@ export class Partition {
   }
 
   servedShareOf({ source }: Flow): number {
-    if (source.access !== "eventual-read") return this.leaderShare;
-    return (this.leaderShare + followers * this.#followerShare) / replicas;
+    if (source.access !== "eventual-read") return this.leaderShare[source.direction];
+    return (this.leaderShare.read + followers * this.#followerShare) / replicas;
   }
 
   /** Returns the leader's load from one request per second. */
@@ -114,7 +118,7 @@ export class Partition {
       if (access === "eventual-read") {
         const offered = units / replicas / this.servedShareOf(flow);
         this.#follower.consumed(access, offered * this.#followerShare, draw, { isOver: isQuiet, isRange });
-        units = offered * this.leaderShare;
+        units = offered * this.leaderShare.read;
       }
       this.#leader.consumed(access, units, draw, { isOver: isQuiet || flow.isBuffered, isRange });
       if (flow.isBuffered && !isQuiet) this.#leader.buffered(units);
@@ -139,20 +143,20 @@ export class Partition {
   }
 
   /** Returns the loads of the leader, a follower and the buffer, and tells each meter the other replicas' reads. */
-  #measure(rateOf: (flow: Flow) => number): { load: number; eventualLoad: number; bufferedLoad: number } {
-    let load = 0;
+  #measure(rateOf: (flow: Flow) => number): Record<Direction | "eventualLoad" | "bufferedLoad", number> {
+    const load = { read: 0, write: 0 };
     let bufferedLoad = 0;
     let eventualUnits = 0;
     for (const { flow, range } of this.slices) {
       const requests = rateOf(flow) * range.share;
       if (flow.source.access === "eventual-read") eventualUnits += (requests * flow.units) / replicas;
       else if (flow.isBuffered) bufferedLoad += requests * this.loadOf(flow);
-      else load += requests * this.loadOf(flow);
+      else load[flow.source.direction] += requests * this.loadOf(flow);
     }
     const otherReaders = { replicas: followers, unitsPerSecond: followers * eventualUnits };
     this.#leader.otherReaders = this.#follower.otherReaders = otherReaders;
     const eventualLoad = eventualUnits / this.#leader.limitOf("eventual-read");
-    return { load: load + eventualLoad, eventualLoad, bufferedLoad };
+    return { read: load.read + eventualLoad, write: load.write, eventualLoad, bufferedLoad };
   }
 }
 

@@ -1,12 +1,13 @@
 // The table or one of its global indexes in the model: its partitions, their growth and their splits. A split takes no
-// time. The items that exist at the start have caused splits by size, but none for heat.
+// time. The items that exist at the start have caused splits by size; steady-state.ts adds those for heat.
 import { rangesToHalve } from "@azimuth/capacity/partition-count.ts";
 import type { Direction } from "@azimuth/capacity/partition-meter.ts";
 import { wholeKeysReason } from "@azimuth/cluster/map/key-splits.ts";
 import { middleOf } from "@azimuth/control-plane/decide/split.ts";
-import type { Boundary, SplitBlocker } from "@azimuth/placement/boundary.ts";
+import { divides, type Boundary, type SplitBlocker } from "@azimuth/placement/boundary.ts";
 import { firstToken, lastToken, splitTokenRange } from "@azimuth/placement/token.ts";
 import { Flow } from "./flow.ts";
+import { ItemCollections } from "./item-collections.ts";
 import { firstWhere, KeySpace } from "./key-space.ts";
 import { Partition, type ModelDeps } from "./partition.ts";
 import { SortKeys } from "./sort-keys.ts";
@@ -35,6 +36,8 @@ export class Resource {
   /** The directions that have traffic. */
   readonly directions: readonly Direction[];
   readonly keyBlocker: SplitBlocker | undefined;
+  /** The sizes of the partition keys, if a local index limits them. */
+  readonly collections: ItemCollections | undefined;
   /** The partitions in the order of their ranges. */
   readonly partitions: Partition[];
   /** The partitions that are computed in each step of this round. The others with requests are quiet. */
@@ -55,9 +58,10 @@ export class Resource {
     this.#deps = deps;
     this.capacity = new TableCapacity(settings, table, deps);
     this.flows = sources.filter(({ unitsByResource }) => unitsByResource.has(settings))
-      .map((source) => new Flow(source, settings, table, deps.limits));
+      .map((source) => new Flow(source, settings, table, deps.limits, deps.placement));
     this.directions = directions.filter((each) => this.flows.some(({ source }) => source.direction === each));
     this.keyBlocker = settings === table ? keyBlockerOf(table) : undefined;
+    this.collections = this.keyBlocker === "local-index" ? new ItemCollections() : undefined;
     this.#bytesPerItem = bytesPerItemOf(settings === table ? [table, ...indexesOf(table, "local")] : [settings]);
     this.#tableItems = (table.bytes ?? 0) / table.itemBytes;
     this.#grownFor = this.capacity.partitionsNeeded;
@@ -130,6 +134,7 @@ export class Resource {
     for (const partition of this.#quiet) partition.chargeRound(second, seconds);
     for (const flow of this.flows) {
       this.#store(this.#quiet, flow, { items: flow.round.items, servedByAll: flow.round.served / seconds, second });
+      this.collections?.add(flow.round.items * this.#bytesPerItem, flow.keys.frequent, second);
     }
   }
 
@@ -143,6 +148,15 @@ export class Resource {
     if (needed <= this.#grownFor) return;
     this.#grownFor = needed;
     this.#split(({ extent }) => rangesToHalve([extent], needed).map(middleOf)[0]);
+  }
+
+  /** Splits wherever the same table or index of another run has. */
+  splitLike({ partitions }: Resource): void {
+    const starts = partitions.map(({ extent }) => extent.firstToken);
+    this.#split(({ extent }) => {
+      const next = starts[firstWhere(starts, (start) => start > extent.firstToken)];
+      return next !== undefined && divides(next, extent) ? next : undefined;
+    });
   }
 
   /** Splits each partition, and then its halves, for as long as they have a split point. */
@@ -181,7 +195,8 @@ export class Resource {
     const size = this.bytes / this.#deps.limits.partitionBytes;
     const parts = this.settings.partitionKey.map((name) => distributionIn(attributes, name));
     const values = this.keyBlocker === "one-item" ? [] : frequentValues(parts, placedSizeMin / size);
-    const keys = new KeySpace(values, new SortKeys([{ kind: "unique" }]));
+    const keys = new KeySpace(values, new SortKeys([{ kind: "unique" }]), this.#deps.placement);
+    this.collections?.add(this.bytes, values, 0);
     for (const { extent, stored } of this.partitions) {
       const range = keys.within(extent);
       if (range !== undefined) stored.add(size * range.share, range, 0);

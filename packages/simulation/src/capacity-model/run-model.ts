@@ -1,6 +1,7 @@
 // Runs the capacity model, and sums its steps into periods and into a total for each cause of throttling.
-import { CapacityModel } from "./capacity-model.ts";
+import type { CapacityModel } from "./capacity-model.ts";
 import { exceededCapacity, fullLoad, sumOf, throttlingOf, type Throttling } from "./causes.ts";
+import { startModel } from "./steady-state.ts";
 import { noUnits } from "./table-capacity.ts";
 import type { Burst, Cause, CauseTotal, ModelInput, ModelResult, Period, Rates } from "./types.ts";
 
@@ -16,7 +17,7 @@ interface Tally {
 }
 
 export function runModel(input: ModelInput): ModelResult {
-  const model = new CapacityModel(input);
+  const model = startModel(input);
   const tallyByName = new Map<string, Tally>();
   const burstByName = new Map<string, Burst>();
   const periods: Omit<Period, "throttledByCause">[] = [];
@@ -31,7 +32,9 @@ export function runModel(input: ModelInput): ModelResult {
     }));
   }
   const tallies = [...tallyByName.values()].sort((one, other) => other.requests - one.requests);
+  const collectionFullAt = model.table.collections?.fullAt;
   return {
+    ...(collectionFullAt !== undefined && { collectionFullAt }),
     periods: periods.map((period, at) => ({
       ...period, throttledByCause: tallies.map(({ requestsByPeriod }) => (requestsByPeriod[at] ?? 0) / period.seconds),
     })),

@@ -33,8 +33,10 @@ export class SortKeys {
   constructor(parts: readonly Distribution[], periodStart?: number) {
     const ordered = parts.findIndex(({ kind }) => kind === "rising" || kind === "falling");
     const order = parts[ordered]?.kind as SortKeys["order"];
+    const prefix = parts[0]?.prefix;
+    const edge = order && (prefix ? tokenOfValue(prefix) : edges[order]);
     const points = frequentValues(order === undefined ? parts : parts.slice(0, ordered), shareMin)
-      .map(({ value, share }) => ({ position: order && share === 1 ? edges[order] : tokenOfValue(value), share }));
+      .map(({ value, share }) => ({ position: edge && share === 1 ? edge : tokenOfValue(value), share }));
     this.order = order;
     this.whole = { share: 1, points, from: 0, to: 1 };
     this.#rest = restOf(points);

@@ -1,5 +1,6 @@
 // One kind of traffic during a run: its rate, its progress, and the units that a request takes from the table and from
 // each global index.
+import type { CapacityRules } from "@azimuth/capacity/capacity-rules.ts";
 import type { Access, Direction } from "@azimuth/capacity/partition-meter.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { readUnits, writeUnits } from "@azimuth/operations/request/capacity.ts";
@@ -28,13 +29,13 @@ export class Source {
   readonly #ofItems: Attributes;
   readonly #repeated: { readonly count: number; readonly share: number };
 
-  constructor(traffic: Traffic, { table, attributes }: ModelInput) {
-    const { operation, isConsistent, isTransactional, rate } = traffic;
+  constructor(traffic: Traffic, { table, attributes }: Pick<ModelInput, "table" | "attributes">) {
+    const { isConsistent, isTransactional, rate } = traffic;
     assert(rate.length > 0, "a rate has a point");
     assert(rate.every(({ second }, at) => second >= (rate[at - 1]?.second ?? 0)), "the points of a rate are in order");
     this.traffic = traffic;
     this.#ofItems = attributes;
-    this.direction = operation === "put" || operation === "update" ? "write" : "read";
+    this.direction = directionOf(traffic);
     this.access = this.direction === "write" || isConsistent || isTransactional ? this.direction : "eventual-read";
     this.peakRate = rate.reduce((peak, { perSecond }) => Math.max(peak, perSecond), 0);
     this.unitsByResource = unitsOf(traffic, table, this.access);
@@ -92,6 +93,20 @@ export function distributionIn(attributes: Attributes, name: string): Distributi
   return Object.hasOwn(attributes, name) ? attributes[name]! : { kind: "unique" };
 }
 
+/** Looks up a name that the user has chosen, which may be that of a member of every object. */
+export function ownValue<Value>(record: Readonly<Record<string, Value>> | undefined, name: string): Value | undefined {
+  return record !== undefined && Object.hasOwn(record, name) ? record[name] : undefined;
+}
+
+export function directionOf({ operation }: Pick<Traffic, "operation">): Direction {
+  return operation === "put" || operation === "update" ? "write" : "read";
+}
+
+/** Returns units per second as a multiple of what all replicas of a partition serve. */
+export function loadOfUnits(units: number, access: Access, { ceiling, eventualReadFactor }: CapacityRules): number {
+  return units / (access === "eventual-read" ? eventualReadFactor * ceiling.readUnits : ceiling[`${access}Units`]);
+}
+
 export function keyNamesOf({ partitionKey, sortKey = [] }: ModelResource): readonly string[] {
   return [...partitionKey, ...sortKey];
 }
@@ -101,7 +116,7 @@ export function indexesOf({ indexes = [] }: ModelTable, kind: ModelIndex["kind"]
 }
 
 function unitsOf(traffic: Traffic, table: ModelTable, access: Access): ReadonlyMap<ModelResource, number> {
-  const { items = 1, indexWrites = {} } = traffic;
+  const { items = 1, indexWrites, indexShares } = traffic;
   const factor = traffic.isTransactional ? transactionFactor : 1;
   if (access !== "write") {
     const index = table.indexes?.find(({ name }) => name === traffic.index);
@@ -111,9 +126,12 @@ function unitsOf(traffic: Traffic, table: ModelTable, access: Access): ReadonlyM
     const units = factor * blocks * readUnits(1, access === "read");
     return new Map([[index?.kind === "global" ? index : table, units]]);
   }
-  const ofItem = ({ itemBytes, itemUnits }: ModelResource): number => itemUnits?.writeUnits ?? writeUnits(0, itemBytes);
-  const unitsIn = (index: ModelIndex): number =>
-    (Object.hasOwn(indexWrites, index.name) ? indexWrites[index.name]! : 1) * (index.itemShare ?? 1) * ofItem(index);
+  const ofItem = ({ itemBytes, itemUnits }: ModelResource, name = ""): number =>
+    ownValue(traffic.writeUnits, name) ?? itemUnits?.writeUnits ?? writeUnits(0, itemBytes);
+  const unitsIn = (index: ModelIndex): number => {
+    const share = ownValue(indexShares, index.name) ?? index.itemShare ?? 1;
+    return (ownValue(indexWrites, index.name) ?? 1) * share * ofItem(index, index.name);
+  };
   const local = indexesOf(table, "local").reduce((sum, index) => sum + unitsIn(index), 0);
   const global = indexesOf(table, "global").map((index) => [index, unitsIn(index)] as const);
   const own = factor * ofItem(table) + local;

@@ -25,6 +25,8 @@ export class TableCapacity {
   readonly #deps: CapacityDeps;
   readonly #buckets: TokenBuckets;
   readonly #balance = { read: 0, write: 0 };
+  /** The start of each cooldown, which a scale-out ends. */
+  readonly #scaledAt: Record<Direction, Pick<ScalableTarget, "scaledInAt">> = { read: {}, write: {} };
   #current: Provisioned;
   #limits: Record<Direction, TableLimit>;
 
@@ -46,11 +48,12 @@ export class TableCapacity {
   get partitionsNeeded(): number {
     const { limits, clock } = this.#deps;
     const warmThroughput = { ...noUnits, ...this.#settings.warmThroughput };
-    const peaks = this.provisioned !== undefined ? []
-      : [{ ...noUnits, ...this.#settings.previousPeak }, this.#buckets.previousPeak(this.#owner, clock.now())];
     // As in a cluster, capacity is divided by DynamoDB's ceiling, and a peak by the configured one.
     const forCapacity = partitionsForCapacity({ ...this.#current, billingMode: this.#billingMode, warmThroughput });
-    return Math.max(forCapacity, ...peaks.map((peak) => partitionsForPeak(peak, limits)));
+    if (this.provisioned !== undefined) return forCapacity;
+    const forGivenPeak = partitionsForPeak({ ...noUnits, ...this.#settings.previousPeak }, limits, 0);
+    const measuredPeak = this.#buckets.previousPeak(this.#owner, clock.now());
+    return Math.max(forCapacity, forGivenPeak, partitionsForPeak(measuredPeak, limits));
   }
 
   /** Refills a bucket, and takes units from it. */
@@ -70,13 +73,15 @@ export class TableCapacity {
     for (const direction of directions) {
       const [scaling, before] = [this.#settings.autoScaling?.[direction], this.provisioned];
       if (scaling === undefined || before === undefined) continue;
-      const traffic = this.#buckets.traffic(this.#owner, direction, now);
+      const traffic = this.#buckets.traffic(this.#owner, direction, now, 0);
       // Rounding errors must not move a rate across the target.
       const rounded = traffic.map((rate) => rate && Number(rate.toPrecision(7)));
-      const target = targetOf(scaling, direction, limits.tableQuota);
+      const target = { ...targetOf(scaling, direction, limits.tableQuota), ...this.#scaledAt[direction] };
       const member = `${direction}Units` as const;
       const throughput = { ...before, [member]: scaledUnits(target, before[member], rounded, now) };
       if (decreaseProblem(this.#current, throughput, now) !== undefined) continue;
+      if (throughput[member] < before[member]) this.#scaledAt[direction] = { scaledInAt: now };
+      if (throughput[member] > before[member]) this.#scaledAt[direction] = {};
       this.take(direction, 0);
       this.#current = { throughput, unitChanges: unitChangesAfter(this.#current, throughput, now) };
       this.#limits = this.#currentLimits();
@@ -104,10 +109,11 @@ export class TableCapacity {
   }
 }
 
-/** Returns a target with DynamoDB's default policy, which has no cooldowns. */
+/** Returns a target with one policy, which by default has no cooldowns. */
 function targetOf(scaling: AutoScaling, direction: Direction, quota: number): ScalableTarget {
   const record = { arn: "", createdAt: 0 };
-  const policy = { ...record, name: "", outCooldownSeconds: 0, inCooldownSeconds: 0, isInDisabled: false, given: {} };
+  const { inCooldownSeconds = 0, isInDisabled = false } = scaling;
+  const policy = { ...record, name: "", outCooldownSeconds: 0, inCooldownSeconds, isInDisabled, given: {} };
   return {
     ...record, roleArn: "", isOutSuspended: false, isInSuspended: false, isScheduledSuspended: false,
     direction, minUnits: scaling.minUnits, maxUnits: Math.min(quota, scaling.maxUnits),

@@ -16,6 +16,8 @@ export interface ModelInput {
   /** The differences from DynamoDB's limits. */
   readonly limits?: Partial<ModelLimits>;
   readonly seed?: number;
+  /** The number of a random placement of the partition keys. Without it, they lie where a cluster puts them. */
+  readonly placement?: number;
 }
 
 export interface ModelLimits extends CapacityRules {
@@ -63,6 +65,10 @@ export interface AutoScaling {
   readonly minUnits: number;
   readonly maxUnits: number;
   readonly targetPercent: number;
+  readonly inCooldownSeconds?: number;
+  readonly isInDisabled?: boolean;
+  /** Whether the run begins with the given `throughput`, whatever the traffic was before. */
+  readonly hasStart?: boolean;
 }
 
 export type Attributes = Readonly<Record<string, Distribution>>;
@@ -71,6 +77,8 @@ export type Attributes = Readonly<Record<string, Distribution>>;
 export type Distribution = {
   /** The number of random suffixes, as in "open#3". */
   readonly shards?: number;
+  /** The text before the values of one kind of item, which keeps them apart from those of other kinds. */
+  readonly prefix?: string;
 } & (
   | { readonly kind: "constant"; readonly value?: string }
   /** The shares are from 0 to 1. The rest goes equally to `tailValues` further values, or else to unique ones. */
@@ -109,6 +117,12 @@ export interface Traffic {
   readonly isTransactional?: boolean;
   /** The writes to each named index: 0 if an update leaves it alone, 2 if it changes its key; 1 by default. */
   readonly indexWrites?: Readonly<Record<string, 0 | 1 | 2>>;
+  /** The share of these writes that concern each named index, in place of its `itemShare`. */
+  readonly indexShares?: Readonly<Record<string, number>>;
+  /** The units of a write to each named index, and under "" to the table, if these items are not of average size. */
+  readonly writeUnits?: Readonly<Record<string, number>>;
+  /** The highest rate before the run. With it, the table has long had the first rate (steady-state.ts). */
+  readonly previousPeak?: number;
 }
 
 export interface RatePoint {
@@ -121,6 +135,8 @@ export interface ModelResult {
   /** The causes of throttling, the one with the most requests first. Each throttled request has exactly one. */
   readonly causes: readonly CauseTotal[];
   readonly bursts: readonly Burst[];
+  /** The time at which a partition key of a table with a local index exceeded 10 GB, if one did. */
+  readonly collectionFullAt?: number;
   /** The time at which all traffic with a number of `requests` had ended, if it did. */
   readonly completedAt?: number;
 }
@@ -179,8 +195,6 @@ export type CauseTotal = Cause & {
 export type Cause = {
   readonly offeredUnits: number;
   readonly limitUnits: number;
-  /** The direction of the figures, if the requests are throttled because those of the other one fill a partition. */
-  readonly exceededBy?: Direction;
 } & (
   /** A limit of the whole table or index. With "scaling-lag", auto scaling has not reached its maximum yet. */
   | { readonly kind: "provisioned" | "scaling-lag" | "scaling-maximum" | "on-demand-maximum" | "quota" }

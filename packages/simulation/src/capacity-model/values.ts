@@ -39,7 +39,8 @@ export function byShare(one: { readonly share: number }, other: { readonly share
 
 function valuesOf(part: Distribution, shareMin: number): readonly WeightedValue[] {
   if (part.kind === "constant") return [{ value: part.value ?? "1", share: 1 }];
-  if (part.kind === "uniform") return numbered(part.values, () => 1 / part.values, shareMin);
+  const withPrefix = ({ value, share }: WeightedValue) => ({ value: (part.prefix ?? "") + value, share });
+  if (part.kind === "uniform") return numbered(part.values, () => 1 / part.values, shareMin).map(withPrefix);
   if (part.kind === "zipfian") {
     const sum = harmonicNumber(part.values, part.exponent);
     return numbered(part.values, (rank) => rank ** -part.exponent / sum, shareMin);
@@ -48,7 +49,7 @@ function valuesOf(part: Distribution, shareMin: number): readonly WeightedValue[
   const { values, tailValues = 0 } = part;
   const tailShare = restOf(values) / tailValues;
   const tail = numbered(tailValues, () => tailShare, shareMin, new Set(values.map(({ value }) => value)));
-  return [...values.filter(({ share }) => share >= shareMin), ...tail].sort(byShare);
+  return [...values.filter(({ share }) => share >= shareMin), ...tail.map(withPrefix)].sort(byShare);
 }
 
 function numbered(

@@ -22,7 +22,7 @@ test("auto scaling lags behind a step, stops at its maximum, and scales in after
   const table = { ...provisioned(10), autoScaling: { write: { minUnits: 10, maxUnits: 500, targetPercent: 50 } } };
   const { periods, reasons } = run(3600, ramp([2400, 800], [2400, 20]), { table });
   assert.deepEqual(reasons.toSorted(), ["write scaling-lag", "write scaling-maximum"]);
-  assert.deepEqual([0, 1, 53, 54].map((minute) => periods[minute]!.resources[0]!.provisioned!.writeUnits), [10, 120, 500, 40]);
+  assert.deepEqual([3, 4, 56, 57].map((minute) => periods[minute]!.resources[0]!.provisioned!.writeUnits), [10, 120, 500, 40]);
 });
 
 test("the requests that a hot partition refuses use none of the table's capacity", () => {
@@ -65,20 +65,20 @@ test("a time bucket is hot again in each period, and a short one never splits", 
   assert.deepEqual(run(900, steady(1500), { attributes: { pk: bucket(0.001) } }).causes, []);
 });
 
-test("reads and writes share a partition of the table, but not one of an index", () => {
+test("reads and writes have separate limits in a partition", () => {
   const read = { operation: "get", isConsistent: true } as const;
   const { last } = run(120, [steady(1000), steady(3000, read)], { attributes: { pk: hot } });
-  assert.deepEqual([last.write.served, last.read.served], [500, 1500]);
+  assert.deepEqual([last.write.served, last.read.served], [1000, 3000]);
   const query = steady(2000, { operation: "query", index: "Index", items: 400 });
   const ofIndex = run(1500, [steady(700), query], { table: { indexes: [indexBy("status")] }, attributes: { status: hot } });
   assert.deepEqual([ofIndex.last.write.served, ofIndex.last.read.served, ofIndex.reasons], [700, 900, ["Index read hot-key one-range"]]);
 });
 
-test("reads that a key's writes throttle get the figures of those writes", () => {
+test("a key's writes throttle no reads", () => {
   const { causes } = run(60, [steady(3000), steady(100, { operation: "get", attributes: { pk: { kind: "unique" } } })], {
     attributes: { pk: hot },
   });
-  assert.partialDeepStrictEqual(causes[1], { direction: "read", exceededBy: "write", value: "hot", offeredUnits: 3000, limitUnits: 1000 });
+  assert.deepEqual(causes.map(({ direction }) => direction), ["write"]);
 });
 
 test("units follow the item's size, transactions and the changes to an index", () => {

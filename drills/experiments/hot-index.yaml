@@ -7,7 +7,7 @@ table:
   itemSize: 1KB
   warmWrites: 16000
   indexes:
-    ByStatus: { key: [status, placedAt] }
+    ByStatus: { key: [status, placedAt], warmWrites: 16000 }
 keys:
   orderId: unique
   status: { values: { open: 80%, paid: 15%, cancelled: 5% } }

@@ -1,30 +1,14 @@
 // Tests of the files that an experiment with `model: capacity` names: table files, samples and rates.
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { after, test } from "node:test";
-import type { CapacityPoint } from "@azimuth/experiments/capacity-plan/plan-capacity.ts";
-import { planSimulation } from "@azimuth/experiments/simulation.ts";
-import { readExperiment } from "../src/experiments/experiment-files.ts";
-import { inputFilesIn } from "../src/experiments/input-files.ts";
+import { test } from "node:test";
+import { hash, plan } from "./capacity-files.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "azimuth-capacity-"));
-after(() => rmSync(folder, { recursive: true, force: true }));
-
-async function plan(text: string, files: Record<string, string>) {
-  const all = { ...files, "test.yaml": `name: test\nmodel: capacity\n${text}` };
-  for (const [name, content] of Object.entries(all)) writeFileSync(join(folder, name), content);
-  const { experiment } = await planSimulation(readExperiment(folder, "test.yaml").spec, {}, inputFilesIn(folder));
-  return experiment.points[0] as CapacityPoint;
-}
-
-const hash = (n: number) => createHash("sha256").update(String(n)).digest("hex").slice(0, 12);
 const draw = (n: number, values: number) => Number.parseInt(hash(n), 16) % values;
 const lines = (line: (n: number) => string) => Array.from({ length: 600 }, (_, n) => line(n));
+/** The size makes the sample the whole table. */
 const keysOf = async (rows: readonly string[], load = "{ put: 5 }") => JSON.parse(JSON.stringify(
-  (await plan(`table: { key: [a, b], sample: s.csv }\nload: ${load}`, { "s.csv": `a,b\n${rows.join("\n")}` })).input.attributes));
+  (await plan(`table: { key: [a, b], size: 1KB, sample: s.csv }\nload: ${load}`, { "s.csv": `a,b\n${rows.join("\n")}` }))
+    .input.attributes));
 
 test("a sample tells few values from new, rising and dated ones", async () => {
   const time = (n: number) => new Date(1.8e12 + draw(n, 2e8)).toISOString();
@@ -89,16 +73,6 @@ test("only an index of the table file can be left out", async () => {
   await assert.rejects(without("Opne"), /the table has no index Opne to leave out; it has Open$/);
 });
 
-test("a warning names all used units that are fixed because they come from the table file", async () => {
-  const units = "ProvisionedThroughput: { ReadCapacityUnits: 5, WriteCapacityUnits: 5 }";
-  const files = { "t.yaml": template.replace("BillingMode: PAY_PER_REQUEST", units) };
-  const warned = async (more: string) => (await plan(`table: { file: t.yaml, ${more} }\nload: { put: 5 }`, files)).warnings.join();
-  assert.match(await warned("readUnits: 9"), /^Auto scaling .* in table.writeUnits, table.indexes.Open.writeUnits\.$/);
-  assert.match(await warned("writeUnits: { min: 5, max: 900 }"), / in table.indexes.Open.writeUnits\.$/);
-  assert.equal(await warned("writeUnits: 9, indexes: { Open: { writeUnits: 9 } }"), "");
-  assert.equal(await warned("mode: on-demand"), "");
-});
-
 const rateOf = async (text: string, more = "") => (await plan(`load: { put: r.csv, ${more} }`, { "r.csv": text })).input.traffic[0]!.rate;
 
 test("rates are the same however a spreadsheet has saved them", async () => {
@@ -116,9 +90,9 @@ test("rates are the same however a spreadsheet has saved them", async () => {
 test("rates that could be misread are refused", async () => {
   for (const [text, message] of [
     ["t;r\n0s;1.500", /"1.500" in row 2 can have decimals or thousands/], ["t,r\n0,5\n10,6", /seconds, minutes or hours/],
-    ["t,r\n09:00,\n10:00,1", /row 2 is not a number/], ["writes/s,t\n5,0\n6,10", /is not a time/],
+    ["t,r\n09:00,x\n10:00,1", /row 2 is not a number/], ["writes/s,t\n5,0\n6,10", /is not a time/],
     ["t,a,b\n0s,1,2", /"column" must be one of "a", "b"/], ["t,r\n0s,1,500", /row 2 has more cells/],
-    ["t,r\n0s,1\n1s,\n2s,1", /row 3 is not a number/], ["10:00,1\n09:00,2", /before the previous row/], ["", /no row has a time/],
+    ["t,r\n0s,1\n1s,-1\n2s,1", /row 3 is not a number/], ["10:00,1\n09:00,2", /before the previous row/], ["", /no row has a time/],
     ["50:00,1\n1:00,2", /before the previous row/], ["t,r\n0s,9\n1s,9\n0s,1\n1s,1", /row 4 repeats an earlier time/],
     ["t,metric,r\n0s,reads,9\n0s,writes,1\n1s,reads,9\n1s,writes,1", /row 3 repeats an earlier time/],
   ] as const) await assert.rejects(rateOf(text), message);

@@ -21,7 +21,7 @@ test("capacity is raised after two minutes above the target, to where the target
   assert.equal(scaledUnits(target, 10, steady(500), now), 100);
 });
 
-test("capacity is lowered after fifteen quiet minutes, but not without any traffic", () => {
+test("capacity is lowered after fifteen quiet minutes, but not after unobserved ones", () => {
   assert.equal(scaledUnits(target, 20, steady(7), now), 10);
   assert.equal(scaledUnits(target, 20, [10.1, ...steady(7, 14)], now), 20);
   assert.equal(scaledUnits(target, 20, steady(7, 14), now), 20);

@@ -89,6 +89,8 @@ const capacityMeasures = {
   indexPartitions: measure("index partitions", "number", "the number of partitions of all global indexes at the end"),
   costDollars: measure("cost", "dollars", "the price of the run's served requests or provisioned capacity"),
   storageDollars: measure("storage per month", "dollars", "the monthly price of the table and its indexes at the end"),
+  possibleThrottledPercent:
+    measure("throttled if unfavourable", "percent", "the throttled share in the most unfavourable reading"),
 } as const satisfies Record<string, Measure>;
 
 export const measures = { ...clusterMeasures, ...capacityMeasures };

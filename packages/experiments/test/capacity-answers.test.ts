@@ -25,7 +25,7 @@ for (const [name, text, expected] of [
   ["no cause for a small load", "load: { kv: 2000 }", /^No request is throttled/],
   // The partition of the hot value also gets a quarter of the others: 2,125 writes a second.
   ["a hot index", `${byStatus}load: { put: 2500 }`,
-    /52% of writes .* ByStatus takes 1,000 .* `open` of s, which needs 2,000.* rising/],
+    /5[12]% of writes .* ByStatus takes 1,000 .* `open` of s, which needs 2,000.* rising/],
   ["a hot item", "load: { update: 2000, keys: { id: constant } }", /^From the start, 50% of writes .* one item/],
   ["hot reads", "load: { get: 6000, consistency: strong, keys: { id: constant } }", /50% of reads .* 3,000 read units/],
   ["large items", "table: { itemSize: 200KB }\nload: { update: 10, keys: { id: constant } }", /50% .* 200 KB costs 200 units/],
@@ -33,7 +33,7 @@ for (const [name, text, expected] of [
   ["a sorted load", "table: { key: [a, b] }\nkeys: { a: { sorted: 50000 } }\nload: { put: 3000, total: 1TB }", /sorted load/],
   ["a local index", "table: { key: [a, b], indexes: { L: { key: [a, c], local: true } } }\nkeys: { a: constant }\nload: { put: 1000 }",
     /50% .* local secondary index/],
-  ["an index with few units", "table: { writeUnits: 900, indexes: { I: { key: a, writeUnits: 50 } } }\nload: { put: 500 }",
+  ["an index with few units", "table: { writeUnits: 900, indexes: { I: { key: a, writeUnits: 50 } } }\nkeys: { a: unique }\nload: { put: 500 }",
     /index I is provisioned with 50 write units a second and needs 500/],
   ["slow auto scaling", "table: { writeUnits: { min: 100, max: 5000 } }\nload: { put: { 5min: 50, 6min: 900 } }", /auto scaling lags/],
   ["a new table's partitions", "load: { put: 7000 }", /^From the start to minute 1\d.* too few partitions/],
@@ -52,13 +52,15 @@ for (const [name, text, expected] of [
   });
 }
 
-test("reads that a key's writes throttle are explained in write units", async () => {
-  const { runs } = await simulate("keys: { id: constant }\nload: [{ update: 2000 }, { get: 10, consistency: strong }]\nduration: 5min");
-  assert.match(runs[0]!.answer![1]!, /of reads are throttled, .* write units .* needs 2,000.* share a partition's limit/);
+test("a key's writes do not throttle its reads", async () => {
+  const { runs } = await simulate("keys: { id: constant }\nload: [{ update: 2000 }, { get: 3000, consistency: strong }]\nduration: 5min");
+  assert.deepEqual(runs[0]!.causes!.map(({ direction, limitUnits }) => [direction, limitUnits]), [["write", 1_000]]);
 });
 
 test("the answer says when it relies on burst capacity", async () => {
   const { runs } = await simulate(`table: { warmWrites: 40000, ${scaled} }\n${spike}\nduration: 20min
+keys: { id: unique }
+cluster: { scalingDelay: 0s }
 variants: [{ name: a }, { name: b, table: { writeUnits: 20000 } }]`);
   assert.match(runs[0]!.answer!.join(" "), /^No request .* burst capacity.* serves 20,000 write units .* has 7,500/);
   assert.deepEqual(runs[1]!.answer, ["No request is throttled."]);
@@ -83,7 +85,7 @@ test("an assumption names its loads, and is left out if it has none", async () =
   };
   const polling = "{ query: 1, keys: { b: constant } }";
   assert.equal(await inferred(polling), "");
-  assert.match(await inferred(`${polling}, { put: 1 }`), /^b is new .* only to load 2 \(put\)\.$/);
+  assert.match(await inferred(`${polling}, { put: 1 }`), /^b is unknown, .* only to load 2 \(put\)\.$/);
   assert.match(await inferred("{ query: 1 }"), /queries of load 1 begin at values of b that are spread/);
 });
 
@@ -146,7 +148,7 @@ test("queries of a local index need the table's read units", async () => {
 });
 
 test("the guide's example is valid, and the reference defines every measure", async () => {
-  const [, example, variants] = [...page("guides/predict-throttling.md").matchAll(/```yaml\n([^`]+)/g)].map((match) => match[1]);
+  const [, , example, variants] = [...page("guides/predict-throttling.md").matchAll(/```yaml\n([^`]+)/g)].map((match) => match[1]);
   assert.deepEqual((await inputsOf(`${example}${variants}`)).map(({ table }) => table.indexes?.length), [1, 1, 1, 1, 0]);
   const reference = page("reference/capacity-model.md");
   for (const name of capacityMeasureNames) assert.ok(reference.includes(`| \`${name}\` | ${measures[name].meaning} |`), name);

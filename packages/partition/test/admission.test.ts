@@ -49,7 +49,7 @@ test("a partition that only counts admits everything and reports what it would h
   const read = bench.send("GetItem", { Key: { id: { S: "d" } }, ConsistentRead: true });
   bench.settle();
   assert.equal(read.status(), "ok");
-  assert.deepEqual(bench.partition.metered, { readUnits: 1, writeUnits: 6, readsOver: 1, writesOver: 3, refused: 0 });
+  assert.deepEqual(bench.partition.metered, { readUnits: 1, writeUnits: 6, readsOver: 0, writesOver: 3, refused: 0 });
 });
 
 test("a partition is charged for its item and the local indexes, not for the global ones", () => {

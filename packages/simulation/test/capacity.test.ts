@@ -45,7 +45,7 @@ test("a table admits what is provisioned, reads of half a unit included, and aut
     assert.equal((await within(world, 60 * secondMs, client.call("PutItem", { TableName: "orders", Item }), "no response")).kind, "ok");
   }
   let admitted = 0;
-  const until = world.time.now() + 240 * secondMs;
+  const until = world.time.now() + 420 * secondMs;
   const load = async (): Promise<void> => {
     for (let count = 0; world.time.now() < until && units() === 4; count++) {
       const key = { id: { S: `order-${count % 50}` } };
@@ -55,7 +55,7 @@ test("a table admits what is provisioned, reads of half a unit included, and aut
     }
   };
   const began = world.time.now();
-  await within(world, 300 * secondMs, load(), "the load does not end");
+  await within(world, 480 * secondMs, load(), "the load does not end");
   const seconds = (world.time.now() - began) / secondMs;
   assert.ok(Math.abs(admitted / seconds - 4) < 0.4, `${admitted} writes in ${seconds} s`);
   assert.ok((units() ?? 0) >= 7, `${units()} units`);

@@ -47,9 +47,9 @@ const workloads = Object.entries<(random: Random) => Workload>({
     perSecond: 10, table: [{ onDemandMaximum: { writeUnits: 7 } }, { ...onDemand, OnDemandThroughput: { MaxWriteRequestUnits: 7 } }],
   }),
   "consistent reads of a hot item": () =>
-    ({ perSecond: 24, attributes: { pk: constant, sk: constant }, gets: { count: 3, isConsistent: true } }),
+    ({ perSecond: 48, attributes: { pk: constant, sk: constant }, gets: { count: 3, isConsistent: true } }),
   "eventually consistent reads of a hot item": () =>
-    ({ perSecond: 44, attributes: { pk: constant, sk: constant }, gets: { count: 3, isConsistent: false } }),
+    ({ perSecond: 120, attributes: { pk: constant, sk: constant }, gets: { count: 9, isConsistent: false } }),
 });
 
 for (let seed = 0; seed < 20; seed++) {

@@ -5,6 +5,7 @@ import { withLineFeeds } from "@azimuth/drills/spec/file/white-space.ts";
 import { ExperimentError } from "@azimuth/experiments/plan/experiment-error.ts";
 import { readExperimentFile, type ExperimentSpec } from "@azimuth/experiments/plan/experiment-file.ts";
 import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
+import { visible } from "@azimuth/harness/data/item.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
 import { CommandError } from "../command-error.ts";
 import { readTextFile } from "../read-file.ts";
@@ -55,7 +56,7 @@ export function checking<Result>(file: string, check: () => Result): Result {
 }
 
 export function refuse(file: string, error: unknown): never {
-  throw error instanceof ExperimentError ? new CommandError(`${file}: ${error.message}.`) : error;
+  throw error instanceof ExperimentError ? new CommandError(`${file}: ${visible(error.message)}.`) : error;
 }
 
 function builtInNames(): readonly string[] {
@@ -74,6 +75,6 @@ function readBuiltIn(name: string): ExperimentFile {
 function readAt(path: string, shown: string): ExperimentFile {
   const text = withLineFeeds(readTextFile(path, shown, fileBytesMax.drill));
   const read = readExperimentFile(text);
-  if (read.kind === "error") throw new CommandError(`${shown}, line ${read.line}: ${read.message}.`);
+  if (read.kind === "error") throw new CommandError(`${shown}, line ${read.line}: ${visible(read.message)}.`);
   return { text, folder: dirname(path), spec: read };
 }

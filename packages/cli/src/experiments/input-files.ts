@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import type { InputFiles } from "@azimuth/experiments/capacity-plan/input-files.ts";
 import { ExperimentError } from "@azimuth/experiments/plan/experiment-error.ts";
 import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
-import { readTableFiles } from "@azimuth/harness/tables/real-table-files.ts";
+import { readTableFiles, terraformAdvice, workbenchAdvice } from "@azimuth/harness/tables/real-table-files.ts";
 import { TemplateError } from "@azimuth/harness/templates/template-error.ts";
 import { FileProblem } from "@azimuth/transfer/file-problem.ts";
 import { CommandError } from "../command-error.ts";
@@ -13,6 +13,12 @@ import { openInput, type InputFile } from "../transfer/input-file.ts";
 import { Progress } from "../transfer/progress.ts";
 
 const detected = { format: undefined, separator: undefined, decimalMark: undefined, encoding: undefined };
+const describeTable = "give the output of `aws dynamodb describe-table` as table.file, or write table.key and " +
+  "table.indexes";
+const adviceByReason = new Map([
+  [terraformAdvice, `the capacity model does not read Terraform; ${describeTable}`],
+  [workbenchAdvice, `a NoSQL Workbench model can only be table.sample; ${describeTable}`],
+]);
 
 export function inputFilesIn(folder: string): InputFiles {
   return {
@@ -20,6 +26,8 @@ export function inputFilesIn(folder: string): InputFiles {
 
     tables: (file, options) => readTableFiles([resolve(folder, file)], options).catch((error: unknown) => {
       if (!(error instanceof TemplateError)) throw error;
+      const advice = adviceByReason.get(error.reason);
+      if (advice !== undefined) throw new ExperimentError(`${file}: ${advice}`);
       throw new ExperimentError(error.message.replace(/--parameter (\S+)=(\w+)/, 'table.parameters.$1'));
     }),
 
@@ -30,7 +38,7 @@ export function inputFilesIn(folder: string): InputFiles {
         input = await openInput(resolve(folder, file));
         const options = { ...detected, file, table: name, key: [], types: new Map(), allText: false };
         const source = await Source.open(input, options);
-        for await (const row of await source.rows({ key, indexKeys: attributes }, progress)) {
+        for await (const row of await source.rows({ key, indexKeys: attributes, isUnclearText: true }, progress)) {
           if (progress.isStopped) throw new CommandError("The experiment was stopped before its first run.");
           yield row;
         }

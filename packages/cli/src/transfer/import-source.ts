@@ -127,12 +127,12 @@ export class Source {
   }
 
   async rows(
-    { key, indexKeys }: Required<Pick<CsvOptions, "key" | "indexKeys">>, progress: Progress,
+    wanted: Required<Pick<CsvOptions, "key" | "indexKeys">> & Pick<CsvOptions, "isUnclearText">, progress: Progress,
   ): Promise<AsyncIterable<ReadRow>> {
     const format = await this.#format();
-    if (!isSheet(format)) return this.#items(format, key.partition.name);
+    if (!isSheet(format)) return this.#items(format, wanted.key.partition.name);
     const { decimalMark, types, allText } = this.#command;
-    const options = { key, indexKeys, separator: this.#separator(format), decimalMark, types, allText };
+    const options = { ...wanted, separator: this.#separator(format), decimalMark, types, allText };
     const plan = await surveyCsv(() => this.#watchedText(progress), options);
     for (const note of plan.notes) progress.note(`${note}.`);
     return csvItems(this.#text(), plan);

@@ -127,6 +127,10 @@ function readLimits(fields: Fields): ModelLimits {
     indexBufferSeconds: inUnits(quantity("time", "1s", "1h")(fields, "indexBuffer"), 1_000) ?? usual.indexBufferSeconds,
     peakFactor: fields.whole("peakFactor", 1, 10) ?? usual.peakFactor,
     peakMinutes: inUnits(quantity("time", "1min", "2h")(fields, "peakAfter"), 60_000) ?? usual.peakMinutes,
+    scalingDelayMinutes:
+      inUnits(quantity("time", "0s", "1h")(fields, "scalingDelay"), 60_000) ?? usual.scalingDelayMinutes,
+    maximumBurstSeconds:
+      inUnits(quantity("time", "1s", "1h")(fields, "maximumBurst"), 1_000) ?? usual.maximumBurstSeconds,
   };
   fields.end();
   return limits;

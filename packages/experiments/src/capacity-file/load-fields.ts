@@ -28,6 +28,8 @@ export interface LoadSpec extends Pick<Traffic, "operation" | "index" | "items" 
   readonly totalBytes?: number;
   /** The attributes that an update changes. */
   readonly changes?: readonly string[];
+  /** The attributes that an update adds or removes, so that its item enters or leaves their indexes. */
+  readonly addsOrRemoves?: readonly string[];
 }
 
 export interface RateFile {
@@ -35,6 +37,7 @@ export interface RateFile {
   readonly column?: string;
   /** The time in which a row counts its requests. */
   readonly perMs?: number;
+  readonly counts?: "requests" | "units";
 }
 
 export const perSecondMax = 10_000_000;
@@ -96,19 +99,27 @@ function readLoad(fields: Fields): LoadSpec {
     ...(operation === "query"
       ? { index: fields.read("index", "the name of an index", readText), items: fields.whole("items", 1, 100_000) }
       : { isTransactional: oneOf(true, false)(fields, "transaction") }),
-    ...(operation === "update" && { changes: fields.read("changes", "a list of attributes", readNames) }),
+    ...(operation === "update" && readChanges(fields)),
   };
 }
 
+function readChanges(fields: Fields): Pick<LoadSpec, "changes" | "addsOrRemoves"> {
+  const [changes, adds, removes] =
+    ["changes", "adds", "removes"].map((name) => fields.read(name, "a list of attributes", readNames));
+  if (adds === undefined && removes === undefined) return { changes };
+  return { changes: changes ?? [], addsOrRemoves: [...adds ?? [], ...removes ?? []] };
+}
+
 function readScaledRate(fields: Fields, name: string): Pick<LoadSpec, "rate" | "scale"> {
-  const expected = `a number per second up to ${perSecondMax}, a ramp such as { 0s: 100, 2h: 5000 }, or a CSV file`;
+  const expected = `a number per second up to ${perSecondMax}, a ramp such as { 0s: 100, 2h: 5000 }, or a file`;
   const rate = fields.require(name, expected, (value): LoadSpec["rate"] | undefined => {
     if (typeof value !== "string") {
       return readRate(value, perSecondMax)?.map(({ atMs, perSecond }) => ({ second: atMs / 1_000, perSecond }));
     }
     if (!/\.[a-z]+$/i.test(value)) return undefined;
     const column = fields.read("column", "the name of a column", readText);
-    return { file: value, column, perMs: quantity("time", "1s", "1d")(fields, "per") };
+    const counts = oneOf("requests", "units")(fields, "counts");
+    return { file: value, column, counts, perMs: quantity("time", "1s", "1d")(fields, "per") };
   });
   return { rate, scale: fields.read("scale", "a factor above 0", (value) => readAmount(value) || undefined) ?? 1 };
 }

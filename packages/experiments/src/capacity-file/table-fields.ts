@@ -32,7 +32,12 @@ export interface TableSpec extends ResourceSpec {
   readonly name: string | undefined;
   readonly parameters: Readonly<Record<string, string>>;
   readonly sample: string | undefined;
-  readonly bytes: number;
+  /** The files with the output of describe-scalable-targets and describe-scaling-policies. */
+  readonly scalingFiles: readonly string[] | undefined;
+  readonly bytes: number | undefined;
+  /** Whether the table already has the load with which the run begins. */
+  readonly isExisting: boolean | undefined;
+  readonly regions: number | undefined;
   readonly mode: "on-demand" | "provisioned" | undefined;
   /** The indexes by name. An index that is left out has null. */
   readonly indexes: ReadonlyMap<string, IndexSpec | null>;
@@ -47,6 +52,7 @@ export interface IndexSpec extends ResourceSpec {
 export const unitsMax = 10_000_000;
 const partitionsMax = 20_000;
 const indexesMax = 25;
+const regionsMax = 50;
 
 export function readTable(fields: Fields): TableSpec {
   const [parameters, indexes] = [fields.nested("parameters"), fields.nested("indexes")];
@@ -61,7 +67,10 @@ export function readTable(fields: Fields): TableSpec {
     name: fields.read("name", "a string", readText),
     parameters: Object.fromEntries(parameters?.names().map((name) => [name, String(parameters.value(name))]) ?? []),
     sample: fields.read("sample", "a path", readText),
-    bytes: Math.round(quantity("size", "0B", "100TB")(fields, "size") ?? 0),
+    scalingFiles: fields.read("scaling", "a list of paths", readNames),
+    bytes: quantity("size", "0B", "100TB")(fields, "size"),
+    isExisting: oneOf(true, false)(fields, "existing"),
+    regions: fields.whole("regions", 1, regionsMax),
     mode: oneOf("on-demand", "provisioned")(fields, "mode"),
     indexes: new Map(indexes?.names().map((name) =>
       [name, indexes.value(name) === false ? null : readIndex(indexes.nested(name) as Fields)])),
@@ -127,7 +136,7 @@ function readProvisioning(resource: Fields, name: string): Provisioning | undefi
     const percent = readShare(value) ?? 0;
     return percent >= 10 && percent <= 90 ? percent : undefined;
   }) ?? 70;
-  const units = fields.whole("start", minUnits, maxUnits) ?? minUnits;
+  const start = fields.whole("start", minUnits, maxUnits);
   fields.end();
-  return { units, scaling: { minUnits, maxUnits, targetPercent } };
+  return { units: start ?? minUnits, scaling: { minUnits, maxUnits, targetPercent, hasStart: start !== undefined } };
 }

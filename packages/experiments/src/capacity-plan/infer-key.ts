@@ -1,108 +1,186 @@
-// Infers from a sample which values a key attribute will take in further items. It looks at the values, their order and
-// the attribute's place in the keys, but never at its name.
-import { compareText } from "@azimuth/model/value-compare.ts";
+// Infers from a sample which values a key attribute will take in further items, and says what the sample cannot show.
+// It looks at the values, their order and the attribute's place in the keys, but never at its name.
+//
+// A Scan or an export returns whole partition keys, each in the order of its sort keys. It therefore shows neither the
+// order of the writes nor, unless it has the whole table, how busy any partition key is. The items are also at rest:
+// values that look evenly spread may have taken turns, as dates do, or have had one value at first, as a status has.
 import type { Distribution } from "@azimuth/simulation/capacity-model/types.ts";
-import { namedValuesMax } from "../capacity-file/key-fields.ts";
+import { sumOf } from "../run/measure-run.ts";
 import { countText } from "./input-text.ts";
-import type { Sample } from "./sample.ts";
+import type { Sample, SampledItems } from "./sample.ts";
 import type { Design } from "./table-design.ts";
-import { dayMs, spanOf, timeReadings } from "./written-times.ts";
+import {
+  areCounters, areInterleaved, frequenciesOf, isGrouped, timeDistribution, trendOf, varyingBits,
+} from "./value-patterns.ts";
+import { timeReadings } from "./written-times.ts";
 
 export interface Inference {
+  /** The likely values, or the favourable ones if nothing is known. */
   readonly distribution: Distribution;
-  /** The evidence, as a clause. */
+  /** The evidence, as a clause. It is empty if the experiment itself gives the values. */
   readonly reason: string;
+  /** Whether one value may get all new items, and whether the values may rise without the sample proving it. */
+  readonly mayBeHot?: boolean;
+  readonly mayRise?: boolean;
+  /** More favourable values that agree with the sample too. */
+  readonly favourable?: Distribution | undefined;
 }
 
-/** Dates that spread further, such as birthdays, are not taken for the time of the write. */
-const writeTimeSpanMax = 5 * 366 * dayMs;
-/** Numbers that would be Unix times before DynamoDB's release, such as 1000000001, are taken for identifiers. */
-const unixTimeMsMin = Date.UTC(2012, 0);
-const bucketsMs = [dayMs, 3_600_000, 900_000, 300_000, 60_000, 1_000];
-/** A ULID or a UUID of version 7, both of which begin with the time. */
-const timeOrderedId = /^(\D*[#_:])?(01[0-9A-HJKMNP-TV-Z]{24}|01[\da-f]{6}-[\da-f]{4}-7[\da-f-]{21})$/;
-const trend = { stepsMin: 8, shareMin: 0.9 };
-/** The count from which a value's share is known to about a fifth. */
-const reliableCountMin = 30;
-const fewValuesMax = 12;
+/** How the items of a sample were chosen and ordered. */
+export interface Sampling {
+  readonly design: Design;
+  /** Whether the load writes these items in this order. */
+  readonly isBulkLoad: boolean;
+  /** Whether several items of a partition key follow each other, as in a Scan. */
+  readonly isByKey: boolean;
+  /** Whether a time or a counter shows that the items are in the order of their writing. */
+  readonly isByTime: boolean;
+  /** Whether the sample may be a few whole partition keys of many. */
+  readonly isPartial: boolean;
+}
 
-/** With `isBulkLoad`, the items are written in the order of the sample. Returns undefined if none has the attribute. */
-export function inferKey(name: string, sample: Sample, design: Design, isBulkLoad: boolean): Inference | undefined {
-  const column = sample.columnByName.get(name) ?? [];
-  const values = column.filter((value) => value !== undefined);
+interface Column {
+  readonly name: string;
+  readonly values: readonly string[];
+  readonly different: number;
+  /** The values by the table's partition key. */
+  readonly collections: readonly (readonly string[])[];
+  readonly isRepeatedPartitionKey: boolean;
+}
+
+const unique = { kind: "unique" } as const;
+/** The share of the table's size from which a sample counts as all of it. */
+const wholeShare = 0.8;
+/** The independent items from which shares are estimated, and from which a value above 1.5% would have shown. */
+const itemsMin = { forShares: 30, forSpread: 200 };
+/** An attribute with fewer values may be a status, of which new items have only one. */
+const spreadValuesMin = 30;
+/** Values that differ in fewer bits may be periods, such as minutes, that merely do not repeat in the sample. */
+const identifierBitsMin = 32;
+
+export function samplingOf(sample: Sample, design: Design, tableBytes: number, isBulkLoad: boolean): Sampling {
+  const owners = sample.columnByName.get(design.key.partition.name) ?? [];
+  const repeats = owners.length - new Set(owners).size;
+  const neighbours = owners.filter((owner, at) => owner === owners[at - 1]).length;
+  // The pages of a parallel Scan can interrupt a partition key.
+  const isByKey = repeats > 0 && neighbours >= 0.98 * repeats;
+  const isByTime = !isByKey && [...sample.kinds[0]?.columnByName.values() ?? []].some((column) => {
+    const values = column.filter((value) => value !== undefined);
+    return trendOf([values]) && (areCounters(values) || timeDistribution(values, false));
+  });
+  const isWhole = tableBytes > 0 && sample.table.items * sample.table.itemBytes >= wholeShare * tableBytes;
+  const mayBeScan = design.key.sort !== undefined && (isByKey || repeats === 0) && !isByTime;
+  return { design, isBulkLoad, isByKey, isByTime, isPartial: mayBeScan && !isWhole };
+}
+
+/** Returns undefined if no item has the attribute. */
+export function inferKey(name: string, items: SampledItems, sampling: Sampling): Inference | undefined {
+  const column = columnOf(name, items, sampling.design);
+  const { values, different } = column;
   if (values.length === 0) return undefined;
-  const different = new Set(values).size;
+  const inference = sampling.isBulkLoad ? inferLoaded(column)
+    : inferOrdered(column, sampling) ?? inferSpread(column, items, sampling);
   const seen = `the sample has ${countText(different, "value")} in ${countText(values.length, "item")}`;
+  return { ...inference, reason: seen + inference.reason };
+}
+
+function columnOf(name: string, items: SampledItems, design: Design): Column {
+  const values = valuesBeside(name, name, items);
+  const owners = valuesBeside(name, design.key.partition.name, items);
+  const different = new Set(values).size;
   const partitionKeys = [design.key.partition, ...design.indexes.flatMap(({ key }) => key.partition)];
-  const isRepeatedPartitionKey = different < 0.9 * values.length && partitionKeys.some((key) => key.name === name);
-  const isSorted = isRepeatedPartitionKey && different > 1 && isGrouped(values);
-  const itemsPerValue = Math.round(values.length / different);
-  if (isSorted && isBulkLoad) {
-    return { distribution: { kind: "sorted", itemsPerValue }, reason: `${seen}, and is grouped by them` };
-  }
-  // A bulk load writes old items, whose times are not the present.
-  const ofTime = isBulkLoad ? undefined : timeDistribution(values, isRepeatedPartitionKey);
-  if (ofTime !== undefined) return { distribution: ofTime, reason: `${seen}, which look like the time of the write` };
-  const owners = sample.columnByName.get(design.key.partition.name)?.filter((_, at) => column[at] !== undefined) ?? [];
-  // A Scan or an export returns the items of a partition key in order, however they were written.
-  const isOrderOfScan = !isBulkLoad && name === design.key.sort?.name && isGrouped(owners) && !areCounters(values);
-  const kind = isRepeatedPartitionKey || isOrderOfScan ? undefined
-    : trendOf([...Map.groupBy(values, (_, at) => owners[at]).values()]) ?? trendOf([values]);
-  if (kind !== undefined) return { distribution: { kind }, reason: `${seen}, in that order` };
-  const hint = isSorted ? ', and is grouped by them; if they take turns, give "sorted" or "every" in "keys"' : "";
-  return { distribution: frequenciesOf(values), reason: `${seen}${hint}` };
-}
-
-/** Returns whether equal values are always adjacent. */
-function isGrouped(values: readonly unknown[]): boolean {
-  return values.filter((value, at) => value !== values[at - 1]).length === new Set(values).size;
-}
-
-/** Returns whether the values differ only in a number, which mostly changes by one. */
-function areCounters(values: readonly string[]): boolean {
-  const numbers = values.map((value) => Number(/^\D*(\d+)$/.exec(value)?.[1]));
-  return numbers.filter((number, at) => Math.abs(number - Number(numbers[at - 1])) === 1).length >= values.length / 2;
-}
-
-function timeDistribution(values: readonly string[], isRepeatedPartitionKey: boolean): Distribution | undefined {
-  if (!isRepeatedPartitionKey && values.every((value) => timeOrderedId.test(value))) return { kind: "rising" };
-  const [times] = timeReadings(values);
-  if (times === undefined || spanOf(times) > writeTimeSpanMax) return undefined;
-  if (times.some(({ ms }, at) => ms < unixTimeMsMin && /^\d{10,}$/.test(values[at] as string))) return undefined;
-  if (new Set(times.map(({ before }) => before)).size > 1) return undefined;
-  if (!isRepeatedPartitionKey) return { kind: "rising" };
-  const bucketMs = bucketsMs.find((length) => times.every(({ ms }) => ms % length === 0));
-  // Numbers of ten digits that recur throughout the sample are more likely to be identifiers.
-  if (bucketMs === undefined || (bucketMs === 1_000 && !isGrouped(values))) return undefined;
-  const shards = new Set(times.map(({ after }) => after)).size;
-  return { kind: "time-bucket", seconds: bucketMs / 1_000, ...(shards > 1 && { shards }) };
-}
-
-function trendOf(sequences: readonly (readonly string[])[]): "rising" | "falling" | undefined {
-  const compare = (one: string, other: string): number => Number(one) - Number(other) || compareText(one, other);
-  const steps = sequences.flatMap((values) => values.slice(1).map((value, at) => compare(value, values[at] as string)))
-    .filter((step) => step !== 0);
-  if (steps.length < trend.stepsMin) return undefined;
-  const rising = steps.filter((step) => step > 0).length / steps.length;
-  if (rising >= trend.shareMin) return "rising";
-  return 1 - rising >= trend.shareMin ? "falling" : undefined;
-}
-
-/** Names the values whose counts are not chance, and spreads the rest evenly, also over values that were not seen. */
-function frequenciesOf(values: readonly string[]): Distribution {
-  const counts = [...Map.groupBy(values, (value) => value)].map(([value, { length }]) => ({ value, count: length }))
-    .sort((one, other) => other.count - one.count || compareText(one.value, other.value));
-  const [once = 0, twice = 0] = [1, 2].map((times) => counts.filter(({ count }) => count === times).length);
-  if (once === values.length) return { kind: "unique" };
-  // This is the bias-corrected Chao1 estimator of the number of species.
-  const total = Math.round(counts.length + (once * (once - 1)) / (2 * (twice + 1)));
-  const mean = values.length / total;
-  const countMin = total <= fewValuesMax ? 1 : Math.min(reliableCountMin, mean + 4 * Math.sqrt(mean) + 3);
-  const named = counts.filter(({ count }) => count >= countMin).slice(0, namedValuesMax);
-  if (named.length === 0) return { kind: "uniform", values: total };
-  const hasRepeatsInTail = named.length + once < counts.length;
   return {
-    kind: "weighted", values: named.map(({ value, count }) => ({ value, share: count / values.length })),
-    ...(hasRepeatsInTail && { tailValues: total - named.length }),
+    name, values, different, collections: [...Map.groupBy(values, (_, at) => owners[at]).values()],
+    isRepeatedPartitionKey: different < 0.9 * values.length && partitionKeys.some((key) => key.name === name),
   };
+}
+
+/** Returns the values of `other` in the items that have `name`. */
+function valuesBeside(name: string, other: string, { columnByName }: SampledItems): readonly string[] {
+  const column = columnByName.get(name) ?? [];
+  return columnByName.get(other)?.filter((_, at) => column[at] !== undefined).map((value) => value ?? "") ?? [];
+}
+
+/** A bulk load writes old items, whose times are not the present. */
+function inferLoaded({ values, different, collections, isRepeatedPartitionKey }: Column): Inference {
+  if (isRepeatedPartitionKey && different > 1 && isGrouped(values)) {
+    const itemsPerValue = Math.round(values.length / different);
+    return { distribution: { kind: "sorted", itemsPerValue }, reason: ", and is grouped by them" };
+  }
+  const kind = isRepeatedPartitionKey ? undefined : trendOf(collections) ?? trendOf([values]);
+  if (kind !== undefined) return { distribution: { kind }, reason: ", in that order" };
+  const isSmall = values.length < itemsMin.forSpread;
+  const favourable = isSmall || collections.length === 1 ? unique : undefined;
+  return { distribution: frequenciesOf(values), reason: "", mayBeHot: isSmall, mayRise: isSmall, favourable };
+}
+
+/** A time is probably that of the write, but only the order of the sample can prove it. */
+function inferOrdered(column: Column, sampling: Sampling): Inference | undefined {
+  const { values, different, collections, isRepeatedPartitionKey } = column;
+  // With few partition keys, the text around a date may be that of one device among many.
+  if (isRepeatedPartitionKey && sampling.isPartial && different < 3) return undefined;
+  const hasOrder = !isRepeatedPartitionKey && (!sampling.isByKey || areCounters(values));
+  const kind = hasOrder ? trendOf(collections) ?? trendOf([values]) : undefined;
+  const ofTime = timeDistribution(values, isRepeatedPartitionKey);
+  const distribution = ofTime ?? (kind && { kind });
+  if (distribution === undefined) return undefined;
+  const isProven = sampling.isByTime && (kind !== undefined || (isRepeatedPartitionKey && isGrouped(values)));
+  return {
+    distribution, reason: ofTime ? ", which look like the time of the write" : ", in that order",
+    mayBeHot: !areIdentifiers(column, sampling), mayRise: !isProven, favourable: isProven ? undefined : unique,
+  };
+}
+
+function inferSpread(column: Column, items: SampledItems, sampling: Sampling): Inference {
+  const { name, values, collections } = column;
+  const { design, isPartial, isByTime } = sampling;
+  const mayRise = !isByTime || column.different < values.length || values.length < itemsMin.forShares ||
+    !isUnordered(values);
+  if (areIdentifiers(column, sampling)) {
+    const isSortKey =
+      [design.key.sort, ...design.indexes.flatMap(({ key }) => key.sort)].some((key) => key?.name === name);
+    return { distribution: unique, reason: isSortKey && mayRise ? ", but does not show their order" : "", mayRise };
+  }
+  // This is Kish's effective size of a sample of clusters.
+  const count = isPartial ? values.length ** 2 / sumOf(collections.map(({ length }) => length ** 2)) : values.length;
+  if (count < itemsMin.forShares || (isPartial && name === design.key.partition.name)) {
+    const reason = isPartial ? ", but may be a part of a Scan" : ", which are too few for shares";
+    return { distribution: unique, reason, mayBeHot: true, mayRise };
+  }
+  const distribution = frequenciesOf(isPartial ? collections.map((own, at) => own[at % own.length] ?? "") : values);
+  const isSpread = distribution.kind === "uniform" && distribution.values >= spreadValuesMin &&
+    count >= itemsMin.forSpread && areConcurrent(column, items, sampling);
+  return { distribution, reason: "", mayBeHot: !isSpread, mayRise, favourable: withLowestShares(distribution, count) };
+}
+
+/** Returns whether each item has its own value, so that none can be hot. */
+function areIdentifiers({ name, values, different, collections }: Column, { design, isPartial }: Sampling): boolean {
+  if (different < values.length) return false;
+  if (name === design.key.partition.name && design.key.sort === undefined) return true;
+  if (name === design.key.partition.name && isPartial) return false;
+  return collections.length >= itemsMin.forSpread && varyingBits(values) >= identifierBitsMin;
+}
+
+/** Returns whether the values that are adjacent when sorted were written far apart, as random ones are. */
+function isUnordered(values: readonly string[]): boolean {
+  const sorted = [...values.keys()].sort((one, other) => ((values[one] ?? "") < (values[other] ?? "") ? -1 : 1));
+  const distances = sorted.slice(1).map((position, at) => Math.abs(position - (sorted[at] ?? 0)));
+  // The mean distance of two random positions is a third of the length.
+  return sumOf(distances) / distances.length > values.length / 4;
+}
+
+/** Returns whether the order of the sample, or its times, show that many values are in use at once. */
+function areConcurrent({ name, values }: Column, items: SampledItems, { isByTime }: Sampling): boolean {
+  if (isByTime) return areInterleaved(values, [...values.keys()]);
+  const clocks = [...items.columnByName.keys()].map((other) => valuesBeside(name, other, items))
+    .filter((texts) => timeDistribution(texts, false)).flatMap((texts) => timeReadings(texts).slice(0, 1));
+  return clocks.length > 0 && clocks.every((times) => areInterleaved(values, times.map(({ ms }) => ms)));
+}
+
+/** Lowers each named share by three standard errors. */
+function withLowestShares(distribution: Distribution, count: number): Distribution | undefined {
+  if (distribution.kind !== "weighted") return undefined;
+  const values = distribution.values
+    .map(({ value, share }) => ({ value, share: share - 3 * Math.sqrt((share * (1 - share)) / count) }));
+  return { kind: "weighted", values: values.filter(({ share }) => share > 0) };
 }

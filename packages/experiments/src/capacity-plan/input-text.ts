@@ -29,7 +29,8 @@ export function sizeLines({ itemBytes, indexes = [] }: ModelTable): readonly str
   ];
 }
 
-function capacityText({ throughput, autoScaling, warmThroughput, previousPeak, onDemandMaximum }: ModelResource) {
+export function capacityText(resource: ModelResource): string {
+  const { throughput, autoScaling, warmThroughput, previousPeak, onDemandMaximum } = resource;
   const sentence = (start: string, units: Partial<Throughput> = {}): string => {
     const parts = directions.filter((each) => units[`${each}Units`])
       .map((each) => countText(units[`${each}Units`] ?? 0, `${each} unit`));
@@ -45,7 +46,7 @@ function capacityText({ throughput, autoScaling, warmThroughput, previousPeak, o
 }
 
 function trafficText({ operation, rate, index, requests, isConsistent, attributes = {} }: Traffic): string {
-  const rates = rate.map(({ perSecond }) => perSecond);
+  const rates = new Set(rate.map(({ perSecond }) => perSecond));
   const range = [...new Set([Math.min(...rates), Math.max(...rates)].map((each) => countText(each)))].join(" to ");
   const consistency = isConsistent === undefined ? "" : `${isConsistent ? "strongly" : "eventually"} consistent `;
   return [

@@ -1,11 +1,12 @@
 // Builds the model's table. A value in the experiment has precedence over the table file and the sample.
 import type { Direction } from "@azimuth/capacity/partition-meter.ts";
+import type { Contents, ScaledUnits } from "@azimuth/harness/tables/capacity-facts.ts";
 import type { NewIndex } from "@azimuth/model/table.ts";
-import type { ModelIndex, ModelResource, ModelTable } from "@azimuth/simulation/capacity-model/types.ts";
+import type { AutoScaling, ModelIndex, ModelResource, ModelTable } from "@azimuth/simulation/capacity-model/types.ts";
 import type { PointSpec } from "../capacity-file/capacity-file.ts";
 import type { Provisioning, ResourceSpec } from "../capacity-file/table-fields.ts";
 import { ExperimentError } from "../plan/experiment-error.ts";
-import type { Sample, Sizes } from "./sample.ts";
+import type { Sample, SampledItems, Sizes } from "./sample.ts";
 import { keyAttributesOf, type Design } from "./table-design.ts";
 
 const itemBytesDefault = 1_024;
@@ -15,7 +16,8 @@ const entryBytesMax = { KEYS_ONLY: 100, INCLUDE: 1_024, ALL: Infinity };
 export function modelTableOf(point: PointSpec, design: Design, sample: Sample | undefined): ModelTable {
   const { table: spec, kv } = point;
   const givenBytes = spec.itemBytes ?? kv?.itemBytes;
-  const size = sizeOf(givenBytes, sample?.table, itemBytesDefault);
+  const size = sizeOf(givenBytes, sample?.table, meanBytesOf(design, "") ?? itemBytesDefault);
+  const bytes = Math.round(spec.bytes ?? contentsOf(design, "")?.bytes ?? 0);
   const indexOf = (index: NewIndex): ModelIndex => {
     const { name, kind, key, projection } = index;
     const [own, sampled] = [spec.indexes.get(name) ?? undefined, sample?.sizesByIndex.get(name)];
@@ -23,16 +25,17 @@ export function modelTableOf(point: PointSpec, design: Design, sample: Sample | 
       throw new ExperimentError(`the local index ${name} uses the table's capacity, and has no units of its own`);
     }
     const entryBytes = own?.itemBytes ?? (projection.kind === "ALL" ? givenBytes : undefined);
+    const assumedBytes = meanBytesOf(design, name) ?? Math.min(size.itemBytes, entryBytesMax[projection.kind]);
     return {
       name, kind, partitionKey: key.partition.map((part) => part.name), sortKey: key.sort.map((part) => part.name),
-      ...sizeOf(entryBytes, sampled, Math.min(size.itemBytes, entryBytesMax[projection.kind])),
-      itemShare: own?.itemPercent === undefined ? shareOf(index, point, sample) : own.itemPercent / 100,
+      ...sizeOf(entryBytes, sampled, assumedBytes),
+      itemShare: own?.itemPercent === undefined ? shareOf(index, point, design, sample) : own.itemPercent / 100,
       ...(kind === "global" && capacityOf(point, design, index, own)),
     };
   };
   const { partition, sort } = design.key;
   return {
-    name: design.name, partitionKey: [partition.name], sortKey: sort ? [sort.name] : [], bytes: spec.bytes, ...size,
+    name: design.name, partitionKey: [partition.name], sortKey: sort ? [sort.name] : [], bytes, ...size,
     billingMode: isProvisioned(point, design) ? "PROVISIONED" : "PAY_PER_REQUEST",
     ...capacityOf(point, design, design, spec), indexes: design.indexes.map(indexOf),
   };
@@ -43,14 +46,34 @@ function sizeOf(given: number | undefined, sampled: Sizes | undefined, assumed: 
   return { itemBytes: sampled.itemBytes, itemUnits: sampled.itemUnits };
 }
 
-/** An attribute that `keys` describes and the sample lacks is taken to be in every item. */
-function shareOf(index: NewIndex, { keys }: PointSpec, sample: Sample | undefined): number {
-  if (sample === undefined) return 1;
+/** Returns what the table file says that an index holds, or for "" the table. */
+export function contentsOf({ facts }: Design, owner: string): Contents | undefined {
+  return facts.contents.find((each) => each.owner === owner);
+}
+
+function meanBytesOf(design: Design, owner: string): number | undefined {
+  const contents = contentsOf(design, owner);
+  return contents?.items ? contents.bytes / contents.items : undefined;
+}
+
+function shareOf(index: NewIndex, point: PointSpec, design: Design, sample: Sample | undefined): number {
+  if (sample !== undefined) return sampledShare(index, point, sample, sample);
+  const [ofIndex, ofTable] = [contentsOf(design, index.name), contentsOf(design, "")];
+  const share = ofIndex && ofTable?.items ? ofIndex.items / ofTable.items : 1;
+  // DynamoDB counts a table and its indexes at different times.
+  return share > 0.99 ? 1 : share;
+}
+
+/**
+ * Returns the share of a part of the sample that an index has. An attribute that `keys` describes and the whole sample
+ * lacks is taken to be in every item.
+ */
+export function sampledShare(index: NewIndex, { keys }: PointSpec, sample: Sample, part: SampledItems): number {
   const columns = keyAttributesOf(index).flatMap(({ name }) => {
-    const column = sample.columnByName.get(name) ?? [];
-    return Object.hasOwn(keys, name) && !column.some(Boolean) ? [] : [column];
+    const isAbsent = !sample.columnByName.get(name)?.some(Boolean);
+    return Object.hasOwn(keys, name) && isAbsent ? [] : [part.columnByName.get(name) ?? []];
   });
-  const { items } = sample.table;
+  const { items } = part.table;
   return (columns[0]?.filter((_, at) => columns.every((column) => column[at])).length ?? items) / items;
 }
 
@@ -64,7 +87,7 @@ function capacityOf(
 ): Partial<ModelResource> {
   const { table, limits } = point;
   const common = {
-    warmThroughput: { ...defined.warmThroughput, ...table.warm, ...spec?.warm }, partitions: spec?.partitions,
+    warmThroughput: { ...defined.warmThroughput, ...spec?.warm }, partitions: spec?.partitions,
   };
   if (!isProvisioned(point, design)) {
     const onDemandMaximum = { ...defined.onDemandMaximum, ...spec?.maximum };
@@ -72,13 +95,19 @@ function capacityOf(
   }
   const provisioningOf = (direction: Direction): Provisioning => {
     const field = `${direction}Units` as const;
-    const inFile = ({ throughput }: Design | NewIndex): Provisioning | undefined =>
-      (throughput[field] > 0 ? { units: throughput[field] } : undefined);
+    const inFile = (owner: Design | NewIndex): Provisioning | undefined => {
+      const units = owner.throughput[field];
+      const scaling = scalingOf(design, owner, direction);
+      if (scaling === undefined) return units > 0 ? { units } : undefined;
+      return { units: Math.min(scaling.maxUnits, Math.max(scaling.minUnits, units)), scaling };
+    };
     const found = spec?.[direction] ?? inFile(defined) ?? table[direction] ?? inFile(design);
     if (found === undefined && usedDirections(point, design, defined).has(direction)) {
       throw new ExperimentError(`a provisioned table with this load needs table.${field}`);
     }
-    if ((found?.scaling?.maxUnits ?? found?.units ?? 0) > limits.tableQuota) {
+    // A table file may have a maximum that the quota makes unreachable.
+    const isTyped = found === spec?.[direction] || found === table[direction];
+    if (((isTyped ? found?.scaling?.maxUnits : undefined) ?? found?.units ?? 0) > limits.tableQuota) {
       throw new ExperimentError(
         `the ${field} of ${defined.name} exceed the quota of ${limits.tableQuota}; raise cluster.tableQuota`);
     }
@@ -91,16 +120,22 @@ function capacityOf(
   };
 }
 
-/** Returns the fields of the units that the loads use, and that only the table file gives. */
-export function unitsFromFile(point: PointSpec, design: Design): readonly string[] {
-  if (!isProvisioned(point, design)) return [];
-  const fieldsOf = (defined: Design | NewIndex, spec: ResourceSpec | null | undefined, path: string): string[] =>
+function scalingOf(design: Design, defined: Design | NewIndex, direction: Direction): AutoScaling | undefined {
+  const owner = defined === design ? "" : defined.name;
+  return design.facts.scaling.find((each) => each.owner === owner && each.direction === direction);
+}
+
+/** Returns the used units that come from a table file which does not show whether they scale. */
+export function unitsThatMayScale(point: PointSpec, design: Design): readonly ScaledUnits[] {
+  if (!isProvisioned(point, design) || design.facts.isScalingKnown) return [];
+  const unitsOf = (defined: Design | NewIndex, spec: ResourceSpec | null | undefined, owner: string): ScaledUnits[] =>
     [...usedDirections(point, design, defined)]
       .filter((direction) => spec?.[direction] === undefined && defined.throughput[`${direction}Units`] > 0)
-      .map((direction) => `${path}.${direction}Units`);
+      .filter((direction) => scalingOf(design, defined, direction) === undefined)
+      .map((direction) => ({ owner, direction }));
   const ofIndexes = design.indexes.filter(({ kind }) => kind === "global")
-    .flatMap((index) => fieldsOf(index, point.table.indexes.get(index.name), `table.indexes.${index.name}`));
-  return [...fieldsOf(design, point.table, "table"), ...ofIndexes];
+    .flatMap((index) => unitsOf(index, point.table.indexes.get(index.name), index.name));
+  return [...unitsOf(design, point.table, ""), ...ofIndexes];
 }
 
 /** Returns the directions in which the loads use the capacity of the table or of a global index. */

@@ -1,22 +1,59 @@
 // Builds the model's traffic from a load of the experiment, and checks it against the table.
 import type { NewIndex } from "@azimuth/model/table.ts";
-import type { Attributes, ModelTable, RatePoint, Traffic } from "@azimuth/simulation/capacity-model/types.ts";
+import { Source } from "@azimuth/simulation/capacity-model/source.ts";
+import type { Attributes, ModelTable, Traffic } from "@azimuth/simulation/capacity-model/types.ts";
 import type { PointSpec } from "../capacity-file/capacity-file.ts";
 import { perSecondMax, type LoadSpec } from "../capacity-file/load-fields.ts";
 import { ExperimentError } from "../plan/experiment-error.ts";
+import { attributesOf, type ItemKeys, type Key } from "./item-keys.ts";
+import type { Rate } from "./rate-file.ts";
 import { keyAttributesOf, projectionOf, type Design } from "./table-design.ts";
+
+export interface TablePlan extends ItemKeys {
+  readonly point: PointSpec;
+  readonly design: Design;
+  readonly table: ModelTable;
+}
+
+/** A load, or its part for one kind of item. */
+export interface PlannedLoad {
+  readonly spec: LoadSpec;
+  readonly traffic: Traffic;
+  /** The key attributes that the experiment does not describe for this load. */
+  readonly openKeys: readonly Key[];
+  /** Whether the rate is a record of the table's consumed units. */
+  readonly isConsumed: boolean;
+}
 
 const pageBytesMax = 2 ** 20;
 
-export function trafficOf(
-  load: LoadSpec, points: readonly RatePoint[],
-  { design, table, shards }: { design: Design; table: ModelTable; shards: PointSpec["shards"] },
-): Traffic {
-  const { operation, index, items = 1, isConsistent, isTransactional, changes, totalBytes, keys } = load;
-  const rate = points.map(({ second, perSecond }) => ({ second, perSecond: perSecond * load.scale }));
+export function planLoad(spec: LoadSpec, { points, isConsumed = false }: Rate, plan: TablePlan): PlannedLoad[] {
+  const { point, table } = plan;
+  const whole = { ...requestsOf(spec, plan), rate: points };
+  const [units = 1] = isConsumed ? new Source(whole, { table, attributes: {} }).unitsByResource.values() : [];
+  const rateOf = (share: number): Traffic["rate"] =>
+    points.map(({ second, perSecond }) => ({ second, perSecond: (perSecond * spec.scale * share) / units }));
+  const rate = rateOf(1);
   if (rate.some(({ perSecond }) => perSecond > perSecondMax)) {
-    throw new ExperimentError(`the rate of ${operation} exceeds the limit of ${perSecondMax} per second`);
+    throw new ExperimentError(`the rate of ${spec.operation} exceeds the limit of ${perSecondMax} per second`);
   }
+  const isOpen = ({ name, reason }: Key): boolean => reason !== "" && !Object.hasOwn(spec.keys ?? {}, name);
+  const openKeys = plan.keys.filter(isOpen);
+  if (spec.operation !== "put" || plan.kinds.length === 0) {
+    return [{ spec, isConsumed, openKeys, traffic: { ...whole, rate } }];
+  }
+  return plan.kinds.map(({ share, keys, indexShares, writeUnits }) => {
+    const attributes = withShards({ ...attributesOf(keys), ...spec.keys }, point.shards);
+    return {
+      spec, isConsumed, openKeys: openKeys.map((key) => keys.find(({ name }) => name === key.name) ?? key),
+      traffic: { ...whole, rate: rateOf(share), attributes, indexShares, writeUnits },
+    };
+  });
+}
+
+function requestsOf(load: LoadSpec, plan: TablePlan): Omit<Traffic, "rate"> {
+  const { operation, index, items = 1, isConsistent, isTransactional, changes, totalBytes, keys } = load;
+  const { table, point: { shards } } = plan;
   const queried = table.indexes?.find(({ name }) => name === index);
   if (index !== undefined && queried === undefined) throw new ExperimentError(`the table has no index ${index}`);
   if (isConsistent && queried?.kind === "global") {
@@ -26,15 +63,40 @@ export function trafficOf(
   if ((items - 1) * itemBytes > pageBytesMax) {
     throw new ExperimentError('a query reads at most 1 MB; lower its "items", and count each page as a query');
   }
-  const writesTo = (each: NewIndex): 0 | 1 | 2 => {
-    if (keyAttributesOf(each).some(({ name }) => changes?.includes(name))) return 2;
-    return changes?.some(projectionOf(design, each)) ? 1 : 0;
-  };
   return {
-    operation, rate, index, items, isConsistent, isTransactional, attributes: keys && withShards(keys, shards),
+    operation, index, items, isConsistent, isTransactional, attributes: keys && withShards(keys, shards),
     requests: totalBytes === undefined ? load.totalRequests : Math.ceil(totalBytes / itemBytes / items),
-    indexWrites: changes && Object.fromEntries(design.indexes.map((each) => [each.name, writesTo(each)])),
+    ...(changes && indexChangesOf(load, plan)),
   };
+}
+
+/** An item that enters or leaves an index costs one write, and one that moves within it costs two. */
+function indexChangesOf(
+  { changes = [], addsOrRemoves = [] }: LoadSpec, { design }: TablePlan,
+): Pick<Traffic, "indexWrites" | "indexShares"> {
+  const all = [...changes, ...addsOrRemoves];
+  for (const name of all) checkChangedName(name, design);
+  const writesTo = (index: NewIndex): 0 | 1 | 2 => {
+    const names = keyAttributesOf(index).map(({ name }) => name);
+    if (names.some((name) => addsOrRemoves.includes(name))) return 1;
+    if (names.some((name) => changes.includes(name))) return 2;
+    return all.some(projectionOf(design, index)) ? 1 : 0;
+  };
+  // Each such update reaches the index, however few items are in it at rest.
+  const reached = design.indexes.filter((index) => index.key.partition.some(({ name }) => changes.includes(name)) ||
+    keyAttributesOf(index).some(({ name }) => addsOrRemoves.includes(name)));
+  return {
+    indexWrites: Object.fromEntries(design.indexes.map((index) => [index.name, writesTo(index)])),
+    indexShares: Object.fromEntries(reached.map(({ name }) => [name, 1])),
+  };
+}
+
+/** An update can change any attribute, but one that differs from a key only in case or punctuation is a mistake. */
+function checkChangedName(name: string, { attributes }: Design): void {
+  const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[\s_-]/g, "");
+  const similar = attributes.map((key) => key.name).filter((key) => lettersOf(key) === lettersOf(name));
+  if (similar.length === 0 || similar.includes(name)) return;
+  throw new ExperimentError(`an update changes ${name}, but the key attribute is spelt ${similar[0]}`);
 }
 
 export function withShards(attributes: Attributes, shardsByName: PointSpec["shards"]): Attributes {

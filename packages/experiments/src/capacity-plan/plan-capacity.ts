@@ -2,7 +2,8 @@
 // finds everything that makes it impossible or too large before the first run.
 import type { TableClass } from "@azimuth/capacity/cost.ts";
 import { estimateModel } from "@azimuth/simulation/capacity-model/estimate.ts";
-import type { ModelInput, ModelLimits, ModelTable, Traffic } from "@azimuth/simulation/capacity-model/types.ts";
+import { directionOf } from "@azimuth/simulation/capacity-model/source.ts";
+import type { ModelInput, ModelLimits } from "@azimuth/simulation/capacity-model/types.ts";
 import { daysMax, type CapacityFile, type PointSpec } from "../capacity-file/capacity-file.ts";
 import { capacityMeasureNames, valueText } from "../measures.ts";
 import type { AnyPoint, Experiment } from "../plan/experiment.ts";
@@ -10,19 +11,29 @@ import { ExperimentError } from "../plan/experiment-error.ts";
 import { checkExperimentSize } from "../plan/limits.ts";
 import { checkMeasures } from "../plan/plan-experiment.ts";
 import { sumOf } from "../run/measure-run.ts";
-import { inferKey, type Inference } from "./infer-key.ts";
+import { earlierTrafficOf } from "./earlier-traffic.ts";
+import { favourableReadings } from "./favourable-readings.ts";
 import type { InputFiles } from "./input-files.ts";
-import { sizeLines } from "./input-text.ts";
+import { attributesOf, itemKeysOf } from "./item-keys.ts";
 import { keyLines } from "./key-assumptions.ts";
-import { modelTableOf, unitsFromFile } from "./model-table.ts";
-import { trafficOf, withShards } from "./model-traffic.ts";
-import { readRateFile } from "./rate-file.ts";
-import { readSample, type Sample } from "./sample.ts";
+import { modelTableOf } from "./model-table.ts";
+import { planLoad, withShards, type PlannedLoad } from "./model-traffic.ts";
+import { readRateFile, type Rate } from "./rate-file.ts";
+import { withReading, type FavourableReading, type Reading, type UnfavourableReading } from "./readings.ts";
+import { readSample } from "./sample.ts";
+import { readScalingFiles } from "./scaling-files.ts";
+import { tableLines, tableWarnings } from "./table-assumptions.ts";
 import { changedDesign, readDesign, type Design } from "./table-design.ts";
+import { unfavourableReadings } from "./unfavourable-readings.ts";
 
 export interface CapacityPoint extends AnyPoint {
   readonly input: ModelInput & { readonly limits: ModelLimits };
   readonly tableClass: TableClass;
+  readonly regions: number;
+  readonly unfavourable: readonly UnfavourableReading[];
+  readonly favourable: readonly FavourableReading[];
+  /** The reading in which the load is new if the input has it as old, or the reverse, unless that is known. */
+  readonly otherPast: Reading | undefined;
   /** Sentences on what the experiment does not give, and was inferred from the sample or assumed. */
   readonly inferred: readonly string[];
   readonly warnings: readonly string[];
@@ -60,18 +71,21 @@ export async function planCapacity(file: CapacityFile, files?: InputFiles): Prom
   const { name, description, variables, repeat = 1, seed = 1 } = file;
   const measures = file.measures && checkMeasures(file.measures, capacityMeasureNames);
   const experiment = { name, description, variables, repeat, seed, measures, points };
-  const { cpuSeconds, memoryBytes } = estimateModelCost(experiment);
+  const { memoryBytes } = estimateModelCost(experiment);
   if (memoryBytes > workerBytes.max) {
     throw new ExperimentError(`the partitions of a run need about ${valueText("bytes", memoryBytes)} of memory, and ` +
       `the limit is ${valueText("bytes", workerBytes.max)}; use less data or load, or larger partitions`);
   }
-  checkExperimentSize(experiment, cpuSeconds);
+  checkExperimentSize(experiment, repeat * sumOf(points.map(({ input }) => estimateModel(input).cpuSeconds)));
   checkReportSize(experiment);
   return experiment;
 }
 
 export function estimateModelCost({ points, repeat }: Experiment<CapacityPoint>) {
-  const estimates = points.map(({ input }) => estimateModel(input));
+  const estimates = points.map(({ input, unfavourable, otherPast }) => {
+    const { cpuSeconds, memoryBytes } = estimateModel(input);
+    return { memoryBytes, cpuSeconds: cpuSeconds * (1 + unfavourable.length + (otherPast ? 1 : 0)) };
+  });
   return {
     cpuSeconds: repeat * sumOf(estimates.map(({ cpuSeconds }) => cpuSeconds)),
     memoryBytes: workerBytes.idle + Math.max(...estimates.map(({ memoryBytes }) => memoryBytes)),
@@ -79,9 +93,13 @@ export function estimateModelCost({ points, repeat }: Experiment<CapacityPoint>)
 }
 
 async function designOf({ table: spec }: PointSpec, once: ReadOnce): Promise<Design> {
-  const { file } = spec;
-  return changedDesign(spec, file === undefined ? undefined
+  const { file, scalingFiles } = spec;
+  const design = changedDesign(spec, file === undefined ? undefined
     : await once([file, spec.name, spec.parameters], (files) => readDesign(file, spec, files)));
+  if (scalingFiles === undefined) return design;
+  const scaling = scalingFiles.length === 0 ? []
+    : await once([scalingFiles, design.name], async (files) => readScalingFiles(scalingFiles, design.name, files));
+  return { ...design, facts: { ...design.facts, scaling, isScalingKnown: true } };
 }
 
 async function planPoint(point: PointSpec, design: Design, once: ReadOnce): Promise<CapacityPoint> {
@@ -90,49 +108,41 @@ async function planPoint(point: PointSpec, design: Design, once: ReadOnce): Prom
   const sample = sampleFile === undefined ? undefined
     : await once([sampleFile, design], (files) => readSample(sampleFile, files.rows(sampleFile, design), design));
   const table = modelTableOf(point, design, sample);
-  const traffic: Traffic[] = [];
+  const plan = { point, design, table, ...itemKeysOf(point, design, table, sample) };
+  const rates: Rate[] = [];
+  const loads: PlannedLoad[] = [];
   for (const load of point.loads) {
-    const { rate } = load;
-    const ramp = !("file" in rate) ? rate
-      : await once([rate.file, rate], (files) => readRateFile(files.text(rate.file), rate));
-    traffic.push(trafficOf(load, ramp, { design, table, shards }));
+    const [given, direction] = [load.rate, directionOf(load)];
+    const rate = !("file" in given) ? { points: given }
+      : await once([given.file, given, direction], (files) => readRateFile(files.text(given.file), given, direction));
+    rates.push(rate);
+    loads.push(...planLoad(load, rate, plan));
   }
-  const keys = design.attributes.map(({ name }) => ({ name, ...keyOf(name, point, design, sample) }));
-  const attributes = withShards(Object.fromEntries(keys.map(({ name, distribution }) => [name, distribution])), shards);
-  const lastSecond = Math.ceil(Math.max(...traffic.map(({ rate }) => rate.at(-1)?.second ?? 0)));
-  const { seconds = lastSecond || secondsDefault } = point;
-  if (seconds > daysMax * 86_400) throw new ExperimentError(`a run lasts ${daysMax} days at most; give a "duration"`);
+  const { seconds, lastSecond } = lengthOf(point, rates);
   const periodSeconds = intervalsSeconds.find((length) => seconds / length <= intervalsMax);
+  const attributes = withShards(attributesOf(plan.keys), shards);
+  const traffic = loads.map((load) => load.traffic);
+  const past = earlierTrafficOf(loads, plan);
+  const input = withReading({ table, attributes, traffic, seconds, periodSeconds, limits }, past.assumed);
   return {
-    values, tableClass: design.tableClass, input: { table, attributes, traffic, seconds, periodSeconds, limits },
-    inferred: [
-      ...keyLines(keys, table, traffic),
-      ...(sample !== undefined || (spec.itemBytes ?? point.kv?.itemBytes) === undefined ? sizeLines(table) : []),
-    ],
+    values, input, tableClass: design.tableClass, regions: spec.regions ?? design.facts.regions,
+    unfavourable: unfavourableReadings(loads, plan), favourable: favourableReadings(loads, plan), otherPast: past.other,
+    inferred: [...keyLines(plan), ...tableLines(plan, input), ...rates.flatMap(({ inferred }) => inferred ?? [])],
     warnings: [
-      ...design.warnings, ...sample?.warnings ?? [], ...tableWarnings(point, design, table),
+      ...design.warnings, ...sample?.warnings ?? [], ...tableWarnings(plan),
       ...(lastSecond > seconds ? ['The "duration" ends before the last point of a rate.'] : []),
     ],
   };
 }
 
-/** The reason is empty if the experiment itself gives the values. */
-function keyOf(name: string, { keys, kv, loads }: PointSpec, design: Design, sample: Sample | undefined): Inference {
-  const ofKv = name === design.key.partition.name ? kv : undefined;
-  const given = new Map(Object.entries(keys)).get(name) ?? (ofKv?.hasKeys ? ofKv.keys : undefined);
-  if (given !== undefined) return { distribution: given, reason: "" };
-  const isBulkLoad = loads.some((load) => load.operation === "put" && (load.totalBytes ?? load.totalRequests));
-  return (sample && inferKey(name, sample, design, isBulkLoad)) ??
-    { distribution: ofKv?.keys ?? { kind: "unique" }, reason: 'neither "keys" nor a sample describes it' };
-}
-
-function tableWarnings(point: PointSpec, design: Design, { indexes = [] }: ModelTable): readonly string[] {
-  const fields = unitsFromFile(point, design).join(", ");
-  return [
-    ...indexes.filter(({ itemShare }) => itemShare === 0)
-      .map(({ name }) => `No item has the keys of the index ${name}, so the result says nothing about its writes.`),
-    ...(fields === "" ? [] : [`Auto scaling is not read from a table file; give it in ${fields}.`]),
-  ];
+/** Returns the length of the run, and the time of the last point or row of a rate. */
+function lengthOf(point: PointSpec, rates: readonly Rate[]): { seconds: number; lastSecond: number } {
+  const secondsMax = daysMax * 86_400;
+  const endOf = ({ points }: Rate): number => Math.ceil(points.at(-1)?.second ?? 0);
+  const lastSecond = Math.max(...rates.map((rate) => endOf(rate) - (rate.stepSeconds ?? 0)));
+  if (point.seconds !== undefined) return { seconds: point.seconds, lastSecond };
+  if (lastSecond > secondsMax) throw new ExperimentError(`a run lasts ${daysMax} days at most; give a "duration"`);
+  return { seconds: Math.min(secondsMax, Math.max(...rates.map(endOf))) || secondsDefault, lastSecond };
 }
 
 /** An index that is left out, but that no table file or variant has, is probably misspelt. */

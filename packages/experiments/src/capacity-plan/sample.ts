@@ -1,5 +1,5 @@
 // Reduces a sample of items to what the model needs: the values of the key attributes in the order of the file, and
-// the number and the sizes of the items in the table and in each index.
+// the number and the sizes of the items in the table and in each index. It does the same for each kind of item.
 import { base64 } from "@azimuth/model/attribute-json.ts";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { itemSize, itemSizeMax } from "@azimuth/model/item-size.ts";
@@ -9,15 +9,20 @@ import type { ReadRow } from "@azimuth/transfer/read-row.ts";
 import { ExperimentError } from "../plan/experiment-error.ts";
 import { sumOf } from "../run/measure-run.ts";
 import { countText } from "./input-text.ts";
+import { kindsOf, type ItemKind } from "./item-kinds.ts";
 import { keyAttributesOf, projectionOf, type Design } from "./table-design.ts";
 
-export interface Sample {
+export interface Sample extends SampledItems {
+  readonly kinds: readonly (SampledItems & ItemKind)[];
+  readonly warnings: readonly string[];
+}
+
+export interface SampledItems {
   /** The value of each key attribute in each item, as text. */
   readonly columnByName: ReadonlyMap<string, readonly (string | undefined)[]>;
   readonly table: Sizes;
   /** The sizes in each index that has an item of the sample. */
   readonly sizesByIndex: ReadonlyMap<string, Sizes>;
-  readonly warnings: readonly string[];
 }
 
 /** A number of items, with their means. */
@@ -49,7 +54,7 @@ export async function readSample(file: string, rows: AsyncIterable<ReadRow>, des
     for (const [name, column] of columnByName) column.push(keyText(item.get(name)));
     for (const { index, has, sizes: own } of indexes) {
       const isIndexed = keyAttributesOf(index).every(({ name }) => keyText(item.get(name)));
-      if (isIndexed) own.push(itemSize(new Map([...item].filter(([name]) => has(name)))));
+      own.push(isIndexed ? itemSize(new Map([...item].filter(([name]) => has(name)))) : 0);
     }
   }
   if (sizes.length === 0) {
@@ -61,9 +66,17 @@ export async function readSample(file: string, rows: AsyncIterable<ReadRow>, des
   if (sizes.length < reliableItemsMin) {
     warnings.push(`${file} has only ${countText(sizes.length, "item")}, so a key with few values can look unique.`);
   }
-  const filled = indexes.filter((each) => each.sizes.length > 0);
-  const sizesByIndex = new Map(filled.map((each) => [each.index.name, sizesOf(each.sizes)]));
-  return { columnByName, table: sizesOf(sizes), sizesByIndex, warnings };
+  const itemsAt = (positions: readonly number[]): SampledItems => {
+    const chosen = <Value>(all: readonly Value[]): Value[] => positions.map((at) => all[at] as Value);
+    const entries = indexes.map((each) => [each.index.name, sizesOf(chosen(each.sizes).filter(Boolean))] as const);
+    return {
+      columnByName: new Map([...columnByName].map(([name, column]) => [name, chosen(column)])),
+      table: sizesOf(chosen(sizes)), sizesByIndex: new Map(entries.filter(([, { items }]) => items > 0)),
+    };
+  };
+  const kinds = kindsOf(columnByName.get(design.key.partition.name), columnByName.get(design.key.sort?.name ?? ""))
+    .map((kind) => ({ ...kind, ...itemsAt(kind.positions) }));
+  return { ...itemsAt([...sizes.keys()]), kinds, warnings };
 }
 
 function problemOf(item: Item, { key }: Design): string | undefined {

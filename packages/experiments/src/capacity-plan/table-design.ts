@@ -1,5 +1,6 @@
 // Finds the keys and indexes of the experiment's table: those of its table file, which CreateTable's own parser
 // validates, with the changes in the experiment.
+import type { CapacityFacts } from "@azimuth/harness/tables/capacity-facts.ts";
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import type { IndexDefinition, KeyAttribute, NewIndex, TableDefinition, Throughput } from "@azimuth/model/table.ts";
 import type { CreateTableCommand, NewTable } from "@azimuth/model/table-commands.ts";
@@ -13,6 +14,7 @@ export interface Design extends Omit<NewTable, "newIndexes" | "tags" | "deletion
   readonly indexes: readonly NewIndex[];
   /** The names of the table file's indexes, including those that are not modelled or are left out. */
   readonly indexNamesInFile: readonly string[];
+  readonly facts: CapacityFacts;
   readonly warnings: readonly string[];
 }
 
@@ -21,11 +23,15 @@ const id = { name: "id", type: "S" } as const;
 const defaultDesign: Design = {
   name: "Items", key: { partition: id, sort: undefined }, attributes: [id], indexes: [], indexNamesInFile: [],
   warnings: [], billingMode: "PAY_PER_REQUEST", throughput: noUnits, tableClass: "STANDARD",
+  facts: { scaling: [], isScalingKnown: false, contents: [], regions: 1 },
 };
 
 export async function readDesign(file: string, { name, parameters }: TableSpec, files: InputFiles): Promise<Design> {
   const warnings: string[] = [];
-  const all = await files.tables(file, { parameters, notify: (warning) => warnings.push(`${warning}.`) });
+  const notify = (warning: string): void => {
+    warnings.push(`${warning.replace(/--parameter (\S+)=\w+/, "table.parameters.$1")}.`);
+  };
+  const all = await files.tables(file, { parameters, notify, isForCapacityModel: true });
   const setup = all.find((table) => (name === undefined ? all.length === 1 : table.name === name));
   if (setup === undefined) {
     throw new ExperimentError(`table.name must be a table of ${file}: ${all.map((table) => table.name).join(", ")}`);
@@ -40,7 +46,8 @@ export async function readDesign(file: string, { name, parameters }: TableSpec, 
   const indexes = newIndexes.filter(({ vector }) => vector === undefined)
     .map((index) => ({ ...index, warmThroughput: warm(index.name) }));
   const indexNamesInFile = newIndexes.map((index) => index.name);
-  return { ...table, warmThroughput: warm(""), indexes, indexNamesInFile, warnings };
+  const { capacity: facts = defaultDesign.facts } = setup;
+  return { ...table, facts, warmThroughput: warm(""), indexes, indexNamesInFile, warnings };
 }
 
 function definitionOf(file: string, { name, requests: [creation] }: TableSetup): NewTable {
@@ -66,7 +73,12 @@ export function changedDesign(spec: TableSpec, base = defaultDesign): Design {
   }
   const used = [key.partition, key.sort ?? [], ...indexes.map(keyAttributesOf)].flat();
   const attributes = used.filter(({ name }, at) => used.findIndex((other) => other.name === name) === at);
-  return { ...base, name: spec.name ?? base.name, key, indexes, attributes };
+  // What an index holds says nothing about one with another key or projection.
+  const contents = base.facts.contents.filter(({ owner }) => {
+    const own = spec.indexes.get(owner);
+    return (own?.key ?? own?.projection) === undefined;
+  });
+  return { ...base, facts: { ...base.facts, contents }, name: spec.name ?? base.name, key, indexes, attributes };
 }
 
 function changedIndex(name: string, spec: IndexSpec | undefined, base: NewIndex | undefined): NewIndex {

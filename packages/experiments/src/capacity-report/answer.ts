@@ -19,6 +19,7 @@ export interface Answer {
 type Place = Pick<CauseTotal, "direction" | "index">;
 type HotKey = Place & Extract<Cause, { readonly kind: "hot-key" }>;
 
+export const allClear = "No request is throttled.";
 /** The answer has a cause with this share of the throttled reads or writes, and any that lasts until the end. */
 const mainShareMin = 0.1;
 const mainCausesMax = 4;
@@ -27,7 +28,7 @@ const remedyByKind: Readonly<Record<CauseTotal["kind"], string>> = {
   provisioned: "More provisioned units, auto scaling or on-demand mode raise this limit.",
   "scaling-lag": "A higher minimum before the rise, a lower target or on-demand mode avoid the wait.",
   "scaling-maximum": "A higher maximum of auto scaling raises this limit.",
-  "on-demand-maximum": "A higher maximum raises this limit.",
+  "on-demand-maximum": "A higher maximum raises this limit. AWS may serve a burst above it (cluster.maximumBurst).",
   quota: "AWS raises this quota on request (cluster.tableQuota).",
   partitions: "Pre-warming creates the partitions beforehand (warmReads, warmWrites).",
   "hot-key": "More capacity does not raise this limit, but spreading the requests over more keys does (shards).",
@@ -44,7 +45,8 @@ export function answerOf(input: ModelInput, result: ModelResult): Answer {
     const all = sumOf(causes.filter((cause) => cause.direction === direction).map((cause) => cause.requests));
     return position === 0 || requests >= mainShareMin * all || result.periods.at(-1)?.throttledByCause[position];
   }).slice(0, mainCausesMax);
-  const answer = [...orderedSentences(main, result), ...result.bursts.map(burstText)];
+  const problems = [...orderedSentences(main, result), ...collectionSentences(input, result)];
+  const answer = [...(problems.length > 0 ? problems : [allClear]), ...result.bursts.map(burstText)];
   if (input.traffic.some(({ requests }) => requests !== undefined)) {
     answer.push(result.completedAt === undefined ? `The load is not complete after ${secondsText(input.seconds)}.`
       : `The load is complete after ${secondsText(result.completedAt)}.`);
@@ -54,7 +56,7 @@ export function answerOf(input: ModelInput, result: ModelResult): Answer {
 
 /** The largest cause leads, and the others follow in the order of time. */
 function orderedSentences([lead, ...others]: Answer["causes"], { periods }: ModelResult): readonly string[] {
-  if (lead === undefined) return ["No request is throttled."];
+  if (lead === undefined) return [];
   const startOf = ({ firstSecond }: CauseTotal): string =>
     momentText(periods.findLast(({ second }) => second <= firstSecond)?.second ?? 0, Math.floor);
   const following = others.toSorted((one, other) => one.firstSecond - other.firstSecond).map((cause) => {
@@ -63,6 +65,13 @@ function orderedSentences([lead, ...others]: Answer["causes"], { periods }: Mode
     return isEarlier ? `A smaller cause begins earlier. ${sentence}` : sentence;
   });
   return [lead.sentence, ...following];
+}
+
+function collectionSentences({ table }: ModelInput, { collectionFullAt }: ModelResult): readonly string[] {
+  if (collectionFullAt === undefined) return [];
+  return [`From ${momentText(Math.floor(collectionFullAt), Math.floor)}, new items with the busiest value of ` +
+    `${table.partitionKey.join(" and ")} fail with ItemCollectionSizeLimitExceededException, because a local index ` +
+    "limits a partition key to 10 GB. The measures do not count these failures."];
 }
 
 function burstText({ index, direction, servedUnits, provisionedUnits }: Burst): string {
@@ -148,8 +157,9 @@ function resourceOf({ index }: Pick<Place, "index">, { table }: ModelInput): Mod
 /** Quotes the value only if the user has named it. */
 function keyText(cause: HotKey, input: ModelInput): string {
   const { partitionKey } = resourceOf(cause, input);
+  const valuesIn = ({ attributes }: Traffic, key: string) => attributes?.[key] ?? input.attributes[key];
   const all =
-    [input, ...input.traffic].flatMap(({ attributes }) => partitionKey.flatMap((key) => attributes?.[key] ?? []));
+    loadsOf(cause, input).flatMap((load) => partitionKey.flatMap((key) => valuesIn(load, key) ?? []));
   const name = partitionKey.join(" and ");
   const isNamed = all.flatMap((each) => (each.kind === "weighted" ? each.values : []))
     .some(({ value }) => `#${cause.value}#`.includes(`#${value}#`));

@@ -2,6 +2,7 @@
 import { priceList } from "@azimuth/capacity/cost.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { listHtml } from "@azimuth/harness/report/html-page.ts";
+import { withSteadyCapacity } from "@azimuth/simulation/capacity-model/steady-state.ts";
 import { countText, inputLines, secondsText } from "../capacity-plan/input-text.ts";
 import type { CapacityPoint } from "../capacity-plan/plan-capacity.ts";
 import { capacityMeasureNames, valueText } from "../measures.ts";
@@ -13,7 +14,7 @@ import { answeredRuns, linesOfPoints, pointName, type CapacityResults, type Capa
 /** `source` is the text of the experiment's file. */
 export function capacityHtml(results: CapacityResults, source: string): string {
   const { summary, problems, notes, runs, outcome } = results;
-  const isClear = outcome === "passed" && runs.every(({ causes }) => causes?.length === 0);
+  const isClear = outcome === "passed" && runs.every(({ verdict }) => verdict === "clear");
   const inferred = linesOfPoints(results, (point) => point.inferred);
   const links = runs.map((run) => `<a href="#${anchorOf(run)}">${escaped(runName(results, run))}</a>`);
   return reportPage(results, source, `<section class="summary ${isClear ? "passed" : "none"}">
@@ -26,7 +27,7 @@ ${links.length === 1 ? "" : `<p>Choose a run: ${links.join(" · ")}</p>`}
 <div class="runs">${runs.map((run) => runHtml(results, run)).join("\n")}</div>
 ${measuresPart(results, capacityMeasureNames)}
 <h2>The table and its load</h2>
-${listHtml(linesOfPoints(results, ({ input }) => inputLines(input)))}
+${listHtml(linesOfPoints(results, ({ input }) => inputLines(withSteadyCapacity(input))))}
 <h2>What is modelled</h2>
 ${listHtml(linesOfPoints(results, modelLines))}`);
 }
@@ -52,7 +53,7 @@ function modelLines({ input: { limits } }: CapacityPoint): readonly string[] {
   const { readUnits, writeUnits } = limits.ceiling;
   return [
     "The runs executed Azimuth's meters, token buckets, split rules and auto scaling, without Raft or storage.",
-    `A partition serves ${countText(readUnits)} read units or ${countText(writeUnits)} write units a second. It ` +
+    `A partition serves ${countText(readUnits)} read units and ${countText(writeUnits)} write units a second. It ` +
       `splits above ${valueText("bytes", limits.partitionBytes)}, or when it has been hot for ` +
       `${secondsText(limits.heatSeconds)}.`,
     `A table or global index has a quota of ${countText(limits.tableQuota)} units a second. Unused provisioned ` +

@@ -15,8 +15,11 @@ export function summarizeCapacity(
   experiment: Experiment<CapacityPoint>, runs: readonly CapacityRun[],
 ): CapacityResults {
   const hasTotal = experiment.points.some(({ input }) => input.traffic.some(({ requests }) => requests));
-  const usual: readonly MeasureName[] =
-    ["throttledPercent", "worstThrottledPercent", hasTotal ? "completionMs" : "finalThrottledPercent", "costDollars"];
+  const mayBeWorse = runs.some(({ measures }) => measures.possibleThrottledPercent !== measures.throttledPercent);
+  const usual: readonly MeasureName[] = [
+    "throttledPercent", ...(mayBeWorse ? ["possibleThrottledPercent"] as const : []), "worstThrottledPercent",
+    hasTotal ? "completionMs" : "finalThrottledPercent", "costDollars",
+  ];
   const results = resultsOf(experiment, runs, { names: capacityMeasureNames, usual, summary });
   return { ...results, model: "capacity", notes: linesOfPoints(results, ({ warnings }) => warnings) };
 }

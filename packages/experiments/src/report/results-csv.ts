@@ -1,4 +1,5 @@
 // Writes the CSV files of an experiment: one with a row for each run, and one with the runs' time series.
+import { visible } from "@azimuth/harness/data/item.ts";
 import { csvField } from "@azimuth/harness/report/escape.ts";
 import { measureNames, type MeasureName } from "../measures.ts";
 import type { AnyPoint } from "../plan/experiment.ts";
@@ -34,7 +35,7 @@ export function csvOf<Run extends AnyRun>(
     });
     return rowsOf(run).map((row) => [...values, run.repeat, run.seed, ...row]);
   });
-  const textOf = (cell: Cell): string => (typeof cell === "string" ? csvField(cell) : String(cell ?? ""));
+  const textOf = (cell: Cell): string => (typeof cell === "string" ? csvField(visible(cell)) : String(cell ?? ""));
   return [[...results.variables, "repeat", "seed", ...columns], ...rows]
     .map((row) => `${row.map(textOf).join(",")}\n`).join("");
 }

@@ -2,7 +2,8 @@
 // lists of them, and the `tables` of jest-dynamodb and jest-dynalite with their initial items.
 import { isJson, type Json } from "../data/item.ts";
 import { nodeAt, TemplateError, type Place, type SourceNode } from "../templates/document.ts";
-import { tableSetup, valueAt, type TableSetup } from "./table-setup.ts";
+import { describedCapacity } from "./table-capacity.ts";
+import { tableSetup, valueAt, type ReadMember, type TableSetup } from "./table-setup.ts";
 
 /** DynamoDB's limit on the nesting of attributes. */
 const attributeDepthMax = 32;
@@ -16,12 +17,13 @@ export function plainDefinitions(root: SourceNode): readonly SourceNode[] {
   return definitions.some(hasKey) ? definitions : [];
 }
 
-export function plainTable(place: Place, definition: unknown): TableSetup {
+export function plainTable(place: Place, definition: unknown, isForCapacityModel = false): TableSetup {
   const description = valueAt(definition, "Table") ?? valueAt(definition, "TableDescription");
   const data = valueAt(definition, "data") ?? [];
   if (!Array.isArray(data) || !data.every(isJson)) throw new TemplateError(place, "data must be a list of items");
   const items = data.map((item) => marshalItem(place, item));
-  return tableSetup(place, (...path) => valueAt(description, ...path) ?? valueAt(definition, ...path), items);
+  const read: ReadMember = (...path) => valueAt(description, ...path) ?? valueAt(definition, ...path);
+  return { ...tableSetup(place, read, items), ...(isForCapacityModel && { capacity: describedCapacity(read) }) };
 }
 
 export function marshalItem(place: Place, item: Json): Json {

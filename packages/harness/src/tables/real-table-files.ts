@@ -16,7 +16,7 @@ import { unlessInvalid, type Warn } from "../templates/template-error.ts";
 import { plainDefinitions, plainTable } from "./plain-tables.ts";
 import { cdkTemplate, cdkTemplatesIn } from "./real-cdk-assembly.ts";
 import { runTableScript } from "./real-table-script.ts";
-import { warnAboutPlugins, withSeeds } from "./serverless-plugins.ts";
+import { warnAboutPlugins, withPluginScaling, withSeeds } from "./serverless-plugins.ts";
 import { isServerless, serverlessService } from "./serverless-template.ts";
 import { isScript } from "./table-file-kind.ts";
 import type { TableSetup } from "./table-setup.ts";
@@ -28,11 +28,15 @@ export interface TableFileOptions extends TemplateOptions {
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
   /** Receives each warning once, with its file and line. */
   readonly notify?: ((warning: string) => void) | undefined;
+  /** Whether to read auto scaling, sizes and regions too. */
+  readonly isForCapacityModel?: boolean | undefined;
 }
 
 const terraformFile = /\.(tf|tofu)(\.json)?$|\.tfstate$/;
-const terraformAdvice = "--tables does not read Terraform; apply it to the cluster as docs/guides/terraform.md shows";
-const workbenchAdvice = "this is a NoSQL Workbench model; load it with azimuth import (docs/guides/import-export.md)";
+export const terraformAdvice =
+  "--tables does not read Terraform; apply it to the cluster as docs/guides/terraform.md shows";
+export const workbenchAdvice =
+  "this is a NoSQL Workbench model; load it with azimuth import (docs/guides/import-export.md)";
 
 /** Throws a TemplateError, also for a path without any table and for two different tables of one name. */
 export async function readTableFiles(paths: readonly string[], options: TableFileOptions = {}): Promise<TableSetup[]> {
@@ -105,7 +109,8 @@ class TableReader {
     if (isTemplate) return this.#readTemplate(withIncludes(root, this.#readDocument));
     if (isServerless(root)) return this.#readService(root);
     const definitions = plainDefinitions(root);
-    if (definitions.length > 0) return definitions.map((node) => plainTable(node, plainValue(node)));
+    const tables = definitions.map((node) => plainTable(node, plainValue(node), this.#options.isForCapacityModel));
+    if (tables.length > 0) return tables;
     throw new TemplateError({ file, line: 0 }, nodeAt(root, "DataModel") !== undefined ? workbenchAdvice
       : "this is not a CloudFormation template, a serverless.yml, or the JSON of CreateTable or DescribeTable");
   }
@@ -128,7 +133,8 @@ class TableReader {
     });
     warnAboutPlugins(service, this.#warn);
     const readText = (path: string): string => decodeTemplate(this.#readBytes(path, templateLimits.seedBytesMax));
-    return withSeeds(this.#readTemplate(service.template, service.region()), service, { readText, warn: this.#warn });
+    const tables = this.#readTemplate(service.template, service.region());
+    return withSeeds(withPluginScaling(tables, service), service, { readText, warn: this.#warn });
   }
 
   /** A logical ID is unique only within its stack, so the tables of further stacks get a number. */

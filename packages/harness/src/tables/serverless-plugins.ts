@@ -30,6 +30,20 @@ export function warnAboutPlugins({ root }: ServerlessService, warn: Warn): void 
   }
 }
 
+/** Marks auto scaling as unknown if the service has a plugin that adds it, or the settings of one. */
+export function withPluginScaling(tables: readonly TableSetup[], { root }: ServerlessService): readonly TableSetup[] {
+  return tables.map((table) => {
+    const { capacity } = table;
+    const hasPlugin = capacity && (unlessInvalid(() => nodeAt(root, "custom", "capacities")) !== undefined ||
+      pluginsOf(root).some((plugin) => /dynamo.*scal/.test(textAt(plugin) ?? "")));
+    return hasPlugin ? { ...table, capacity: { ...capacity, isScalingKnown: false } } : table;
+  });
+}
+
+function pluginsOf(root: SourceNode): readonly SourceNode[] {
+  return unlessInvalid(() => entriesOf(nodeAt(root, "plugins", "modules") ?? nodeAt(root, "plugins"))) ?? [];
+}
+
 /** Returns the tables with their seed items. A seed that cannot be loaded gets a warning. */
 export function withSeeds(
   tables: readonly TableSetup[], service: ServerlessService, options: SeedOptions,
@@ -53,8 +67,7 @@ export function withSeeds(
 
 /** Returns the entries `{ table, sources, rawsources }` of the categories that `start.seed` selects. */
 function seedSources({ root, stage }: ServerlessService): readonly SourceNode[] {
-  const plugins = unlessInvalid(() => entriesOf(nodeAt(root, "plugins", "modules") ?? nodeAt(root, "plugins"))) ?? [];
-  if (!plugins.some((plugin) => textAt(plugin)?.includes("dynamodb"))) return [];
+  if (!pluginsOf(root).some((plugin) => textAt(plugin)?.includes("dynamodb"))) return [];
   const settings = nodeAt(root, "custom", "serverless-dynamodb") ?? nodeAt(root, "custom", "dynamodb");
   const categories = nodeAt(settings, "seed");
   if (categories?.kind !== "map") return [];

@@ -3,6 +3,7 @@
 // tags and encryption keys, often have values that only AWS knows.
 import { isJson, type Json } from "../data/item.ts";
 import { TemplateError, unlessInvalid, type Place } from "../templates/template-error.ts";
+import type { CapacityFacts } from "./capacity-facts.ts";
 
 /** A table, with the place of its definition. */
 export interface TableSetup extends Place {
@@ -11,6 +12,8 @@ export interface TableSetup extends Place {
   readonly requests: readonly TableRequest[];
   /** The WarmThroughput of each index, and under "" of the table. Only the capacity model applies it. */
   readonly warmThroughputs?: Readonly<Record<string, Json>>;
+  /** Present if the file was read with `isForCapacityModel`. */
+  readonly capacity?: CapacityFacts;
 }
 
 export interface TableRequest {
@@ -112,7 +115,7 @@ function timeToLiveOf(read: ReadMember): Json | undefined {
 }
 
 /** CloudFormation accepts strings for booleans, and reads YAML 1.1, in which "yes" and "on" are true. */
-function isTrue(value: unknown): boolean {
+export function isTrue(value: unknown): boolean {
   return /^(true|yes|on)$/i.test(String(value));
 }
 

@@ -7,6 +7,7 @@ import { defaultRegion, suppliedValue, type TemplateOptions } from "../templates
 import { tableTypes } from "../templates/intrinsic-functions.ts";
 import { unlessInvalid, type Warn } from "../templates/template-error.ts";
 import { tableSetup, valueAt, type TableSetup } from "./table-setup.ts";
+import { templateCapacity } from "./template-capacity.ts";
 
 const attributeTypes: Json = { String: "S", Number: "N", Binary: "B" };
 
@@ -14,6 +15,7 @@ export interface TemplateTableOptions extends TemplateOptions {
   /** Returns the name of a table that has no TableName. */
   defaultName(resource: Resource): string;
   readonly warn: Warn;
+  readonly isForCapacityModel?: boolean | undefined;
 }
 
 export function templateTables(root: SourceNode, options: TemplateTableOptions): readonly TableSetup[] {
@@ -27,7 +29,8 @@ export function templateTables(root: SourceNode, options: TemplateTableOptions):
       ...(type === "AWS::Serverless::SimpleTable" && simpleTableKey(resource)),
       ...(type === "AWS::DynamoDB::GlobalTable" && globalTableSettings(resource, options)),
     };
-    return tableSetup(resource, (...path) => valueAt(translated, ...path) ?? property(...path));
+    const setup = tableSetup(resource, (...path) => valueAt(translated, ...path) ?? property(...path));
+    return options.isForCapacityModel ? { ...setup, capacity: templateCapacity(root, resource, options) } : setup;
   });
 }
 

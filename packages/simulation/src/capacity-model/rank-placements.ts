@@ -13,19 +13,23 @@ export interface RankedPlacements {
   readonly best: number;
   readonly median: number;
   readonly worst: number;
-  /** The number of placements in which a partition exceeds its limit, unless it has split for heat. */
+  /** The share of the placements in which a partition exceeds its limit, unless it has split for heat. */
   readonly overloaded: number;
 }
 
 /** The peak load of a table or index in one direction, where 1 is a partition's limit. */
 interface Demand {
-  readonly partitions: number;
+  /** The space in which the load of each partition is summed. */
+  readonly sums: Float64Array;
   readonly keys: readonly { readonly ordinal: number; readonly load: number }[];
   /** The load of all rare keys. */
   readonly rest: number;
 }
 
-export const placementCount = 100;
+const placementCount = 1_000;
+const partitionsMax = 2 ** 14;
+/** The placements at each end of the ranking that are too unlikely to count. */
+const outliers = placementCount / 100;
 
 /** The three placements are the same if the choice makes no difference. */
 export function rankPlacements(input: ModelInput): RankedPlacements {
@@ -39,8 +43,8 @@ export function rankPlacements(input: ModelInput): RankedPlacements {
   const median = ranked[placementCount / 2]!;
   const numberOf = ({ number, excess }: typeof median): number => (excess === median.excess ? median.number : number);
   return {
-    best: numberOf(ranked[0]!), median: median.number, worst: numberOf(ranked.at(-1)!),
-    overloaded: ranked.filter(({ excess }) => excess > 0).length,
+    best: numberOf(ranked[outliers]!), median: median.number, worst: numberOf(ranked.at(-outliers)!),
+    overloaded: ranked.filter(({ excess }) => excess > 0).length / placementCount,
   };
 }
 
@@ -52,22 +56,21 @@ function demandOf({ limits, placement }: CapacityModel, resource: Resource, dire
   if (total <= fullLoad) return undefined;
   // A table with too few partitions for even traffic halves them during the run.
   let partitions = resource.partitions.length;
-  while (partitions * fullLoad < total) partitions *= 2;
+  while (partitions * fullLoad < total && partitions < partitionsMax) partitions *= 2;
   return {
-    partitions, rest: sumOf(flows, ({ keys, load }) => keys.rest * load),
+    sums: new Float64Array(partitions), rest: sumOf(flows, ({ keys, load }) => keys.rest * load),
     keys: flows.flatMap(({ keys, load }) =>
       keys.frequent.map(({ value, share }) => ({ ordinal: placement.ordinalOf(value), load: share * load }))),
   };
 }
 
-function highestLoad({ partitions, keys, rest }: Demand, placement: number): number {
-  const loadByPartition = new Map<number, number>();
+function highestLoad({ sums, keys, rest }: Demand, placement: number): number {
+  sums.fill(0);
   let highest = 0;
   for (const { ordinal, load } of keys) {
-    const partition = Math.floor(ringFraction(placement, ordinal) * partitions);
-    const sum = (loadByPartition.get(partition) ?? 0) + load;
-    loadByPartition.set(partition, sum);
-    highest = Math.max(highest, sum);
+    const partition = Math.floor(ringFraction(placement, ordinal) * sums.length);
+    sums[partition]! += load;
+    highest = Math.max(highest, sums[partition]!);
   }
-  return highest + rest / partitions;
+  return highest + rest / sums.length;
 }

@@ -4,6 +4,7 @@
 import type { Direction } from "@azimuth/capacity/partition-meter.ts";
 import { CapacityModel } from "./capacity-model.ts";
 import { sumOf } from "./causes.ts";
+import { dynamoDbLimits } from "./limits.ts";
 import { Source } from "./source.ts";
 import { directions, noUnits } from "./table-capacity.ts";
 import type { Attributes, AutoScaling, ModelInput, ModelResource } from "./types.ts";
@@ -37,11 +38,16 @@ export function startModel(given: ModelInput): CapacityModel {
 export function withSteadyCapacity(input: ModelInput): ModelInput {
   const sources = input.traffic.filter(({ previousPeak }) => previousPeak).map((load) => new Source(load, input));
   if (sources.length === 0) return input;
-  const indexes = input.table.indexes?.map((index) => steadyResource(index, sources));
-  return { ...input, table: { ...steadyResource(input.table, sources), indexes } };
+  const { tableQuota } = { ...dynamoDbLimits, ...input.limits };
+  const indexes = input.table.indexes?.map((index) => steadyResource(index, sources, tableQuota));
+  return { ...input, table: { ...steadyResource(input.table, sources, tableQuota), indexes } };
 }
 
-function steadyResource<Settings extends ModelResource>(settings: Settings, sources: readonly Source[]): Settings {
+function steadyResource<Settings extends ModelResource>(
+  settings: Settings, sources: readonly Source[], quota: number,
+): Settings {
+  const unitsFor = (consumed: number, { minUnits, maxUnits, targetPercent }: AutoScaling): number =>
+    Math.min(quota, maxUnits, Math.max(minUnits, Math.ceil((100 * consumed) / targetPercent)));
   const unitsAt = (direction: Direction, rateOf: (source: Source) => number): number => {
     const own = sources.filter((source) => source.direction === direction);
     return Math.round(sumOf(own, (source) => rateOf(source) * (source.unitsByResource.get(settings) ?? 0)));
@@ -61,12 +67,10 @@ function steadyResource<Settings extends ModelResource>(settings: Settings, sour
   return settings.throughput ? { ...settings, throughput, warmThroughput } : { ...settings, previousPeak };
 }
 
-function unitsFor(consumed: number, { minUnits, maxUnits, targetPercent }: AutoScaling): number {
-  return Math.min(maxUnits, Math.max(minUnits, Math.ceil((100 * consumed) / targetPercent)));
-}
-
 /** Replaces the values that take turns, because the splits for earlier ones do not help the next. */
 function lasting(attributes: Attributes = {}): Attributes {
-  return Object.fromEntries(Object.entries(attributes).map(([name, values]) =>
-    [name, values.kind === "time-bucket" || values.kind === "sorted" ? { kind: "rising" } : values]));
+  return Object.fromEntries(Object.entries(attributes).map(([name, values]) => {
+    const isNew = values.kind === "constant" ? values.isNew : values.kind === "time-bucket" || values.kind === "sorted";
+    return [name, isNew ? { kind: "rising" } : values];
+  }));
 }

@@ -80,7 +80,8 @@ export type Distribution = {
   /** The text before the values of one kind of item, which keeps them apart from those of other kinds. */
   readonly prefix?: string;
 } & (
-  | { readonly kind: "constant"; readonly value?: string }
+  /** With `isNew`, the value had no traffic before the run. */
+  | { readonly kind: "constant"; readonly value?: string; readonly isNew?: boolean }
   /** The shares are from 0 to 1. The rest goes equally to `tailValues` further values, or else to unique ones. */
   | { readonly kind: "weighted"; readonly values: readonly WeightedValue[]; readonly tailValues?: number }
   | { readonly kind: "uniform"; readonly values: number }

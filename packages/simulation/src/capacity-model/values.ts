@@ -38,7 +38,7 @@ export function byShare(one: { readonly share: number }, other: { readonly share
 }
 
 function valuesOf(part: Distribution, shareMin: number): readonly WeightedValue[] {
-  if (part.kind === "constant") return [{ value: part.value ?? "1", share: 1 }];
+  if (part.kind === "constant") return [{ value: part.value ?? (part.isNew ? "0" : "1"), share: 1 }];
   const withPrefix = ({ value, share }: WeightedValue) => ({ value: (part.prefix ?? "") + value, share });
   if (part.kind === "uniform") return numbered(part.values, () => 1 / part.values, shareMin).map(withPrefix);
   if (part.kind === "zipfian") {

@@ -29,6 +29,8 @@ export interface CsvOptions {
   /** Column types by name, which override the header's. */
   readonly types: ReadonlyMap<string, AttributeType>;
   readonly allText: boolean;
+  /** Whether an ambiguous column without a declared type is text, for a reader that needs only its size. */
+  readonly isUnclearText?: boolean;
   /** Reads each cell literally, as DynamoDB does: a leading apostrophe or {"$dynamodb" has no special meaning. */
   readonly isLiteral?: boolean;
   /** Names of the columns, if the file does not begin with them. */
@@ -107,7 +109,7 @@ function rejectDamageIn(cells: readonly string[], row: number, { columns }: Head
 
 function planColumns(
   header: Header, guesses: readonly ColumnGuess[],
-  { key, indexKeys = [], types, allText, decimalMark }: CsvOptions,
+  { key, indexKeys = [], types, allText, decimalMark, isUnclearText }: CsvOptions,
 ): { readonly columns: readonly PlannedColumn[]; readonly notes: readonly string[] } {
   const unknown = [...types.keys()].find((name) => header.columns.every((column) => column.name !== name));
   if (unknown !== undefined) {
@@ -128,6 +130,7 @@ function planColumns(
     if (declaredType !== undefined && declaredType !== "N") return { ...column, type: declaredType, mark: "." };
     if (declaredType === "N" && decimalMark !== undefined) return { ...column, type: declaredType, mark: decimalMark };
     const found = declaredType === "N" ? guess.numberType(fileMark) : guess.type(fileMark);
+    if (found.kind === "unclear" && isUnclearText && !declaredType) return { ...column, type: "S", mark: "." };
     if (found.kind === "unclear") throw unclear(name, found);
     if (found.kind === "document") {
       notes.push(`${shown(name)} has lists or maps, as the AWS console writes them`);

@@ -12,7 +12,10 @@ export interface JsonText {
 }
 
 const prefixLength = 64 * 1024;
-const scanResponse = /^\s*\{\s*"Items"\s*:\s*(?=\[)/;
+/** The members of a Scan's response besides its items, with those that the AWS CLI and the SDKs add. */
+const scanMembers = new Set([
+  "Count", "ScannedCount", "ConsumedCapacity", "LastEvaluatedKey", "NextToken", "ResponseMetadata", "$metadata",
+]);
 
 export async function* jsonTexts(chunks: AsyncIterable<string>): AsyncGenerator<JsonText> {
   let prefix = "";
@@ -40,10 +43,23 @@ interface Splitter {
 }
 
 function splitterFor(prefix: string): Splitter {
-  const isList = /^\s*\[/.test(prefix) || scanResponse.test(prefix);
+  const isList = /^\s*\[/.test(prefix) || textBeforeItems(prefix) !== "";
   const [first = "", second = ""] = prefix.trimStart().split(/[\r\n]+\s*/, 2);
   const isOpen = scanBrackets(first).depthAtEnd > 0;
   return isList || (isOpen && !second.startsWith("{")) ? new ValueSplitter() : new LineSplitter();
+}
+
+/** Returns the text up to the list of a Scan's response, or "" for any other file. */
+function textBeforeItems(text: string): string {
+  const match = /"Items"\s*:\s*(?=\[)/.exec(text.slice(0, prefixLength));
+  if (match === null) return "";
+  const before = text.slice(0, match.index + match[0].length);
+  try {
+    const names = Object.keys(JSON.parse(`${before.trimStart()}[]}`) as object);
+    return names.every((name) => name === "Items" || scanMembers.has(name)) ? before : "";
+  } catch {
+    return "";
+  }
 }
 
 class LineSplitter implements Splitter {
@@ -92,7 +108,7 @@ class ValueSplitter implements Splitter {
     this.#rest += chunk;
     if (this.#isFirst) {
       this.#isFirst = false;
-      const before = scanResponse.exec(this.#rest)?.[0] ?? "";
+      const before = textBeforeItems(this.#rest);
       this.#line += before.split("\n").length - 1;
       this.#at = before.length;
     }

@@ -1,0 +1,85 @@
+// Finds the assumptions on which an alarm could rest, each with a reading in which it is false.
+import { dynamoDbLimits } from "@azimuth/simulation/capacity-model/limits.ts";
+import { directionOf, indexesOf, keyNamesOf, ownValue } from "@azimuth/simulation/capacity-model/source.ts";
+import type { Distribution, ModelIndex } from "@azimuth/simulation/capacity-model/types.ts";
+import { quoted, secondsText } from "./input-text.ts";
+import { contentsOf, unitsThatMayScale } from "./model-table.ts";
+import { withShards, type PlannedLoad, type TablePlan } from "./model-traffic.ts";
+import type { FavourableReading } from "./readings.ts";
+
+export function favourableReadings(loads: readonly PlannedLoad[], plan: TablePlan): readonly FavourableReading[] {
+  return [
+    ...plan.keys.map(({ name }) => keyReading(name, loads, plan)),
+    ...indexesOf(plan.table, "global").flatMap((index) => [skipReading(index, loads, plan), moveReading(index, loads)]),
+    scalingReading(plan), delayReading(loads, plan),
+  ].filter((reading) => reading !== undefined);
+}
+
+function keyReading(name: string, loads: readonly PlannedLoad[], { point }: TablePlan): FavourableReading | undefined {
+  const kinds = new Set<Distribution["kind"]>();
+  const traffic = loads.map(({ spec, openKeys, isConsumed }) => {
+    const key = openKeys.find((each) => each.name === name);
+    if (key === undefined || key.distribution.kind === "unique") return {};
+    // A sample does not show which items are requested, and consumed units were served whatever it suggests.
+    const followsItems = (spec.operation === "put" || point.kv !== undefined) && !isConsumed;
+    const values = followsItems ? key.favourable : { kind: "unique" } as const;
+    if (values === undefined) return {};
+    kinds.add(key.distribution.kind);
+    return { attributes: withShards({ [name]: values }, point.shards) };
+  });
+  return kinds.size === 0 ? undefined : { traffic, clause: keyClause(quoted(name), kinds), field: `keys.${name}` };
+}
+
+function keyClause(name: string, kinds: ReadonlySet<Distribution["kind"]>): string {
+  if (kinds.has("time-bucket")) return `${name} is the period of the write`;
+  if (kinds.has("rising")) return `${name} rises`;
+  return kinds.has("falling") ? `${name} falls` : `the requests have the sample's shares of ${name}`;
+}
+
+/** The writes leave an index alone if it is sparse, or if they are updates of other attributes. */
+function skipReading(index: ModelIndex, loads: readonly PlannedLoad[], plan: TablePlan): FavourableReading | undefined {
+  const { point: { table: given }, design, table, isPartial } = plan;
+  const { name } = index;
+  if (given.indexes.get(name)?.itemPercent !== undefined) return undefined;
+  const ownKeys = keyNamesOf(index).filter((key) => !keyNamesOf(table).includes(key));
+  const isCounted = given.sample === undefined ? Boolean(contentsOf(design, name)?.items) : !isPartial;
+  const maySkip = ({ spec, openKeys, isConsumed }: PlannedLoad): boolean => {
+    if (directionOf(spec) === "read" || spec.changes !== undefined) return false;
+    const isUndescribed = ownKeys.length > 0 && ownKeys.every((key) => openKeys.some((open) => open.name === key));
+    return isConsumed || (isUndescribed && (!isCounted || spec.operation === "update"));
+  };
+  if (!loads.some(maySkip)) return undefined;
+  return {
+    clause: `the writes reach the index ${name}`, field: `table.indexes.${name}.items`,
+    traffic: loads.map((load) => (maySkip(load) ? { indexShares: { [name]: 0 } } : {})),
+  };
+}
+
+/** An update of a sparse index's key may only add its item or remove it, which is one write instead of two. */
+function moveReading(index: ModelIndex, loads: readonly PlannedLoad[]): FavourableReading | undefined {
+  const { name, itemShare = 1 } = index;
+  const moves = ({ traffic, openKeys }: PlannedLoad): boolean =>
+    ownValue(traffic.indexWrites, name) === 2 && openKeys.some((key) => index.partitionKey.includes(key.name));
+  if (itemShare === 1 || !loads.some(moves)) return undefined;
+  return {
+    clause: `the updates move items within the index ${name}`, field: 'the load\'s "adds" or "removes"',
+    traffic: loads.map((load) => (moves(load) ? { indexWrites: { [name]: 1 } } : {})),
+  };
+}
+
+function scalingReading({ point, design }: TablePlan): FavourableReading | undefined {
+  const unlimited = unitsThatMayScale(point, design);
+  if (unlimited.length === 0) return undefined;
+  return { unlimited, clause: "the table file's units have no auto scaling", field: "table.scaling" };
+}
+
+/** Consumed units were served, so auto scaling may have been faster than it is assumed to be. */
+function delayReading(loads: readonly PlannedLoad[], { point, table }: TablePlan): FavourableReading | undefined {
+  const minutes = point.limits.scalingDelayMinutes;
+  const isAssumed = minutes === dynamoDbLimits.scalingDelayMinutes && table.billingMode === "PROVISIONED";
+  if (!isAssumed || !loads.some(({ isConsumed }) => isConsumed)) return undefined;
+  return {
+    clause: `auto scaling takes ${secondsText(60 * minutes)} to act`, field: "cluster.scalingDelay",
+    limits: { scalingDelayMinutes: 0 },
+  };
+}

@@ -1,0 +1,55 @@
+// Reads a series from the JSON of `aws cloudwatch get-metric-statistics` or `get-metric-data`.
+import { isJson, type Json } from "@azimuth/harness/data/item.ts";
+import { FileProblem, shown } from "@azimuth/transfer/file-problem.ts";
+import { consumedDirectionOf, rowsMax, type Series, type SeriesChoice } from "./rate-series.ts";
+import { timeReadings } from "./written-times.ts";
+
+/** Throws a FileProblem. */
+export function readMetricJson(text: string, choice: SeriesChoice): Series {
+  const root = parseObject(text);
+  if (Array.isArray(root["Datapoints"])) {
+    const points = root["Datapoints"].filter(isJson);
+    if (points.some(({ Sum }) => Sum === undefined)) throw new FileProblem("it has no sums; use --statistics Sum");
+    return seriesOf(root["Label"], points.map(({ Timestamp }) => Timestamp), points.map(({ Sum }) => Sum));
+  }
+  if (!Array.isArray(root["MetricDataResults"])) {
+    throw new FileProblem("it is not the output of `aws cloudwatch get-metric-statistics` or `get-metric-data`");
+  }
+  const pages = chosenPages(root["MetricDataResults"].filter(isJson), choice);
+  const all = (member: string): readonly unknown[] => pages.flatMap((page) => page[member] ?? []);
+  return seriesOf(pages[0]?.["Label"], all("Timestamps"), all("Values"));
+}
+
+/** Parses the output of the AWS CLI, and throws a FileProblem if it is not JSON. */
+export function parseObject(text: string): Json {
+  try {
+    const root: unknown = JSON.parse(text.trim());
+    return isJson(root) ? root : {};
+  } catch {
+    throw new FileProblem("it is not valid JSON");
+  }
+}
+
+/** The AWS CLI prints one result for each page of a metric. */
+function chosenPages(results: readonly Json[], { column, direction }: SeriesChoice): readonly Json[] {
+  const idsOf = (pages: readonly Json[]): string[] => [...new Set(pages.map(({ Id }) => String(Id)))];
+  if (column === undefined && idsOf(results).length <= 1) return results;
+  const chosen = results.filter(({ Id, Label }) => {
+    if (column === undefined) return consumedDirectionOf(String(Label)) === direction;
+    return [Id, Label].some((name) => String(name).toLowerCase() === column.toLowerCase());
+  });
+  if (idsOf(chosen).length === 1) return chosen;
+  throw new FileProblem(`the load's "column" must be one of ${idsOf(results).map(shown).join(", ")}`);
+}
+
+function seriesOf(label: unknown, timestamps: readonly unknown[], values: readonly unknown[]): Series {
+  if (values.length === 0) throw new FileProblem("it has no data points; check the table's name, region and times");
+  if (values.length > rowsMax) throw new FileProblem(`it has more than the limit of ${rowsMax} data points`);
+  const times = timeReadings(timestamps.map(String))[0]?.map(({ ms }) => ms) ?? [];
+  const isValid = times.length === values.length && new Set(times).size === times.length &&
+    values.every((value) => typeof value === "number" && value >= 0);
+  if (!isValid) throw new FileProblem("each data point needs a time of its own, and a number of 0 or more");
+  const start = Math.min(...times);
+  const rows = times.map((ms, at) => ({ ms: ms - start, value: Number(values[at]) }));
+  return { rows, label: String(label), isMetric: true, hasDates: true };
+}

@@ -1,0 +1,28 @@
+// The numbers of a file of rates, before they are converted to a rate per second.
+import type { Direction } from "@azimuth/capacity/partition-meter.ts";
+
+export interface Series {
+  /** The times in milliseconds since the start. A row whose cell is empty has no value. */
+  readonly rows: readonly { readonly ms: number; readonly value: number | undefined }[];
+  /** The text that names the series in its file. */
+  readonly label: string;
+  /** Whether the file has a layout in which CloudWatch gives the sums of a metric. */
+  readonly isMetric: boolean;
+  /** Whether the values are the result of metric math, which DynamoDB's console divides by the period. */
+  readonly isExpression?: boolean;
+  readonly hasDates: boolean;
+}
+
+/** Which of a file's series to read: the named one, or else the consumed units of this direction. */
+export interface SeriesChoice {
+  readonly column: string | undefined;
+  readonly direction: Direction;
+}
+
+/** The limit on rows, which is above the 15 days for which CloudWatch keeps each minute. */
+export const rowsMax = 25_000;
+
+/** Returns the direction of DynamoDB's metric of consumed units, if a label names it. */
+export function consumedDirectionOf(label: string): Direction | undefined {
+  return /Consumed(Read|Write)CapacityUnits/i.exec(label)?.[1]?.toLowerCase() as Direction | undefined;
+}

@@ -9,7 +9,8 @@ const json = (value: unknown) => JSON.stringify(value, null, 2);
 const keyOf = (AttributeName: string) => [{ AttributeName, KeyType: "HASH" }];
 const ProvisionedThroughput = { ReadCapacityUnits: 20, WriteCapacityUnits: 20 };
 const index = { IndexName: "ByUser", KeySchema: keyOf("user"), Projection: { ProjectionType: "ALL" } };
-const keys = { KeySchema: keyOf("id"), AttributeDefinitions: ["id", "user"].map((AttributeName) => ({ AttributeName, AttributeType: "S" })) };
+const AttributeDefinitions = ["id", "user"].map((AttributeName) => ({ AttributeName, AttributeType: "S" }));
+const keys = { KeySchema: keyOf("id"), AttributeDefinitions };
 const definition = { ...keys, ProvisionedThroughput, GlobalSecondaryIndexes: [{ ...index, ProvisionedThroughput }] };
 const bounds = { MinCapacity: 20, MaxCapacity: 20_000 };
 const tracking = { TargetTrackingScalingPolicyConfiguration: { TargetValue: 70 } };
@@ -27,7 +28,8 @@ function templateOf(idOf: (suffix: string) => unknown, { table = {}, target = {}
       [`Policy${at}`, { Type: "AWS::ApplicationAutoScaling::ScalingPolicy", Properties: { ...link, ...tracking, ...policy } }],
     ];
   });
-  return { Resources: { Orders: { Type: "AWS::DynamoDB::Table", Properties: { ...definition, ...table } }, ...Object.fromEntries(scaling) } };
+  const Orders = { Type: "AWS::DynamoDB::Table", Properties: { ...definition, ...table } };
+  return { Resources: { Orders, ...Object.fromEntries(scaling) } };
 }
 
 const joined = (suffix: string) => ({ "Fn::Join": ["", ["table/", { Ref: "Orders" }, suffix]] });
@@ -53,11 +55,13 @@ for (const [name, template] of Object.entries({
 }
 
 test("fixed units give a plain alarm only if the file would show auto scaling", async () => {
-  const ofOtherTable = templateOf((suffix) => `table/Other${suffix}`);
-  assert.equal((await withTemplate(ofOtherTable)).verdict, "throttled");
+  const ofUnknownTable = templateOf((suffix) => `table/Other${suffix}`);
+  const { Orders } = ofUnknownTable.Resources;
+  const twoTables = { "t.json": json({ Resources: { ...ofUnknownTable.Resources, Other: Orders } }) };
+  assert.equal((await predict(`table: { file: t.json, name: Orders }\n${ramp}`, twoTables)).verdict, "throttled");
   for (const file of [
     { Table: { TableName: "Orders", ...definition } }, templateOf(joined, { target: { MaxCapacity: { "Fn::ImportValue": "max" } } }),
-    { service: "shop", plugins: ["serverless-dynamodb-autoscaling"], resources: ofOtherTable },
+    { service: "shop", plugins: ["serverless-dynamodb-autoscaling"], resources: { Resources: { Orders } } }, ofUnknownTable,
   ]) assert.match((await withTemplate(file)).text, /^Throttles if .* no auto scaling\. Give table.scaling/);
 });
 
@@ -138,7 +142,7 @@ test("a healthy table replays without an alarm, but more than its traffic depend
 
 test("Terraform and a Workbench model get the capacity model's advice", async () => {
   for (const [file, text] of [["main.tf", "resource {}"], ["model.json", json({ DataModel: [] })]] as const) {
-    await assert.rejects(plan(`table: { file: ${file} }\nload: { put: 1 }`, { [file]: text }), /`aws dynamodb describe-table` as table.file/);
+    await assert.rejects(plan(`table: { file: ${file} }\nload: { put: 1 }`, { [file]: text }), /describe-table` as table.file/);
   }
 });
 

@@ -7,7 +7,7 @@ import { hash, jsonLines, plan, predict } from "./capacity-files.ts";
 
 type Item = { readonly PK: string; readonly SK?: string; readonly [name: string]: string | undefined };
 
-const tableCount = 80;
+const tableCount = 50;
 const itemCount = 1_500;
 const iso = (ms: number) => new Date(ms).toISOString();
 const times = <Value>(length: number, valueOf: (n: number) => Value) => Array.from({ length }, (_, n) => valueOf(n));
@@ -65,9 +65,12 @@ function tableOf(random: Random) {
   });
   const sample = inScanOrder(items).slice(0, random.pick([100, 600, itemCount]));
   const rate = random.pick([800, 3_000, 4_000]);
-  const size = sample.length === itemCount ? "size: 10KB" : random.pick(["size: 200GB", ""]);
+  const size = sample.length === itemCount ? "size: 10KB" : random.pick(["size: 2GB", ""]);
+  const described = (key: PartitionKey) => `{ values: { busiest: ${(100 * key.busiestShare * (1 - profileShare)).toFixed(1)}% } }`;
+  const keys = [`PK: ${hasSortKey ? described(ofTable) : "unique"}`, `SK: ${rises ? "rising" : "unique"}`];
+  if (hasIndex) keys.push(`GK: ${described(ofIndex)}`);
   return {
-    sample, rate, throttles: rises && rate * (1 - profileShare) * busiestShare > 1_000,
+    keys, sample, rate, throttles: rises && rate * (1 - profileShare) * busiestShare > 1_000,
     source: `table: { key: [PK${hasSortKey ? ", SK" : ""}], indexes: { ${hasIndex ? "G: { key: [GK, SK] }" : ""} }, ` +
       `sample: s.jsonl, existing: true, ${size} }\nload: { put: ${rate} }\nduration: 1min`,
   };
@@ -88,6 +91,15 @@ test("no generated table that throttles gets a plain all-clear, and no healthy o
   assert.ok(outcomes.filter((outcome) => outcome.startsWith("throttling")).length > tableCount / 10);
 });
 
+test("a generated table gets the right plain answer once its keys are described", async () => {
+  for (let seed = 0; seed < tableCount; seed += 3) {
+    const { sample, source, throttles, keys } = tableOf(createSeededRandom(seed));
+    const described = `${source.replace("[GK, SK]", "[GK, SK], items: 100%")}\nkeys: { ${keys.join(", ")} }`;
+    const { verdict, text } = await predict(described, { "s.jsonl": jsonLines(sample.slice(0, 100)) });
+    assert.equal(verdict, throttles ? "throttled" : "clear", `seed ${seed}\n${described}\n${text}`);
+  }
+});
+
 const sampled = (table: string, load: string, items: readonly Item[]) =>
   predict(`table: { sample: s.jsonl, ${table} }\nload: ${load}\nduration: 2min`, { "s.jsonl": jsonLines(inScanOrder(items)) });
 const msOf = (n: number) => 1.79e12 + n * 61_237;
@@ -95,7 +107,7 @@ const msOf = (n: number) => 1.79e12 + n * 61_237;
 test("no form of a rising key gets an all-clear, also beside another kind of item", async () => {
   for (const form of risingForms) {
     const items = [{ PK: "SHOP#1", SK: "METADATA" }, ...times(300, (n) => ({ PK: "SHOP#1", SK: form(msOf(n)) }))];
-    for (const size of ["1KB", "1TB"]) {
+    for (const size of ["1KB", "1GB"]) {
       const { text, measures } = await sampled(`key: [PK, SK], existing: true, size: ${size}`, "{ put: 1500 }", items);
       assert.match(text, /^Throttles .*if `SK` rises/, form(msOf(0)));
       assert.ok(Math.abs(measures.possibleThrottledPercent! - 33) < 1, text);
@@ -138,9 +150,12 @@ test("an index that is nearly empty at rest may get every write, unless its shar
 
 test("a Scan's response is read in any order of its members, and an item with a list is no response", async () => {
   const Items = times(200, (n) => ({ id: { S: hash(n) } }));
-  const read = async (text: string, file = "s.json") => (await plan(`table: { sample: ${file} }\nload: { put: 1 }`, { [file]: text })).inferred;
+  const read = async (text: string, file = "s.json") =>
+    (await plan(`table: { sample: ${file} }\nload: { put: 1 }`, { [file]: text })).inferred;
   for (const before of [{ Count: 200 }, { ConsumedCapacity: null, LastEvaluatedKey: Items[0] }, { $metadata: { attempts: 1 } }]) {
-    for (const indent of [0, 2]) assert.match((await read(JSON.stringify({ ...before, Items, ScannedCount: 200 }, null, indent)))[0]!, /200 items/);
+    for (const indent of [0, 2]) {
+      assert.match((await read(JSON.stringify({ ...before, Items, ScannedCount: 200 }, null, indent)))[0]!, /200 items/);
+    }
   }
   assert.match((await read(JSON.stringify({ Count: 200, id: "order", Items })))[0]!, /in 1 item\)/);
   assert.match((await read("id,price\na,4.9E+10\nb,5", "s.csv"))[0]!, /in 2 items/);

@@ -57,12 +57,12 @@ test("a scaling command based on stale units does nothing", () => {
   assert.equal(decideScale(state, { ...scale, from: 20 }, 0).effects.length, 1);
 });
 
-test("the minutes before a target was registered do not count as idle", () => {
+test("the minutes before a target was registered, and those without writes to a replica, do not count as idle", () => {
   const now = 100 * 60_000;
   const traffic: Traffic = (owner, direction, ageMs) => new TokenBuckets().traffic(owner, direction, now, now - ageMs);
-  const unitsAfter = (minutes: number) => planCapacity([{
+  const unitsAfter = (minutes: number, global?: object) => planCapacity([{
     tableId: 7, status: "ACTIVE", billingMode: "PROVISIONED", throughput: { readUnits: 1, writeUnits: 20 },
-    scaling: [{ ...target, createdAt: now - minutes * 60_000 }],
+    scaling: [{ ...target, createdAt: now - minutes * 60_000 }], global,
   } as unknown as TableDefinition], traffic, now).map(({ units }) => units);
-  assert.deepEqual([unitsAfter(17), unitsAfter(18)], [[], [5]]);
+  assert.deepEqual([unitsAfter(17), unitsAfter(18), unitsAfter(18, {})], [[], [5], []]);
 });

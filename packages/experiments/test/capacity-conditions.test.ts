@@ -19,7 +19,8 @@ const spread = "keys: { id: unique }";
 for (const [name, source, lead, fields] of [
   ["an index's keys", `${byStatus}\n${spread}\nload: { put: 2500 }`, "1,000 writes/s for one `status`, if `at` rises", ["status", "at"]],
   ["a partition key", "table: { key: [a, b], itemSize: 4KB }\nkeys: { b: rising }\nload: { put: 400 }", "250 writes/s for one `a`", ["a"]],
-  ["a sort key", "table: { key: [a, b], size: 9GB }\nkeys: { a: constant }\nload: { put: 1500 }", "1,000 writes/s for one `a`, if `b`", ["b"]],
+  ["a sort key", "table: { key: [a, b], size: 9GB }\nkeys: { a: constant }\nload: { put: 1500 }",
+    "1,000 writes/s for one `a`, if `b`", ["b"]],
   ["the items that are read", "load: { get: 10000 }", "9,000 reads/s for one `id`", ["id"]],
   ["the items that are updated", "load: { update: 600, transaction: true }", "500 writes/s for one `id`", ["id"]],
   ["an inverted index", "table: { key: [a, b], indexes: { I: { key: [b, a] } } }\nkeys: { a: unique }\nload: { put: 2000 }",
@@ -28,7 +29,8 @@ for (const [name, source, lead, fields] of [
   test(`the answer leads with the condition if nothing describes ${name}`, async () => {
     const { verdict, text, dependsOn, measures, files } = await predict(source);
     assert.ok(text.startsWith(`Throttles above ${lead}`), text);
-    assert.deepEqual([verdict, dependsOn!.filter((field) => field.startsWith("keys"))], ["conditional", fields.map((key) => `keys.${key}`)]);
+    assert.equal(verdict, "conditional");
+    assert.deepEqual(dependsOn!.filter((field) => field.startsWith("keys")), fields.map((key) => `keys.${key}`));
     assert.ok(measures.throttledPercent === 0 && measures.possibleThrottledPercent! > 5);
     assert.doesNotMatch(files().html, /summary passed|No request is throttled/);
   });
@@ -36,7 +38,8 @@ for (const [name, source, lead, fields] of [
 
 test("the answer is plain if the keys are described, or if they cannot matter", async () => {
   for (const [keys, rate, verdict] of [
-    ["", 1_000, "clear"], ["id: unique, status: unique", 2_500, "clear"], ["id: unique, status: { values: 5000 }, at: rising", 2_500, "clear"],
+    ["", 1_000, "clear"], ["id: unique, status: unique", 2_500, "clear"],
+    ["id: unique, status: { values: 5000 }, at: rising", 2_500, "clear"],
     ["id: unique, status: constant, at: rising", 2_500, "throttled"], ["status: unique", 9_000, "throttled"],
   ] as const) assert.equal((await predict(`${byStatus}\nkeys: { ${keys} }\nload: { put: ${rate} }`)).verdict, verdict, keys);
 });

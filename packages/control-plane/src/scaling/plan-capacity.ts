@@ -27,7 +27,9 @@ function planTarget(
   if (indexName !== undefined && index?.status !== "ACTIVE") return [];
   const { throughput } = index ?? table;
   const provisioned = unitsOf(throughput, direction);
-  const perSecond = traffic(index?.indexId ?? table.tableId, direction, now - target.createdAt);
+  // Replicated writes pass no router, so a replica without writes of its own may not be idle.
+  const ageMs = table.global !== undefined && direction === "write" ? 0 : now - target.createdAt;
+  const perSecond = traffic(index?.indexId ?? table.tableId, direction, ageMs);
   const units = scaledUnits(target, provisioned, perSecond, now);
   if (units === provisioned) return [];
   return [{ operation: "Scale", tableId: table.tableId, index: indexName, direction, from: provisioned, units }];

@@ -91,7 +91,7 @@ function indexChangesOf(
   };
 }
 
-/** An update can change any attribute, but one that differs from a key only in case or punctuation is a mistake. */
+/** An update can change any attribute, but one that differs from a key only in case or punctuation is misspelt. */
 function checkChangedName(name: string, { attributes }: Design): void {
   const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[\s_-]/g, "");
   const similar = attributes.map((key) => key.name).filter((key) => lettersOf(key) === lettersOf(name));

@@ -1,4 +1,4 @@
-// States what was read or assumed about the table's size, capacity and past, and warns of likely mistakes.
+// States what was read or assumed about the table's size, capacity and past, and warns of likely errors.
 import { indexesOf } from "@azimuth/simulation/capacity-model/source.ts";
 import { withSteadyCapacity } from "@azimuth/simulation/capacity-model/steady-state.ts";
 import type { ModelInput } from "@azimuth/simulation/capacity-model/types.ts";

@@ -5,6 +5,7 @@ import { isJson } from "../data/item.ts";
 import { resourcesOf, type Resource } from "../templates/cloudformation.ts";
 import { textAt, type SourceNode } from "../templates/document.ts";
 import { defaultRegion, type TemplateOptions } from "../templates/evaluation.ts";
+import { tableTypes } from "../templates/intrinsic-functions.ts";
 import { TemplateError, unlessInvalid, type Warn } from "../templates/template-error.ts";
 import type { CapacityFacts, ScaledUnits, ScalingSetup } from "./capacity-facts.ts";
 import { isScaleOutSuspended, scaledUnitsOf, scalingSetup, trackingMember } from "./table-capacity.ts";
@@ -27,11 +28,15 @@ export function templateCapacity(root: SourceNode, table: Resource, options: Opt
   // A reference to a target, or to a table without a name, evaluates to its logical ID.
   const unresolved = (id: string) => (textAt(root, "Resources", id, "Type") === targetType ? id : undefined);
   const all = (type: string) => attempt(() => resourcesOf(root, [type], { ...options, unresolved }));
-  const { logicalId, property } = table;
-  const names = [logicalId, options.parameters?.[logicalId], unlessInvalid(() => property("TableName"))];
+  const namesOf = ({ logicalId, property }: Resource): readonly unknown[] =>
+    [logicalId, options.parameters?.[logicalId], unlessInvalid(() => property("TableName"))];
+  const [names, namesInFile] = [namesOf(table), tableTypes.flatMap(all).flatMap(namesOf)];
   const policies = all(policyType);
   const scaling = all(targetType).flatMap((target) => attempt(() => {
     const units = scaledUnitsOf(target.property);
+    if (units && !namesInFile.includes(units.table)) {
+      throw new TemplateError(target, `the file has no table ${units.table}`);
+    }
     return units && names.includes(units.table) ? targetScaling(target, units, policies, options) : [];
   }));
   if (table.type === "AWS::DynamoDB::GlobalTable") scaling.push(...attempt(() => globalScaling(table, options)));

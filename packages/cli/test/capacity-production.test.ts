@@ -44,6 +44,7 @@ for (const [name, template] of Object.entries({
   "the CDK's template": templateOf(joined),
   "a template with Fn::Sub": templateOf((suffix) => ({ "Fn::Sub": `table/\${Orders}${suffix}` }), { table: { TableName: "prod" } }),
   "policies that name their table": templateOf((suffix) => `table/prod${suffix}`, { table: { TableName: "prod" }, isLinked: false }),
+  "a table named after its stack": templateOf(joined, { table: { TableName: { Ref: "AWS::StackName" } } }),
   "a maximum above the quota": templateOf(joined, { target: { MaxCapacity: "80000" } }),
   "a serverless.yml": { service: "shop", resources: templateOf(joined) },
   "a global table": { Resources: { Orders: globalTable } },

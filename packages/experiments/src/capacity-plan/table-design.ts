@@ -31,7 +31,9 @@ export async function readDesign(file: string, { name, parameters }: TableSpec, 
   const notify = (warning: string): void => {
     warnings.push(`${warning.replace(/--parameter (\S+)=\w+/, "table.parameters.$1")}.`);
   };
-  const all = await files.tables(file, { parameters, notify, isForCapacityModel: true });
+  // The stack's name is usually only a part of other names, which do not affect capacity.
+  const unresolved = (value: string) => (value === "AWS::StackName" ? "stack" : undefined);
+  const all = await files.tables(file, { parameters, notify, unresolved, isForCapacityModel: true });
   const setup = all.find((table) => (name === undefined ? all.length === 1 : table.name === name));
   if (setup === undefined) {
     throw new ExperimentError(`table.name must be a table of ${file}: ${all.map((table) => table.name).join(", ")}`);

@@ -23,7 +23,7 @@ interface Finding {
   readonly fields: readonly string[];
 }
 
-/** The readings whose cause is given in full. Any others get only their condition. */
+/** The readings whose cause is given in full, if the input itself has none. Others get only their condition. */
 const explainedMax = 2;
 
 /** Returns the run of the input in the median placement, the run that throttles most, and the answer. */
@@ -36,7 +36,7 @@ export function answerPoint(point: CapacityPoint, seed: number) {
   const [lucky, unlucky] = [isClear(run) ? run : placed(placements.best), placed(placements.worst)];
   const risks = point.unfavourable.map((reading) => ({ reading, other: runReadings(input, [reading], "worst") }))
     .filter(({ other }) => isWorse(other, unlucky) && isWorse(other, run));
-  const worse = risks.map(({ reading, other }, at) => riskFinding(reading, other, at < explainedMax));
+  const worse = risks.map(({ reading, other }, at) => riskFinding(reading, other, isClear(run) && at < explainedMax));
   const { answer, causes } = answerOf(input, run);
 
   const leading = isClear(run) ? [...worse] : doubtFindings(input, isClear(lucky) ? [] : point.favourable);

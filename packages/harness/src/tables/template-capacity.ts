@@ -26,7 +26,8 @@ export function templateCapacity(root: SourceNode, table: Resource, options: Opt
     options.warn(error, `auto scaling is not applied: ${error.reason}`);
   }) ?? [];
   // A reference to a target, or to a table without a name, evaluates to its logical ID.
-  const unresolved = (id: string) => (textAt(root, "Resources", id, "Type") === targetType ? id : undefined);
+  const unresolved = (id: string) =>
+    (textAt(root, "Resources", id, "Type") === targetType ? id : options.unresolved?.(id));
   const all = (type: string) => attempt(() => resourcesOf(root, [type], { ...options, unresolved }));
   const namesOf = ({ logicalId, property }: Resource): readonly unknown[] =>
     [logicalId, options.parameters?.[logicalId], unlessInvalid(() => property("TableName"))];

@@ -1,7 +1,6 @@
 // Runs `azimuth exercise check`: finds the student's program, prints the result of each scenario as the grader reaches
 // it, and writes the JUnit report.
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { gradeJunit, gradeText, resultText } from "@azimuth/explore/exercises/grade-report.ts";
 import { grade } from "@azimuth/explore/exercises/grade.ts";
@@ -14,7 +13,7 @@ import type { CommandContext } from "../context.ts";
 import { realExploreDeps } from "../explore/real-explore-deps.ts";
 import { checkProgram } from "../launcher/guarded-program.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
-import { extensions } from "./exercise-files.ts";
+import { extensions, findStudentFolder } from "./exercise-files.ts";
 import { realGradeDeps } from "./grade-deps.ts";
 
 export interface CheckExercise {
@@ -59,15 +58,14 @@ export async function checkExercise(context: CommandContext, check: CheckExercis
 }
 
 function findProgram({ invocation, environment }: CommandContext, name: ExerciseName): ProgramSpec {
-  const folder = existsSync(join(invocation.folder, name)) ? join(invocation.folder, name) : invocation.folder;
-  const [file, other] = Object.values(extensions).map((extension) => `main.${extension}`)
-    .filter((each) => existsSync(join(folder, each)));
-  const isElsewhere = file === undefined || exerciseNames.some((each) => each === basename(folder));
-  if (basename(folder) !== name && isElsewhere) {
+  const student = findStudentFolder(invocation.folder, name);
+  if (student === undefined) {
     const begin = invocation.line(`exercise new ${name}`, invocation.defaultData);
     throw new CommandError(`There is no folder ${name} here. Go to the folder that has it, begin with ` +
       `\`${begin}\`, or give your program's command after --.`);
   }
+  const { folder, languages } = student;
+  const [file, other] = languages.map((language) => `main.${extensions[language]}`);
   if (file === undefined || other !== undefined) {
     const found = file === undefined ? "neither main.py nor main.mjs" : "both main.py and main.mjs";
     throw new CommandError(`${invocation.shown(folder)} has ${found}, so give your program's command after --.`);

@@ -54,9 +54,23 @@ export function writeExercise(context: CommandContext, name: ExerciseName, langu
 
 /** Without a language, it prints the solution in that of the student's program. */
 export function printSolution({ invocation, print }: CommandContext, name: ExerciseName, given?: Language): void {
-  const folder = basename(invocation.folder) === name ? invocation.folder : join(invocation.folder, name);
-  const has = (language: Language): boolean => existsSync(join(folder, `main.${extensions[language]}`));
-  print(programText(name, given ?? (has("javascript") && !has("python") ? "javascript" : "python"), "solution"));
+  const found = findStudentFolder(invocation.folder, name)?.languages ?? [];
+  const isJavaScript = found.includes("javascript") && !found.includes("python");
+  print(programText(name, given ?? (isJavaScript ? "javascript" : "python"), "solution"));
+}
+
+/**
+ * Returns the folder of the student's work, and the languages of the programs in it. That is the folder with the
+ * exercise's name, or else the current one if it has a program and is not that of another exercise.
+ */
+export function findStudentFolder(
+  current: string, name: ExerciseName,
+): { readonly folder: string; readonly languages: readonly Language[] } | undefined {
+  const folder = existsSync(join(current, name)) ? join(current, name) : current;
+  const languages = (Object.keys(extensions) as Language[])
+    .filter((language) => existsSync(join(folder, `main.${extensions[language]}`)));
+  const isElsewhere = languages.length === 0 || exerciseNames.some((each) => each === basename(folder));
+  return basename(folder) !== name && isElsewhere ? undefined : { folder, languages };
 }
 
 export function programText(name: ExerciseName, language: Language, version: "starter" | "solution"): string {

@@ -10,7 +10,7 @@ import { clientEnvironment, clientVariables, powerShellEnvironment, type ClientC
 import { CommandError } from "./command-error.ts";
 import { jsonText, type CommandContext } from "./context.ts";
 import { connect } from "./cluster/cluster-client.ts";
-import { remoteService } from "./find-service.ts";
+import { isInCompose, remoteService } from "./find-service.ts";
 import { evaluationLine, type Shell } from "./shell.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
@@ -58,7 +58,7 @@ export async function runClusterCommand(context: CommandContext, command: Cluste
 }
 
 async function runIn(directory: string, context: CommandContext, command: ClusterCommand): Promise<number> {
-  if (context.environment["AZIMUTH_COMMAND"] && command.data === undefined) return runInCompose(context, command);
+  if (isInCompose(context.environment) && command.data === undefined) return runInCompose(context, command);
   if (command.kind === "start-cluster") return start(context, directory, command);
   if (command.kind === "reset-cluster") return reset(context, directory, command.yes);
   if (command.kind === "environment") return environment(context, directory, command);

@@ -21,12 +21,17 @@ export function findService(invocation: Invocation, environment: Environment, wh
   return { endpoint, otherEndpoints: otherEndpointsOf(ports), region, credentials };
 }
 
+/** Whether this is the service `azimuth` of a Compose project. Users of the test helpers set AZIMUTH_COMMAND too. */
+export function isInCompose(environment: Environment): boolean {
+  return environment["AZIMUTH_CONTAINER_AGENT"] !== undefined;
+}
+
 export function remoteService(environment: Environment): Service {
   const { AWS_ENDPOINT_URL_DYNAMODB: endpoint, AWS_REGION: region = "us-east-1" } = environment;
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey } = environment;
   if (endpoint === undefined || accessKeyId === undefined || secretAccessKey === undefined) {
     // The service `azimuth` of a Compose project reads the key from a file that the cluster writes when it is ready.
-    if (environment["AZIMUTH_CONTAINER_AGENT"] !== undefined) {
+    if (isInCompose(environment)) {
       throw new CommandError("The cluster has not started yet: `docker compose up -d --wait` waits until it has.");
     }
     throw new CommandError("For a remote cluster this needs AWS_ENDPOINT_URL_DYNAMODB, AWS_ACCESS_KEY_ID and " +

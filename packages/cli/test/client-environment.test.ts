@@ -57,5 +57,5 @@ test("a configured secret may contain the shell's special characters", () => {
 test("a missing key means in Compose that the cluster is still starting, and elsewhere that variables are missing", () => {
   const environment = { AWS_ENDPOINT_URL_DYNAMODB: "http://balancer:8000" };
   assert.throws(() => remoteService({ ...environment, AZIMUTH_CONTAINER_AGENT: "agent:1" }), /has not started yet/);
-  assert.throws(() => remoteService(environment), /needs AWS_ENDPOINT_URL_DYNAMODB, AWS_ACCESS_KEY_ID/);
+  assert.throws(() => remoteService({ ...environment, AZIMUTH_COMMAND: "azimuth" }), /needs AWS_ENDPOINT_URL_DYNAMODB, AWS_ACCESS_KEY_ID/);
 });

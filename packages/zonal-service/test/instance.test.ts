@@ -65,3 +65,17 @@ test("the result has the start of a long crash report, and the output of the pro
   await turn();
   assert.equal(instance.result.output, `${"old\n".repeat(99)}listening\n(The process that exited unexpectedly had printed:)\n${report}`);
 });
+
+test("the output of a crash has nothing of an earlier crash", async () => {
+  const clock = new ManualClock();
+  const outputs = ["Error: first", "Error: second"];
+  const instance = new Instance({
+    clock, evidence: new ServiceEvidence(clock), drain: async () => {}, onCrash() {},
+    launch: async () => ({ exit: Promise.resolve({ code: 1, signal: null, stdout: "", output: outputs.shift()! }), signal() {} }),
+  }, { name: "instance-1", zone: "az-1", region: "us-east-1" });
+  instance.set("running");
+  await turn();
+  clock.advance(restartDelayMs);
+  await turn();
+  assert.deepEqual([instance.result.crashes, instance.result.output], [2, "Error: second"]);
+});

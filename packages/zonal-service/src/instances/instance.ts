@@ -61,6 +61,7 @@ export class Instance {
   #starts = 0;
   #startedAt = 0;
   #crashes = 0;
+  /** The output of the processes that have ended since the last crash. */
   #output = "";
   /** The output of the last process that exited unexpectedly. */
   #crashOutput = "";
@@ -124,7 +125,7 @@ export class Instance {
       // A shell or a package manager may exit before the server that it has started.
       program.signal("SIGKILL");
       this.#program = undefined;
-      this.#output = this.#outputWith(exit.output);
+      this.#output = hasCrashed ? "" : this.#outputWith(exit.output);
       if (!hasCrashed) continue;
       this.#crashes++;
       this.#crashOutput = lastLines(exit.output, crashOutputLines);

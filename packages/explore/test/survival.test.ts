@@ -101,7 +101,7 @@ test("a fault that its own test passes is not survived while a later test's fail
 
 test("a grade names the plays that counted for neither side", () => {
   const result = { name: "two at once", kind: "passed", faults: 3, inconclusive: 2 } as const;
-  assert.match(resultText(result, false), /^passed +two at once \(3 faults\)\n +Not checked: 2 further faults, at which/);
+  assert.match(resultText(result, false), /^passed +two at once \(3 faults\)\n +Not checked: 2 further races between/);
   assert.match(gradeJunit({ name: "payment", outcome: "passed", error: undefined, results: [result], durationMs: 1 }),
-    /failures="0"[^]*<system-out>two at once: Not checked: 2 further faults/);
+    /failures="0"[^]*<system-out>two at once: Not checked: 2 further races/);
 });

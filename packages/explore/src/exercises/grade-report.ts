@@ -50,8 +50,8 @@ export function gradeJunit({ name, outcome, error, results, durationMs }: Grade)
 
 function inconclusiveLines(result: ScenarioResult): readonly string[] {
   return result.kind !== "passed" || result.inconclusive === undefined ? [] : [
-    `Not checked: ${plural(result.inconclusive, "further fault")}, at which the calls of worker 2 got other ` +
-      "responses when they were sent again.",
+    `Not checked: ${plural(result.inconclusive, "further race")} between the workers, which the grader could not ` +
+      "reproduce. This does not affect your grade.",
   ];
 }
 

@@ -117,9 +117,17 @@ function withOtherSteps(check: StepCheck, itemsByCheck: ReadonlyMap<StepCheck, S
     const { size } = covered;
     for (const attribute of replaceableBy(own, items)) covered.add(attribute);
     const { targets, createdWith } = againstDeletion(pair, { own, rival: items }, generated);
-    const usual = at < near.length || covered.size > size ? pair.targets : [];
+    const isRisky = covered.size > size || racesForCreation(pair, own, items);
+    const usual = at < near.length || isRisky ? pair.targets : [];
     return { ...pair, targets: [...new Set([...usual, ...targets])], createdWith };
   });
+}
+
+/** Whether the earlier step creates an item that the later one changes, and the waiting write has no condition. */
+function racesForCreation({ held, rival, start }: Pair, ofHeld: StepItems, ofRival: StepItems): boolean {
+  const [later, { created }, { changed }] = start === held.check ? [rival, ofHeld, ofRival] : [held, ofRival, ofHeld];
+  return later.check.step.earlier.includes(start.step) &&
+    changed.some(({ name, isDeleted }) => !isDeleted && created.includes(name) && ofHeld.unconditional.includes(name));
 }
 
 /** Finds the writes that need an item which the rival deletes, and have no condition that it exists. */
@@ -138,7 +146,7 @@ function againstDeletion(
   if (uses.some(({ action }) => action === "Put")) return { targets: pair.targets };
   // Only a deletion that lists items can be meant to remove the new one too.
   const lists = pair.rival.check.usual.targets.some(({ example }) => isRangeRead(example.call));
-  return { targets: lists && own.creates ? pair.held.check.usual.targets.filter(isWrite).slice(0, 1) : [] };
+  return { targets: lists && own.created.length > 0 ? pair.held.check.usual.targets.filter(isWrite).slice(0, 1) : [] };
 }
 
 /** The later step is sent early. If it needs a value from a step in between, the earlier one is sent again instead. */

@@ -17,7 +17,9 @@ export interface StepItems {
   readonly changed: readonly (NamedItem & { readonly isDeleted: boolean })[];
   /** Its reads and writes by key of items that it does not create, also the writes that change nothing. */
   readonly uses: readonly ItemUse[];
-  readonly creates: boolean;
+  /** The names of the items that it creates, and of all items that it puts or updates without a condition. */
+  readonly created: readonly string[];
+  readonly unconditional: readonly string[];
   /** The first item that it creates under an id which the service has just generated. */
   readonly generated: (NamedItem & Creation) | undefined;
 }
@@ -45,13 +47,13 @@ export function itemsOf({ step: { route }, learned, usual }: StepCheck): StepIte
   const named = ({ table, key, after = {} }: Change): NamedItem =>
     ({ table: table.name, name: nameOf(table, key), attributes: Object.keys(after).filter((name) => !(name in key)) });
   const created = changesOf(sample).filter(({ before }) => before === undefined);
-  const uses = usual.targets.flatMap((target) => {
+  const allUses = usual.targets.flatMap((target) => {
     const { operation, request, tables } = target.example.call;
     return partsOf(operation, request).flatMap((part) => {
       const [table, item] = [tables.find(({ name }) => name === part.table), itemOf(part)];
       if (table === undefined || item === undefined) return [];
       const id = itemIdOf({ table, key: keyOf(item, table.keyNames) });
-      return created.some((each) => itemIdOf(each) === id) ? [] : [{ ...part, name: nameOf(table, item), target }];
+      return [{ ...part, name: nameOf(table, item), target, isCreated: created.some((each) => itemIdOf(each) === id) }];
     });
   });
   const known =
@@ -59,7 +61,10 @@ export function itemsOf({ step: { route }, learned, usual }: StepCheck): StepIte
   const generated = created.find(({ key }) => generatedIdsIn([key]).some((id) => !known.includes(id) &&
     !sample.values.some((value) => id.includes(value))));
   return {
-    uses, creates: created.length > 0, generated: generated && { ...named(generated), route },
+    uses: allUses.filter(({ isCreated }) => !isCreated), created: created.map((change) => named(change).name),
+    unconditional: allUses.filter(({ action }) => action === "Put" || action === "Update")
+      .filter(({ members }) => !writeTerms(members).isConditional).map(({ name }) => name),
+    generated: generated && { ...named(generated), route },
     changed: relativeChangesOf(sample).filter(({ before }) => before !== undefined)
       .map((change) => ({ ...named(change), isDeleted: change.after === undefined })),
   };

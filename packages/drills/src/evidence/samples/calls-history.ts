@@ -80,8 +80,11 @@ export interface FaultTrial {
 }
 
 export interface Rival {
-  /** It is an equal request, one with other values, another step of the user, or the same step of another user. */
-  readonly kind: "copy" | "values" | "step" | "user";
+  /**
+   * It is an equal request, one with other values, another step of the user, or the same step of another user. In a
+   * claim, that user sends a value of the first one.
+   */
+  readonly kind: "copy" | "values" | "step" | "user" | "claim";
   readonly route: string;
   /** Present if it deletes an item that an earlier step has created under a generated id. */
   readonly createdWith?: Creation | undefined;

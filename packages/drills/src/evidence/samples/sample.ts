@@ -4,6 +4,7 @@ import { canonical } from "@azimuth/harness/data/item.ts";
 import type { Call } from "@azimuth/problems/calls/call.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { outcomeText, type HttpOutcome } from "@azimuth/zonal-service/traffic/exchange.ts";
+import type { Values } from "@azimuth/zonal-service/traffic/placeholders.ts";
 import { hasGraphqlErrors } from "@azimuth/zonal-service/traffic/responses.ts";
 import type { SendOptions } from "@azimuth/zonal-service/traffic/session.ts";
 
@@ -35,8 +36,12 @@ export interface Visit {
   /** Goes on to the step, and returns the placeholder for each of the user's values so far. */
   reach(step: Step): Promise<ReadonlyMap<string, string>>;
   send(step: Step, options: SendOptions & { readonly mayLogIn: boolean }): Promise<Answer>;
-  /** Prepares any step as a request that leaves the user unchanged, with other values for the `varied` names. */
-  copy(step: Step, varied: readonly string[]): {
+  values(): Values;
+  /**
+   * Prepares any step as a request that leaves the user unchanged. The `varied` names get their values from `source`,
+   * or else new ones.
+   */
+  copy(step: Step, varied: readonly string[], source?: Values): {
     readonly placeholders: ReadonlyMap<string, string>;
     readonly send: (options: SendOptions) => Promise<Answer>;
   };

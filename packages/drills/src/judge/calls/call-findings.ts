@@ -245,5 +245,6 @@ function raceText({ kind, route }: Rival): string {
   return {
     copy: textByFault.race, values: "was overtaken by the same request with other values",
     step: `was overtaken by ${route}`, user: "waited while the instance served another user",
+    claim: "was overtaken by another user's request for the same value",
   }[kind];
 }

@@ -43,6 +43,11 @@ export function compareOrders({ sample, references, rival }: FaultTrial): OrderC
   // A refused request may undo its own writes, but a successful one may not undo the other's.
   const changes = refusal ? changesOf({ ...sample, calls }) : calls.flatMap((seen) => seen.changes);
   if (changes.length === 0) return undefined;
+  const mayBothSucceed = references.some((each) => successesOf(each).every(Boolean));
+  // Only a value that the service refuses to a second user is meant to be unique.
+  if (rival?.kind === "claim") {
+    return refusal || mayBothSucceed ? undefined : { refusal, mayBothSucceed, items: undefined, overwrite: undefined };
+  }
   const alike = references.filter((each) => successesOf(each).join() === successesOf(sample).join());
   const usual = references.flatMap(overwritesIn);
   const overwrite = overwritesIn(sample).find(({ write, table, name }) =>
@@ -51,7 +56,6 @@ export function compareOrders({ sample, references, rival }: FaultTrial): OrderC
   const compared = [...Map.groupBy(refusal ? alike : references, ({ order }) => order).values()]
     .map((own) => compareItems(own, sample));
   const [items] = compared.every((each) => each !== undefined) ? compared.toSorted(byExtent) : [];
-  const mayBothSucceed = references.some((each) => successesOf(each).every(Boolean));
   const haveBothWon = refusal === undefined && !mayBothSucceed && lastOf(sample).isIdempotent !== true;
   return items || overwrite || haveBothWon ? { refusal, mayBothSucceed, items, overwrite } : undefined;
 }

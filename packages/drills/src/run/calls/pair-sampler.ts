@@ -59,9 +59,10 @@ export class PairSampler {
     const { step, sampler } = pair.start;
     const isOfUsers = pair.kind === "user";
     const user = await sampler.arrive(waiting.take(step));
-    const other = isOfUsers ? await sampler.arrive(waiting.take(step)) : user;
+    const other = isOfUsers || pair.kind === "claim" ? await sampler.arrive(waiting.take(step)) : user;
     const held = this.#requestOf(pair.held, user, 0);
-    const rival = this.#requestOf(pair.rival, other, isOfUsers && order !== "two instances" ? 0 : 1);
+    const rival = pair.kind === "claim" ? claimOf(pair.rival, other, user)
+      : this.#requestOf(pair.rival, other, isOfUsers && order !== "two instances" ? 0 : 1);
     const placeholders = isOfUsers ? distinctValues(held, rival) : longestFirst(rival.placeholders, held.placeholders);
     const values = [...new Set([...held.placeholders.keys(), ...rival.placeholders.keys()])];
     const ownValues = isOfUsers ? [...user.placeholders.keys(), ...other.placeholders.keys()] : values;
@@ -162,6 +163,14 @@ export class PairSampler {
       run: async () => [await send(held), await racing],
     };
   }
+}
+
+/** Returns the request in which a user asks for the same values as the `first` user. */
+function claimOf({ check: { step, sampler }, varied }: Party, user: Arrived, first: Arrived): Request {
+  const options = sampler.sendOptions(step, 1);
+  const { send } = user.visit.copy(step, varied, first.visit.values());
+  const placeholders = new Map([...user.placeholders].map(([value, name]) => [value, rivalPlaceholder(name)]));
+  return { instance: options.instance, placeholders, send: () => send(options) };
 }
 
 /** Returns the ids that the service has given to the user's items, which the user may never see. */

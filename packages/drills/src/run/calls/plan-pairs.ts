@@ -21,7 +21,7 @@ export interface Pair extends Omit<Rival, "route"> {
 
 export interface Party {
   readonly check: StepCheck;
-  /** The placeholders that get other values than the user's. */
+  /** The placeholders that get other values than the user's: new ones, or in a claim those of the first user. */
   readonly varied: readonly string[];
 }
 
@@ -47,6 +47,7 @@ function planPairs(checks: readonly StepCheck[], itemsByCheck: ReadonlyMap<StepC
   return [
     ...checks.filter(canRace).flatMap(withOtherUser),
     ...writing.flatMap((check) => [...withOtherValues(check), ...withOtherSteps(check, itemsByCheck)]),
+    ...writing.flatMap((check) => withSameClaim(check, writing)),
   ].filter(({ targets }) => targets.length > 0);
 }
 
@@ -80,14 +81,9 @@ function withOtherUser(check: StepCheck): readonly Pair[] {
 
 /** The rival keeps the values by which the step finds its items: all of them, and then each alone. */
 function withOtherValues(check: StepCheck): readonly Pair[] {
-  const { step: { ownNames }, learned, usual } = check;
-  const { awaited, placeholders } = learned[0] as Sample;
-  const selectionOf = (seen: SeenCall) => keysOf(seen) || JSON.stringify(seen.call.request);
-  const selections = awaited.map(selectionOf).join().toLowerCase();
-  const keys = ownNames.filter((name) =>
-    [...placeholders].some(([value, own]) => own === `{${name}}` && selections.includes(value.toLowerCase())));
-  const singles = keys.length > 1 ? keys.slice(0, singleKeysMax).map((name) => [name]) : [];
-  const variants = [keys, ...singles].map((kept) => ownNames.filter((name) => !kept.includes(name)));
+  const { step: { ownNames }, usual } = check;
+  const keys = namesIn(check, ownNames, selectionOf);
+  const variants = togetherAndAlone(keys).map((kept) => ownNames.filter((name) => !kept.includes(name)));
   // A key may be the digest of a value, and only an equal request is then sure to meet the same item.
   if (keys.length === 0 && ownNames.length > 0) variants.push([]);
   const hasSeveralWrites = usual.targets.filter(isWrite).length > 1;
@@ -95,6 +91,41 @@ function withOtherValues(check: StepCheck): readonly Pair[] {
     kind: varied.length > 0 ? "values" : "copy", held: { check, varied: [] }, rival: { check, varied }, start: check,
     targets: targetsOf(check),
   }));
+}
+
+/** Another user sends the values that the step looks up and is the first to store, as a check for uniqueness does. */
+function withSameClaim(check: StepCheck, writing: readonly StepCheck[]): readonly Pair[] {
+  const { neededNames, earlier } = check.step;
+  const storedBy = (each: StepCheck): readonly string[] =>
+    namesIn(each, neededNames, ({ call }) => (call.access === "write" ? JSON.stringify(call.request) : ""));
+  const existing = [
+    "shared", ...earlier.flatMap(({ savedNames }) => savedNames),
+    ...writing.filter(({ step }) => earlier.includes(step)).flatMap(storedBy),
+  ];
+  const claimed = namesIn(check, storedBy(check), (seen) => (seen.call.access === "read" ? selectionOf(seen) : ""))
+    .filter((name) => !existing.includes(name));
+  if (earlier.length === 0 || claimed.length === 0) return [];
+  return togetherAndAlone(claimed).map((varied) => ({
+    kind: "claim", held: { check, varied: [] }, rival: { check, varied }, start: check, targets: targetsOf(check),
+  }));
+}
+
+/** Returns those of the placeholders whose values occur in the given text of one of the step's calls. */
+function namesIn(
+  { learned }: StepCheck, names: readonly string[], textOf: (seen: SeenCall) => string,
+): readonly string[] {
+  const { awaited, placeholders } = learned[0] as Sample;
+  const text = awaited.map(textOf).join().toLowerCase();
+  return names.filter((name) =>
+    [...placeholders].some(([value, own]) => own === `{${name}}` && text.includes(value.toLowerCase())));
+}
+
+function selectionOf(seen: SeenCall): string {
+  return keysOf(seen) || JSON.stringify(seen.call.request);
+}
+
+function togetherAndAlone(names: readonly string[]): readonly (readonly string[])[] {
+  return names.length > 1 ? [names, ...names.slice(0, singleKeysMax).map((name) => [name])] : [names];
 }
 
 /**

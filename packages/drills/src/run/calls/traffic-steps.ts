@@ -93,9 +93,10 @@ export class TrafficSteps {
         if (!attempt.isOk && options.mayLogIn) this.#hurried.add(step);
         return answerOf(attempt);
       },
-      copy: (step, varied) => {
+      values: () => journey.values,
+      copy: (step, varied, source) => {
         const { plan, position } = this.#locationByStep.get(step) as Location;
-        const others = [...player.begin(plan).fresh].filter(([name]) => varied.includes(name));
+        const others = [...source ?? player.begin(plan).fresh].filter(([name]) => varied.includes(name));
         const own = plan.steps[position] as JourneyPlan["steps"][number];
         return {
           placeholders: new Map(others.map(([name, value]) => [String(value), rivalPlaceholder(`{${name}}`)] as const)

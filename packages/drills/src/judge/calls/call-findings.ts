@@ -87,6 +87,11 @@ export class CallFindings {
     this.#all.push(...judgeLateWrites(trial).map((finding) => ({ step, sample: first.sample, finding })));
   }
 
+  /** The number of confirmed findings, with their repetitions. */
+  get count(): number {
+    return this.#all.length;
+  }
+
   has(kind: string, step?: NamedStep): boolean {
     return this.#all.some((each) => each.finding.rule.kind === kind && each.step === (step ?? each.step));
   }

@@ -13,7 +13,7 @@ import {
 import { partialBatch } from "@azimuth/problems/faults/partial-batches.ts";
 import type { FaultName } from "../../spec/call-fault-names.ts";
 import { finalError } from "./sdk-retries.ts";
-import { staleResult } from "./stale-result.ts";
+import { resultBeforeCreation, staleResult } from "./stale-result.ts";
 
 export interface ServiceFaultContext extends CallFaultContext {
   /** Returns what the user has changed so far, in order. */
@@ -33,7 +33,7 @@ export interface ServiceFault extends Pick<CallFault<ServiceFaultContext>, "appl
 
 export const callFaults = {
   "lost-response": { appliesTo: isWrite, inject: lostResponse.inject, needsRetries: true },
-  "stale-read": { appliesTo: isEventual, inject: staleRead },
+  "stale-read": { appliesTo: isEventual, inject: staleRead(staleResult) },
   "partial-batch": {
     appliesTo: partialBatch.appliesTo, inject: partialBatch.inject,
   },
@@ -74,9 +74,12 @@ export const rounds: readonly (readonly FaultName[])[] = [
   ["silence"], ["throttling"],
 ];
 
-function staleRead({ isTarget, injected, changes }: ServiceFaultContext): ReturnType<CallFault["inject"]> {
-  return async (call, next) => {
-    const stale = isTarget(call) ? await staleResult(call, changes(), (request) => readPage(next, request)) : undefined;
+/** A stale read that lacks a whole item, and not only its latest update. */
+export const missedCreation: ServiceFault = { appliesTo: isEventual, inject: staleRead(resultBeforeCreation) };
+
+function staleRead(resultOf: typeof staleResult): ServiceFault["inject"] {
+  return ({ isTarget, injected, changes }) => async (call, next) => {
+    const stale = isTarget(call) ? await resultOf(call, changes(), (request) => readPage(next, request)) : undefined;
     if (stale === undefined) return next();
     injected(call);
     return jsonResponse(stale);

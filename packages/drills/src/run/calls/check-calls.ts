@@ -223,7 +223,8 @@ class CallsCheck {
     if (result === "unclear") return "the results differed from one run to the next";
     if (result === "no response") return "the request got no response, perhaps because its SDK was still retrying";
     const mayMiss = fault.isCold || fault.try || fault.name === "stale-read" || fault.name === "short-page";
-    return result === "no effect" && !mayMiss ? "the request did not make the call again" : undefined;
+    const hasMissed = result === "no call" || (result === "no effect" && !mayMiss);
+    return hasMissed ? "the request did not make the call again" : undefined;
   }
 
   #findNeedless({ step }: StepCheck, { name, target: { example: { instance } } }: PlannedFault): string | undefined {

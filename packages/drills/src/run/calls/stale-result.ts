@@ -1,10 +1,11 @@
-// Takes one write back out of the result of a read, as a replica or an index that lacks it would respond. It needs no
+// Takes writes back out of the result of a read, as a replica or an index that lacks them would respond. It needs no
 // copy of the table, and makes only those edits that are certain to be legal.
 import type { Change } from "@azimuth/harness/data/database.ts";
 import { canonical, isEqualValue, keyOf, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import { objectsIn, partsOf } from "@azimuth/harness/data/request-parts.ts";
 import type { Call } from "@azimuth/problems/calls/call.ts";
 import { itemsIn } from "@azimuth/problems/calls/responses.ts";
+import { itemIdOf } from "../../evidence/samples/sample.ts";
 import { indexNameOf, selectionOf } from "../../evidence/traffic/statements.ts";
 
 /** Returns the result of the read without the latest change that it shows, or undefined if there is none. */
@@ -21,6 +22,41 @@ export async function staleResult(
   // A replica that lacks the item reads one further.
   const longer = await read({ ...call.request, Limit: Limit + 1 });
   return longer && withoutChange(call, longer, change);
+}
+
+/** Returns the result from before the creation of the latest item that it shows and that has changed since. */
+export async function resultBeforeCreation(
+  call: Call, changes: readonly Change[], read: (request: Json) => Promise<Json | undefined>,
+): Promise<Json | undefined> {
+  const result = await read(call.request);
+  if (result === undefined) return undefined;
+  const start = changes.findLastIndex((change, at) => {
+    const last = changes.slice(at + 1).findLast((each) => itemIdOf(each) === itemIdOf(change));
+    return change.before === undefined && last !== undefined &&
+      withoutChange(call, result, { ...change, after: last.after }) !== undefined;
+  });
+  if (start < 0) return undefined;
+  const missed = [...Map.groupBy(changes.slice(start), itemIdOf).values()]
+    .map((own) => own.reduce((sum, { after }) => ({ ...sum, after })));
+  const [stale, { Limit }] = [withoutChanges(call, result, missed), call.request];
+  if (stale === undefined || typeof Limit !== "number") return stale;
+  const removed = objectsIn(result["Items"]).length - objectsIn(stale["Items"]).length;
+  const longer = await read({ ...call.request, Limit: Limit + removed });
+  const refilled = longer && withoutChanges(call, longer, missed);
+  const isFull = objectsIn(longer?.["Items"]).length - objectsIn(refilled?.["Items"]).length === removed;
+  return isFull ? refilled : undefined;
+}
+
+/** Takes back the first change, and those later ones that a replica cannot have without it. */
+function withoutChanges(call: Call, result: Json, [first, ...later]: readonly Change[]): Json | undefined {
+  if (first === undefined) return result;
+  let stale = withoutChange(call, result, first);
+  for (const change of later.filter(({ before, after }) => canonical(before) !== canonical(after))) {
+    if (stale !== undefined && showsLaterChange(call, stale, first, [change])) {
+      stale = withoutChange(call, stale, change);
+    }
+  }
+  return stale;
 }
 
 /** A replica applies the writes of one partition key in order. A global index may get them in any order. */

@@ -10,7 +10,7 @@ import { judgeTrial } from "../../judge/calls/judge-sample.ts";
 import { compareItems } from "../../measure/samples/compare-items.ts";
 import type { FaultName } from "../../spec/call-fault-names.ts";
 import { referenceCount } from "../../spec/thresholds.ts";
-import { callFaults, pageOfOne, type ServiceFault } from "./call-faults.ts";
+import { callFaults, missedCreation, pageOfOne, type ServiceFault } from "./call-faults.ts";
 import { SampleError, Sampler, type SamplerDeps, type Trial } from "./sampler.ts";
 import type { TrialLog } from "./trial-log.ts";
 import { UsualCalls, type Target } from "./usual-calls.ts";
@@ -31,8 +31,11 @@ export interface PlannedFault {
   readonly try?: () => Promise<TrialResult>;
 }
 
-/** "unclear" is a difference that did not recur. "no effect" is a fault that met no call, or changed nothing. */
-export type TrialResult = "judged" | "unclear" | "no effect" | "no response";
+/**
+ * "unclear" is a difference that did not recur. "no effect" is a fault that found nothing to change. With "no call",
+ * the request did not make a call that it usually makes.
+ */
+export type TrialResult = "judged" | "unclear" | "no effect" | "no call" | "no response";
 
 const triesMax = 3;
 
@@ -140,10 +143,20 @@ export class StepCheck {
 
   async try(planned: PlannedFault): Promise<TrialResult> {
     if ("needsRetries" in callFaults[planned.name] && this.#deps.recorder.retries.mayLackQuota) await this.#restart();
+    const { count } = this.#deps.findings;
+    const result = await this.#tryUntilClear(planned);
+    const hasPassed = (result === "judged" || result === "no effect") && this.#deps.findings.count === count;
+    if (planned.name !== "stale-read" || !hasPassed) return result;
+    const older = await this.#tryUntilClear(planned, missedCreation);
+    return older === "no effect" ? result : older;
+  }
+
+  async #tryUntilClear(planned: PlannedFault, variant?: ServiceFault): Promise<TrialResult> {
     for (let tries = 1; ; tries++) {
       // The last try also knows the earliest samples, and so what changes with time.
-      const result = await this.#tryOnce(planned, tries === triesMax && planned.name !== "race" ? this.learned : []);
-      if (result !== "unclear" || tries === triesMax) return result;
+      const earliest = tries === triesMax && planned.name !== "race" ? this.learned : [];
+      const result = await this.#tryOnce(planned, earliest, variant);
+      if ((result !== "unclear" && result !== "no call") || tries === triesMax) return result;
       this.forgetReferences();
     }
   }
@@ -159,19 +172,23 @@ export class StepCheck {
     }
   }
 
-  async #tryOnce({ name, target, isCold }: PlannedFault, earliest: readonly Sample[]): Promise<TrialResult> {
+  async #tryOnce(
+    { name, target, isCold }: PlannedFault, earliest: readonly Sample[], variant: ServiceFault | undefined,
+  ): Promise<TrialResult> {
     const { findings, log, timeoutMs } = this.#deps;
     const references =
       [...earliest.map((each) => this.#withOwnCalls(each)), ...await this.#references(name === "race")];
     const isImpatient = name === "silence" || findings.has("unanswered-error");
-    const options = { fault: await this.#faultFor(name, target), target, isImpatient, at: isCold ? 1 : 0 };
+    const options = { fault: variant ?? await this.#faultFor(name, target), target, isImpatient, at: isCold ? 1 : 0 };
     const sample = await this.#sampler.take(options);
     const trial = { step: this.step, fault: name, example: target.example, sample, references };
     if (judgeTrial(trial, timeoutMs).length === 0) {
       log.add(trial);
       if (sample.hasHung) return "no response";
       if (compareItems(references, sample) === undefined) this.#sampler.release(sample, options);
-      return sample.calls.some(({ hasFault }) => hasFault) ? "judged" : "no effect";
+      if (sample.calls.some(({ hasFault }) => hasFault)) return "judged";
+      const hasCall = this.#usual.targetsIn(sample).some(({ id, nth }) => id === target.id && nth === target.nth);
+      return hasCall || isCold ? "no effect" : "no call";
     }
     const followUp = await this.#followUp(trial, options, isCold === true);
     log.add({ ...trial, followUp });

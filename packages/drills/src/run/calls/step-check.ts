@@ -215,7 +215,13 @@ export class StepCheck {
     const { sample, example } = trial;
     const isTwice = trial.fault === "race";
     const explain = (later: readonly Sample[]): boolean => findings.recurring(trial, sample, later).length === 0;
-    const control = await this.#takeControl({ at: options.at, isTwice });
+    let control = await this.#takeControl({ at: options.at, isTwice });
+    // The wrong response may have changed the user's cookies or session, which only a new user can rule out.
+    const needsNewUser = this.#sampler.keepsUser && (control.length === 0 || explain(control));
+    if (needsNewUser) {
+      this.#sampler.forgetUser();
+      control = await this.#takeControl({ at: options.at, isTwice });
+    }
     const isLasting = control.length === 0 || explain(control);
     const after = isLasting ? await this.#takeControl({ at: 1 - options.at, isTwice }) : control;
     const isExplained = isLasting && explain(after);
@@ -228,6 +234,7 @@ export class StepCheck {
     if (isKnown) return { kind: "compared", sample, references: after, isLasting };
     const second =
       await this.#sampler.take({ ...options, isNewUser: true, at: isLasting || isCold ? 2 : 0 });
+    if (needsNewUser) this.#sampler.forgetUser();
     const later =
       isLasting ? [] : [await this.takeClean({ isTwice, isNewUser: true }), await this.takeClean({ isTwice })];
     return { kind: "compared", sample: second, references: [...after, ...later], isLasting };

@@ -41,6 +41,8 @@ export interface CallsSettings {
 export interface CallsProgress {
   /** The number of faults that were injected and judged, without the confirming runs. */
   readonly runs: number;
+  /** That number plus the faults that were not tried, or had no clear result. Histories up to 0.6 lack it. */
+  readonly planned?: number | undefined;
   readonly routes: readonly CheckedRoute[];
   /** A sentence for each thing that was not tried. */
   readonly untried: readonly string[];

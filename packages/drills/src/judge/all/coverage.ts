@@ -10,7 +10,7 @@ interface Counted {
   readonly title: string;
   readonly verdict?: DrillVerdict | undefined;
   readonly untested?: string | undefined;
-  readonly calls?: Pick<CallsResult, "routes"> | undefined;
+  readonly calls?: Pick<CallsResult, "routes" | "runs" | "planned"> | undefined;
 }
 
 export interface Coverage {
@@ -23,6 +23,8 @@ export interface Coverage {
   readonly incomplete: number;
   /** The number of DynamoDB calls that the scenario `calls` gave a fault; null if it did not run. */
   readonly calls: number | null;
+  /** The numbers of its faults; null if it has planned none. */
+  readonly faults: { readonly judged: number; readonly planned: number } | null;
   /** A sentence for each thing that qualifies a pass. */
   readonly gaps: readonly string[];
 }
@@ -53,6 +55,7 @@ export function coverageOf(results: readonly Counted[]): Coverage {
     checked: routes.filter((route) => compared.has(route)),
     incomplete: single?.routes.filter(({ calls, isComplete }) => calls > 0 && !isComplete).length ?? 0,
     calls: single?.routes.reduce((sum, { calls }) => sum + calls, 0) ?? null,
+    faults: single?.planned ? { judged: single.runs, planned: single.planned } : null,
     gaps: [
       ...(hasNoCalls ? ["No DynamoDB call reached the cluster. If a program uses DynamoDB, it has another endpoint."]
         : []),
@@ -84,11 +87,12 @@ export function passText(results: readonly Counted[]): string {
   return isPartial ? "passed, with gaps" : "passed";
 }
 
-/** For example "Checked 18 of 20 routes and 41 calls." */
-export function coverageText({ routes, checked, calls, incomplete }: Coverage): string {
+/** For example "Checked 18 of 20 routes and 41 calls. Judged 90 of 415 faults." */
+export function coverageText({ routes, checked, calls, faults, incomplete }: Coverage): string {
+  const fraction = faults === null ? "" : ` Judged ${faults.judged} of ${faults.planned} faults.`;
   const rest = incomplete === 0 ? ""
     : ` ${incomplete} ${incomplete === 1 ? "route" : "routes"} got only some faults.`;
   const ofCalls = calls === null ? "" : ` and ${calls} ${calls === 1 ? "call" : "calls"}`;
   return routes === 0 ? "Checked no route."
-    : `Checked ${checked.length} of ${routes} ${routes === 1 ? "route" : "routes"}${ofCalls}.${rest}`;
+    : `Checked ${checked.length} of ${routes} ${routes === 1 ? "route" : "routes"}${ofCalls}.${fraction}${rest}`;
 }

@@ -31,7 +31,7 @@ export function allJunit(all: AllResult): string {
   return junitXml({
     title: "azimuth drills", name: "all", began: all.began, durationMs: all.ended - all.began,
     properties: { seed: all.seed },
-    output: [...describeAttempts(all), ...warningsOfAll(all), ...limitsOf(all)].join("\n"),
+    output: [...describeAttempts(all), ...warningsOfAll(all), ...limitsOf(all), coverageText(coverage)].join("\n"),
     cases,
   });
 }

@@ -68,7 +68,7 @@ export const callFaults = {
   },
 } as const satisfies Record<FaultName, ServiceFault>;
 
-/** Each round covers all routes. The slow faults come last. None that needs retries is beside one that uses them up. */
+/** Each round covers all sites. The slow faults come last. None that needs retries is beside one that uses them up. */
 export const rounds: readonly (readonly FaultName[])[] = [
   ["error"], ["lost-response", "stale-read", "partial-batch", "short-page", "race", "conflict"], ["applied-error"],
   ["silence"], ["throttling"],

@@ -15,6 +15,7 @@ import type { DrillProblem } from "../../rules/drill-problem.ts";
 import { ignoresRoute, type IgnoreRule } from "../../spec/ignore-rules.ts";
 import { lateWriteMsMax } from "../../spec/thresholds.ts";
 import { rounds } from "./call-faults.ts";
+import { FaultOrder, type StepFault } from "./fault-order.ts";
 import { LateWrites } from "./late-writes.ts";
 import { PairCheck } from "./pair-check.ts";
 import { planRaces } from "./plan-pairs.ts";
@@ -35,11 +36,6 @@ export interface CallsDeps extends Omit<StepDeps, "findings" | "log" | "waiting"
 
 export type CheckedCalls = Pick<CallsHistory, "trials" | "omittedTrials" | "lateWrites" | "progress">;
 
-interface StepFault {
-  readonly check: StepCheck;
-  readonly fault: PlannedFault;
-}
-
 interface Untried {
   readonly check: StepCheck;
   readonly fault: string;
@@ -54,6 +50,8 @@ const idleMs = 1_200;
 /** A problem that takes seconds to show, and that this many routes have, is taken to be the whole service's. */
 const slowRoutesMax = 3;
 const namesShown = 10;
+const anyFault = "any fault";
+const secondError = "error in a second request";
 
 export function checkCalls(deps: CallsDeps, steps: readonly Step[]): Promise<CheckedCalls> {
   return new CallsCheck(deps, steps).run();
@@ -65,6 +63,10 @@ class CallsCheck {
   readonly #findings: CallFindings;
   readonly #checks: readonly StepCheck[];
   readonly #log = new TrialLog();
+  readonly #order: FaultOrder;
+  /** The kinds of fault that have met a call. */
+  readonly #injectedKinds = new Set<string>();
+  #wasThrottled = false;
   readonly #late: LateWrites;
   #lateWrites: readonly LateWriteTrial[] = [];
   readonly #deadline: number;
@@ -81,6 +83,7 @@ class CallsCheck {
     this.#findings = new CallFindings(deps, () => ({ ...recorder.origins, trials: this.#log.trials }));
     this.#stepDeps = { ...deps, findings: this.#findings, log: this.#log, waiting: new WaitingUsers() };
     this.#checks = steps.map((step) => new StepCheck(this.#stepDeps, step));
+    this.#order = new FaultOrder(this.#findings);
     this.#late = new LateWrites(clock);
     this.#deadline = clock.now() + limitMs;
     recorder.onWrite = this.#late.note;
@@ -132,8 +135,8 @@ class CallsCheck {
         if (result === "judged") this.#unracedByCheck.get(pair.held.check)?.delete(pair.rival.check);
         return result;
       };
-      return pair.targets.map((target) =>
-        ({ check: pair.held.check, fault: { name: "race", target, try: () => race(target) } as const }));
+      return pair.targets.map((target): StepFault =>
+        ({ check: pair.held.check, fault: { name: "race", variant: pair.kind, target, try: () => race(target) } }));
     });
     const second = this.#working.flatMap((check) => planSecondRequests(deps, check).map((fault) => ({ check, fault })));
     return [...second, ...races];
@@ -172,25 +175,14 @@ class CallsCheck {
       const reason = this.#stopReason ?? await work(check).then(() => undefined, reasonOf);
       if (reason === undefined) continue;
       this.#reasonByDropped.set(check, reason);
-      this.#untried.push({ check, fault: "any fault", reason });
+      this.#untried.push({ check, fault: anyFault, reason });
     }
-  }
-
-  /** A race at a call that has already lost one is slow and rarely shows more, so the time limit meets those first. */
-  *#inOrder(all: readonly StepFault[]): Generator<StepFault> {
-    const postponed: StepFault[] = [];
-    for (const planned of all) {
-      const { name, target } = planned.fault;
-      if (name === "race" && this.#findings.hasLostRace(target.example)) postponed.push(planned);
-      else yield planned;
-    }
-    yield* postponed;
   }
 
   async #tryAll(all: readonly StepFault[]): Promise<void> {
     let [failures, position] = [0, 0];
     let previous: StepCheck | undefined;
-    for (const { check, fault } of this.#inOrder(all)) {
+    for (const { check, fault } of this.#order.arrange(all)) {
       const { name, target } = fault;
       position++;
       if (check !== previous) {
@@ -198,7 +190,7 @@ class CallsCheck {
         [failures, previous] = [0, check];
       }
       const stopReason = this.#stopReason;
-      let reason = stopReason ?? this.#reasonByDropped.get(check) ?? this.#findNeedless(check, fault);
+      let reason = this.#findNeedless(check, fault) ?? stopReason ?? this.#reasonByDropped.get(check);
       if (reason === undefined) {
         const place = `${callText(target.example)} of ${check.step.label}`;
         this.#deps.report(`Fault ${position} of ${all.length}: ${name} at ${place}.`);
@@ -210,14 +202,21 @@ class CallsCheck {
           if (fault.try === undefined && ++failures > 1) this.#reasonByDropped.set(check, reason);
         }
       }
-      const text = name === "error" && fault.try !== undefined ? "error in a second request" : name;
-      if (reason !== undefined) this.#untried.push({ check, fault: text, reason, isTooLate: stopReason !== undefined });
+      const text = fault.variant === "second request" ? secondError : name;
+      if (reason !== undefined) this.#untried.push({ check, fault: text, reason, isTooLate: reason === stopReason });
     }
   }
 
   /** Returns the reason if the fault has no clear result. */
   async #try(check: StepCheck, fault: PlannedFault): Promise<string | undefined> {
+    // An SDK in adaptive mode delays its calls long after it was throttled.
+    if (this.#wasThrottled && fault.name !== "throttling") await check.restart();
+    this.#wasThrottled = fault.name === "throttling";
     const result = await (fault.try?.() ?? check.try(fault));
+    if (result !== "no effect" && result !== "no call" && !fault.isCold) {
+      this.#order.noteInjected(fault);
+      this.#injectedKinds.add(fault.name);
+    }
     for (const problem of this.#findings.takeNewProblems()) this.#deps.onProblem(problem);
     if (result === "judged") this.#judged.push({ check, target: fault.target });
     if (result === "unclear") return "the results differed from one run to the next";
@@ -251,13 +250,23 @@ class CallsCheck {
     const unraced = [...this.#unracedByCheck].filter(([, rivals]) => rivals.size > 0).map(([{ step }, rivals]) =>
       `The scenario \`calls\` did not check ${step.label} when it is overtaken by ` +
       `${namesText([...rivals].map((rival) => rival.step.label), rivals.size)}, which may write the same item.`);
-    const gap = untried.find(({ isGap }) => isGap)?.text;
+    const gap = untried.find(({ isGap }) => isGap)?.text ?? this.#describeMissingKinds();
     return {
+      planned: this.#judged.length + this.#untried.filter(({ fault }) => fault !== anyFault).length,
       runs: this.#judged.length, untried: [...untried.map(({ text }) => text), ...unraced, ...unchecked],
       routes: [...Map.groupBy(this.#checks, ({ step }) => step.route)].map(([route, own]) => this.#route(route, own)),
       ...(this.#reasonByDropped.size === 0 && { operations: [...operations].sort(), hasEventualReads }),
       ...(gap !== undefined && { gap: { message: gap } }),
     };
+  }
+
+  /** Returns a sentence if the run has ended before some kind of fault has met any call. */
+  #describeMissingKinds(): string | undefined {
+    const missing = this.#untried.filter(({ check, fault, isTooLate }) => isTooLate && fault !== secondError &&
+      !this.#injectedKinds.has(fault) && !ignoresRoute(this.#deps.ignore, check.step.route));
+    if (missing[0] === undefined) return undefined;
+    const kinds = namesText(missing.map(({ fault }) => fault), namesShown);
+    return `The scenario \`calls\` did not try ${kinds} at any call: ${missing[0].reason}.`;
   }
 
   #route(route: string, checks: readonly StepCheck[]): CheckedRoute {

@@ -13,7 +13,9 @@ export function planSecondRequests(deps: StepDeps, check: StepCheck): readonly P
   const lastWrite = targets.findLastIndex(({ example }) => example.call.access === "write");
   const references: Sample[] = [];
   return targets.filter(({ example }, position) => position < lastWrite && example.call.access === "read")
-    .map((target) => ({ name: "error", target, try: () => trySecond(deps, check, target, references) }));
+    .map((target) => ({
+      name: "error", variant: "second request", target, try: () => trySecond(deps, check, target, references),
+    }));
 }
 
 async function trySecond(deps: StepDeps, check: StepCheck, target: Target, references: Sample[]): Promise<TrialResult> {

@@ -3,7 +3,7 @@
 // that the fault has left from data that has changed anyway.
 import { Ending } from "@azimuth/harness/sleep.ts";
 import { startsAtCursor } from "@azimuth/problems/faults/pages.ts";
-import type { FaultTrial, FollowUp } from "../../evidence/samples/calls-history.ts";
+import type { FaultTrial, FollowUp, Rival } from "../../evidence/samples/calls-history.ts";
 import { carries, cleanFailureText, lastOf, writesOf, type Sample, type Step } from "../../evidence/samples/sample.ts";
 import type { CallFindings } from "../../judge/calls/call-findings.ts";
 import { judgeTrial } from "../../judge/calls/judge-sample.ts";
@@ -27,6 +27,8 @@ export interface PlannedFault {
   readonly target: Target;
   /** Whether only an instance that has not served the step yet makes the call, as to fill a cache. */
   readonly isCold?: boolean;
+  /** The other request of a fault that has two. */
+  readonly variant?: Rival["kind"] | "second request";
   /** Replaces the usual trial for a fault that needs a second request. The request may then not make the call. */
   readonly try?: () => Promise<TrialResult>;
 }
@@ -142,7 +144,7 @@ export class StepCheck {
   }
 
   async try(planned: PlannedFault): Promise<TrialResult> {
-    if ("needsRetries" in callFaults[planned.name] && this.#deps.recorder.retries.mayLackQuota) await this.#restart();
+    if ("needsRetries" in callFaults[planned.name] && this.#deps.recorder.retries.mayLackQuota) await this.restart();
     const { count } = this.#deps.findings;
     const result = await this.#tryUntilClear(planned);
     const hasPassed = (result === "judged" || result === "no effect") && this.#deps.findings.count === count;
@@ -193,7 +195,7 @@ export class StepCheck {
     const followUp = await this.#followUp(trial, options, isCold === true);
     log.add({ ...trial, followUp });
     const isConfirmed = findings.addTrial({ ...trial, followUp });
-    if (followUp.kind === "spoiled" || followUp.isLasting) await this.#restart();
+    if (followUp.kind === "spoiled" || followUp.isLasting) await this.restart();
     return isConfirmed ? "judged" : "unclear";
   }
 
@@ -203,7 +205,7 @@ export class StepCheck {
     return calls.some(({ call }) => startsAtCursor(call)) ? pageOfOne : callFaults[name];
   }
 
-  async #restart(): Promise<void> {
+  async restart(): Promise<void> {
     await this.#deps.restart();
     this.#deps.recorder.retries.noteRestart();
     this.forgetReferences();

@@ -142,7 +142,7 @@ export class Bindings {
     if (role === "new key" && /\p{L}/u.test(text)) return true;
     const isInPath = uses.some((each) => each.place === "path");
     if (/^\d+$/.test(text)) return looksInvented(use) || (isInPath && place === "body" && isIdentifierName(name));
-    return looksInvented(use) || isInPath || this.#index.inputNames.has(name);
+    return looksInvented(use) || isInPath || (!use.isUnnamed && this.#index.inputNames.has(name));
   }
 
   #savedOf({ visit, source, near }: Source): Option {

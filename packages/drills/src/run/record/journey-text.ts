@@ -2,9 +2,11 @@
 // that this returns, so it tests what the user gets.
 import { isValue } from "@azimuth/zonal-service/traffic/json.ts";
 import { builtInNames, environmentPrefix } from "@azimuth/zonal-service/traffic/placeholders.ts";
+import { cookiesOf } from "@azimuth/zonal-service/traffic/responses.ts";
 import { withoutOrigin } from "@azimuth/zonal-service/traffic/rows.ts";
 import { Document, isScalar, visit as walk, type ScalarTag } from "yaml";
 import { optionOf, type Binding } from "./bindings.ts";
+import { effectsOf } from "./effects.ts";
 import { redirectPathOf, type RecordingIndex, type Use, type Visit } from "./recording-index.ts";
 import { keyOf, stepFieldsOf, templateText, type Template } from "./request-template.ts";
 import { subjectOf } from "./sources.ts";
@@ -148,11 +150,18 @@ class JourneyWriter {
       const inventsValue = own.some((each) => optionOf(each)?.kind === "fresh" && !seen.has(each));
       for (const each of own) seen.add(each);
       const sendsPassword = step.visit.fields.some((field) => this.#index.isPassword(field));
-      if (inventsValue || step.visit.method !== "POST" || !sendsPassword) return [];
+      if (inventsValue || step.visit.method !== "POST" || !sendsPassword || isDeletion(step.visit)) return [];
       return [step.visit, ...own.map(optionOf)
         .flatMap((each) => (each?.kind === "saved" && each.visit.isRead ? [each.visit] : []))];
     }));
   }
+}
+
+/** A login may delete an earlier session, but it then also stores a new one or sets a cookie. */
+function isDeletion({ calls = [], response }: Visit): boolean {
+  const writes = effectsOf(calls.filter(({ isWrite }) => isWrite));
+  return writes.some(({ outcome }) => outcome === "present") && writes.every(({ action }) => action === "Delete") &&
+    cookiesOf(response).every(([, value]) => value === "");
 }
 
 function baseNameOf({ use, isPassword }: Binding): string {

@@ -8,6 +8,8 @@ import { mediaTypeOf, type Recorded } from "./recording.ts";
 import { isText, shortenUpload, uploadBytesMax, type Upload } from "./uploads.ts";
 
 export interface Field {
+  /** Whether it is a whole body, whose `name` only serves for a placeholder. */
+  readonly isUnnamed?: boolean;
   /** A "file" is the content of an upload or a binary body. */
   readonly place: "path" | "query" | "header" | "body" | "file";
   /** For a segment of the path, the path before it. */
@@ -169,7 +171,7 @@ function graphqlText(document: string, replace: Replace): string {
 /** Finds the values in XML, or in JSON that is itself a value. */
 function documentOf(text: string, replace: Replace): Template {
   const matches = [...text.matchAll(namedText)];
-  if (matches.length === 0) return replace({ place: "body", name: "text", text }) ?? [text];
+  if (matches.length === 0) return replace({ place: "body", name: "text", text, isUnnamed: true }) ?? [text];
   let end = 0;
   const parts = matches.flatMap(({ 0: value, 1: name, 2: tag, index }) => {
     const before = text.slice(end, index);

@@ -95,8 +95,10 @@ export function isKeyword(text: string): boolean {
 }
 
 /** Whether a user has probably made the value up. A service may accept any word for a choice, and then do nothing. */
-export function looksInvented({ name, text }: Field): boolean {
+export function looksInvented({ name, text, isUnnamed }: Field): boolean {
   if (uuid.test(text) || email.test(text)) return true;
+  // Nothing tells a note from a command that the service parses.
+  if (isUnnamed) return false;
   if (/^\d+$/.test(text)) return text.length >= 6 && isIdentifierName(name);
   return !choiceName.test(name) && (freeTextName.test(name) || isOpaque(text) || text.includes(" "));
 }

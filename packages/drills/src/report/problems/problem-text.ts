@@ -14,7 +14,7 @@ export interface ProblemStyle {
 }
 
 const [numberWidth, labelWidth] = [3, 7];
-const [framesShown, routesShown] = [6, 3];
+const routesShown = 3;
 const widthMin = 40;
 
 /** Returns, for example, "2 problems, and 1 accepted". */
@@ -52,7 +52,7 @@ export function problemLines(problem: Shown, { colour, columns }: ProblemStyle):
     wrap(text, Math.max(widthMin, (columns ?? Infinity) - numberWidth - labelWidth - 1));
   const parts: readonly (readonly [label: string, lines: readonly string[]])[] = [
     [effect, wrapped(`${summary} ${occurrenceText(problem)}`)],
-    ["Stack", stack.length < 2 ? [] : wrapped(stack.slice(0, framesShown).join(" < "))],
+    ["Stack", stack.length < 2 ? [] : wrapped(stack.join(" < "))],
     ["From", wrapped(problem.callers?.map(lineText).join(", ") ?? "")],
     ["Also", wrapped(others.map(placeText).join("; "))],
     ["Output", output?.replaceAll("\t", "  ").split("\n") ?? []],

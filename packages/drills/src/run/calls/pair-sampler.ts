@@ -69,7 +69,7 @@ export class PairSampler {
     const isOwn = (seen: SeenCall): boolean =>
       [pair.held, pair.rival].some(({ check }) => check.usual.isOwn(seen, ownValues, recorder.background));
     let nth = 0;
-    const isTarget = (seen: SeenCall) => pair.held.check.usual.idOf(seen, values) === target.id && nth++ === target.nth;
+    const isTarget = (seen: SeenCall) => pair.held.check.usual.matches(seen, values, target) && nth++ === target.nth;
     const schedule = isOfUsers && (order === undefined || order === "two instances")
       ? this.#alternating(held, rival, isOwn) : this.#overtaking(held, rival, order ?? isTarget);
     const [began, watch] = [clock.now(), recorder.watch([held.instance, rival.instance], schedule.handle)];

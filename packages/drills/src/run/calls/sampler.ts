@@ -293,7 +293,7 @@ export class Sampler {
       },
     });
     const isChosen = (seen: SeenCall, [first] = chosen): boolean =>
-      (first === undefined ? this.usual?.idOf(seen, values) === target.id && nth++ === target.nth
+      (first === undefined ? this.usual?.matches(seen, values, target) === true && nth++ === target.nth
         : fault.isPersistent === true && chosen.length < faultyCallsMax && keysOf(seen) === keysOf(first) &&
           seen.call.names.name.shape === first.call.names.name.shape);
     return (seen, next, { closing }) => {

@@ -128,8 +128,10 @@ export class StepCheck {
 
   /** Only two instances are still cold, which suffices for one fault and its confirmation. */
   planCold(): readonly PlannedFault[] {
-    const target = this.#usual.targetsIn(this.#first as Sample).find(({ id, example: { call, signature } }) =>
-      !this.#usual.has(id) && call.access === "read" && !this.#deps.recorder.background.has(signature));
+    const [usual, first] = [this.#usual, this.#first as Sample];
+    const target = usual.targetsIn(first).find(({ example }) =>
+      example.call.access === "read" && !this.#deps.recorder.background.has(example.signature) &&
+      !usual.targets.some((each) => usual.matches(example, first.values, each)));
     return target === undefined || this.step.instances.length < 3 ? [] : [{ name: "error", target, isCold: true }];
   }
 

@@ -31,6 +31,14 @@ export class UsualCalls {
     return `${seen.signature} ${keys !== "" && this.#constantKeys.has(keys) ? keys : carries(seen, values)}`;
   }
 
+  /** Whether the call is the target's. The first call of a Node process may lack the stack that later ones have. */
+  matches(seen: SeenCall, values: readonly string[], { id, example: { signature } }: Target): boolean {
+    const own = this.idOf(seen, values);
+    if (own === id) return true;
+    const lacksStack = seen.call.origin.frames.length === 0 && signature.startsWith(`${seen.signature},`);
+    return lacksStack && !this.has(own) && this.idOf({ ...seen, signature }, values) === id;
+  }
+
   has(id: string): boolean {
     return this.targets.some((target) => target.id === id);
   }

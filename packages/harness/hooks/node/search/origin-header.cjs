@@ -9,6 +9,7 @@ const { isLoopbackHost } = require("../aws-hosts.cjs");
 const { isSearching } = require("./channel.cjs");
 const { captureFrames } = require("./frames.cjs");
 const { attempt, beforeCall, wrap } = require("./patches.cjs");
+const { schedulingFrames } = require("./scheduling-frames.cjs");
 const { currentTest } = require("./tests.cjs");
 
 /**
@@ -49,7 +50,16 @@ function traceFetch() {
  */
 function currentOrigin() {
   return callOrigin.getStore() ??
-    (isSearching ? { test: currentTest() } : { frames: attempt("Node", captureFrames)?.frames });
+    (isSearching ? { test: currentTest() } : { frames: orSchedulingFrames(attempt("Node", captureFrames)?.frames) });
+}
+
+/**
+ * Replaces an empty stack in a drill. Fault search identifies a call by its stack, which must not vary within a run.
+ * @param {Origin["frames"]} frames
+ */
+function orSchedulingFrames(frames) {
+  if (isSearching || frames?.length) return frames;
+  return schedulingFrames(() => callOrigin.getStore() !== undefined) ?? frames;
 }
 
 /**
@@ -62,4 +72,4 @@ function encodeOrigin({ test, frames } = currentOrigin()) {
   return encodeOrigin(frames?.length ? { test, frames: frames.slice(0, -1) } : {});
 }
 
-module.exports = { adaptHttp, traceFetch, originHeader, callOrigin, encodeOrigin };
+module.exports = { adaptHttp, traceFetch, originHeader, callOrigin, encodeOrigin, orSchedulingFrames };

@@ -6,7 +6,7 @@ const { isLoopbackHost } = require("../aws-hosts.cjs");
 const { isSearching } = require("./channel.cjs");
 const { bypassFakeTimers } = require("./fake-timers.cjs");
 const { captureFrames } = require("./frames.cjs");
-const { callOrigin, encodeOrigin, originHeader } = require("./origin-header.cjs");
+const { callOrigin, encodeOrigin, originHeader, orSchedulingFrames } = require("./origin-header.cjs");
 const { afterLoad, attempt, wrap, wrapped } = require("./patches.cjs");
 const { currentTest } = require("./tests.cjs");
 
@@ -96,7 +96,7 @@ function captureOrigin() {
   if (isSearching) attempt("Node", () => bypassFakeTimers(() => isRetrying || callOrigin.getStore() !== undefined));
   const { frames, isDirect } = attempt("Node", captureFrames) ?? {};
   const outerFrames = isDirect ? undefined : callOrigin.getStore()?.frames;
-  return { test: currentTest(), frames: outerFrames?.length ? outerFrames : frames };
+  return { test: currentTest(), frames: outerFrames?.length ? outerFrames : orSchedulingFrames(frames) };
 }
 
 module.exports = { adaptSdks };

@@ -1,0 +1,34 @@
+// Finds the project's frames for a call whose stack has none, because a library has put a promise of its own or a
+// callback in between. It keeps the stack from which each promise and timer was created. That costs time, so it begins
+// only at the first such call of a process, which gets no frames.
+// @ts-check
+"use strict";
+const { createHook, executionAsyncResource } = require("node:async_hooks");
+const { captureFrames } = require("./frames.cjs");
+const { attempt } = require("./patches.cjs");
+
+/** A server or a connection outlives the code that has opened it, so its events get no frames from that code. */
+const followedTypes = new Set(["PROMISE", "Timeout", "Immediate", "TickObject", "Microtask", "FSREQCALLBACK"]);
+/** @type {WeakMap<object, import("./frames.cjs").Frame[] | undefined>} */
+const framesByResource = new WeakMap();
+let isFollowing = false;
+
+/**
+ * Returns the frames of the project's code that has scheduled the current callback, directly or through others.
+ * @param {() => boolean} isInCall Whether the current code belongs to a call whose origin is already settled.
+ */
+function schedulingFrames(isInCall) {
+  if (!isFollowing) {
+    isFollowing = true;
+    createHook({
+      init(_id, type, _trigger, resource) {
+        if (!followedTypes.has(type) || isInCall()) return;
+        const frames = attempt("Node", captureFrames)?.frames;
+        framesByResource.set(resource, frames?.length ? frames : framesByResource.get(executionAsyncResource()));
+      },
+    }).enable();
+  }
+  return framesByResource.get(executionAsyncResource());
+}
+
+module.exports = { schedulingFrames };

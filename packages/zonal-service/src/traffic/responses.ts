@@ -123,6 +123,12 @@ export function hasGraphqlErrors(body: string): boolean {
   return isObject(json) && Array.isArray(json["errors"]) && json["errors"].length > 0;
 }
 
+/** Whether the body is an error response of JSON-RPC 2.0 (section 5 of its specification), or a batch with one. */
+export function hasJsonRpcError(body: string): boolean {
+  return body.includes('"jsonrpc"') &&
+    [parseJson(body)].flat().some((each) => isObject(each) && each["jsonrpc"] === "2.0" && isObject(each["error"]));
+}
+
 /** Whether a body contains the text, or its JSON has a value at any depth with the expected members. */
 export function bodyContains(body: string, expected: unknown): boolean {
   if (!isObject(expected) && !Array.isArray(expected)) return body.includes(String(expected));

@@ -9,7 +9,7 @@ import { failureOf, identifierLengthMin, OperationRecorder, sampleOf, type Inten
 import {
   arrivalNames, environmentPrefix, fillJson, placeholdersIn, placeholdersOf, type Value, type Values,
 } from "./placeholders.ts";
-import { bodyContains, hasGraphqlErrors, isRedirectTo, readValue, redirectOf } from "./responses.ts";
+import { bodyContains, hasGraphqlErrors, hasJsonRpcError, isRedirectTo, readValue, redirectOf } from "./responses.ts";
 import { isCredentialName, type Secrets } from "./secrets.ts";
 import type { SendOptions, Session } from "./session.ts";
 import { credentialsOf, isPlainPath } from "./traffic-credentials.ts";
@@ -222,6 +222,9 @@ export class Sender {
     }
     if (request.graphql !== undefined && request.contains === undefined && hasGraphqlErrors(outcome.body)) {
       return wrong(`it has the error ${String(readValue("errors.0.message", outcome) ?? "of GraphQL")}`);
+    }
+    if (request.contains === undefined && hasJsonRpcError(outcome.body)) {
+      return wrong(`it has the error ${String(readValue("error.message", outcome) ?? "of JSON-RPC")}`);
     }
     const missing = Object.keys(request.save).find((name) => !saved.has(name));
     // This response is a success for the service, so it may hold a credential that was not saved.

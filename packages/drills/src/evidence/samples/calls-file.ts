@@ -66,8 +66,9 @@ function entriesOf({ trials, lateWrites }: CallsHistory): readonly Entry[] {
   };
   for (const [type, list] of [["trial", trials], ["late writes", lateWrites]] as const) {
     for (const trial of list) {
-      const { route, label, isRead } = trial.step;
-      entries.push([type, withReferences({ ...trial, step: { route, label, isRead } }, positionOf)]);
+      const { route, label, isRead, hasExpectedContent } = trial.step;
+      const step = { route, label, isRead, hasExpectedContent };
+      entries.push([type, withReferences({ ...trial, step }, positionOf)]);
     }
   }
   return entries;

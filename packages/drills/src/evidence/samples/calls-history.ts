@@ -62,7 +62,7 @@ export interface CallOrigins {
   readonly background: readonly string[];
 }
 
-export type NamedStep = Pick<Step, "route" | "label" | "isRead">;
+export type NamedStep = Pick<Step, "route" | "label" | "isRead" | "hasExpectedContent">;
 
 /** One fault at one call of one step. */
 export interface FaultTrial {

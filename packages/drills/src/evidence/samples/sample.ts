@@ -5,7 +5,7 @@ import type { Call } from "@azimuth/problems/calls/call.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { outcomeText, type HttpOutcome } from "@azimuth/zonal-service/traffic/exchange.ts";
 import type { Values } from "@azimuth/zonal-service/traffic/placeholders.ts";
-import { hasGraphqlErrors } from "@azimuth/zonal-service/traffic/responses.ts";
+import { hasGraphqlErrors, hasJsonRpcError } from "@azimuth/zonal-service/traffic/responses.ts";
 import type { SendOptions } from "@azimuth/zonal-service/traffic/session.ts";
 
 /** One request of the traffic, or its `verify`. */
@@ -16,6 +16,8 @@ export interface Step {
   readonly isRead: boolean;
   /** Whether the traffic states its status or its redirect. */
   readonly hasExpectedStatus: boolean;
+  /** Whether the traffic states with `contains` what a success is. Histories up to 0.6 lack it. */
+  readonly hasExpectedContent?: boolean | undefined;
   /** Whether it is a step of a journey, whose user keeps values and cookies for the next. */
   readonly isInJourney: boolean;
   /** The instances that can get it. */
@@ -103,7 +105,11 @@ export function answerText(answer: Answer): string {
   const { failure, status, body, lacksRedirect } = answer;
   if (failure === "missing value") return `HTTP ${status} without a value that a later request needs`;
   if (failure !== "wrong content" || lacksRedirect) return outcomeText(answer);
-  return `HTTP ${status} ${hasGraphqlErrors(body) ? "with errors in its body" : "without the expected content"}`;
+  return `HTTP ${status} ${hasErrors(body) ? "with errors in its body" : "without the expected content"}`;
+}
+
+function hasErrors(body: string): boolean {
+  return hasGraphqlErrors(body) || hasJsonRpcError(body);
 }
 
 export function cleanFailureText(answer: Answer): string {
@@ -117,7 +123,7 @@ export function isAcknowledged({ failure, status }: Answer): boolean {
 
 /** Whether the response reports no error, but lacks a text or a value that the step expects. */
 export function lacksOnlyContent({ failure, body, lacksRedirect }: Answer): boolean {
-  return (failure === "missing value" || failure === "wrong content") && !lacksRedirect && !hasGraphqlErrors(body);
+  return (failure === "missing value" || failure === "wrong content") && !lacksRedirect && !hasErrors(body);
 }
 
 /** Whether the response blames the request, so that no client tries again. */

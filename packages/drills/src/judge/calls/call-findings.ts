@@ -96,6 +96,11 @@ export class CallFindings {
     return this.#all.some((each) => each.finding.rule.kind === kind && each.step === (step ?? each.step));
   }
 
+  /** Whether a finding after the first `count` leaves open if the response was a success. */
+  isUndecidedSince(count: number): boolean {
+    return this.#all.slice(count).some((each) => each.finding.isUndecided && !this.#isIgnored(each));
+  }
+
   hasLostRace({ signature }: SeenCall): boolean {
     return this.#all.some(({ fault, sample }) =>
       fault === "race" && sample.calls.some((seen) => seen.hasFault && seen.signature === signature));

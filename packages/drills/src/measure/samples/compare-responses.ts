@@ -27,6 +27,10 @@ export function compareResponses(references: readonly Sample[], sample: Sample):
     const hasFoundItem = status === 200 && usualStatus === 201;
     if (!hasFoundItem) return [{ path: statusPath, kind: "loss", found, usual }];
   }
+  return compareBodies(references, sample);
+}
+
+export function compareBodies(references: readonly Sample[], sample: Sample): readonly Difference[] {
   const all = [sample, ...references];
   if (all.some((each) => lastOf(each).isCut)) return [];
   const documents = all.map((each) => parseJson(lastOf(each).body));
@@ -56,10 +60,15 @@ function headOf(sample: Sample): string {
     : `a redirect to ${withoutGenerated(generalized(String(location), optionsOf(sample)).replace(/\?.*/s, ""))}`;
 }
 
-function comparePages(references: readonly Sample[], sample: Sample): readonly Difference[] {
+/** Returns the lines or elements of a body that the references have and the sample lacks, and the reverse. */
+export function compareLines(references: readonly Sample[], sample: Sample): ReturnType<OutputModel["compare"]> {
   const linesOf = (each: Sample): string => generalized(lastOf(each).body, optionsOf(each))
     .replaceAll(/[\w.=-]{32,}/g, "{token}").replaceAll(/<(?!\/)/g, "\n<");
-  const { missing, additional } = new OutputModel(references.map(linesOf)).compare(linesOf(sample));
+  return new OutputModel(references.map(linesOf)).compare(linesOf(sample));
+}
+
+function comparePages(references: readonly Sample[], sample: Sample): readonly Difference[] {
+  const { missing, additional } = compareLines(references, sample);
   const clearest = (lines: readonly string[]): string => lines.find((line) => /(^|>)[^<]/.test(line)) ?? lines[0] ?? "";
   const quoted = (lines: readonly string[], others: readonly string[]): string => (lines.length === 0 ? "nothing"
     : `\`${shortened(textAtDifference(clearest(lines), clearest(others)), lineLengthMax)}\``);

@@ -212,12 +212,14 @@ class CallsCheck {
     // An SDK in adaptive mode delays its calls long after it was throttled.
     if (this.#wasThrottled && fault.name !== "throttling") await check.restart();
     this.#wasThrottled = fault.name === "throttling";
+    const { count } = this.#findings;
     const result = await (fault.try?.() ?? check.try(fault));
     if (result !== "no effect" && result !== "no call" && !fault.isCold) {
       this.#order.noteInjected(fault);
       this.#injectedKinds.add(fault.name);
     }
     for (const problem of this.#findings.takeNewProblems()) this.#deps.onProblem(problem);
+    if (this.#findings.isUndecidedSince(count)) return "only `contains` can tell whether the response reports an error";
     if (result === "judged") this.#judged.push({ check, target: fault.target });
     if (result === "unclear") return "the results differed from one run to the next";
     if (result === "no response") return "the request got no response, perhaps because its SDK was still retrying";

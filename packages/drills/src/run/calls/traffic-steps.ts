@@ -65,6 +65,7 @@ export class TrafficSteps {
       route: name, label: verify ? `${requestName(verify)} (after ${name})` : name, earlier,
       isRead: verify !== undefined || isReadingRequest(request), isInJourney: !location.plan.isPlain && !verify,
       hasExpectedStatus: (request.statuses ?? request.redirect) !== undefined,
+      hasExpectedContent: (verify ?? request).contains !== undefined,
       instances: this.#deps.instancesOf((verify ?? request).to), begin: () => this.#begin(),
     };
     this.#locationByStep.set(step, location);

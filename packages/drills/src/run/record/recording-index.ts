@@ -5,7 +5,7 @@ import { isReadingRequest, stickyCookie } from "@azimuth/zonal-service/spec.ts";
 import { parseCookies, type Cookie } from "@azimuth/zonal-service/traffic/cookies.ts";
 import { secretsInCommand, secretsInOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
 import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
-import { hasGraphqlErrors } from "@azimuth/zonal-service/traffic/responses.ts";
+import { hasGraphqlErrors, hasJsonRpcError } from "@azimuth/zonal-service/traffic/responses.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { Credentials } from "./credentials.ts";
 import { effectsOf } from "./effects.ts";
@@ -225,6 +225,7 @@ function findRefusal(visit: Visit, next: Recorded | undefined): string | undefin
   if (response.status < 200) return "no response";
   if (response.status >= 400) return `HTTP ${response.status}`;
   if (operation !== undefined && hasGraphqlErrors(response.body)) return "an error of GraphQL";
+  if (hasJsonRpcError(response.body)) return "an error of JSON-RPC";
   const own = path.replace(/\?.*/s, "");
   const stays = isRedirect(response) ? redirectPathOf(visit) === own : mediaTypeOf(response) === "text/html";
   const namesOf = (request: Recorded): string => fieldsOf(request).map(({ name }) => name).join();

@@ -1,8 +1,11 @@
 // A call fails, and the code goes on as if it had succeeded or had found nothing. The user gets a success with missing
 // content, or for data that was not stored.
+import { findAddedContent } from "../../../measure/samples/added-content.ts";
 import { hasFailedCall, type ComparedSample } from "../../../measure/samples/compared-sample.ts";
 import { defineRule, type Advice, type SampleDiagnosis } from "../../rule.ts";
 import { afterFailedCall, failedCallText, withCancellationFix, type UnreportedError } from "../../unreported-error.ts";
+
+const containsAdvice = "give the request `contains` with content that only a success has";
 
 defineRule({
   kind: "hidden-error",
@@ -22,7 +25,7 @@ defineRule({
     "wrong response after repetition": ofCachedFailure, "wrong data after repetition": storesCachedFailure,
     "skipped check": passesFailedCheck,
   },
-  fromSymptom: afterFailedCall(advise),
+  fromSymptom: afterFailedCall(adviseUnderLoad),
 });
 
 function advise(error: UnreportedError): Advice | undefined {
@@ -38,13 +41,28 @@ function advise(error: UnreportedError): Advice | undefined {
   };
 }
 
+/** A timed scenario does not keep whole responses, so it cannot rule out that they report the error. */
+function adviseUnderLoad(error: UnreportedError): Advice | undefined {
+  const advice = advise(error);
+  return advice && { ...advice, fix: `${advice.fix} If the response's body reports the error, ${containsAdvice}.` };
+}
+
 function respondsAfterFailure(compared: ComparedSample): SampleDiagnosis | undefined {
   return hasFailedCall(compared) ? ofFirstAttempt(compared, false) : undefined;
 }
 
 function ofFirstAttempt(compared: ComparedSample, hasWrongData: boolean): SampleDiagnosis | undefined {
   const { route, service, first, faulty } = compared;
-  return withCancellationFix(advise({ route, service, status: first.status, isOwnCall: true, hasWrongData }), faulty);
+  const advice =
+    withCancellationFix(advise({ route, service, status: first.status, isOwnCall: true, hasWrongData }), faulty);
+  const added = findAddedContent(compared);
+  if (advice === undefined || added === undefined) return advice;
+  if (!added.isLikelyReport) {
+    return { ...advice, fix: `${advice.fix} If ${added.text} in the response reports the error, ${containsAdvice}.` };
+  }
+  const text = `got HTTP ${first.status} with ${added.text}, which may report the error. To check that, ` +
+    containsAdvice;
+  return { ...advice, text, isWarning: true, isUndecided: true };
 }
 
 function passesFailedCheck({ route }: ComparedSample): SampleDiagnosis {

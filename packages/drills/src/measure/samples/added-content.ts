@@ -1,0 +1,37 @@
+// Finds content by which a response with a status of success may report a failed call. It goes by the structure of
+// the response and by the request's calls, and never by words.
+import { shortened } from "@azimuth/harness/data/item.ts";
+import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
+import { lastOf, writesOf, type Sample } from "../../evidence/samples/sample.ts";
+import { changesOf } from "./compare-items.ts";
+import { compareBodies, compareLines } from "./compare-responses.ts";
+import type { ComparedSample } from "./compared-sample.ts";
+
+export interface AddedContent {
+  /** Words for a report. */
+  readonly text: string;
+  /** False if a default in place of missing data is the likelier explanation. */
+  readonly isLikelyReport: boolean;
+}
+
+const textLengthMax = 80;
+
+/** Returns undefined if the first response only lacks content, or if `contains` has shown it to be a success. */
+export function findAddedContent(compared: ComparedSample): AddedContent | undefined {
+  const { step, references, first, faulty } = compared;
+  if (step.hasExpectedContent || first.status >= 300) return undefined;
+  const sample: Sample = { ...compared.sample, attempts: [first], calls: compared.sample.awaited };
+  const hasGoneOn = changesOf(sample).length > 0 && writesOf(sample)
+    .some(({ call, changes, hasFault }) => !hasFault && call.began >= faulty.call.ended && changes.length > 0);
+  const isAbandonedWrite = !hasGoneOn && !step.isRead && references.every((each) => writesOf(each).length > 0);
+  if ([sample, ...references].some((each) => parseJson(lastOf(each).body) === undefined)) {
+    const line = compareLines(references, sample).additional.find((each) => /(^|>)\s*[^<\s]/.test(each));
+    if (line === undefined) return undefined;
+    return { text: `\`${shortened(line, textLengthMax)}\``, isLikelyReport: isAbandonedWrite };
+  }
+  const differences = compareBodies(references, sample).filter(({ path }) => !path.includes("[]"));
+  const member = differences.find(({ kind, isUsuallyUnset }) => kind === "added" || isUsuallyUnset);
+  if (member !== undefined) return { text: member.found, isLikelyReport: !hasGoneOn };
+  const value = differences.find(({ kind, isZero }) => kind === "value" && !isZero);
+  return value && { text: value.found, isLikelyReport: isAbandonedWrite };
+}

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
+import { tableSetup } from "../src/tables/table-setup.ts";
 import { readTableFiles, type TableFileOptions } from "../src/tables/real-table-files.ts";
 import { tableFileKind } from "../src/tables/table-file-kind.ts";
 
@@ -196,4 +197,9 @@ test("the files that define tables are recognised without being evaluated", () =
     .map((text) => tableFileKind("file", Buffer.from(text)));
   assert.deepEqual(kinds, ["cloudformation", "serverless", "table-json", undefined, undefined, undefined]);
   assert.equal(tableFileKind("a/jest-dynalite-config.cjs", Buffer.from("throw 1")), "jest");
+});
+
+test("the old form of KeySchema is refused by its name", () => {
+  const table: Record<string, unknown> = { TableName: "Old", KeySchema: { HashKeyElement: { AttributeName: "id", AttributeType: "S" } } };
+  assert.throws(() => tableSetup({ file: "old.json", line: 1 }, (name = "") => table[name]), /must be a list.*HashKeyElement/);
 });

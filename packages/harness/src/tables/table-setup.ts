@@ -57,6 +57,10 @@ function warmThroughputsOf(read: ReadMember): Pick<TableSetup, "warmThroughputs"
 }
 
 function createTableMembers(place: Place, read: ReadMember): Json {
+  if (isJson(read("KeySchema"))) {
+    throw new TemplateError(place, "KeySchema must be a list of AttributeName and KeyType, with the types in " +
+      "AttributeDefinitions; the old form with HashKeyElement is not supported");
+  }
   const mode = read("BillingMode") ?? read("BillingModeSummary", "BillingMode");
   const throughput = mode === "PAY_PER_REQUEST" ? undefined : throughputOf(read("ProvisionedThroughput"));
   const indexes = (member: string, translate: (index: Json) => Json): readonly Json[] | undefined => {

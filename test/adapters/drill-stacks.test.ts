@@ -34,3 +34,27 @@ test("a plain HTTP client has its line, and the hooks neither read nor write fil
   assertLines(calls, folder, "plain.cjs", ["http"]);
   assert.deepEqual([readdirSync(folder), output.trim()], [before, "[]"]);
 });
+
+test("calls behind a library's own promise or callback have their lines, from the second one on", async (context) => {
+  const folder = createProject(context);
+  mkdirSync(join(folder, "app/node_modules"), { recursive: true });
+  writeFileSync(join(folder, "app/node_modules/store.js"), `
+    const client = new (require("@aws-sdk/client-dynamodb").DynamoDB)();
+    const options = { method: "POST", headers: { "x-amz-target": "DynamoDB_20120810.GetItem" } };
+    async function send(TableName) {
+      await null;
+      if (TableName === "sdk") return client.scan({ TableName });
+      return (await fetch(process.env.AWS_ENDPOINT_URL, { ...options, body: JSON.stringify({ TableName }) })).text();
+    }
+    exports.find = (name) => new Promise((resolve) => { send(name).then((result) => resolve(result)); });
+    exports.later = (name, done) => setTimeout(() => send(name).then(done), 1);`);
+  writeFileSync(join(folder, "app/main.mjs"), `
+    import { find, later } from "./node_modules/store.js";
+    await find("first");
+    await find("promise"); // promise
+    await find("sdk"); // sdk
+    later("timer", () => {}); // timer
+  `);
+  const { calls } = await runAsInstance(folder, [process.execPath, "app/main.mjs"]);
+  assertLines(calls.slice(1), folder, "app/main.mjs", ["promise", "sdk", "timer"]);
+});

@@ -144,3 +144,47 @@ test("a route that fails without a fault is quoted", async () => {
   const { gap } = await simulateCalls({ traffic: read, serve: async () => [400, "sold out"] });
   assert.match(gap?.message ?? "", /HTTP 400 without a fault \(sold out\)/);
 });
+
+test("a stale read may lack an item that was updated after its creation", async () => {
+  const traffic = 'journeys: [{ steps: ["PUT /a/{id}/new", "PUT /a/{id}/paid", "DELETE /a/{id}"] }]';
+  for (const ConsistentRead of [false, true]) {
+    await expectKinds(ConsistentRead ? [] : ["stale-read"], traffic, async (own, { method, id, value: S }) => {
+      if (method === "PUT") return put(own, id, { state: { S } }).then(ok);
+      if ((await list(own, id, { ConsistentRead }, () => true)).length > 0) await own.db("DeleteItem", { Key: key(id) });
+      return [200];
+    });
+  }
+});
+
+test("a page from before an item's creation also lacks the later writes of its partition", async () => {
+  const seen = new Set<string>();
+  await expectKinds([], write, async (own, { id }) => {
+    for (const S of ["a1", "b1", "b2", "a2"]) await put(own, id, { ...key(id, S[0]), state: { S } });
+    const { Items } = await query(own, id, { ConsistentRead: false, Limit: 5 });
+    seen.add(Items.map(({ state }: Document) => state.S).join());
+    return [200];
+  });
+  assert.deepEqual([...seen].sort(), ["a1", "a1,b2", "a2,b2"]);
+});
+
+test("a stale read is found although the wrong response ends its user's session", async () => {
+  for (const isInCookie of [true, false]) {
+    const ended = new Set<string>();
+    await expectKinds(["stale-read"], journey("GET"), async (own, { method, id, cookie }) => {
+      if (method === "PUT") return put(own, id).then(() => [200, {}, { "set-cookie": `session=${id}; Path=/` }]);
+      if (cookie && !ended.has(id) && await get(own, id, false)) return [200, { isKnown: true }];
+      if (isInCookie) return [200, { isKnown: false }, { "set-cookie": "session=; Path=/; Max-Age=0" }];
+      ended.add(id);
+      return [200, { isKnown: false }];
+    });
+  }
+});
+
+test("a stale read that meets no call is named", async () => {
+  let isCached = false;
+  const { untried } = await simulateCalls({
+    traffic: read, watch: (message) => (isCached = message.includes("stale-read")),
+    serve: async (own) => (isCached ? [200] : get(own, "a", false).then(ok)),
+  });
+  assert.match(untried.join(), /GET \/a with stale-read: the request did not make the call again/);
+});

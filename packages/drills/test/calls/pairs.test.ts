@@ -19,7 +19,35 @@ const edits = (isFixed: boolean): Serve => async (own, { method, route, id, valu
   return (isFixed ? set(own, id, route, value) : put(own, id, { ...item, [route]: { S: value } })).then(ok, ifRejected(404));
 };
 
+/** Adds a member to a set, and creates its item if necessary. `isAtomic` tells for which members that is one call. */
+const addsMember = (isAtomic: (member: string) => boolean): Serve => async (own, { id, value }) => {
+  if (isAtomic(value)) {
+    await own.db("UpdateItem", { Key: key(id), UpdateExpression: "ADD tags :t", ExpressionAttributeValues: { ":t": { SS: [value] } } });
+  } else {
+    const tags = new Set((await get(own, id))?.["tags"].SS).add(value);
+    await put(own, id, { tags: { SS: [...tags] } });
+  }
+  return [200];
+};
+const twoMembers = journey("PUT /a/{id}/red", "PUT /a/{id}/blue");
+const claimsAddress = (isFixed: boolean): Serve => async (own, { method, id, value: S }) => {
+  if (S === "") return put(own, id).then(ok);
+  if ((await byMail(own, S, { Limit: 9 }))["Items"].some(({ pk }: ReturnType<typeof key>) => pk.S !== id)) return [409];
+  if (method === "GET") return [200];
+  const user = { Put: { TableName: "items", Item: { ...key(id), mail: { S } } } };
+  return transact(own, user, ...(isFixed ? [create(S)] : [])).then(ok, ifRejected(409));
+};
+
 const flaws: Readonly<Record<string, readonly [kind: string, summary: RegExp, traffic: string, serve: (isFixed: boolean) => Serve]>> = {
+  "two steps that may both create their item": ["lost-update", /overtaken by PUT/, twoMembers, (isFixed) => addsMember(() => isFixed)],
+  "an atomic creation and a replacement": ["lost-update", /overtaken by PUT \S+red/, twoMembers,
+    (isFixed) => addsMember((member) => isFixed || member === "red")],
+  "a creation that replaces an atomic update": ["lost-update", /overtaken by PUT \S+blue/, twoMembers,
+    (isFixed) => addsMember((member) => isFixed || member === "blue")],
+  "two users who claim one address": ["stale-check", /another user's request for the same value/,
+    journey("PUT /a/{id}", "PUT /a/{id}/{x}"), claimsAddress],
+  "two users who claim an address that they have looked up": ["stale-check", /another user's request for the same value/,
+    journey("PUT /a/{id}", "GET /a/{id}/{x}", "PUT /a/{id}/{x}"), claimsAddress],
   "edits of two fields": ["lost-update", /overtaken by PATCH \/size.* removed the other request's `size`/,
     journey("PUT /a/{id}", "PATCH /colour/{id}/{x}", "PATCH /size/{id}/{y}"), edits],
   "edits with a saved value between them": ["lost-update", /the other request's `size`/,
@@ -86,6 +114,11 @@ const flaws: Readonly<Record<string, readonly [kind: string, summary: RegExp, tr
 };
 
 const correct: Readonly<Record<string, readonly [traffic: string, serve: Serve]>> = {
+  "a value that several users may have": [journey("PUT /a/{id}", "PUT /a/{id}/{x}"), async (own, { id, value }) => {
+    if (value === "") return put(own, id).then(ok);
+    await byMail(own, value, { Limit: 1 });
+    return set(own, id, "mail", value).then(ok, ifRejected(404));
+  }],
   "two steps that set one attribute of a common item": [journey("POST /a/b/on", "POST /a/b/off"), async (own, { id, value }) =>
     (await get(own, id), put(own, id, { state: { S: value } }).then(ok))],
   "an update that may create an item under the user's own id": [journey("PUT /a/{id}", "PATCH /a/{id}", "DELETE /a/{id}"), updates(false)],

@@ -39,7 +39,7 @@ export interface SimulatedService extends CallsOptions {
   readonly traffic: string;
   readonly more?: string;
   /** `route`, `id` and `value` are the parts of the path. An exception gives a 503. */
-  serve(instance: Instance, request: { method: string; route: string; id: string; value: string }): Promise<Response>;
+  serve(instance: Instance, request: { method: string; route: string; id: string; value: string; cookie?: string }): Promise<Response>;
   /** Runs again and again in each instance. */
   work?(instance: Instance): Promise<unknown>;
   /** An old SDK sends no invocation id, and retries every 5xx ten times. `quota` limits a process's failed retries. */
@@ -123,9 +123,9 @@ function deploy(world: World, service: SimulatedService, request: DeploymentRequ
   return {
     environment: {}, instances: () => structuredClone(results), close: async () => (closing.end(), results),
     start: async () => instanceByName.forEach((instance) => void work(instance)),
-    send({ method, path, instance = "instance-1" }) {
+    send({ method, path, headers: { cookie }, instance = "instance-1" }) {
       const [, route = "", id = "", value = ""] = path.split("/");
-      const served = service.serve(instanceByName.get(instance) as Instance, { method, route, id, value })
+      const served = service.serve(instanceByName.get(instance) as Instance, { method, route, id, value, cookie })
         .catch((error): Response => [error === exit ? 502 : 503]).then(async ([status, body = {}, headers = {}]) => {
           await world.sleep(service.lagMs ?? 1);
           const failure = status === 502 ? "bad gateway" as const : null;

@@ -185,3 +185,11 @@ test("`near` picks the row with a text, and no other row if that one is missing"
     assert.deepEqual([read("tea"), read("milk")], ["2", undefined], source);
   }
 });
+
+test("a plain body stays as recorded, because it may be a command", async () => {
+  for (const command of ["V3", "open valve 3", "temperature21"]) {
+    const { send, requests } = userOf(accepting);
+    send("POST /control", Buffer.from(command), { "content-type": "text/plain" });
+    assert.match((await rehearse(requests, accepting)).text, new RegExp(`body: ${command}\n`));
+  }
+});

@@ -108,3 +108,14 @@ test("a page that only reads is no deletion, whatever its name is", async () => 
 test("a recording without any call says that no effect was compared", async () => {
   assert.match((await recordAndRehearse(async () => {}, (send) => send("POST /"))).report, /saw no DynamoDB call, so it was not checked/);
 });
+
+test("a deletion that asks for the password is no login", async () => {
+  const actionByPath = { "/join": "Put", "/enter": "Get", "/leave": "Delete" } as const;
+  const { text } = await recordAndRehearse(async ({ path, fields }, call) => {
+    await call(actionByPath[path as keyof typeof actionByPath], `u#${fields["email"]}`);
+  }, async (send) => {
+    for (const path of Object.keys(actionByPath)) await send(`POST ${path}`, { email: "ann@example.org", password: "Own-secret-1" });
+  });
+  assert.match(text, /\/enter.*login: true.*\/leave/s);
+  assert.doesNotMatch(text, /\/leave.*login: true/s);
+});

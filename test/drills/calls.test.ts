@@ -15,8 +15,8 @@ after(() => rmSync(reports, { recursive: true, force: true }));
 const timeout = 600_000;
 
 async function drill(flaws: string, file = "examples/shop/shop.yaml") {
-  const { code, output } =
-    await runAll(root, ["--service-from", file, "--only", "calls", "--env", `SHOP_FLAW=${flaws}`, "--reports", reports]);
+  const { code, output } = await runAll(root,
+    ["--service-from", file, "--only", "calls", "--calls-limit", "30min", "--env", `SHOP_FLAW=${flaws}`, "--reports", reports]);
   const { problems, scenarios } = JSON.parse(readFileSync(join(reports, "all.json"), "utf8")) as AllResult;
   return { code, output, problems, kinds: problems.map(({ kind }) => kind), calls: scenarios[0]?.calls };
 }

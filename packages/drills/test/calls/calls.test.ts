@@ -84,8 +84,9 @@ test("a wrong value in a long list is shown beside the usual one", async () => {
 
 test("the time limit names what it has left untried, and a route that never works gives no verdict", async () => {
   const late = await runScenario({ ...correct, traffic: "requests: [GET /a, GET /b]", limitMs: 2_500 });
-  assert.match(late.calls?.untried.join() ?? "", /GET \/b and GET \/a with silence and throttling: the time limit of 2.5 s/);
-  assert.equal(coverageText(coverageOf([late])), "Checked 2 of 2 routes and 2 calls. 2 routes got only some faults.");
+  assert.match(late.calls?.untried.join() ?? "", /GET \/a and GET \/b with throttling, error and silence: the time limit of 2.5 s/);
+  assert.equal(coverageText(coverageOf([late])), "Checked 1 of 2 routes and 1 call. Judged 2 of 6 faults. 1 route got only some faults.");
+  assert.equal(stateOf(late), "none");
   assert.match(summaryText(allOf([late]), { colour: false }, { hasReport: true }), /not tried, because the time limit .*\nall: /);
   assert.equal(stateOf(await runScenario({ ...correct, limitMs: 1 })), "none");
   const broken = await runScenario({ traffic: read, serve: async () => [403] });

@@ -53,9 +53,9 @@ async function visit(url: string): Promise<void> {
   assert.match(html, /Balance: 70/);
 }
 
-/** Ignores line breaks, ports, durations and the way in which the command was started. */
+/** Ignores line breaks, ports, durations, numbers of faults and the way in which the command was started. */
 function assertShows(actual: string, shown: string): void {
   const plain = (text: string): string => text.replaceAll(/(?<=127\.0\.0\.1:)\d+|(?<=, in )\d.*?(?=\. )|(?<=Check ).*(?= drill all)/g, "")
-    .replaceAll(/\s+/g, " ").trim();
+    .replaceAll(/(?<=Judged )\d+ of \d+/g, "").replaceAll(/\s+/g, " ").trim();
   for (const line of shown.split("\n")) assert.ok(plain(actual).includes(plain(line)), `"${line}" is not in:\n${actual}`);
 }

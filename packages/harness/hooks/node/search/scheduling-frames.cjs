@@ -11,7 +11,11 @@ const { attempt } = require("./patches.cjs");
 const followedTypes = new Set(["PROMISE", "Timeout", "Immediate", "TickObject", "Microtask", "FSREQCALLBACK"]);
 /** @type {WeakMap<object, import("./frames.cjs").Frame[] | undefined>} */
 const framesByResource = new WeakMap();
+/** If this many stacks have given no call its frames, the calls are a library's own, as those of a session store. */
+const uselessStacksMax = 10_000;
+let stacks = 0;
 let isFollowing = false;
+let hasFoundFrames = false;
 
 /**
  * Returns the frames of the project's code that has scheduled the current callback, directly or through others.
@@ -20,15 +24,18 @@ let isFollowing = false;
 function schedulingFrames(isInCall) {
   if (!isFollowing) {
     isFollowing = true;
-    createHook({
+    const hook = createHook({
       init(_id, type, _trigger, resource) {
         if (!followedTypes.has(type) || isInCall()) return;
+        if (!hasFoundFrames && ++stacks > uselessStacksMax) hook.disable();
         const frames = attempt("Node", captureFrames)?.frames;
         framesByResource.set(resource, frames?.length ? frames : framesByResource.get(executionAsyncResource()));
       },
     }).enable();
   }
-  return framesByResource.get(executionAsyncResource());
+  const found = framesByResource.get(executionAsyncResource());
+  hasFoundFrames ||= found !== undefined;
+  return found;
 }
 
 module.exports = { schedulingFrames };

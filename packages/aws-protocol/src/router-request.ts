@@ -30,6 +30,8 @@ export interface RouterRequest extends Pick<HttpRequest, "target" | "method" | "
   readonly isEncrypted?: boolean;
   /** Absent in the simulator. */
   readonly connection?: RequestConnection | undefined;
+  /** Whether the client still waits. Absent if it always does. */
+  readonly client?: Pick<RequestConnection, "isGone"> | undefined;
   /** The ID of the VPC endpoint at which the request arrived; absent for the public endpoint. */
   readonly vpcEndpoint?: string;
   readonly path: string;
@@ -42,7 +44,10 @@ export function routerRequest(request: HttpRequest, vpcEndpoint?: string): Route
   const mark = url.indexOf("?");
   const path = mark < 0 ? url : url.slice(0, mark);
   const query = mark < 0 ? "" : url.slice(mark + 1);
-  return { id, target, method, path, query, headers, repeated, body, remote, isEncrypted, vpcEndpoint, connection };
+  return {
+    id, target, method, path, query, headers, repeated, body, remote, isEncrypted, vpcEndpoint, connection,
+    client: connection,
+  };
 }
 
 /** Converts a request that is not for DynamoDB. */

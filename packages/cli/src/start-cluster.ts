@@ -62,6 +62,8 @@ export interface StartClusterOptions {
   readonly tableWait?: boolean;
   /** Set to false to leave leaders and reads on a slow node, and to relay no messages around a broken link. */
   readonly maskGrayFailures?: boolean;
+  /** Set to false to send every request to the nodes at once, however overloaded they are. */
+  readonly loadShedding?: boolean;
   /** Set to false to respond to DeleteTable before the table is gone, as DynamoDB and `tableWait: false` do. */
   readonly deleteWait?: boolean;
   /** Accepts table definitions that DynamoDB rejects and emulators accept, with a warning in the router's log. */

@@ -9,6 +9,8 @@
 import type { Clock, Timer } from "./clock.ts";
 
 export interface AwakeClock extends Clock {
+  /** Returns how late the recent ticks were, which shows that the process is short of CPU time. */
+  lagMs(): number;
   /** Stops the ticks, after which the clock no longer advances. */
   stop(): void;
 }
@@ -19,13 +21,16 @@ const tickMsMax = 2 * tickMs;
 export function createAwakeClock(clock: Clock): AwakeClock {
   let tickedAt = clock.now();
   let awakeAtTick = tickedAt;
+  let lagMs = 0;
   const now = (): number => awakeAtTick + Math.min(clock.now() - tickedAt, tickMsMax);
   const ticks: Timer = clock.every(tickMs, () => {
+    lagMs = Math.max(0.75 * lagMs, now() - awakeAtTick - tickMs);
     awakeAtTick = now();
     tickedAt = clock.now();
   });
   return {
     now,
+    lagMs: () => lagMs,
     wallNow: () => clock.wallNow(),
     after: (delayMs, callback) => clock.after(delayMs, callback),
     every: (periodMs, callback) => clock.every(periodMs, callback),

@@ -36,10 +36,12 @@ export interface ExchangeConnection {
 /** `isByClient` is false if the server closed the connection. */
 export type OnClosed = (isByClient: boolean) => void;
 
-/** What fault injection needs to know of the connection on which a request arrived. */
+/** What fault injection and load shedding need to know of the connection on which a request arrived. */
 export interface RequestConnection {
   /** Whether the connection has had no earlier request. */
   readonly isFirstRequest: boolean;
+  /** Whether the client has disconnected. */
+  readonly isGone: boolean;
   /** Exempts a request that will get no response from the server's timeouts, and reports when it is gone. */
   hold(onClosed: OnClosed): void;
 }
@@ -50,8 +52,6 @@ export interface ReceivedRequest extends RequestConnection {
   readonly remote: string;
   /** Whether the request arrived over TLS. */
   readonly isEncrypted: boolean;
-  /** Whether the client has disconnected. */
-  readonly isGone: boolean;
   body(): Buffer;
   respond(response: RawResponse): void;
   /** Closes the connection without a response. */
@@ -110,8 +110,8 @@ export class Exchange implements ReceivedRequest {
   }
 
   body(): Buffer {
-    const [first = nothing] = this.#chunks;
-    return this.#chunks.length > 1 ? Buffer.concat(this.#chunks) : first;
+    if (this.#chunks.length > 1) this.#chunks = [Buffer.concat(this.#chunks)];
+    return this.#chunks[0] ?? nothing;
   }
 
   respond(response: RawResponse): void {

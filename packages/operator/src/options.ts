@@ -169,6 +169,10 @@ const declarations = {
     type: "boolean", default: true, processes: both,
     help: "Leave leaders and reads on a node with a slow disk or network, and relay no messages around a broken link",
   },
+  loadShedding: {
+    type: "boolean", default: true, processes: routers,
+    help: "Send every request to the nodes at once and without a deadline, however overloaded they are",
+  },
   electionTimeoutMs: {
     type: "integer", placeholder: "MS", min: 10, max: 30_000, default: 500, processes: both,
     help: "Shortest time for which a follower waits for a silent leader before it starts an election",

@@ -9,6 +9,7 @@ import type { ReplicationHost } from "@azimuth/replication/host-api.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import type { IndexWriteCommand } from "./indexes/index-writes.ts";
 import type { PastStates } from "./past-states.ts";
+import type { ReadScheduler } from "./read-scheduler.ts";
 import type { PendingChild } from "./splits/split.ts";
 import type { Lock } from "./transactions/transaction-locks.ts";
 import type { VectorMemory } from "./vectors/vector-memory.ts";
@@ -22,6 +23,8 @@ export interface PartitionDeps {
   readonly host: ReplicationHost;
   /** Earlier states of the engine, for stale reads. Absent if none are kept. */
   readonly past?: Pick<PastStates, "open">;
+  /** The node's scheduler of range reads. If absent, the partition has its own. */
+  readonly readScheduler?: ReadScheduler;
   /** The node's memory and settings for vector indexes. If absent, each search reads vectors from the engine. */
   readonly vectors?: VectorDeps;
   /** Returns the table with this id, or the table of the index with this id, from this node's cluster map. */

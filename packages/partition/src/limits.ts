@@ -7,6 +7,13 @@ export const writesInFlightMax = 10_000;
 export const decideBatchMax = 512;
 /** Bytes pulled from the engine's iterator at a time by a range read. */
 export const rangeChunkBytes = 256 << 10;
+/** The range reads that have an iterator at a time, on a node and in one partition, and those that may wait for one. */
+export const openReadsMax = 64;
+export const openReadsPerPartitionMax = 16;
+export const waitingReadsMax = 10_000;
+/** A range read is heavy once it has read this many bytes. A node continues only a few heavy reads at a time. */
+export const heavyReadBytesMin = 32 << 10;
+export const heavyReadsMax = 2;
 /** A node's maximum memory for vector indexes: about 500,000 vectors of 384 dimensions. */
 export const vectorBytesMax = 2 ** 30;
 /** The time since their last search after which a partition's vectors may be evicted for another's. */

@@ -11,6 +11,8 @@ export interface WriteRequest<Command> {
   readonly requestToken: Uint8Array;
   /** 0 the first time; a retry first looks for the idempotency record of an earlier attempt. */
   readonly attempt: number;
+  /** The time (Clock.now) after which the write is not begun. */
+  readonly deadline?: number | undefined;
   /** The span of a traced request. */
   readonly span?: Span | undefined;
 }
@@ -20,13 +22,23 @@ export interface ReadRequest<Command> {
   readonly epoch: number;
   /** Marks an eventually consistent read that only the leader may serve, so that it sees every acknowledged write. */
   readonly atLeader?: boolean;
+  /** The time (Clock.now) after which the sender no longer waits. */
+  readonly deadline?: number | undefined;
   /** The span of a traced request. */
   readonly span?: Span | undefined;
 }
 
 export type PartitionReply =
   /** `firstKey` is the first key that a range read found, below the table's prefix. It stays on the node. */
-  | { readonly status: "ok"; readonly outcome: Outcome; readonly firstKey?: Uint8Array | undefined }
+  | {
+      readonly status: "ok";
+      readonly outcome: Outcome;
+      readonly firstKey?: Uint8Array | undefined;
+      /** How long the request waited behind others. */
+      readonly queuedMs?: number;
+    }
+  /** The request waited behind others for too long. Nothing was done. */
+  | { readonly status: "overloaded"; readonly queuedMs: number }
   /** `leader` is a node number, 0 when unknown. Nothing was done. */
   | { readonly status: "not-leader"; readonly leader: number }
   | { readonly status: "wrong-epoch" }

@@ -311,6 +311,7 @@ function readRequest(reader: ProtobufReader): RequestMessage {
   let trace = "";
   let requestToken: Uint8Array = noBytes;
   let attempt = 0;
+  let timeoutMs = 0;
   let body: Uint8Array = noBytes;
   while (reader.next()) {
     switch (reader.field) {
@@ -322,11 +323,13 @@ function readRequest(reader: ProtobufReader): RequestMessage {
       case 6: requestToken = reader.bytes(); break;
       case 7: attempt = reader.integer(); break;
       case 8: body = reader.bytes(); break;
+      case 9: timeoutMs = reader.integer(); break;
       default: reader.skip();
     }
   }
   reader.leave(outer);
-  return { kind: "request", id, method, group, epoch, trace, requestToken, attempt, body };
+  if (timeoutMs === 0) return { kind: "request", id, method, group, epoch, trace, requestToken, attempt, body };
+  return { kind: "request", id, method, group, epoch, trace, requestToken, attempt, body, timeoutMs };
 }
 
 function readResponse(reader: ProtobufReader): ResponseMessage {
@@ -336,6 +339,7 @@ function readResponse(reader: ProtobufReader): ResponseMessage {
   let body: Uint8Array = noBytes;
   let replica = 0;
   let leads = false;
+  let queuedMs = 0;
   while (reader.next()) {
     switch (reader.field) {
       case 1: id = reader.integer(); break;
@@ -343,11 +347,13 @@ function readResponse(reader: ProtobufReader): ResponseMessage {
       case 3: body = reader.bytes(); break;
       case 4: replica = reader.integer(); break;
       case 5: leads = reader.boolean(); break;
+      case 6: queuedMs = reader.integer(); break;
       default: reader.skip();
     }
   }
   reader.leave(outer);
-  return { kind: "response", id, status, body, replica, leads };
+  const response = { kind: "response", id, status, body, replica, leads } as const;
+  return queuedMs === 0 ? response : { ...response, queuedMs };
 }
 
 function readNotice(reader: ProtobufReader): NoticeMessage {

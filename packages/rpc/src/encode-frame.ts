@@ -205,6 +205,7 @@ function writeRequest(writer: ProtobufWriter, request: RequestMessage): void {
   writer.bytes(6, request.requestToken);
   writer.integer(7, request.attempt);
   writer.bytes(8, request.body);
+  writer.integer(9, request.timeoutMs ?? 0);
   writer.close(start);
 }
 
@@ -215,5 +216,6 @@ function writeResponse(writer: ProtobufWriter, response: ResponseMessage): void 
   writer.bytes(3, response.body);
   writer.integer(4, response.replica);
   writer.boolean(5, response.leads);
+  writer.integer(6, response.queuedMs ?? 0);
   writer.close(start);
 }

@@ -112,6 +112,10 @@ export interface RequestMessage {
   /** The attempt number of a write: 0 the first time, higher on retries. */
   readonly attempt: number;
   readonly body: Uint8Array;
+  /** How long the sender waits for the response, in whole milliseconds. Absent if the work must be done anyway. */
+  readonly timeoutMs?: number | undefined;
+  /** How long the request has waited at its receiver. It is not sent: a simulated node's model of its work sets it. */
+  readonly queuedMs?: number | undefined;
 }
 
 export interface ResponseMessage {
@@ -124,6 +128,8 @@ export interface ResponseMessage {
   readonly replica: number;
   /** True if that replica is its partition's leader. */
   readonly leads: boolean;
+  /** How long the request waited behind others, in whole milliseconds. Absent if it did not. */
+  readonly queuedMs?: number | undefined;
 }
 
 /** A one-way message: a cluster map update, a node's status report or an instruction to a replica. */

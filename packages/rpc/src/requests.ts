@@ -25,6 +25,8 @@ export type RequestResult =
 export interface Timeouts {
   readonly silenceMs: number;
   readonly mostMs: number;
+  /** Receives a response that arrives after the timeout, but within `withinMs` of the request. */
+  readonly late?: { readonly withinMs: number; accept(response: ResponseMessage): void } | undefined;
 }
 
 export interface Requester {
@@ -65,6 +67,8 @@ class TrackedRequests implements Requester {
   readonly #clock: Clock;
   readonly #timedOut: RequesterDeps["timedOut"];
   readonly #waitingById = new BusyMap<number, Waiting>();
+  /** The requests that have timed out, and accept a late response. */
+  readonly #lateById = new Map<number, Waiting>();
   /**
    * The next request id. It starts at random, so that a response to an earlier run of this process matches no request.
    */
@@ -90,16 +94,25 @@ class TrackedRequests implements Requester {
     const timeouts = typeof timeout === "number" ? { silenceMs: timeout, mostMs: timeout } : timeout;
     this.#waitingById.set(id, { to, sentAt: this.#clock.now(), timeouts, done });
     this.#sweep ??= this.#clock.after(sweepPeriodMs, () => this.#expire());
-    const { method, group, epoch, trace, requestToken, attempt, body } = fields;
-    this.#transport.send(to, { kind: "request", id, method, group, epoch, trace, requestToken, attempt, body });
+    const { method, group, epoch, trace, requestToken, attempt, body, timeoutMs } = fields;
+    this.#transport.send(to, {
+      kind: "request", id, method, group, epoch, trace, requestToken, attempt, body, timeoutMs,
+    });
   }
 
   handleResponse(from: Address, message: ResponseMessage): void {
     this.#heardAt.set(from, this.#clock.now());
     const waiting = this.#waitingById.get(message.id);
-    if (waiting === undefined || waiting.to !== from) return;
+    if (waiting === undefined || waiting.to !== from) return this.#handleLate(from, message);
     this.#waitingById.delete(message.id);
     waiting.done(message);
+  }
+
+  #handleLate(from: Address, message: ResponseMessage): void {
+    const waiting = this.#lateById.get(message.id);
+    if (waiting?.to !== from) return;
+    this.#lateById.delete(message.id);
+    waiting.timeouts.late?.accept(message);
   }
 
   handlePeerDown(peer: Address): void {
@@ -110,6 +123,7 @@ class TrackedRequests implements Requester {
   close(): void {
     this.#sweep?.cancel();
     this.#sweep = undefined;
+    this.#lateById.clear();
     this.#end(() => true, { kind: "disconnected" });
   }
 
@@ -119,6 +133,9 @@ class TrackedRequests implements Requester {
     const isLate = ({ to, sentAt, timeouts }: Waiting): boolean =>
       now - sentAt >= timeouts.mostMs || now - Math.max(sentAt, this.#heardAt.get(to) ?? sentAt) >= timeouts.silenceMs;
     this.#end(isLate, { kind: "timeout" });
+    for (const [id, { sentAt, timeouts }] of this.#lateById) {
+      if (now - sentAt >= (timeouts.late?.withinMs ?? 0)) this.#lateById.delete(id);
+    }
     if (this.#waitingById.size > 0) this.#sweep ??= this.#clock.after(sweepPeriodMs, () => this.#expire());
   }
 
@@ -129,7 +146,9 @@ class TrackedRequests implements Requester {
       if (!chosen(waiting)) continue;
       this.#waitingById.delete(id);
       ended.push(waiting);
-      if (result.kind === "timeout") this.#timedOut?.(waiting.to);
+      if (result.kind !== "timeout") continue;
+      this.#timedOut?.(waiting.to);
+      if (waiting.timeouts.late !== undefined) this.#lateById.set(id, waiting);
     }
     for (const waiting of ended) waiting.done(result);
   }

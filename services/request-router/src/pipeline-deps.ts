@@ -40,7 +40,8 @@ export interface PipelineDeps {
   /** Returns the partitions of a table or global index in token (key hash) order, by this router's cluster map. */
   partitionsOf(tableId: number): readonly PartitionRecord[];
   readonly controlClient: ControlClient;
-  readonly loadShedder: LoadShedder;
+  /** Absent: no request is queued or shed, here or on the nodes. */
+  readonly loadShedder?: LoadShedder | undefined;
   /** Executes export and import requests. */
   readonly transfers: { execute(request: TransferRequest): Promise<TransferOutcome> };
   /** Absent: the cluster has one region. */

@@ -1,6 +1,6 @@
 // The path of one request through the router, forward only:
 //
-//   admit (body, operation, SigV4) → authorize → parse (validate, expressions, keys) → locate and dispatch → reply
+//   admit (body, operation, SigV4) → authorize → parse (validate, expressions, keys) → queue → dispatch → reply
 //
 // Parsing yields a *plan*: the commands to send to partitions, and how to build the response from their outcomes. If
 // the router's copy of the cluster map turns out to be stale, the request is planned a second time. Every path ends in
@@ -13,9 +13,8 @@ import { optionalSyncMs } from "@azimuth/cluster/map/map-sync.ts";
 import { regionalArn, type ArnScope } from "@azimuth/model/arn.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import type { Outcome, StreamRecordsOutcome } from "@azimuth/operations/operation.ts";
+import type { StreamRecordsOutcome } from "@azimuth/operations/operation.ts";
 import type { BatchPlan, PartResult, Plan, RangeReadPlan, StreamReadPlan } from "@azimuth/operations/plan.ts";
-import type { PageOutcome } from "@azimuth/operations/queries/range-read.ts";
 import { rejectStrongTables } from "@azimuth/operations/replication/strong-errors.ts";
 import { admitRequest } from "./admission.ts";
 import { parseRequest } from "./lenient-tables.ts";
@@ -26,8 +25,10 @@ import { clientErrorOf } from "@azimuth/aws-protocol/client-error.ts";
 import {
   failureOf, outcomeOf, parseBounded, promised, readAlong, type Failure,
 } from "@azimuth/cluster/client/outcomes.ts";
+import { largeBytesMin } from "./load-shedding/load-shedder.ts";
 import type { Permit } from "./load-shedding/request-queue.ts";
 import type { PipelineDeps } from "./pipeline-deps.ts";
+import { readPage } from "./read-page.ts";
 import { createRequestState, type RequestState } from "./record/request-state.ts";
 import { attemptsPerClientAttempt, hasClientToken, requestIdentity } from "./request-token.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
@@ -100,17 +101,19 @@ function delayResponse(
   return span === undefined ? delayed : delayed?.then(() => span.end());
 }
 
-/** Runs a request under the load shedder. It is queued before parsing and validation, which are most of its cost. */
+/** Runs a request under the load shedder. A large one is queued before it is parsed, and any other afterwards. */
 async function runWithPermit(
   deps: PipelineDeps, request: RouterRequest, requestState: RequestState, answeredBy: RespondingReplica[],
 ): Promise<string> {
   const isForItems = itemOperations.has(request.target.operation);
+  const isLarge = isForItems && request.body.length >= largeBytesMin;
+  const { loadShedder } = deps;
   const span = requestState.segment?.root;
   let permit: Permit | undefined;
   // The router's current step, if any. An exception ends it with the error.
-  let step = isForItems ? span?.child("queue") : undefined;
+  let step = isLarge ? span?.child("queue") : undefined;
   try {
-    if (isForItems) permit = await deps.loadShedder.enter(request.body.length);
+    if (isLarge) permit = await loadShedder?.enterLarge(request);
     step?.end();
     step = span?.child("authenticate");
     const admitted = await admitRequest(request, deps.authenticate);
@@ -123,9 +126,9 @@ async function runWithPermit(
     const { token: requestToken, attempt } = deps.recognisesRetries || hasClientToken(operation.name, input)
       ? requestIdentity(request.headers, accessKeyId, operation.name, request.body, deps.random)
       : newIdentity(deps.random);
-    const onRetry = (): void => {
+    const onRetry = (isAfterTimeout = false): void => {
       requestState.retries++;
-      permit?.onRetry();
+      if (!isAfterTimeout) permit?.suspend();
     };
     const trace = request.id;
     const deadlineMs = deps.deadlineMs * (1 + request.body.length / bytesPerTimeLimit);
@@ -142,10 +145,16 @@ async function runWithPermit(
         step = span?.child("authorize");
         const plan = makePlan(deps, request, admitted, requestState);
         step?.end();
+        if (isForItems && permit === undefined) {
+          step = span?.child("queue");
+          permit = await loadShedder?.enter(request, plan);
+          step?.end();
+        }
         const deadline = deps.clock.now() + deadlineMs;
         return await execute(deps, plan, {
           trace, deadline, requestToken, firstAttempt, answeredBy, requestState, onRetry, mayPlanAgain, span,
-          onRemoteWait: permit?.onRemoteWait,
+          onRemoteWait: permit?.suspend, onServed: permit?.onServed,
+          isNeverShed: loadShedder === undefined, client: loadShedder && request.client,
         });
       } catch (error) {
         const isNotFound = error instanceof DynamoDbException && error.type === "ResourceNotFoundException";
@@ -190,7 +199,6 @@ function isMapStale({ catalog }: PipelineDeps, { planned }: RequestState): boole
 interface RequestContext extends DispatchContext {
   /** The replicas that have responded so far. */
   readonly answeredBy: RespondingReplica[];
-  readonly onRetry: () => void;
   readonly requestState: RequestState;
   /** Returns whether a missing table may be due to a stale map, in which case the request is planned again. */
   mayPlanAgain(): boolean;
@@ -234,24 +242,22 @@ async function executeRange(
   plan: RangeReadPlan,
   context: RequestContext,
 ): Promise<string> {
-  const outcomes = await readPlan(deps, plan, context);
-  context.requestState.returned = (outcomes as PageOutcome[]).reduce((sum, { count = 0 }) => sum + count, 0);
+  const outcomes = await readPage(plan, {
+    clock: deps.clock, table: context.requestState.planned.at(-1)!, deadline: context.deadline, client: context.client,
+    read: (command, deadline) => promised((done) =>
+      deps.dispatcher.read(command, command.token, { ...context, deadline }, (result) => done(noted(result, context)))),
+  });
+  context.requestState.returned = outcomes.reduce((sum, { count = 0 }) => sum + count, 0);
   return plan.reply(outcomes);
 }
 
 async function executeStreamRead(deps: PipelineDeps, plan: StreamReadPlan, context: RequestContext): Promise<string> {
-  const outcomes = await readPlan(deps, plan, context);
+  const outcomes = await readAlong(plan, (command, done) =>
+    deps.dispatcher.read(command, command.token, context, (result) => done(noted(result, context))));
   const body = plan.reply(outcomes);
-  const { records } = outcomes[0] as StreamRecordsOutcome;
+  const { records } = outcomes.at(-1) as StreamRecordsOutcome;
   if (plan.recordsOf !== undefined) deps.metrics.returnedRecords(plan.recordsOf, records);
   return body;
-}
-
-function readPlan(
-  { dispatcher }: PipelineDeps, plan: RangeReadPlan | StreamReadPlan, context: RequestContext,
-): Promise<readonly Outcome[]> {
-  return readAlong<typeof plan.command>(plan, (command, done) =>
-    dispatcher.read(command, command.token, context, (result) => done(noted(result, context))));
 }
 
 async function executeBatch(

@@ -96,6 +96,8 @@ export interface RequestRouterConfig {
   readonly electionTimeoutMs?: number | undefined;
   /** Whether requests avoid degraded nodes and broken links. Defaults to true. */
   readonly maskGrayFailures?: boolean | undefined;
+  /** Whether requests are queued and shed under overload. Defaults to true. */
+  readonly loadShedding?: boolean | undefined;
   /** If true, requests do not wait for a table that is being created or deleted: they see that state, or fail. */
   readonly noTableWait?: boolean | undefined;
   /** If true, DeleteTable responds only when the table is gone. */
@@ -186,7 +188,9 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     dispatcher: withSpans(
       globalTables ? withVersionsRecorded(admission.before(globalTables.strong.before(reads.dispatcher))) : metered),
     partitionsOf: (tableId) => follower.partitionsOf(tableId),
-    loadShedder: createLoadShedder({ ...deps, clock }, deadlineMs),
+    loadShedder: config.loadShedding === false ? undefined : createLoadShedder({
+      clock, log, metrics, destinationOf: (command) => dispatcher.destinationOf(command, config.reads === "latest"),
+    }, deadlineMs),
     recognisesRetries: config.recognisesRetries === true, deleteWait: config.deleteWait,
     membership: globalTables?.membership, remoteRestores, lenientTables: config.lenientTables,
     parseContext: { region, accountId, regions: regionLinks?.regions, tables: () => follower.map().tables },

@@ -21,9 +21,8 @@ export async function executeSearch(
   context: DispatchContext,
   noted: (result: DispatchResult) => DispatchResult,
 ): Promise<string> {
-  const slowContext = { ...context, takesLong: true };
   const send = (sent: typeof command): Promise<DispatchResult> =>
-    promised((done) => dispatcher.read(sent, sent.token, slowContext, done));
+    promised((done) => dispatcher.read(sent, sent.token, context, done));
   if (!isEverywhere) return reply([outcomeOf(noted(await send(command)))]);
 
   const searchRange = async (range: Range): Promise<readonly Outcome[]> => {

@@ -76,7 +76,6 @@ function askWithOldMap(now: TableDefinition | undefined, operation = "PutItem", 
     dispatcher,
     controlClient: {},
     stopwatch: { now: () => (ticks += 5) },
-    loadShedder: { enter: async () => ({ onRetry() {}, end() {} }) },
     parseContext: { region: "us-east-1", accountId: "000000000000" },
     deadlineMs: 1000,
   } as unknown as PipelineDeps);

@@ -79,7 +79,7 @@ export class ScriptedNodes {
       clock, stopwatch: clock, random, dispatcher, log: silentLogger, metrics: { succeeded() {}, failed() {} },
       authenticate: () => ({ accessKeyId: "AKIA" }),
       catalog: { find: (name: string) => definitions.find((each) => each.name === name), prepare: async () => {}, wasDeleted: () => false },
-      controlClient: {}, loadShedder: { enter: async () => ({ onRetry() {}, end() {} }) },
+      controlClient: {},
       parseContext: { region: "us-east-1", accountId: "000000000000" }, deadlineMs: 5000, tableWaitMs: 0, recognisesRetries: true,
       ...others,
     } as unknown as PipelineDeps);

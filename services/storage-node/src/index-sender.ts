@@ -10,7 +10,9 @@ import { indexWriteMethod } from "@azimuth/partition/indexes/index-writes.ts";
 import { encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { IndexLag } from "./index-lag.ts";
 
+/** The time for a batch. It doubles after each failure, because a busy partition would otherwise get only copies. */
 const deadlineMs = 1500;
+const deadlineMsMax = 12_000;
 
 export interface IndexSenderDeps {
   readonly clock: Clock;
@@ -22,12 +24,18 @@ export interface IndexSenderDeps {
 }
 
 export function createIndexSender({ clock, dispatcher, routes, lag }: IndexSenderDeps): IndexDeps {
+  const longerMsByPartition = new Map<number, number>();
   return {
     locate: (indexId, token, key) => routes.partitionFor(indexId, token, key)?.partition,
     deliver(partition, command, done) {
       const batch = { partition, method: indexWriteMethod, body: encodeBody(command) };
-      const send = (): void => dispatcher.batch(batch, clock.now() + deadlineMs, (result) =>
-        result.kind === "ok" ? done(true, Number(result.outcome["pauseMs"] ?? 0)) : done(false));
+      const withinMs = longerMsByPartition.get(partition) ?? deadlineMs;
+      const send = (): void => dispatcher.batch(batch, clock.now() + withinMs, (result) => {
+        if (result.kind === "unavailable") longerMsByPartition.set(partition, Math.min(deadlineMsMax, 2 * withinMs));
+        else longerMsByPartition.delete(partition);
+        if (result.kind === "ok") done(true, Number(result.outcome["pauseMs"] ?? 0));
+        else done(false);
+      });
       if (lag === undefined) send();
       else lag.hold(send);
     },

@@ -2,6 +2,7 @@
 // cluster map (watches), and requests for its identity or state. There is one function per method. Statuses other than
 // "ok" tell the sender how to correct its map or its choice of node.
 import { toHex } from "@azimuth/foundation/bytes.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { noTracer, requestIdIn, type Span, type Tracer } from "@azimuth/foundation/tracing/tracer.ts";
@@ -33,6 +34,7 @@ export const identifyMethod = "identify";
 const empty = new Uint8Array(0);
 
 export interface RequestHandlerDeps {
+  readonly clock: Clock;
   identify(): IdentifyResponse;
   readonly probes: Pick<NodeProbes, "peerState" | "notePing">;
   readonly versions?: Pick<PeerVersions, "notePing" | "isOutdated">;
@@ -66,10 +68,11 @@ export function createRequestHandler(deps: RequestHandlerDeps): (from: string, r
   return (from, request) => {
     const { trace, method, group: partition, attempt } = request;
     const span = tracer.resume(trace, method === writeMethod ? "serve write" : "serve read", { partition, attempt });
-    const reply: Reply = (status, body = empty, replica = 0, leads = false) => {
+    const reply: Reply = (status, body = empty, replica = 0, leads = false, waitedMs = 0) => {
       span?.end({ status });
       if (deps.log.isDebugging) logResponse(deps.log, from, request, status);
-      deps.respond(from, { kind: "response", id: request.id, status, body, replica, leads });
+      const queuedMs = Math.floor((request.queuedMs ?? 0) + waitedMs);
+      deps.respond(from, { kind: "response", id: request.id, status, body, replica, leads, queuedMs });
     };
     try {
       answer(deps, from, request, reply, span);
@@ -82,6 +85,7 @@ export function createRequestHandler(deps: RequestHandlerDeps): (from: string, r
 }
 
 function answer(deps: RequestHandlerDeps, from: string, request: RequestMessage, reply: Reply, span?: Span): void {
+  if ((request.queuedMs ?? 0) >= (request.timeoutMs ?? Infinity)) return reply("overloaded");
   deps.noteUse?.(request.group);
   if (deps.isDisputed?.(request.group) === true) {
     return reply("unavailable", encodeBody({ reason: "its replicas differ, and any of them may be damaged" }));
@@ -135,7 +139,12 @@ function logResponse(
 }
 
 /** Sends the response. `replica` and `leads` describe the responding replica, if it is a partition's. */
-type Reply = (status: string, body?: Uint8Array, replica?: number, leads?: boolean) => void;
+type Reply = (status: string, body?: Uint8Array, replica?: number, leads?: boolean, queuedMs?: number) => void;
+
+/** Returns a request's deadline by this node's clock. The request has a duration, because clocks differ. */
+function deadlineOf({ clock }: RequestHandlerDeps, { timeoutMs, queuedMs = 0 }: RequestMessage): number | undefined {
+  return timeoutMs === undefined ? undefined : clock.now() + timeoutMs - queuedMs;
+}
 
 function write(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply, span: Span | undefined): void {
   const replicas = deps.replicas();
@@ -145,7 +154,7 @@ function write(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply, 
   const replica = replicas.replicaOf(request.group);
   const { epoch, requestToken, attempt } = request;
   span?.set({ operation: command.operation });
-  partition.write({ command, epoch, requestToken, attempt, span }, (answer) =>
+  partition.write({ command, epoch, requestToken, attempt, span, deadline: deadlineOf(deps, request) }, (answer) =>
     replyWith(partition, answer, reply, replica, true));
 }
 
@@ -167,7 +176,8 @@ function read(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply, s
   if (command.kind === "stream-read") {
     return partition.readStream({ command, epoch }, (answer) => replyWith(partition, answer, reply, replica, true));
   }
-  partition.read({ command, epoch, atLeader: method === leaderReadMethod, span }, (answer) =>
+  const deadline = deadlineOf(deps, request);
+  partition.read({ command, epoch, atLeader: method === leaderReadMethod, span, deadline }, (answer) =>
     replyWith(partition, answer, reply, replica, partition.role === "leader"));
 }
 
@@ -182,7 +192,9 @@ function settleIndexes(deps: RequestHandlerDeps, request: RequestMessage, reply:
 function replyWith(partition: Partition, answer: PartitionReply, reply: Reply, replica = 0, leads = false): void {
   switch (answer.status) {
     case "ok":
-      return reply("ok", encodeBody(answer.outcome as Plain), replica, leads);
+      return reply("ok", encodeBody(answer.outcome as Plain), replica, leads, answer.queuedMs);
+    case "overloaded":
+      return reply(answer.status, empty, replica, leads, answer.queuedMs);
     case "not-leader":
       return reply("not-leader", encodeBody({ leader: answer.leader }));
     case "unavailable":

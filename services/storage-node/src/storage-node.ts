@@ -49,6 +49,7 @@ import type { Throughput } from "@azimuth/model/table.ts";
 import type { TableMap } from "@azimuth/operator/locate/key-location.ts";
 import type { Placement, ScrubRequest, ScrubResult } from "@azimuth/operator/scrub/scrub-report.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
+import { createReadScheduler } from "@azimuth/partition/read-scheduler.ts";
 import { PastStates } from "@azimuth/partition/past-states.ts";
 import type { TransactionRecovery } from "@azimuth/partition/transactions/transaction-recovery.ts";
 import type { HealthListener } from "@azimuth/replication/health/health-monitor.ts";
@@ -287,7 +288,7 @@ class NodeProcess implements StorageNode {
       },
     });
     this.#handleRequest = createRequestHandler({
-      probes: this.probes, versions: this.#versions,
+      clock, probes: this.probes, versions: this.#versions,
       isRelayed: (name) => this.#relays?.relayedLinks().some(({ peer }) => peer === name) === true,
       identify: () => this.#identity,
       expired: this.#expired,
@@ -463,6 +464,7 @@ class NodeProcess implements StorageNode {
       engine,
       host,
       past: this.#past,
+      readScheduler: createReadScheduler(clock),
       vectors: createVectorDeps(this.#deps.metrics),
       log,
       files,

@@ -66,11 +66,18 @@ export function failureOf(failure: Failure): DynamoDbException {
     case "gone":
       return new DynamoDbException("ResourceNotFoundException", "Requested resource not found");
     case "unavailable":
+      if (failure.wasShed === true) return overloadError(failure.reason);
       return serverError(`${nothingChanged} and may be repeated: ${failure.reason}.`);
     // The client may retry, and decides what a repeated write means.
     case "unknown":
       return serverError(`It is unknown whether this request took effect (${failure.reason}).`);
   }
+}
+
+/** Returns the error of a request that was shed, and has changed nothing. SDKs retry it with backoff. */
+export function overloadError(reason: string): DynamoDbException {
+  const message = `More requests are arriving than the cluster can serve: ${reason}. Please try again shortly.`;
+  return new DynamoDbException("ThrottlingException", message);
 }
 
 function serverError(message: string): DynamoDbException {

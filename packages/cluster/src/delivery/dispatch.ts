@@ -25,7 +25,9 @@ import type { Plain } from "@azimuth/rpc/messages.ts";
 import type { Timeouts, Requester, RequestResult } from "@azimuth/rpc/requests.ts";
 import type { PartitionRecord } from "../map/cluster-map.ts";
 import type { ReportedSplit } from "../map/halves.ts";
-import type { MapFollower } from "../map/map-follower.ts";
+import { addressOf, partitionAt, type Address, type Command } from "./address.ts";
+import { ReplicaChoice, type ReplicaChoiceDeps } from "./replica-choice.ts";
+import { RetryBudget } from "./retry-budget.ts";
 import { RetryCauses } from "./retry-causes.ts";
 
 export interface DispatchContext {
@@ -44,13 +46,14 @@ export interface DispatchContext {
    * to any replica after `leaderSoughtMs`, or if no majority of the replicas is reachable.
    */
   readonly prefersLeader?: boolean;
-  /**
-   * True for an eventually consistent read that takes long to compute. The sender waits for a replica that is busy with
-   * it.
-   */
-  readonly takesLong?: boolean;
-  /** Called each time the command has to wait for something other than a response, such as an election. */
-  readonly onRetry?: () => void;
+  /** True if a node must execute the command even when its deadline has passed. */
+  readonly isNeverShed?: boolean;
+  /** The client's connection. A read is not retried for a client that has gone. */
+  readonly client?: { readonly isGone: boolean } | undefined;
+  /** Called before each retry that follows a pause. After a timeout, the last attempt may still be running. */
+  readonly onRetry?: (isAfterTimeout?: boolean) => void;
+  /** Called when a node has executed or shed an attempt, with the time for which it waited there. */
+  readonly onServed?: ((queuedMs: number, outcome: Outcome, responseBytes: number) => void) | undefined;
   /** Called when the command has waited long for other regions, which says nothing about this cluster's load. */
   readonly onRemoteWait?: (() => void) | undefined;
 }
@@ -82,24 +85,15 @@ export type DispatchResult =
   | { readonly kind: "gone" }
   /** A write may or may not have been applied. `reason` explains why that is unknown (retry-causes.ts). */
   | { readonly kind: "unknown"; readonly reason: string }
-  /** Nothing was executed: no replica could respond in time. */
-  | { readonly kind: "unavailable"; readonly reason: string };
+  /** Nothing was executed: no replica could respond in time. `wasShed` says that the cause was overload. */
+  | { readonly kind: "unavailable"; readonly reason: string; readonly wasShed?: true };
 
-export interface DispatchDeps {
+export interface DispatchDeps extends ReplicaChoiceDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly requester: Requester;
-  /**
-   * The copy of the map. It learns of splits from the replicas' responses, before the control plane has recorded them.
-   */
-  readonly follower: MapFollower;
-  readonly zone: string;
   /** The nodes' election timeout, if it is not the default. */
   readonly electionTimeoutMs?: number | undefined;
-  /** Returns whether a node was unreachable just now, in which case others are tried first. */
-  isSilent?(name: string): boolean;
-  /** Returns whether a node is degraded, in which case it is tried after the healthy ones. */
-  isDegraded?(name: string): boolean;
   /** Returns the names of all nodes that are currently unreachable, for error messages. */
   outOfReach?(): readonly string[];
   refreshMap(done: () => void): void;
@@ -119,6 +113,13 @@ export interface Dispatcher {
 export interface BatchDispatcher extends Dispatcher {
   /** Sends a batch to the leader of one partition. The pauses between attempts are constant, without jitter. */
   batch(batch: Batch, deadline: number, done: (result: DispatchResult) => void): void;
+  /** Returns where a command's first attempt would go now; undefined if the map has no partition for it. */
+  destinationOf(command: Command, prefersLeader: boolean): Destination | undefined;
+}
+
+export interface Destination {
+  readonly partition: number;
+  readonly node: number;
 }
 
 /** An idempotent request for exactly one partition. */
@@ -130,47 +131,45 @@ export interface Batch {
 
 /**
  * The timeouts of an attempt at a leader that responds to no request, and at one that is merely busy. The sender waits
- * for a busy leader even beyond the deadline, because finishing its work is faster than repeating it. Other replicas
- * get a shorter timeout.
+ * for a busy leader even beyond the deadline, because finishing its work is faster than repeating it.
  */
 const attemptTimeouts = { silenceMs: 1000, mostMs: 3000 };
-const staleReadTimeoutMs = 300;
+/** The same for an eventually consistent read, which another replica can serve. A late response is still used. */
+const replicaTimeouts = { silenceMs: 300, mostMs: 1000 };
 /** How long an eventually consistent read tries to reach the leader before it accepts any replica. */
 const leaderSoughtMs = 2500;
-/** The timeout of a batch. It does not wait for a busy leader, because its sender has other partitions to serve. */
-const batchTimeoutMs = 1000;
 const pauseMs = 20;
 /** The number of redirects (leader hints and wrong-epoch responses) that are followed without a pause. */
 const quickCorrectionsMax = 3;
 
+/** The steps that end a transaction. They release locks, so they are useful even if nobody waits for them. */
+const neverShed: ReadonlySet<string> = new Set(["TransactionCommit", "TransactionAbort", "Ledger"]);
+
 export function createDispatcher(deps: DispatchDeps): BatchDispatcher {
-  const leaderByPartition = new Map<number, number>();
+  const choice = new ReplicaChoice(deps);
+  const sender = { deps, choice, budget: new RetryBudget(deps.clock) };
   return {
     write(command, context, done) {
       const body = encodeBody(command as unknown as Plain);
-      const { tableId, position } = command;
-      new Delivery(
-        deps,
-        leaderByPartition,
-        { method: "write", body, address: { tableId, token: position.token, key: position.key }, atLeader: true },
-        context,
-        done,
-      ).attempt();
+      const payload = { method: "write", body, address: addressOf(command), atLeader: true, command };
+      new Delivery(sender, payload, context, done).attempt();
     },
     read(command, token, context, done) {
       const body = encodeBody(command as unknown as Plain);
-      new Delivery(
-        deps,
-        leaderByPartition,
-        { method: "read", body, address: addressOf(command, token), atLeader: command.consistent },
-        context,
-        done,
-      ).attempt();
+      const address = addressOf(command, token);
+      const payload = { method: "read", body, address, atLeader: command.consistent, command };
+      new Delivery(sender, payload, context, done).attempt();
     },
     batch({ partition, method, body }, deadline, done) {
       const context = { trace: "", deadline, requestToken: noToken, firstAttempt: 0 };
-      const payload = { method, body, address: { partition }, atLeader: true };
-      new Delivery(deps, leaderByPartition, payload, context, done).attempt();
+      const payload = { method, body, address: { partition }, atLeader: true, command: undefined };
+      new Delivery(sender, payload, context, done).attempt();
+    },
+    destinationOf(command, prefersLeader) {
+      const record = partitionAt(deps.follower, addressOf(command));
+      if (record === undefined) return undefined;
+      const atLeader = prefersLeader || command.kind === "write" || command.consistent;
+      return { partition: record.partition, node: atLeader ? choice.leader(record) : choice.nearest(record) };
     },
   };
 }
@@ -178,22 +177,15 @@ export function createDispatcher(deps: DispatchDeps): BatchDispatcher {
 /** The method of an eventually consistent read that only the leader may serve. */
 export const leaderReadMethod = "read-at-leader";
 const noToken = new Uint8Array(0);
+const noNodes: readonly number[] = [];
 
 type Response = Extract<RequestResult, { kind: "response" }>;
 
-type Address =
-  /** The partition that holds a key (MapFollower.partitionFor). */
-  | { readonly tableId: number; readonly token: string; readonly key: Uint8Array; readonly isBelow?: boolean }
-  /** The partition with a shard: `owner` if the map has it. If the table was deleted, its streams may still exist. */
-  | { readonly tableId: number; readonly token: string; readonly owner: number | undefined }
-  /** The partition of a batch. */
-  | { readonly partition: number };
-
-function addressOf(command: PointReadCommand | RangeReadCommand | StreamReadCommand, token: string): Address {
-  const { tableId } = command;
-  if (command.kind === "point-read") return { tableId, token, key: command.position.key };
-  if (command.kind === "stream-read") return { tableId, token, owner: command.owner };
-  return { tableId, token, key: command.reverse ? command.end : command.start, isBelow: command.reverse };
+/** What all commands of one process share. */
+interface Sender {
+  readonly deps: DispatchDeps;
+  readonly choice: ReplicaChoice;
+  readonly budget: RetryBudget;
 }
 
 interface Payload {
@@ -202,15 +194,19 @@ interface Payload {
   readonly address: Address;
   /** True if only the leader may respond. Otherwise any replica may, preferably one in the sender's zone. */
   readonly atLeader: boolean;
+  /** The command that `body` encodes; undefined for a batch. */
+  readonly command: Command | undefined;
 }
 
 /** One command in flight, across all its attempts. */
 class Delivery {
   readonly #deps: DispatchDeps;
+  readonly #choice: ReplicaChoice;
+  readonly #budget: RetryBudget;
   readonly #leaders: Map<number, number>;
   readonly #payload: Payload;
   readonly #context: DispatchContext;
-  readonly #done: (result: DispatchResult) => void;
+  readonly #onEnd: (result: DispatchResult) => void;
   readonly #retryCauses: RetryCauses;
   readonly #isBatch: boolean;
   #attempts = 0;
@@ -222,25 +218,32 @@ class Delivery {
   readonly #began: number;
   /** True if only the leader may respond to the current attempt. */
   #atLeader = false;
+  /** The node of each attempt that has timed out. */
+  #timedOutAt: readonly number[] = noNodes;
+  /** True if a node has shed an attempt. */
+  #wasShed = false;
+  #hasEnded = false;
 
   constructor(
-    deps: DispatchDeps,
-    leaders: Map<number, number>,
+    { deps, choice, budget }: Sender,
     payload: Payload,
     context: DispatchContext,
     done: (result: DispatchResult) => void,
   ) {
     this.#deps = deps;
-    this.#leaders = leaders;
+    this.#choice = choice;
+    this.#budget = budget;
+    this.#leaders = choice.leaderByPartition;
     this.#payload = payload;
     this.#context = context;
-    this.#done = done;
+    this.#onEnd = done;
     this.#retryCauses = new RetryCauses(deps.outOfReach);
     this.#isBatch = "partition" in payload.address;
     this.#began = deps.clock.now();
   }
 
   attempt = (): void => {
+    if (this.#hasEnded) return;
     const { clock, follower } = this.#deps;
     const remaining = this.#context.deadline - clock.now();
     if (remaining <= 0) return this.#giveUp();
@@ -248,7 +251,7 @@ class Delivery {
     if (partition === undefined) return this.#isBatch ? this.#done({ kind: "gone" }) : this.#refreshThenRetry();
     if (!this.#isBatch && buggify("a router forgets who leads")) this.#leaders.delete(partition.partition);
     this.#atLeader = this.#payload.atLeader || this.#isLeaderSought(partition);
-    const node = this.#atLeader ? this.#leaderGuess(partition) : this.#nearestReplica(partition);
+    const node = this.#chooseNode(partition);
     const name = follower.node(node)?.name;
     if (name === undefined) {
       // The node lost its disk and was removed from the map, so the cached leader must not point to it again.
@@ -256,26 +259,22 @@ class Delivery {
       this.#turn++;
       return this.#refreshThenRetry();
     }
+    if (this.#timedOutAt.length > 0 && !this.#budget.take(node)) {
+      this.#turn++;
+      return this.#attemptAfterPause();
+    }
     this.#send(partition, node, name, remaining);
   };
 
   #find(): PartitionRecord | undefined {
-    const { follower } = this.#deps;
-    const { address } = this.#payload;
-    if ("partition" in address) return follower.group(address.partition);
-    const { tableId, token } = address;
-    if ("owner" in address) {
-      const owner = address.owner === undefined ? undefined : follower.group(address.owner);
-      return owner?.tableId === tableId ? owner : follower.partitionFor(tableId, token);
-    }
-    if (follower.table(tableId)?.formerName !== undefined) return undefined;
-    return follower.partitionFor(tableId, token, address.key, address.isBelow);
+    return partitionAt(this.#deps.follower, this.#payload.address);
   }
 
   #send(partition: PartitionRecord, node: number, name: string, remainingMs: number): void {
     const { requestToken, firstAttempt } = this.#context;
     const span = this.#context.span?.child("attempt", { node: name, partition: partition.partition });
     const trace = span?.propagate() ?? this.#context.trace;
+    const { silenceMs, mostMs } = this.#timeouts(node, remainingMs);
     const request = {
       method: this.#atLeader && !this.#payload.atLeader ? leaderReadMethod : this.#payload.method,
       group: partition.partition,
@@ -284,15 +283,39 @@ class Delivery {
       requestToken,
       attempt: firstAttempt + this.#attempts,
       body: this.#payload.body,
+      timeoutMs: this.#mayBeShed() ? Math.ceil(remainingMs) : undefined,
     };
-    this.#deps.requester.request(name, request, this.#timeout(remainingMs), (result) => {
+    const accept = (response: Response): void => {
+      if (response.status === "ok" && !this.#hasEnded) this.#succeed(partition, name, response);
+    };
+    const late = this.#acceptsLateResponse() ? { withinMs: remainingMs, accept } : undefined;
+    this.#deps.requester.request(name, request, { silenceMs, mostMs, late }, (result) => {
       if (span !== undefined) this.#endAttempt(span, partition, result);
+      if (this.#hasEnded) return;
+      if (result.kind === "timeout") this.#timedOutAt = [...this.#timedOutAt, node];
+      else if (this.#wasRetryNeeded()) this.#budget.refund(node);
       if (result.kind !== "response") {
         this.#retryCauses.noteSilence(name, result);
-        return this.#lost(partition);
+        return this.#lost(partition, result.kind === "timeout");
       }
       this.#handleResponse(partition, node, name, result);
     });
+  }
+
+  #mayBeShed(): boolean {
+    const { command } = this.#payload;
+    return command !== undefined && this.#context.isNeverShed !== true && !neverShed.has(command.operation);
+  }
+
+  /** Returns false for writes and for strong point reads, whose retry may change an item or a transaction's watch. */
+  #acceptsLateResponse(): boolean {
+    return !this.#payload.atLeader || this.#payload.command?.kind === "range-read";
+  }
+
+  /** Returns whether an attempt has timed out, and a longer wait for it would not have helped. */
+  #wasRetryNeeded(): boolean {
+    const node = this.#timedOutAt.at(-1);
+    return node !== undefined && (this.#atLeader || this.#choice.isSilent(node));
   }
 
   /** Ends the span of an attempt. After a failed attempt the nodes trace the request, even if it was not sampled. */
@@ -308,14 +331,16 @@ class Delivery {
     this.#context.span?.set({ partition });
   }
 
-  #timeout(remainingMs: number): number | Timeouts {
-    if (this.#isBatch) return Math.min(remainingMs, batchTimeoutMs);
-    const { mostMs } = attemptTimeouts;
-    if (!this.#atLeader) {
-      const ownSilenceMs = Math.min(remainingMs, staleReadTimeoutMs);
-      return this.#context.takesLong === true ? { silenceMs: ownSilenceMs, mostMs } : ownSilenceMs;
-    }
-    return { silenceMs: Math.min(remainingMs, this.#leaderSilenceMs()), mostMs };
+  /** Returns the timeouts of an attempt. They double with each earlier one that has timed out at the same node. */
+  #timeouts(node: number, remainingMs: number): Timeouts {
+    const factor = this.#timedOutAt.reduce((product, each) => (each === node ? 2 * product : product), 1);
+    const limited = (ms: number): number => Math.min(remainingMs, factor * ms);
+    const mostMs = factor * attemptTimeouts.mostMs;
+    if (this.#isBatch) return { silenceMs: limited(attemptTimeouts.silenceMs), mostMs: Math.min(remainingMs, mostMs) };
+    if (this.#atLeader) return { silenceMs: limited(this.#leaderSilenceMs()), mostMs };
+    const silenceMs = limited(replicaTimeouts.silenceMs);
+    if (this.#payload.command?.kind === "range-read") return { silenceMs, mostMs };
+    return { silenceMs, mostMs: limited(replicaTimeouts.mostMs) };
   }
 
   /**
@@ -328,17 +353,18 @@ class Delivery {
   }
 
   #handleResponse(partition: PartitionRecord, node: number, name: string, response: Response): void {
-    const { body, replica, leads } = response;
+    const { body } = response;
     switch (response.status) {
       case "ok":
         if (!this.#isBatch && buggify("an answer is thrown away")) return this.#lost(partition);
         if (this.#atLeader) this.#leaders.set(partition.partition, node);
-        return this.#done({
-          kind: "ok",
-          outcome: decodeBody<Outcome>(body),
-          answeredBy: { node: name, partition: partition.partition, replica, leads },
-          lastToken: partition.lastToken,
-        });
+        return this.#succeed(partition, name, response);
+      case "overloaded":
+        this.#wasShed = true;
+        this.#context.onServed?.(response.queuedMs ?? 0, {}, 0);
+        this.#retryCauses.note(name, "too many requests at");
+        this.#turn++;
+        return this.#pauseThenRetry(true);
       case "not-leader":
         return this.#redirected(partition, node, name, decodeBody<{ leader: number }>(body).leader);
       case "wrong-epoch":
@@ -357,6 +383,13 @@ class Delivery {
         this.#turn++;
         return this.#pauseThenRetry();
     }
+  }
+
+  #succeed({ partition, lastToken }: PartitionRecord, node: string, response: Response): void {
+    const { body, replica, leads, queuedMs = 0 } = response;
+    const outcome = decodeBody<Outcome>(body);
+    this.#context.onServed?.(queuedMs, outcome, body.length);
+    this.#done({ kind: "ok", outcome, answeredBy: { node, partition, replica, leads }, lastToken });
   }
 
   /**
@@ -394,7 +427,7 @@ class Delivery {
     const belief = leaderName === undefined ? "no leader known to" : `${leaderName} taken for the leader by`;
     this.#retryCauses.note(name, belief);
     // A follower may still name a leader that is unreachable. By the next attempt it may know the new one.
-    if (leader === 0 || leader === from || this.#isSilent(leader)) {
+    if (leader === 0 || leader === from || this.#choice.isSilent(leader)) {
       if (this.#leaders.get(partition.partition) === from) this.#leaders.delete(partition.partition);
       this.#turn++;
       return this.#pauseThenRetry();
@@ -406,12 +439,12 @@ class Delivery {
   }
 
   /** Handles an attempt without a response, or whose outcome the node does not know. It may still take effect. */
-  #lost(partition: PartitionRecord): void {
+  #lost(partition: PartitionRecord, isAfterTimeout = false): void {
     if (this.#payload.method === "write") this.#mayHaveHappened = true;
     if (!this.#isBatch) this.#attempts++;
     this.#turn++;
     this.#leaders.delete(partition.partition);
-    this.#pauseThenRetry();
+    this.#pauseThenRetry(isAfterTimeout);
   }
 
   #refreshThenRetry(): void {
@@ -423,9 +456,14 @@ class Delivery {
     this.#deps.refreshMap(() => this.#pauseThenRetry());
   }
 
-  #pauseThenRetry(): void {
+  #pauseThenRetry(isAfterTimeout = false): void {
+    if (this.#payload.method === "read" && this.#context.client?.isGone === true) return this.#giveUp();
+    this.#context.onRetry?.(isAfterTimeout);
+    this.#attemptAfterPause();
+  }
+
+  #attemptAfterPause(): void {
     const { clock, random } = this.#deps;
-    this.#context.onRetry?.();
     clock.after(this.#isBatch ? pauseMs : pauseMs * (0.5 + random.next()), this.attempt);
   }
 
@@ -435,54 +473,27 @@ class Delivery {
   }
 
   #end(reason: string): void {
-    this.#done({ kind: this.#mayHaveHappened ? "unknown" : "unavailable", reason });
+    if (this.#mayHaveHappened) this.#done({ kind: "unknown", reason });
+    else this.#done({ kind: "unavailable", reason, ...(this.#wasShed && { wasShed: true }) });
+  }
+
+  #done(result: DispatchResult): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#onEnd(result);
   }
 
   /** Returns whether a read should still try the leader. There is none without a majority of the replicas. */
   #isLeaderSought({ voters }: PartitionRecord): boolean {
     if (this.#context.prefersLeader !== true) return false;
-    const reachable = voters.filter((replica) => !this.#isSilent(nodeOfReplica(replica)));
+    const reachable = voters.filter((replica) => !this.#choice.isSilent(nodeOfReplica(replica)));
     return reachable.length * 2 > voters.length && this.#deps.clock.now() - this.#began < leaderSoughtMs;
   }
 
-  /**
-   * Returns the node to try as the leader. One attempt at a degraded node can use up the deadline. While the healthy
-   * replicas are a majority, one of them knows any leader, so a degraded node is tried only if a response names it.
-   */
-  #leaderGuess(partition: PartitionRecord): number {
-    const known = this.#leaders.get(partition.partition);
-    const isReachable = known !== undefined && !this.#isSilent(known);
-    if (isReachable && (this.#corrections > 0 || !this.#isDegraded(known))) return known;
-    const nodes = partition.voters.map(nodeOfReplica);
-    const reachable = nodes.filter((node) => !this.#isSilent(node));
-    const healthy = reachable.filter((node) => !this.#isDegraded(node));
-    const hasHealthyMajority = healthy.length * 2 > nodes.length;
-    if (isReachable && !hasHealthyMajority) return known;
-    const likely = this.#turn === 0 || hasHealthyMajority ? healthy : reachable;
-    const pool = [likely, reachable].find(({ length }) => length > 0) ?? nodes;
-    // Commands for partitions without a known leader start at different nodes, so that they do not all go to one.
-    const first = this.#isBatch ? 0 : partition.partition;
-    return pool[(this.#turn + first) % pool.length] as number;
-  }
-
-  #nearestReplica(partition: PartitionRecord): number {
-    const { follower, zone } = this.#deps;
-    const distance = (node: number): number =>
-      (follower.node(node)?.zone === zone ? 0 : 1) + (this.#isDegraded(node) ? 2 : 0) + (this.#isSilent(node) ? 4 : 0);
-    const ordered = partition.voters
-      .map(nodeOfReplica)
-      .sort((left, right) => distance(left) - distance(right));
-    return ordered[this.#turn % ordered.length] as number;
-  }
-
-  #isDegraded(node: number): boolean {
-    const name = this.#deps.follower.node(node)?.name;
-    return name !== undefined && this.#deps.isDegraded?.(name) === true;
-  }
-
-  #isSilent(node: number): boolean {
-    const name = this.#deps.follower.node(node)?.name;
-    return name !== undefined && this.#deps.isSilent?.(name) === true;
+  #chooseNode(partition: PartitionRecord): number {
+    const turn = this.#turn;
+    if (!this.#atLeader) return this.#choice.nearest(partition, turn);
+    return this.#choice.leader(partition, { turn, wasRedirected: this.#corrections > 0, isBatch: this.#isBatch });
   }
 }
 

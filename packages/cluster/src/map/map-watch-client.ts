@@ -4,6 +4,7 @@
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
+import type { ResponseMessage } from "@azimuth/rpc/messages.ts";
 import type { Requester } from "@azimuth/rpc/requests.ts";
 import type { MapFollower } from "./map-follower.ts";
 import { watchMethod, type MapDelta } from "./watch.ts";
@@ -11,6 +12,10 @@ import { watchMethod, type MapDelta } from "./watch.ts";
 const renewPeriodMs = 3000;
 const retryPauseMs = 100;
 const requestTimeoutMs = 1000;
+/** A large map from a busy node may take longer than that, and every retry would too. */
+const lateResponseMs = 30_000;
+/** Every command that meets a stale map asks for a refresh. Beyond this many in flight, they share the next one. */
+const refreshesMax = 16;
 
 export interface MapWatchClient {
   start(): void;
@@ -37,6 +42,8 @@ export function createMapWatchClient(deps: MapWatchDeps): MapWatchClient {
   let source: string | undefined;
   let nextCandidate = 0;
   let stopped = false;
+  let refreshes = 0;
+  const waiting: (() => void)[] = [];
 
   const schedule = (delayMs: number): void => {
     timer?.cancel();
@@ -54,7 +61,11 @@ export function createMapWatchClient(deps: MapWatchDeps): MapWatchClient {
     const body = encodeBody({ since: follower.revision });
     const requestToken = new Uint8Array(0);
     const request = { method: watchMethod, group: 0, epoch: 0, trace: "", requestToken, attempt: 0, body };
-    requester.request(target, request, requestTimeoutMs, (result) => {
+    const accept = (response: ResponseMessage): void => {
+      if (response.status === "ok" && !stopped) apply(response.body);
+    };
+    const late = { withinMs: lateResponseMs, accept };
+    requester.request(target, request, { silenceMs: requestTimeoutMs, mostMs: requestTimeoutMs, late }, (result) => {
       if (result.kind === "response" && result.status === "ok") {
         apply(result.body);
         schedule(renewPeriodMs);
@@ -64,6 +75,17 @@ export function createMapWatchClient(deps: MapWatchDeps): MapWatchClient {
         schedule(retryPauseMs);
       }
       done();
+    });
+  };
+
+  const refreshForWaiting = (): void => {
+    if (waiting.length === 0 || refreshes === refreshesMax) return;
+    const served = waiting.splice(0);
+    refreshes++;
+    requestChanges(() => {
+      refreshes--;
+      refreshForWaiting();
+      for (const done of served) done();
     });
   };
 
@@ -80,7 +102,10 @@ export function createMapWatchClient(deps: MapWatchDeps): MapWatchClient {
       source = undefined;
       schedule(0);
     },
-    refresh: requestChanges,
+    refresh(done) {
+      waiting.push(done);
+      refreshForWaiting();
+    },
     stop() {
       stopped = true;
       timer?.cancel();

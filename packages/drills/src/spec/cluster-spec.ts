@@ -24,6 +24,7 @@ export interface ClusterSpec {
   readonly failureTimeout?: number;
   readonly routerTimeout?: number;
   readonly maskGrayFailures?: boolean;
+  readonly loadShedding?: boolean;
   readonly concurrentRepairs?: number;
   readonly snapshotRate?: number;
 

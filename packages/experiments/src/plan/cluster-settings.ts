@@ -45,6 +45,7 @@ export function settingsOf(fields: ClusterSpec = {}): ClusterSettings {
     failureTimeout: defaultAutoadminOptions.nodeDeadAfterMs,
     routerTimeout: optionDefaults.timeLimitMs,
     maskGrayFailures: true,
+    loadShedding: true,
     concurrentRepairs: defaultAutoadminOptions.replacementsMax,
     snapshotRate: defaultReplicationLimits.snapshotBytesPerSecond,
     ...machineDefaults,

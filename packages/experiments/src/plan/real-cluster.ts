@@ -62,5 +62,6 @@ export function startOptionsOf({ cluster }: Drill): ClusterOptions {
     nodeDeadAfterMs: Math.round(settings.failureTimeout),
     timeLimitMs: Math.round(settings.routerTimeout),
     maskGrayFailures: settings.maskGrayFailures,
+    loadShedding: settings.loadShedding,
   };
 }

@@ -22,8 +22,10 @@ export class LoadBalancer {
     const world = this.#world;
     const router = this.#chooseRouter();
     if (router === undefined) return resolve({ kind: "unreachable", reason: "connection refused" });
+    const client = { isGone: false };
     const end = (result: FetchResult): void => {
       timer.cancel();
+      client.isGone = true;
       this.#attempts.delete(attempt);
       resolve(result);
     };
@@ -31,7 +33,7 @@ export class LoadBalancer {
     const attempt = { router, reset: () => end({ kind: "unreachable", reason: "connection reset" }) };
     this.#attempts.add(attempt);
     const operation = headers["x-amz-target"]?.split(".").at(-1) ?? "";
-    world.request(router, operation, body, headers)
+    world.request(router, operation, body, headers, undefined, client)
       .then(({ status, body: text }) => end({ kind: "reply", status, body: JSON.parse(text) })).catch(attempt.reset);
   });
 

@@ -88,13 +88,18 @@ export class MachineModel implements NetworkCosts {
     // An idle link receives a message while it is being sent, so only contention adds to its time.
     receiver.receivedAt = Math.max(now, receiver.receivedAt + (1_000 * bytes) / this.settings.bandwidth);
     if (handled.kind === "snapshot-chunk" && handled.group !== controlGroup) this.snapshotBytes += bytes;
-    const workMs = this.#workMs(receiver, handled, bytes);
+    const isExpired = message.kind === "request" && this.queuedMs(at) >= (message.timeoutMs ?? Infinity);
+    const workMs = isExpired ? 0 : this.#workMs(receiver, handled, bytes);
     if (workMs > 0) this.#usage.workMsByNode.set(at, (this.#usage.workMsByNode.get(at) ?? 0) + workMs);
     receiver.idleAt = Math.max(receiver.receivedAt, receiver.idleAt) + workMs;
     if (isDataRequest(handled) || handled.kind === "snapshot-chunk") return receiver.idleAt;
     const wasIdle = receiver.priorityIdleAt < now;
     receiver.priorityIdleAt = Math.max(receiver.receivedAt, receiver.priorityIdleAt) + workMs;
     return wasIdle && receiver.priorityIdleAt === now ? undefined : receiver.priorityIdleAt;
+  }
+
+  queuedMs(at: string): number {
+    return Math.max(0, this.#machine(at).idleAt - this.#world.now());
   }
 
   reset(name: string): void {

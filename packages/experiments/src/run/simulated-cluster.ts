@@ -40,11 +40,11 @@ export class SimulatedCluster {
   readonly #random: Random;
 
   constructor(settings: ClusterSettings, random: Random) {
-    const { zones, nodesPerZone, routers, replicas, ringPoints, maskGrayFailures } = settings;
+    const { zones, nodesPerZone, routers, replicas, ringPoints, maskGrayFailures, loadShedding } = settings;
     this.settings = settings;
     this.#random = random;
     this.world = new World({
-      random: random.split("world"), zones, nodesPerZone, routers, maskGrayFailures,
+      random: random.split("world"), zones, nodesPerZone, routers, maskGrayFailures, loadShedding,
       placement: {
         ring: { points: ringPoints, salt: `${random.split("ring").next()}/` },
         replicas, ignoresLoad: settings.placement === "ring", replacementsMax: settings.concurrentRepairs,

@@ -99,7 +99,7 @@ function cannotRestart(): DynamoDbException {
   return validationException("The query can return at most one row and cannot be restarted");
 }
 
-function keyAttributes(table: TableDefinition, index: IndexDefinition | undefined): readonly KeyAttribute[] {
+export function keyAttributes(table: TableDefinition, index: IndexDefinition | undefined): readonly KeyAttribute[] {
   if (index !== undefined) return entryKeyAttributes(table, index);
   const { partition, sort } = table.key;
   return sort === undefined ? [partition] : [partition, sort];

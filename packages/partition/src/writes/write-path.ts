@@ -72,6 +72,7 @@ interface Pending {
   recordKeys: readonly Uint8Array[];
   /** Whether its record may be with the partition's ancestors, which have not been asked yet. */
   mayPrecedeSplit: boolean;
+  readonly deadline: number;
   readonly done: (reply: PartitionReply) => void;
   /** For a traced request: its span, the span that ends with its decision, and the key of its item. */
   readonly trace: { readonly span: Span; readonly deciding: Span; readonly key: Uint8Array } | undefined;
@@ -170,7 +171,8 @@ class LeaderWritePath implements WritePath {
     };
     const mayPrecedeSplit = request !== undefined && beginsWithin(descriptor, task.token)
       && !isTransactionCommand(request.command);
-    this.#queue.push({ task, recordKeys: [], mayPrecedeSplit, done: respond, trace });
+    const deadline = request?.deadline ?? Infinity;
+    this.#queue.push({ task, recordKeys: [], mayPrecedeSplit, deadline, done: respond, trace });
     this.#schedule();
   }
 
@@ -284,10 +286,12 @@ class LeaderWritePath implements WritePath {
     term: number,
     generation: number,
   ): void {
+    const now = this.#deps.clock.now();
     for (const pending of batch) {
       // The keys of the remaining tasks are read again afterwards.
       if (this.#exclusive !== undefined) return void this.#queue.unshift(...batch.slice(batch.indexOf(pending)));
       if (this.#state.readyTerm !== term) pending.done(this.#notLeader());
+      else if (now > pending.deadline) pending.done({ status: "unavailable", reason: "the deadline passed" });
       else this.#decideOne(pending, found, generation);
     }
   }

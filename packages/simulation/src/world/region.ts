@@ -256,6 +256,7 @@ export class Region {
         deadlineMs: this.#settings.routerDeadlineMs,
         electionTimeoutMs: electionTimeoutMsOf(this.#settings.replication),
         maskGrayFailures: this.#settings.maskGrayFailures,
+        loadShedding: this.#settings.loadShedding,
         recognisesRetries: this.#settings.recognisesRetries === true,
         capacity: this.#settings.capacity?.capacity ?? "count",
         ...(this.#settings.reads === undefined ? {} : { reads: this.#settings.reads }),

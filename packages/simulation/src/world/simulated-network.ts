@@ -91,6 +91,8 @@ export interface NetworkCosts {
   send(from: Address, to: Address, message: WireMessage): number;
   /** Queues a message that has arrived. Returns the time at which it is handled, or undefined if that is now. */
   receive(at: Address, message: WireMessage): number | undefined;
+  /** Returns how long a request that arrives now waits behind other work. */
+  queuedMs(at: Address): number;
   /** Empties the queues of a process that has ended. */
   reset(name: Address): void;
 }
@@ -305,10 +307,12 @@ export class SimulatedNetwork {
   }
 
   #receive(connection: Connection, receiver: Endpoint, from: Address, message: WireMessage): void {
+    const queuedMs = this.costs?.queuedMs(receiver.name) ?? 0;
     const handledAt = this.costs?.receive(receiver.name, message);
     if (handledAt === undefined) return receiver.handlers.message(from, message);
+    const queued = message.kind === "request" ? { ...message, queuedMs } : message;
     this.#time.at(handledAt, () => {
-      if (connection.open) receiver.clock.run(() => receiver.handlers.message(from, message));
+      if (connection.open) receiver.clock.run(() => receiver.handlers.message(from, queued));
     });
   }
 

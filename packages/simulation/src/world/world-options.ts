@@ -36,6 +36,8 @@ export interface ProcessSettings {
   readonly routerDeadlineMs?: number;
   /** Whether leaders leave degraded nodes and messages are relayed around broken links; true by default. */
   readonly maskGrayFailures?: boolean | undefined;
+  /** Whether routers queue and shed requests; true by default. */
+  readonly loadShedding?: boolean | undefined;
   /** The staleness of eventually consistent reads; "real" by default. */
   readonly reads?: ReadMode;
   /** Whether routers execute all attempts of a client's call only once, as with --deduplicate-retries. */

@@ -195,6 +195,7 @@ export class World implements WorkloadTime {
     input: unknown,
     headers: Record<string, string>,
     requestId?: string,
+    client?: { readonly isGone: boolean },
   ): Promise<{ status: number; body: string; replicas: string | undefined }> {
     const life = this.#region.router(router).life;
     if (life === undefined) return Promise.reject(new Error("connection refused"));
@@ -210,6 +211,7 @@ export class World implements WorkloadTime {
             path: "/",
             query: "",
             headers,
+            client,
             body: Buffer.from(JSON.stringify(input)),
           });
         responded.then(({ status, body, replicas }) => {

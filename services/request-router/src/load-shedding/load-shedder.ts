@@ -1,50 +1,115 @@
-// Load shedding: queues requests when more arrive than the cluster can serve. Requests sent to overloaded nodes would
-// wait there until they time out and are retried, and soon the nodes would do nothing else. So the router limits the
-// number of requests in flight. The others wait here, where waiting is cheap, and are rejected early when the queue is
-// too long.
+// Load shedding: queues requests when more arrive than the cluster can serve (decision 37). Requests sent to overloaded
+// nodes would wait there until their clients have gone. So the router limits the work in flight, and the other requests
+// wait here, where they can be reordered and dropped. This file chooses a request's queue:
 //
-// Large requests have a separate queue and limit, counted in bytes. One request of several megabytes occupies every
-// replica for as long as hundreds of small ones, which must not wait behind it.
-import type { Clock } from "@azimuth/foundation/clock.ts";
+// - Each node has one for writes, one for reads of items, and one each for pages and stream records. A busy or dead node
+//   therefore delays no other, and a put does not wait behind scans.
+// - Batches, transactions and vector searches go to many nodes, and have one queue for each kind.
+// - A request with a large body waits before it is parsed, because parsing it would block the router.
+import type { Command } from "@azimuth/cluster/delivery/address.ts";
+import type { Destination } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
-import { RequestQueue, type RequestQueueLimits, type Permit } from "./request-queue.ts";
+import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
+import type { Plan } from "@azimuth/operations/plan.ts";
+import { Backlog, type BacklogLimits, type ShedReason } from "./backlog.ts";
+import { Flows } from "./request-cost.ts";
+import { RequestQueue, type Permit, type RequestQueueDeps } from "./request-queue.ts";
 
+type Request = Pick<RouterRequest, "target" | "body" | "client">;
+
+/** Both methods return a permit when the request may proceed, or fail with a ThrottlingException. */
 export interface LoadShedder {
-  /** Resolves when the request may proceed. Throws a ThrottlingException if the wait would be too long. */
-  enter(bodyBytes: number): Promise<Permit>;
+  /** Admits a request of at least `largeBytesMin`. */
+  enterLarge(request: Request): Permit | Promise<Permit>;
+  /** Admits a smaller request. One that goes to no partition needs no permit. */
+  enter(request: Request, plan: Plan): Permit | Promise<Permit> | undefined;
 }
 
-export interface LoadShedderDeps {
-  readonly clock: Clock;
+export interface LoadShedderDeps extends Pick<RequestQueueDeps, "clock"> {
   readonly log: Logger;
   readonly metrics: Metrics;
+  destinationOf(command: Command): Destination | undefined;
 }
 
-const largeBytesMin = 256 << 10;
-const megabyte = 1 << 20;
+export const largeBytesMin = 256 << 10;
 
-const small: RequestQueueLimits = {
-  name: "small requests", weigh: () => 1, initialConcurrency: 128, concurrencyMin: 16, concurrencyMax: 2048, growBy: 4,
-  slowMs: () => 1000, queuedBytesMax: 128 * megabyte,
+/** The initial limits of the queues, as weights (request-cost.ts). A page of 1 MB weighs about 160. */
+const initialLimits = {
+  "write": 64, "point-read": 64, "range-read": 256, "stream-read": 256,
+  "batch": 256, "transact-write": 256, "transact-get": 256, "search": 256, "large": 256,
 };
-const large: RequestQueueLimits = {
-  name: "large requests", weigh: (bytes) => bytes, initialConcurrency: 8 * megabyte, concurrencyMin: 2 * megabyte,
-  concurrencyMax: 64 * megabyte, growBy: megabyte, slowMs: (bytes) => 1000 * (1 + bytes / megabyte),
-  queuedBytesMax: 256 * megabyte,
-};
+/** The least weights of the reads whose size is open. They bound a burst of heavy ones that no estimate has foreseen. */
+const pageCommands = 8;
+const searchCommands = 32;
+/** A transaction sends two commands for each item. */
+const transactionSteps = 2;
 
 /**
  * How long a request may be queued, as a multiple of its own timeout, which starts afterwards. SDKs retry a rejected
  * request only two or three times, within seconds, but wait half a minute or more for a response.
  */
 const waitFactor = { small: 3, large: 5 };
+const queuedBytesMax = { small: 256 << 20, large: 512 << 20 };
 
-export function createLoadShedder({ clock, log, metrics }: LoadShedderDeps, timeLimitMs: number): LoadShedder {
+/** Where a plan's work is done. `node` is 0 for many nodes, and `flowId` is then the first table. */
+interface Work {
+  readonly node: number;
+  readonly flowId: number;
+  readonly commands: number;
+}
+
+export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): LoadShedder {
+  const { clock, log, metrics } = deps;
   const waiting = metrics.gauge("WaitingRequests", "Requests queued by the load shedder", ["Size"]);
-  const queue = (size: keyof typeof waitFactor, limits: RequestQueueLimits): RequestQueue =>
-    new RequestQueue({ clock, log, waiting: waiting.labels({ Size: size }) }, limits, timeLimitMs * waitFactor[size]);
-  const forSmall = queue("small", small);
-  const forLarge = queue("large", large);
-  return { enter: (bodyBytes) => (bodyBytes < largeBytesMin ? forSmall : forLarge).enter(bodyBytes) };
+  const shed = metrics.counter("ShedRequests", "Requests that the load shedder dropped from its queues", ["Reason"]);
+  const backlogOf = (size: keyof typeof waitFactor): Backlog => {
+    const limits: BacklogLimits =
+      { name: `${size} requests`, bytesMax: queuedBytesMax[size], waitMsMax: timeLimitMs * waitFactor[size] };
+    const countShed = (Reason: ShedReason): void => shed.labels({ Reason }).increment();
+    return new Backlog({ clock, log, waiting: waiting.labels({ Size: size }), countShed }, limits);
+  };
+  const ofSmall = { clock, backlog: backlogOf("small") };
+  const forLarge = new RequestQueue({ clock, backlog: backlogOf("large") }, initialLimits.large);
+  const queuesByNode: Partial<Record<Plan["kind"], RequestQueue>>[] = [];
+  const flows = new Flows();
+  return {
+    enterLarge: ({ target, body, client }) =>
+      forLarge.enter({ flow: flows.of(target.operation, -1), commands: 1, bodyBytes: body.length, client }),
+    enter({ target, body, client }, plan) {
+      if (plan.kind === "control" || plan.kind === "transfer") return undefined;
+      const work = workOf(deps, plan);
+      if (work === undefined) return undefined;
+      const queues = queuesByNode[work.node] ??= {};
+      const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, initialLimits[plan.kind]);
+      const flow = flows.of(target.operation, work.flowId);
+      return queue.enter({ flow, commands: work.commands, bodyBytes: body.length, client });
+    },
+  };
+}
+
+function workOf(deps: LoadShedderDeps, plan: Exclude<Plan, { kind: "control" | "transfer" }>): Work | undefined {
+  switch (plan.kind) {
+    case "write":
+    case "point-read":
+      return atOneNode(deps.destinationOf(plan.command), 1);
+    case "range-read":
+    case "stream-read":
+      return atOneNode(deps.destinationOf(plan.command), pageCommands);
+    case "search":
+      return atManyNodes(plan.command, searchCommands);
+    case "batch":
+      return atManyNodes(plan.parts[0]?.command, plan.parts.length);
+    case "transact-write":
+    case "transact-get":
+      return atManyNodes(plan.parts[0], transactionSteps * plan.parts.length);
+  }
+}
+
+function atOneNode(destination: Destination | undefined, commands: number): Work | undefined {
+  return destination && { node: destination.node, flowId: destination.partition, commands };
+}
+
+function atManyNodes(first: Command | undefined, commands: number): Work | undefined {
+  return first && { node: 0, flowId: first.tableId, commands };
 }

@@ -1,191 +1,194 @@
-// One queue of the load shedder, with an adaptive limit on the requests in flight.
-//
-// The limit adapts like TCP's congestion window: a slow response lowers it, and fast responses raise it while requests
-// are queued. A request that has to be retried, for example because its partition has no leader, releases its share of
-// the limit: it puts no load on any node, and must not block requests to healthy partitions.
+// One queue of the load shedder (decision 37). It admits requests up to a limit on their weight, and its flows
+// (request-cost.ts) take turns. Within a flow the oldest request goes first, so that a fixed number of clients are all
+// served. While the queue grows or loses requests, not all can be served. The newest then goes first, because its client
+// is the most likely to be still waiting for the response.
 import { assert } from "@azimuth/foundation/assert.ts";
-import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
-import type { Logger } from "@azimuth/foundation/logger.ts";
-import type { BoundGauge } from "@azimuth/foundation/metrics.ts";
-import { probe } from "@azimuth/foundation/probe.ts";
-import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { AwakeClock } from "@azimuth/foundation/awake-clock.ts";
+import type { Timer } from "@azimuth/foundation/clock.ts";
+import { FairQueue } from "@azimuth/foundation/fair-queue.ts";
+import type { Outcome } from "@azimuth/operations/operation.ts";
+import type { Backlog, ShedReason } from "./backlog.ts";
+import { ConcurrencyLimit } from "./concurrency-limit.ts";
+import { handledBytes, type Flow } from "./request-cost.ts";
 
 export interface Permit {
-  /** Releases the permit early, because the request is waiting to be retried and puts no load on the cluster. */
-  readonly onRetry: () => void;
-  /** Releases the permit early, because the request is waiting for another region. The limit stays as it is. */
-  readonly onRemoteWait: () => void;
+  /**
+   * Frees the request's share of the limit, because it waits for a leader or another region. It then puts no load on
+   * any node, and must not block requests to healthy partitions.
+   */
+  readonly suspend: () => void;
+  /** Notes a node's response to one of the request's commands. */
+  readonly onServed: (queuedMs: number, outcome: Outcome, responseBytes: number) => void;
   end(): void;
 }
 
-export interface RequestQueueLimits {
-  readonly name: string;
-  /** Returns a request's share of the concurrency limit. */
-  weigh(bytes: number): number;
-  readonly initialConcurrency: number;
-  readonly concurrencyMin: number;
-  readonly concurrencyMax: number;
-  /** The additive increase of the limit per round trip, that is, per full limit's worth of fast responses. */
-  readonly growBy: number;
-  /** Returns the latency above which a response signals overload. */
-  slowMs(bytes: number): number;
-  /** The maximum total size of the queued requests, in bytes. */
-  readonly queuedBytesMax: number;
+export interface Demand {
+  readonly flow: Flow;
+  /** The number of commands that the request sends, or its equivalent in work. */
+  readonly commands: number;
+  readonly bodyBytes: number;
+  readonly client: { readonly isGone: boolean } | undefined;
 }
 
 export interface RequestQueueDeps {
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly waiting: BoundGauge;
+  readonly clock: Pick<AwakeClock, "now" | "after" | "lagMs">;
+  readonly backlog: Backlog;
 }
-
-const shrinkBy = 0.75;
-const warningIntervalMs = 5000;
 
 interface Waiting {
-  readonly bytes: number;
-  /** The total weight of the queue when this request joined it, including its own. */
-  readonly weight: number;
+  readonly demand: Demand;
   readonly since: number;
   readonly admit: (permit: Permit) => void;
-  readonly reject: (rejection: DynamoDbException) => void;
+  readonly reject: (rejection: Error) => void;
 }
+
+const sweepPeriodMs = 100;
+/** A flow whose oldest request has waited no longer than this is served in order. */
+const shortWaitMs = 100;
+/** How long the newest requests go first after the queue has grown or lost one. */
+const overloadedForMs = 1000;
+/** Even then, one turn in so many goes to a request whose client has waited this long. */
+const oldestTurn = { every: 12, afterMs: 2000 };
+/** The weight that may be suspended. All of it reaches a new leader at once. */
+const suspendedWeightMax = 4096;
 
 export class RequestQueue {
   readonly #deps: RequestQueueDeps;
-  readonly #limits: RequestQueueLimits;
-  readonly #waitMsMax: number;
-  readonly #queue: Waiting[] = [];
-  #queuedBytes = 0;
-  #queuedWeight = 0;
-  #limit: number;
+  readonly #limit: ConcurrencyLimit;
+  readonly #waiting = new FairQueue<Flow, Waiting>();
+  /** The number of each flow's requests in flight. */
+  readonly #runningByFlow = new Map<Flow, number>();
+  #running = 0;
   #inFlight = 0;
-  /** When the concurrency limit was last lowered. The latency of earlier requests is ignored. */
-  #shrunkAt = -Infinity;
-  /** The wait per unit of weight of the request that last left the queue; it predicts the wait of new ones. */
-  #msPerWeight = 0;
-  #timeout: Timer | undefined;
-  #rejected = 0;
-  #warnedAt = -Infinity;
+  /** The weight that was admitted beyond the limit. */
+  #excess = 0;
+  #suspended = 0;
+  /** The greatest length since the queue was last empty. */
+  #peakLength = 0;
+  #overloadedUntil = -Infinity;
+  #turnsSinceOldest = 0;
+  #sweepTimer: Timer | undefined;
 
-  constructor(deps: RequestQueueDeps, limits: RequestQueueLimits, waitMsMax: number) {
+  constructor(deps: RequestQueueDeps, initialLimit: number) {
     this.#deps = deps;
-    this.#limits = limits;
-    this.#waitMsMax = waitMsMax;
-    this.#limit = limits.initialConcurrency;
+    this.#limit = new ConcurrencyLimit(initialLimit);
   }
 
-  async enter(bytes: number): Promise<Permit> {
-    const isNext = this.#queue.length === 0;
-    if (isNext && this.#fits(bytes)) return this.#begin(bytes);
-    const { weigh, queuedBytesMax } = this.#limits;
-    const weight = this.#queuedWeight + weigh(bytes);
-    const isTooLong = weight * this.#msPerWeight > this.#waitMsMax || this.#queuedBytes + bytes > queuedBytesMax;
-    if (!isNext && isTooLong) throw this.#rejection();
+  get length(): number {
+    return this.#waiting.length;
+  }
+
+  /** Returns a permit, at once if there is room. The promise is rejected if the request is shed. */
+  enter(demand: Demand): Permit | Promise<Permit> {
+    if (this.length === 0 && this.#inFlight < this.#limit.value) return this.#begin(demand, false);
+    if (this.#mayExceedLimit(demand)) return this.#begin(demand, true);
     return new Promise((admit, reject) => {
-      this.#queue.push({ bytes, weight, since: this.#deps.clock.now(), admit, reject });
-      this.#queuedBytes += bytes;
-      this.#queuedWeight = weight;
-      this.#queueChanged();
+      const { clock, backlog } = this.#deps;
+      if (this.length === 0) this.#peakLength = 0;
+      this.#waiting.add(demand.flow, { demand, since: clock.now(), admit, reject });
+      if (this.length > this.#peakLength) this.#overloadedUntil = clock.now() + overloadedForMs;
+      this.#peakLength = Math.max(this.#peakLength, this.length);
+      this.#sweepTimer ??= clock.after(sweepPeriodMs, () => this.#sweep());
+      backlog.add(this, demand.bodyBytes);
     });
   }
 
-  /** Returns whether the request fits. With nothing in flight, a request of any weight does. */
-  #fits(bytes: number): boolean {
-    return this.#inFlight === 0 || this.#inFlight + this.#limits.weigh(bytes) <= this.#limit;
+  /** Returns whether a request of a flow without a queue may pass the flows that fill the limit. */
+  #mayExceedLimit({ flow, commands, bodyBytes }: Demand): boolean {
+    if (this.#waiting.entriesOf(flow).length > 0) return false;
+    const isMinority = 2 * (this.#runningByFlow.get(flow) ?? 0) < this.#running;
+    return isMinority && this.#excess + flow.weigh(commands, bodyBytes) <= this.#limit.value / 2;
   }
 
-  #begin(bytes: number): Permit {
+  #begin({ flow, commands, bodyBytes }: Demand, isExcess: boolean): Permit {
     const { clock } = this.#deps;
-    const weight = this.#limits.weigh(bytes);
+    const weight = flow.weigh(commands, bodyBytes);
     const began = clock.now();
-    let isInFlight = true;
-    this.#inFlight += weight;
-    const release = (adapts: boolean): void => {
-      if (!isInFlight) return;
-      isInFlight = false;
-      this.#inFlight -= weight;
-      assert(this.#inFlight >= 0, "more requests have ended than begun");
-      if (adapts) this.#adapt(began, weight, clock.now() - began > this.#limits.slowMs(bytes));
-      this.#admitNext();
+    let state: "running" | "suspended" | "ended" = "running";
+    let queuedMs = 0;
+    let bytes = 0;
+    this.#count(flow, weight, isExcess);
+    return {
+      onServed(waitedMs, outcome, responseBytes) {
+        queuedMs = Math.max(queuedMs, waitedMs);
+        bytes += handledBytes(outcome, responseBytes);
+      },
+      suspend: () => {
+        if (state !== "running" || this.#suspended + weight > suspendedWeightMax) return;
+        state = "suspended";
+        this.#suspended += weight;
+        this.#count(flow, -weight, isExcess);
+        this.#admitNext();
+      },
+      end: () => {
+        const wasSuspended = state === "suspended";
+        state = "ended";
+        if (bytes > 0) flow.measured(bytes / commands);
+        if (wasSuspended) return void (this.#suspended -= weight);
+        this.#limit.adapt({
+          began, ended: clock.now(), queuedMs, lagMs: clock.lagMs(), inFlight: this.#inFlight,
+          hasWaiting: this.length > 0,
+        });
+        this.#count(flow, -weight, isExcess);
+        this.#admitNext();
+      },
     };
-    const leave = (): void => release(true);
-    return { onRetry: leave, onRemoteWait: () => release(false), end: leave };
   }
 
-  #adapt(began: number, weight: number, isSlow: boolean): void {
-    const { concurrencyMin, concurrencyMax, growBy } = this.#limits;
-    if (!isSlow) {
-      if (this.#queue.length > 0) this.#limit = Math.min(concurrencyMax, this.#limit + (growBy * weight) / this.#limit);
-    } else if (began >= this.#shrunkAt) {
-      this.#shrunkAt = this.#deps.clock.now();
-      this.#limit = Math.max(concurrencyMin, this.#limit * shrinkBy);
-    }
+  /** Adds a request to those in flight, or with a negative weight removes one. */
+  #count(flow: Flow, weight: number, isExcess: boolean): void {
+    const running = (this.#runningByFlow.get(flow) ?? 0) + Math.sign(weight);
+    assert(running >= 0, "more requests have ended than begun");
+    if (running === 0) this.#runningByFlow.delete(flow);
+    else this.#runningByFlow.set(flow, running);
+    this.#running += Math.sign(weight);
+    if (isExcess) this.#excess += weight;
+    else this.#inFlight += weight;
   }
 
   #admitNext(): void {
-    for (let next = this.#queue[0]; next !== undefined && this.#fits(next.bytes); next = this.#queue[0]) {
-      const waitedMs = this.#dequeue(next);
-      if (waitedMs >= this.#limits.slowMs(0)) this.#warn(waitedMs);
-      next.admit(this.#begin(next.bytes));
+    const { clock, backlog } = this.#deps;
+    while (this.length > 0 && this.#inFlight < this.#limit.value) {
+      const flow = this.#waiting.flows().next().value!;
+      const next = this.#waiting.take(flow, this.#endToServe(flow))!;
+      if (next.demand.client?.isGone === true) {
+        this.#shed(next, "disconnected");
+        continue;
+      }
+      backlog.admit(next.demand.bodyBytes, clock.now() - next.since);
+      next.admit(this.#begin(next.demand, false));
     }
+    if (this.#running === 0 && clock.now() > this.#overloadedUntil) this.#limit.reset();
   }
 
-  /** Removes the first request from the queue, and returns how long it waited. */
-  #dequeue(first: Waiting): number {
-    const waitedMs = this.#deps.clock.now() - first.since;
-    this.#queue.shift();
-    this.#queuedBytes -= first.bytes;
-    this.#queuedWeight -= this.#limits.weigh(first.bytes);
-    this.#msPerWeight = waitedMs / first.weight;
-    this.#queueChanged();
-    return waitedMs;
-  }
-
-  #queueChanged(): void {
-    const { clock, waiting } = this.#deps;
-    waiting.set(this.#queue.length);
-    const [first] = this.#queue;
-    if (first === undefined) {
-      this.#timeout?.cancel();
-      this.#timeout = undefined;
-      return;
-    }
-    const leftMs = Math.max(1, first.since + this.#waitMsMax - clock.now());
-    this.#timeout ??= clock.after(leftMs, () => this.#rejectExpired());
-  }
-
-  /** Rejects the requests that have waited too long, because the queue moved more slowly than predicted. */
-  #rejectExpired(): void {
-    this.#timeout = undefined;
-    const before = this.#deps.clock.now() - this.#waitMsMax;
-    for (let first = this.#queue[0]; first !== undefined && first.since <= before; first = this.#queue[0]) {
-      this.#dequeue(first);
-      first.reject(this.#rejection());
-    }
-    this.#queueChanged();
-  }
-
-  #rejection(): DynamoDbException {
-    probe("the load shedder rejected a request");
-    this.#rejected++;
-    this.#warn(Math.round(this.#queuedWeight * this.#msPerWeight));
-    return new DynamoDbException(
-      "ThrottlingException",
-      `More ${this.#limits.name} are arriving than the cluster can serve: ${this.#queue.length} are queued. ` +
-        "Please try again shortly.",
-    );
-  }
-
-  /** Logs a warning about the overload, at most once per period. */
-  #warn(waitMs: number): void {
+  #endToServe(flow: Flow): "oldest" | "newest" {
     const now = this.#deps.clock.now();
-    if (now - this.#warnedAt < warningIntervalMs) return;
-    this.#warnedAt = now;
-    this.#deps.log.warn(`overloaded: ${this.#limits.name} are queued`, {
-      waiting: this.#queue.length, waitMs: Math.round(waitMs), inFlight: this.#inFlight,
-      limit: Math.floor(this.#limit), rejected: this.#rejected,
-    });
-    this.#rejected = 0;
+    const waitedMs = now - this.#waiting.entriesOf(flow)[0]!.since;
+    if (now > this.#overloadedUntil || waitedMs <= shortWaitMs) return "oldest";
+    if (waitedMs < oldestTurn.afterMs || ++this.#turnsSinceOldest < oldestTurn.every) return "newest";
+    this.#turnsSinceOldest = 0;
+    return "oldest";
+  }
+
+  /** Sheds the oldest request of the longest flow. */
+  makeRoom(): void {
+    const lengthOf = (flow: Flow): number => this.#waiting.entriesOf(flow).length;
+    const longest = [...this.#waiting.flows()].reduce((one, other) => (lengthOf(other) > lengthOf(one) ? other : one));
+    this.#shed(this.#waiting.take(longest)!, "full");
+  }
+
+  /** Sheds the requests that have waited too long, and those whose client has gone. */
+  #sweep(): void {
+    const { clock, backlog } = this.#deps;
+    const before = clock.now() - backlog.waitMsMax;
+    const removed = this.#waiting.remove(({ since, demand }) => since <= before || demand.client?.isGone === true);
+    for (const waiting of removed) this.#shed(waiting, waiting.since <= before ? "timeout" : "disconnected");
+    this.#sweepTimer = this.length === 0 ? undefined : clock.after(sweepPeriodMs, () => this.#sweep());
+  }
+
+  #shed({ demand, since, reject }: Waiting, reason: ShedReason): void {
+    const now = this.#deps.clock.now();
+    this.#overloadedUntil = now + overloadedForMs;
+    reject(this.#deps.backlog.shed(demand.bodyBytes, { reason, waitedMs: now - since }));
   }
 }

@@ -26,6 +26,7 @@ export const clusterReaders: { readonly [Name in keyof ClusterSpec]-?: FieldRead
   failureTimeout: quantity("time", "3s", "60min"),
   routerTimeout: quantity("time", "100ms", "1min"),
   maskGrayFailures: oneOf(true, false),
+  loadShedding: oneOf(true, false),
   concurrentRepairs: whole(1, 1_000),
   snapshotRate: quantity("rate", "1MB/s", "10GB/s"),
 

@@ -1,0 +1,94 @@
+// Counts the small or the large requests that wait in a router's queues. It bounds their number and size, and reports
+// them in the metrics and the log.
+import { overloadError } from "@azimuth/cluster/client/outcomes.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { BoundGauge } from "@azimuth/foundation/metrics.ts";
+import { probe } from "@azimuth/foundation/probe.ts";
+
+/** Why a request was shed: it waited too long, the queues were full, or its client had gone. */
+export type ShedReason = "timeout" | "full" | "disconnected";
+
+export interface BacklogDeps {
+  readonly clock: Pick<Clock, "now">;
+  readonly log: Logger;
+  readonly waiting: BoundGauge;
+  countShed(reason: ShedReason): void;
+}
+
+export interface BacklogLimits {
+  readonly name: string;
+  readonly bytesMax: number;
+  readonly waitMsMax: number;
+}
+
+interface Queue {
+  readonly length: number;
+  /** Sheds one request. */
+  makeRoom(): void;
+}
+
+/** Each waiting request holds one of the server's 10,000 connections, and some must remain for others. */
+const requestsMax = 8000;
+const warnAfterMs = 1000;
+const warningIntervalMs = 5000;
+
+export class Backlog {
+  readonly #deps: BacklogDeps;
+  readonly #limits: BacklogLimits;
+  readonly #queues = new Set<Queue>();
+  #requests = 0;
+  #bytes = 0;
+  #rejected = 0;
+  #warnedAt = -Infinity;
+
+  constructor(deps: BacklogDeps, limits: BacklogLimits) {
+    this.#deps = deps;
+    this.#limits = limits;
+  }
+
+  get waitMsMax(): number {
+    return this.#limits.waitMsMax;
+  }
+
+  /** Counts a request that has joined a queue. Beyond the limits, the longest queue sheds requests. */
+  add(queue: Queue, bodyBytes: number): void {
+    this.#queues.add(queue);
+    this.#bytes += bodyBytes;
+    this.#deps.waiting.set(++this.#requests);
+    while (this.#requests > requestsMax || this.#bytes > this.#limits.bytesMax) {
+      [...this.#queues].reduce((one, other) => (other.length > one.length ? other : one)).makeRoom();
+    }
+  }
+
+  admit(bodyBytes: number, waitedMs: number): void {
+    this.#remove(bodyBytes);
+    if (waitedMs >= warnAfterMs) this.#warn(waitedMs);
+  }
+
+  /** Counts a request as shed, and returns its error. */
+  shed(bodyBytes: number, { reason, waitedMs }: { readonly reason: ShedReason; readonly waitedMs: number }): Error {
+    probe("the load shedder rejected a request");
+    this.#remove(bodyBytes);
+    this.#rejected++;
+    this.#deps.countShed(reason);
+    this.#warn(waitedMs);
+    return overloadError(`this one waited ${Math.round(waitedMs)} ms in the router's queue`);
+  }
+
+  #remove(bodyBytes: number): void {
+    this.#bytes -= bodyBytes;
+    this.#deps.waiting.set(--this.#requests);
+  }
+
+  /** Logs a warning about the overload, at most once per period. */
+  #warn(waitMs: number): void {
+    const now = this.#deps.clock.now();
+    if (now - this.#warnedAt < warningIntervalMs) return;
+    this.#warnedAt = now;
+    this.#deps.log.warn(`overloaded: ${this.#limits.name} are queued`, {
+      waiting: this.#requests, waitMs: Math.round(waitMs), rejected: this.#rejected,
+    });
+    this.#rejected = 0;
+  }
+}

@@ -1,0 +1,71 @@
+// The limit on the total weight of one queue's requests in flight (decision 37). Latency alone hardly lowers it,
+// because a distant node or a slow disk needs more requests in flight, not fewer. It falls when a node reports that
+// requests wait there, and when responses are slow while this router is short of CPU time.
+
+/** What a completed request shows. */
+export interface LoadSample {
+  readonly began: number;
+  readonly ended: number;
+  /** The longest time for which one of its commands waited at a node. */
+  readonly queuedMs: number;
+  /** The lateness of this router's timers. */
+  readonly lagMs: number;
+  /** The weight in flight, including this request's. */
+  readonly inFlight: number;
+  readonly hasWaiting: boolean;
+}
+
+const limitMin = 1;
+const limitMax = 2048;
+const shrinkBy = 0.75;
+/** The wait at a node above which the limit falls. It rises below half of this. */
+const queuedMsMax = 100;
+const busyLagMs = 8;
+/** The latencies at which a busy router stops raising the limit, and lowers it. */
+const busyLatencyMs = { hold: 75, shrink: 250 };
+/** The latency at which even an idle router returns to the initial limit. */
+const slowMs = 1000;
+
+export class ConcurrencyLimit {
+  readonly #initial: number;
+  #value: number;
+  /** When the limit was last lowered. Requests that began earlier do not show the effect of that. */
+  #shrunkAt = -Infinity;
+
+  constructor(initial: number) {
+    this.#initial = initial;
+    this.#value = initial;
+  }
+
+  get value(): number {
+    return this.#value;
+  }
+
+  reset(): void {
+    this.#value = this.#initial;
+  }
+
+  adapt(sample: LoadSample): void {
+    const { queuedMs, inFlight } = sample;
+    const latencyMs = sample.ended - sample.began;
+    const isBusy = sample.lagMs > busyLagMs;
+    if (queuedMs > queuedMsMax) {
+      // The wait is proportional to the weight in flight, which may be far below the limit.
+      const factor = Math.min(shrinkBy, queuedMsMax / queuedMs);
+      return this.#shrink(sample, Math.max(limitMin, factor * Math.min(inFlight, this.#value)));
+    }
+    const floor = isBusy ? this.#initial / 2 : this.#initial;
+    if (this.#value >= floor) {
+      const isSlow = latencyMs > (isBusy ? busyLatencyMs.shrink : slowMs);
+      if (isSlow) return this.#shrink(sample, Math.max(floor, shrinkBy * this.#value));
+      if (isBusy && latencyMs > busyLatencyMs.hold) return;
+    }
+    if (sample.hasWaiting && queuedMs <= queuedMsMax / 2) this.#value = Math.min(limitMax, this.#value + 1);
+  }
+
+  #shrink({ began, ended }: LoadSample, value: number): void {
+    if (began < this.#shrunkAt) return;
+    this.#shrunkAt = ended;
+    this.#value = value;
+  }
+}

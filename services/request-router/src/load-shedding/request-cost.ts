@@ -1,0 +1,56 @@
+// Estimates the work of a request before it runs, as a weight at which a small GetItem has 1. The size of a read, or of
+// the item that an update rewrites, is unknown until then. It is therefore predicted from the earlier requests of the
+// same *flow*: those with the same operation and partition, or for a batch with the same operation and table.
+import type { Outcome } from "@azimuth/operations/operation.ts";
+
+const bytesPerWeight = 8 << 10;
+/** The bytes that cost as much as the handling of one item of a page. */
+const scannedItemBytes = 100;
+const writeUnitBytes = 1 << 10;
+/** The share of a new measurement in the estimate. */
+const smoothing = 0.25;
+const flowsMax = 10_000;
+
+export class Flow {
+  /** The mean size of a command, once one has completed. */
+  #bytes: number | undefined;
+
+  weigh(commands: number, bodyBytes: number): number {
+    return commands + Math.floor(Math.max(bodyBytes, commands * (this.#bytes ?? 0)) / bytesPerWeight);
+  }
+
+  measured(bytesPerCommand: number): void {
+    this.#bytes ??= bytesPerCommand;
+    this.#bytes += smoothing * (bytesPerCommand - this.#bytes);
+  }
+}
+
+export class Flows {
+  readonly #flowsByOperation = new Map<string, Map<number, Flow>>();
+
+  /** `id` is the partition, or a batch's table. */
+  of(operation: string, id: number): Flow {
+    let flowById = this.#flowsByOperation.get(operation);
+    // Deleted partitions leave their flows behind, and an estimate is soon learned again.
+    if (flowById === undefined || flowById.size > flowsMax) this.#flowsByOperation.set(operation, flowById = new Map());
+    let flow = flowById.get(id);
+    if (flow === undefined) flowById.set(id, flow = new Flow());
+    return flow;
+  }
+}
+
+/** The members of the various outcomes that show how much a node has read or written. */
+interface SizedOutcome {
+  readonly bytes?: number;
+  readonly fetchedBytes?: number;
+  readonly scanned?: number;
+  readonly units?: number;
+  readonly answer?: { readonly itemBytes?: number };
+}
+
+/** Returns the bytes that a command has handled. A filter, a projection or an update hides them from the response. */
+export function handledBytes(outcome: Outcome, responseBytes: number): number {
+  const { bytes = 0, fetchedBytes = 0, scanned = 0, units = 0, answer } = outcome as SizedOutcome;
+  const ofPage = bytes + fetchedBytes + scanned * scannedItemBytes;
+  return Math.max(responseBytes, ofPage, units * writeUnitBytes, answer?.itemBytes ?? 0);
+}

@@ -1,12 +1,14 @@
-// The part of etcd's v3 gRPC API that the benchmark needs: Put, and Range of one key. The messages are few and flat, so
+// The part of etcd's v3 gRPC API that the benchmark needs: Put and Range. The messages are few and flat, so
 // they are encoded by hand; responses are not parsed. The field numbers are from etcd's rpc.proto, package
 // etcdserverpb.
 import * as grpc from "@grpc/grpc-js";
 
 export class EtcdClient {
   readonly #client: grpc.Client;
+  readonly #timeoutMs: number;
 
-  constructor(endpoint: string) {
+  constructor(endpoint: string, timeoutMs = Infinity) {
+    this.#timeoutMs = timeoutMs;
     const options = { "grpc.enable_http_proxy": 0 };
     this.#client = new grpc.Client(endpoint, grpc.credentials.createInsecure(), options);
   }
@@ -20,13 +22,20 @@ export class EtcdClient {
     return this.#call("/etcdserverpb.KV/Range", Buffer.concat([bytesField(1, key), flag]));
   }
 
+  /** Reads the keys in [start, end) from the member's own state. */
+  rangeBetween(start: Uint8Array, end: Uint8Array): Promise<Buffer> {
+    const serializable = Buffer.from([(7 << 3) | 0, 1]);
+    return this.#call("/etcdserverpb.KV/Range", Buffer.concat([bytesField(1, start), bytesField(2, end), serializable]));
+  }
+
   close(): void {
     this.#client.close();
   }
 
   #call(path: string, request: Buffer): Promise<Buffer> {
     return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(path, asIs, asIs, request, (error, response) => {
+      const options = { deadline: Date.now() + this.#timeoutMs };
+      this.#client.makeUnaryRequest(path, asIs, asIs, request, options, (error, response) => {
         if (error === null && response !== undefined) resolve(response);
         else reject(error ?? new Error("no response"));
       });

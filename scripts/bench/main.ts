@@ -6,6 +6,9 @@
 //   npm run bench -- --failover 50 [--against COMMIT]        the slowest write after each of so many kills
 //   npm run bench -- --idle 1024 [--against COMMIT]          the CPU time of idle systems that hold so many MB
 //   npm run bench -- --sustained 5 [--against COMMIT]        a put's mean cost over so many minutes, beside etcd
+//   npm run bench -- --overload FILE [--against COMMIT]      served against offered load, beside etcd, plotted as HTML
+//   npm run bench -- --bursts 4 [--against COMMIT]           so many seconds of each largest request, sent at once
+//   npm run bench -- --page [--against COMMIT]               the time of a page of 1 MB
 //   npm run bench -- --without scrubs,colocation             Azimuth beside itself without that background work
 //   npm run bench -- --record [--rounds 40] [--seconds 1]    the cost of the request log and tracing
 //   npm run bench -- --access [--rounds 40] [--seconds 1]    the cost of authorization
@@ -49,6 +52,7 @@ import { asUser } from "./as-user.ts";
 import { syncedAppends } from "./disk.ts";
 import type { LoadResponse, LoadLength, LoadOrder, LoadResult } from "./load-generator.ts";
 import { operationNames, type OperationName } from "./operations.ts";
+import { measureBursts } from "./overload/bursts.ts";
 import {
   lineOfStart, linesOfStarts, pairedCost, takeTurns, type PairedCost, type Turns,
 } from "./paired-cost.ts";
@@ -68,7 +72,7 @@ import {
 type Labelled = System & { readonly label: string; readonly root: string };
 type NumberFlag =
   | "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts" | "repair"
-  | "failover" | "idle" | "agreement" | "sustained";
+  | "failover" | "idle" | "agreement" | "sustained" | "bursts";
 
 interface Setting {
   readonly label: string;
@@ -97,6 +101,7 @@ const flagTypes = {
   drill: { type: "boolean", default: false },
   "long-drill": { type: "boolean", default: false }, "long-recording": { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text, repair: text, sustained: text, without: text,
+  overload: text, bursts: text, page: { type: "boolean", default: false },
   only: text, operations: text, seconds: text, rounds: text, connections: text,
   json: text, profile: text, directory: text, against: text, failover: text, idle: text, agreement: text,
 } as const;
@@ -124,6 +129,8 @@ if (sustainedMinutes !== undefined) {
   flags.only ??= "azimuth,etcd";
   flags.operations ??= "PutItem";
 }
+if (flags.overload !== undefined) flags.only ??= "azimuth,etcd";
+if (flags.bursts !== undefined) flags.only = "azimuth";
 const shapesWithout = { scrubs: { scrubSeconds: 0 }, colocation: { leaders: "spread" } } as const;
 const omittedWork = flags.without === undefined ? [] : pick(["scrubs", "colocation"] as const, flags.without);
 const chosenSystems = pick(systemNames, isAlone || flags.tls || flags.suite ? "azimuth" : flags.only);
@@ -217,6 +224,14 @@ async function benchExperiments(): Promise<void> {
   return (await import("./experiments/agreement.ts")).measureAgreement({ ...options, ...sizes });
 }
 
+async function benchHeavyLoad(): Promise<void> {
+  const run = { systems, seconds, say, isInterrupted: () => interrupted };
+  if (flags.bursts !== undefined) return measureBursts({ ...run, seconds: numberOf("bursts", 4) });
+  const { measureOverload, measurePage } = await import("./overload/served-load.ts");
+  if (flags.overload === undefined) return measurePage(run, rounds);
+  return measureOverload({ ...run, seconds: numberOf("seconds", 6) }, flags.overload);
+}
+
 async function bench(): Promise<void> {
   say(`on Node ${process.versions.node}`);
   if (flags.start) return reportStart();
@@ -253,6 +268,7 @@ async function bench(): Promise<void> {
     const isInterrupted = (): boolean => interrupted;
     return measureIdle({ ...periods, systems, directory, megabytes: idleMegabytes, say, isInterrupted });
   }
+  if (flags.overload !== undefined || flags.bursts !== undefined || flags.page) return benchHeavyLoad();
   if (flags.soak !== undefined) return soak(systems[0] as System);
   say(`warming up, ${warmUpSeconds} s each`);
   for (const [operation, system] of turns()) await load(system, operation, { seconds: warmUpSeconds });

@@ -278,7 +278,7 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "An entry that neither adds nor drops an idempotency record does not use its generation.",
   },
   {
-    file: "packages/partition/src/read-path.ts",
+    file: "packages/partition/src/range-reads.ts",
     from: "return compareBytes(left, right) > 0 ? left : right;",
     to: "return compareBytes(left, right) >= 0 ? left : right;",
     reason: "Either of two equal keys gives the same result.",
@@ -465,11 +465,9 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "Declaring a node lost one millisecond earlier or later is not observable.",
   },
   {
-    file: "packages/cluster/src/delivery/dispatch.ts",
-    from: "(follower.node(node)?.zone === zone ? 0 : 1) + (this.#isDegraded(node) ? 2 : 0) + " +
-      "(this.#isSilent(node) ? 4 : 0);",
-    to: "(follower.node(node)?.zone === zone ? 0 : 1) + (this.#isDegraded(node) ? 2 : 0) + " +
-      "(this.#isSilent(node) ? 5 : 0);",
+    file: "packages/cluster/src/delivery/replica-choice.ts",
+    from: "return (isLocal ? 0 : 1) + (this.#isDegraded(node) ? 2 : 0) + (this.isSilent(node) ? 4 : 0);",
+    to: "return (isLocal ? 0 : 1) + (this.#isDegraded(node) ? 2 : 0) + (this.isSilent(node) ? 5 : 0);",
     reason: "An unresponsive node ranks last either way.",
   },
   {
@@ -617,12 +615,6 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "Only the order of the responses' numbers matters.",
   },
   {
-    file: "services/request-router/src/load-shedding/request-queue.ts",
-    from: "const leftMs = Math.max(1, first.since + this.#waitMsMax - clock.now());",
-    to: "const leftMs = Math.max(2, first.since + this.#waitMsMax - clock.now());",
-    reason: "A request that has waited too long is rejected one millisecond later.",
-  },
-  {
     file: "services/request-router/src/eventual-reads.ts",
     from: "const askPeriodMs = keptForMs / 3;",
     to: "const askPeriodMs = keptForMs / 4;",
@@ -653,12 +645,6 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "A request's deadline is one millisecond later.",
   },
   {
-    file: "services/request-router/src/load-shedding/request-queue.ts",
-    from: "this.#adapt(began, weight, clock.now() - began > this.#limits.slowMs(bytes));",
-    to: "this.#adapt(began, weight, clock.now() - began >= this.#limits.slowMs(bytes));",
-    reason: "A difference of one millisecond in the threshold for a slow response is not observable.",
-  },
-  {
     file: "packages/operations/src/queries/scan.ts",
     from: "if (token < segment.first || token > segment.last) {",
     to: "if (token < segment.first || token >= segment.last) {",
@@ -685,24 +671,11 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "Waiting one millisecond longer for a table is not observable.",
   },
   {
-    file: "services/request-router/src/load-shedding/request-queue.ts",
-    from: "if (waitedMs >= this.#limits.slowMs(0)) this.#warn(waitedMs);",
-    to: "if (waitedMs > this.#limits.slowMs(0)) this.#warn(waitedMs);",
-    reason: "Whether a wait of exactly one second is logged does not matter, because the next one is.",
-  },
-  {
     file: "packages/operations/src/queries/scan.ts",
     from: "if (token < segment.first || token > segment.last) {",
     to: "if (token <= segment.first || token > segment.last) {",
     reason: "At most a million of the 2^64 tokens begin a segment, so a key with such a token cannot be found in "
       + "practice.",
-  },
-  {
-    file: "services/request-router/src/load-shedding/request-queue.ts",
-    from: "} else if (began >= this.#shrunkAt) {",
-    to: "} else if (began > this.#shrunkAt) {",
-    reason: "Whether a request counts that began in the millisecond when the concurrency limit fell is not "
-      + "observable.",
   },
   {
     file: "packages/operations/src/index-entries.ts",

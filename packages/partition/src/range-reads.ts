@@ -35,11 +35,16 @@ interface Progress {
   finish(outcome: Outcome, firstKey?: Uint8Array): void;
 }
 
-export function createRangeReads(
-  deps: PartitionDeps, state: ReplicaState,
-): (read: RangeRead, done: (reply: PartitionReply) => void) => void {
+export interface RangeReads {
+  serve(read: RangeRead, done: (reply: PartitionReply) => void): void;
+  /** Ends the searches of a replica that has closed. They may wait for an entry that it will never apply. */
+  close(): void;
+}
+
+export function createRangeReads(deps: PartitionDeps, state: ReplicaState): RangeReads {
   const { clock, readScheduler: { open, heavy } = createReadScheduler(clock) } = deps;
   const vectors = createVectorReads(deps, state);
+  const searches = new Set<Progress>();
 
   function begin(read: RangeRead, progress: Progress): void {
     const { command, table, engine } = read;
@@ -47,11 +52,16 @@ export function createRangeReads(
     if (state.isClosed) return progress.finish({});
     if (!isSearch(command)) return readPage(deps, state, read, progress);
     const range = clip(command, tablePrefix(command.tableId), state);
-    if (range === undefined) progress.finish({ hits: [] });
-    else vectors.search(command, table, engine, range, progress.finish);
+    if (range === undefined) return progress.finish({ hits: [] });
+    searches.add(progress);
+    vectors.search(command, table, engine, range, (outcome) => endSearch(progress, outcome));
   }
 
-  return (read, done) => {
+  function endSearch(progress: Progress, outcome: Outcome): void {
+    if (searches.delete(progress)) progress.finish(outcome);
+  }
+
+  const serve: RangeReads["serve"] = (read, done) => {
     const { partition } = state.descriptor;
     const until = (clock.now() + (read.deadline ?? Infinity)) / 2;
     let queuedMs = 0;
@@ -82,6 +92,8 @@ export function createRangeReads(
       },
     });
   };
+
+  return { serve, close: () => searches.forEach((progress) => endSearch(progress, {})) };
 }
 
 function readPage(deps: PartitionDeps, state: ReplicaState, read: RangeRead, progress: Progress): void {

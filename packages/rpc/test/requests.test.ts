@@ -14,6 +14,7 @@ const fields: RequestFields = {
   trace: "T",
   requestToken: Buffer.alloc(0),
   attempt: 0,
+  timeoutMs: 1000,
   body: Buffer.from("body"),
 };
 

@@ -8,6 +8,7 @@ import {
   isWithoutTransactions, keySplitScenario, randomKeySplitPlan, randomKeySplitWorkloads, type KeySplitPlan,
 } from "./key-splits/key-split-options.ts";
 import { lastingOptions, lastingScenario, type LastingPlan } from "./lasting/lasting-options.ts";
+import { overloadOptions, overloadScenario, type PeakPlan } from "./overload/peak-options.ts";
 import { createBankWorkload } from "@azimuth/workloads/bank.ts";
 import { createCountersWorkload } from "@azimuth/workloads/counters.ts";
 import { createDialectsWorkload } from "@azimuth/workloads/dialects.ts";
@@ -89,6 +90,8 @@ export interface RandomOptions {
   readonly zoneLeftDown: number;
   /** The fault that never ends, in the scenario `lasting`. */
   readonly lasting?: LastingPlan;
+  /** The peaks of load, in the scenario `overload`. */
+  readonly overload?: PeakPlan;
   /** The splits within partition keys, in the scenario `key-splits`. */
   readonly keySplits?: KeySplitPlan;
 }
@@ -113,10 +116,7 @@ const callCountTargets = [1500, 1500, 1500, 2000, 2000, 4000];
 const keySplitCallCountTargets = [120, 200];
 
 export function randomOptions(random: Random, request: DrawRequest): RandomOptions {
-  const generated = request.scenario === lastingScenario
-    ? { ...generateAll(random, "calm"), ...lastingOptions(random.split("lasting")) }
-    : request.scenario === keySplitScenario ? generateKeySplits(random, request.loadMs)
-      : generateAll(random, request.scenario);
+  const generated = generate(random, request);
   const targets = generated.keySplits === undefined ? callCountTargets : keySplitCallCountTargets;
   const { workloads = generated.workloads, loadMs } = request;
   // A long run is valuable for its faults, so spread the same number of calls over all of it.
@@ -125,6 +125,19 @@ export function randomOptions(random: Random, request: DrawRequest): RandomOptio
   const recognisesRetries = generated.recognisesRetries && !workloads.includes("metered-writes");
   const thinkMeanMs = Math.max(generated.thinkMeanMs, spreadMs);
   return withUsableLog({ ...generated, workloads, recognisesRetries, thinkMeanMs });
+}
+
+function generate(random: Random, { scenario, loadMs }: DrawRequest): RandomOptions {
+  switch (scenario) {
+    case lastingScenario:
+      return { ...generateAll(random, "calm"), ...lastingOptions(random.split("lasting")) };
+    case overloadScenario:
+      return { ...generateAll(random, "calm"), ...overloadOptions(random.split("overload")) };
+    case keySplitScenario:
+      return generateKeySplits(random, loadMs);
+    default:
+      return generateAll(random, scenario);
+  }
 }
 
 /**

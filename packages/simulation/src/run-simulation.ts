@@ -15,6 +15,8 @@ import { KeySplits } from "./key-splits/key-splits.ts";
 import { encryptionSettings } from "./world/encryption.ts";
 import { checkProgress } from "./lasting/check-progress.ts";
 import { lastingLoadMsMax, zoneOfClient, type LastingPlan } from "./lasting/lasting-options.ts";
+import type { PeakPlan } from "./overload/peak-options.ts";
+import { offerPeaks } from "./overload/peaks.ts";
 import { regionScenarios, type RegionOptions } from "./regions/region-options.ts";
 import { RegionRun } from "./regions/region-run.ts";
 import { checkCopies, waitForCopies } from "./checks/final-checks.ts";
@@ -50,6 +52,8 @@ export interface SimulationOptions {
   readonly workloads?: readonly string[] | undefined;
   /** False turns the detection of degraded nodes and the relays off, in a run with one region. */
   readonly maskGrayFailures?: boolean | undefined;
+  /** False turns load shedding off, in a run with one region. */
+  readonly loadShedding?: boolean | undefined;
   readonly trace?: ((line: string) => void) | undefined;
 }
 
@@ -153,6 +157,7 @@ class Run {
     const setUp = Promise.all(this.#loads.map(({ workload, context }) => workload.setUp(context)));
     await within(world, setUpLimitMs, setUp, "the tables are not usable");
     if (this.#generated.lasting !== undefined) return this.#executeLasting(this.#generated.lasting, operator);
+    if (this.#generated.overload !== undefined) return this.#executePeaks(this.#generated.overload);
     const { steps = [] } = this.#options;
     const isFaultFree = this.#generated.faults.kinds.length === 0 && steps.length === 0;
     if (isFaultFree && this.#hasGenerousLimits()) this.#expectNoFailures();
@@ -215,6 +220,20 @@ class Run {
     await checkProgress({ world, operator, context: (this.#loads[0] as Load).context }, plan);
     const checked = Promise.all(this.#loads.map(({ workload, context }) => workload.check(context)));
     await within(world, livenessLimitMs, checked, "the final reads got no responses during a lasting fault");
+  }
+
+  /** Runs the load and its checks beside peaks of other requests. */
+  async #executePeaks(plan: PeakPlan): Promise<void> {
+    const world = this.#world;
+    this.#expectNoFailures();
+    const running = this.#runLoads();
+    const { context } = this.#loads[0] as Load;
+    const deps = { world, context, random: this.#random.split("peaks"), violated: (what: string) => this.violated(what) };
+    await within(world, livenessLimitMs, offerPeaks(deps, plan), "the peaks of load did not end");
+    this.#stopped = true;
+    await within(world, livenessLimitMs, running, "clients got no responses after the peaks of load");
+    const checked = Promise.all(this.#loads.map((load) => load.workload.check(load.context)));
+    await within(world, livenessLimitMs, checked, "the final reads got no responses after the peaks of load");
   }
 
   #runLoads(): Promise<unknown> {
@@ -300,6 +319,7 @@ class Run {
       zones: 3,
       acceptsFaults: this.#options.steps !== undefined || this.#generated.lasting !== undefined,
       maskGrayFailures: this.#options.maskGrayFailures,
+      loadShedding: this.#options.loadShedding,
       syncLatencyMs: exponential(syncMeanMs),
       ...(engineMeanMs === 0 ? {} : { engineLatencyMs: exponential(engineMeanMs) }),
       trace: (line) => this.#findings.note(line),

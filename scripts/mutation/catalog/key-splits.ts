@@ -7,7 +7,7 @@ const scenario = "key-splits";
 export const mutationsOfKeySplits: readonly Mutation[] = [
   {
     name: "within a key: a reverse Query skips the item below a boundary",
-    file: `${partition}/read-path.ts`,
+    file: `${partition}/range-reads.ts`,
     from: "fromHex(reverse ? firstToken : nextToken",
     to: "fromHex(reverse ? firstToken.replace(/..$/, (byte) => (parseInt(byte, 16) + 255).toString(16).slice(1))"
       + " : nextToken",

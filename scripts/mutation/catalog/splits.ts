@@ -115,8 +115,8 @@ export const mutationsOfSplits: readonly Mutation[] = [
   {
     name: "continue a scan after the range that the current map shows",
     file: "packages/cluster/src/delivery/dispatch.ts",
-    from: "          lastToken: partition.lastToken,",
-    to: `          lastToken: this.#find()!.lastToken,`,
+    from: "replica, leads }, lastToken });",
+    to: "replica, leads }, lastToken: this.#find()!.lastToken });",
   },
   {
     name: "bootstrap a late replica on a range that was split",

@@ -26,6 +26,7 @@ import {
   failureOf, outcomeOf, parseBounded, promised, readAlong, type Failure,
 } from "@azimuth/cluster/client/outcomes.ts";
 import { largeBytesMin } from "./load-shedding/load-shedder.ts";
+import { pacedBytesMax, withPacing } from "./load-shedding/paced-dispatcher.ts";
 import type { Permit } from "./load-shedding/request-queue.ts";
 import type { PipelineDeps } from "./pipeline-deps.ts";
 import { readPage } from "./read-page.ts";
@@ -151,7 +152,7 @@ async function runWithPermit(
           step?.end();
         }
         const deadline = deps.clock.now() + deadlineMs;
-        return await execute(deps, plan, {
+        return await execute(pacedIfLarge(deps, plan, permit, deadline), plan, {
           trace, deadline, requestToken, firstAttempt, answeredBy, requestState, onRetry, mayPlanAgain, span,
           onRemoteWait: permit?.suspend, onServed: permit?.onServed,
           isNeverShed: loadShedder === undefined, client: loadShedder && request.client,
@@ -168,6 +169,12 @@ async function runWithPermit(
   } finally {
     permit?.end();
   }
+}
+
+function pacedIfLarge(deps: PipelineDeps, plan: Plan, permit: Permit | undefined, deadline: number): PipelineDeps {
+  if (permit === undefined || permit.expectedBytes <= pacedBytesMax || !("parts" in plan)) return deps;
+  const bytesPerCommand = permit.expectedBytes / plan.parts.length;
+  return { ...deps, dispatcher: withPacing(deps.dispatcher, { clock: deps.clock, bytesPerCommand, deadline }) };
 }
 
 function makePlan(

@@ -4,7 +4,8 @@ import { test } from "node:test";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { LogFields, Logger } from "@azimuth/foundation/logger.ts";
 import { createSilentMetrics } from "@azimuth/foundation/metrics.ts";
-import { createLoadShedder } from "../src/load-shedding/load-shedder.ts";
+import { createLoadShedder, largeBytesMin } from "../src/load-shedding/load-shedder.ts";
+import { withPacing } from "../src/load-shedding/paced-dispatcher.ts";
 import type { Permit } from "../src/load-shedding/request-queue.ts";
 
 const timeLimitMs = 5000;
@@ -36,32 +37,34 @@ class SteppedClock {
   }
 }
 
-function setUp() {
+function setUp({ lagMs = 0 } = {}) {
   const time = new SteppedClock();
+  const { now } = time.clock;
   const logged: LogFields[] = [];
   const log = { warn: (_message: string, fields: LogFields) => void logged.push(fields) } as unknown as Logger;
-  const loadShedder = createLoadShedder({ clock: time.clock, log, metrics: createSilentMetrics() }, timeLimitMs);
-  const inFlight: { readonly turn: Permit; readonly bytes: number; readonly since: number }[] = [];
-  const seen = { served: 0, rejected: 0, most: 0, slowest: 0, firstRejectionMs: Infinity };
-  const send = (count: number, bytes = 1000): void => {
-    const since = time.clock.now();
+  const clock = { ...time.clock, lagMs: () => lagMs };
+  const shedder = createLoadShedder({ clock, log, metrics: createSilentMetrics(), destinationOf: (to) => to as never }, timeLimitMs);
+  const inFlight: { permit: Permit; partition: number; sentAt: number; admittedAt: number }[] = [];
+  const seen = { latencies: [] as number[], rejected: 0 };
+  const send = (count: number, { bytes = 1000, partition = 1, node = 1, kind = "write", timeoutMs = Infinity } = {}): void => {
+    const sentAt = now();
+    const client = { get isGone() { return now() - sentAt > timeoutMs; } };
+    const request = { target: { operation: kind }, body: { length: bytes }, client } as never;
     for (let each = 0; each < count; each++) {
-      loadShedder.enter(bytes).then((turn) => {
-        inFlight.push({ turn, bytes, since: time.clock.now() });
-        seen.most = Math.max(seen.most, inFlight.length);
-      }, (error: Error) => {
+      const entered = bytes < largeBytesMin ? shedder.enter(request, { kind, command: { partition, node } } as never)
+        : shedder.enterLarge(request);
+      Promise.resolve(entered).then((permit) => inFlight.push({ permit: permit!, partition, sentAt, admittedAt: now() }), (error) => {
         assert.equal(error.name, "ThrottlingException");
         seen.rejected++;
-        seen.firstRejectionMs = Math.min(seen.firstRejectionMs, time.clock.now() - since);
       });
     }
   };
-  /** The cluster serves `count` requests in each step, in arrival order. */
-  const serve = (count: number) => (): void => {
-    for (const { turn, since } of inFlight.splice(0, count)) {
-      seen.served++;
-      seen.slowest = Math.max(seen.slowest, time.clock.now() - since);
-      turn.end();
+  /** The node serves `count` requests in arrival order, and reports their waits unless those are due to distance. */
+  const serve = (count: number, { isDistant = false, bytes = 100 } = {}): void => {
+    for (const { permit, sentAt, admittedAt } of inFlight.splice(0, count)) {
+      seen.latencies.push(now() - sentAt);
+      permit.onServed(isDistant ? 0 : now() - admittedAt, {}, bytes);
+      permit.end();
     }
   };
   return { time, logged, seen, send, serve, inFlight };
@@ -70,86 +73,120 @@ function setUp() {
 test("a burst of a thousand requests is fully served by a cluster that manages 100 requests/s", async () => {
   const { time, seen, send, serve, logged } = setUp();
   send(1000);
-  await time.advance(11_000, serve(1));
-  assert.deepEqual([seen.served, seen.rejected], [1000, 0]);
-  assert.ok(seen.slowest < 2000, `one was under way for ${seen.slowest} ms`);
+  await time.advance(11_000, () => serve(1));
+  assert.deepEqual([seen.latencies.length, seen.rejected], [1000, 0]);
   assert.ok(logged.length >= 1 && logged.length <= 3, "the log says so once in a while");
   assert.ok(Number(logged[0]?.["waiting"]) > 0);
 });
 
-test("requests beyond what can be served in time are rejected, and soon without waiting", async () => {
-  const { time, seen, send, serve, logged } = setUp();
-  for (let second = 0; second < 40; second++) {
-    send(300);
-    await time.advance(1000, serve(1));
-  }
-  assert.ok(seen.served >= 3900, `${seen.served} were answered: the line costs nothing`);
-  assert.ok(seen.rejected > 5000);
-  const loggedRejections = logged.reduce((sum, { rejected }) => sum + Number(rejected), 0);
-  assert.ok(loggedRejections > 4000 && loggedRejections <= seen.rejected, `the log reports ${loggedRejections} of ${seen.rejected}`);
-  const waits = logged.slice(2).map(({ waitMs }) => Number(waitMs));
-  assert.ok(waits.length > 2 && waits.every((ms) => ms > 5000 && ms <= 15_000), `the log reports waits of ${waits} ms`);
-  assert.ok(seen.firstRejectionMs <= stepMs, `the first refusal took ${seen.firstRejectionMs} ms`);
-  assert.ok(seen.slowest < 2000, `one was under way for ${seen.slowest} ms`);
-});
-
-test("each round of slow responses lowers the concurrency limit by a quarter, down to sixteen", async () => {
-  const { time, send, serve, inFlight } = setUp();
-  for (const limit of [128, 96, 72, 54, 40, 30, 22, 17, 16, 16]) {
-    send(limit + 1);
-    await time.advance(stepMs);
-    assert.equal(inFlight.length, limit);
-    await time.advance(1000);
-    serve(limit)();
-    await time.advance(stepMs, serve(1));
-    await time.advance(stepMs, serve(1));
-  }
-});
-
-test("the initial limit for large requests is eight megabytes", async () => {
-  const { time, send, inFlight } = setUp();
-  send(12, 1 << 20);
-  await time.advance(stepMs);
-  assert.equal(inFlight.length, 8);
-});
-
-test("a fast cluster gets all requests that arrive", async () => {
+test("none of a thousand threads starves, although each sends again at once", async () => {
   const { time, seen, send, serve } = setUp();
-  for (let round = 0; round < 200; round++) {
-    send(500);
-    await time.advance(100, serve(50));
-  }
-  assert.equal(seen.rejected, 0);
-  assert.ok(seen.most > 300, `only ${seen.most} were under way`);
-});
-
-test("requests that wait for a leader do not block others", async () => {
-  const { time, seen, send, serve, inFlight } = setUp();
-  send(128);
+  send(1000);
   await time.advance(stepMs);
-  for (const { turn } of inFlight.splice(0)) turn.onRetry();
-  send(100);
-  await time.advance(1000, serve(100));
-  assert.equal(seen.served, 100);
+  await time.advance(60_000, () => (serve(1), send(1)));
+  assert.deepEqual([seen.latencies.length, seen.rejected], [6000, 0]);
 });
 
-test("small requests do not wait for large ones, and large ones go one by one when that takes long", async () => {
+for (const timeoutMs of [500, Infinity]) {
+  test(`at three times the capacity, 85% of it is served within 500 ms, if clients wait ${timeoutMs} ms`, async () => {
+    const { time, seen, send, serve, logged } = setUp();
+    await time.advance(40_000, () => (send(3, { timeoutMs }), serve(1)));
+    const inTime = seen.latencies.filter((ms) => ms <= 500).length;
+    assert.ok(inTime >= 3400, `${inTime} were served in time`);
+    assert.ok(seen.latencies.every((ms) => ms <= timeoutMs + 200), "no request begins after its client has gone");
+    const loggedRejections = logged.reduce((sum, { rejected }) => sum + Number(rejected), 0);
+    assert.ok(loggedRejections > 3000 && loggedRejections <= seen.rejected, `the log reports ${loggedRejections} of ${seen.rejected}`);
+  });
+}
+
+for (const [lagMs, limits] of [[0, [64, 128, 256, 512]], [50, [64, 48, 36, 32]]] as const) {
+  test(`round trips of 300 ms change the limit to ${limits}, if the router's timers are ${lagMs} ms late`, async () => {
+    const { time, send, serve, inFlight } = setUp({ lagMs });
+    send(3000);
+    for (const limit of limits) {
+      await time.advance(300);
+      assert.equal(inFlight.length, limit);
+      serve(limit, { isDistant: true });
+    }
+  });
+}
+
+test("a flow's weight follows the size of its responses", async () => {
+  const { time, send, serve, inFlight } = setUp();
+  send(1, { kind: "range-read" });
+  await time.advance(stepMs);
+  serve(1, { bytes: 1 << 20 });
+  send(50, { kind: "range-read" });
+  await time.advance(stepMs);
+  assert.equal(inFlight.length, 2);
+});
+
+for (const other of [{}, { node: 2 }, { kind: "point-read" }]) {
+  test(`a partition that does not respond delays no other: ${JSON.stringify(other)}`, async () => {
+    const { time, send, inFlight } = setUp();
+    send(1000);
+    send(20, { partition: 2, ...other });
+    await time.advance(stepMs);
+    assert.equal(inFlight.filter(({ partition }) => partition === 2).length, 20);
+  });
+}
+
+test("a page of another partition gets the next turn, while the queue of a hot one grows", async () => {
+  const { time, send, serve, inFlight } = setUp();
+  const heavy = { kind: "range-read", bytes: 250_000 };
+  await time.advance(1000, () => send(1, heavy));
+  send(4, { ...heavy, partition: 2 });
+  await time.advance(500, () => send(1, heavy));
+  serve(1, { isDistant: true });
+  await time.advance(stepMs);
+  assert.equal(inFlight.filter(({ partition }) => partition === 2).length, 4);
+});
+
+test("requests that wait for a leader do not block others, up to 32 MB", async () => {
   const { time, send, inFlight } = setUp();
-  send(20, 10 << 20);
+  send(100, { bytes: 1 << 20 });
+  await time.advance(1000, () => inFlight.forEach(({ permit }) => permit.suspend()));
+  assert.equal(inFlight.length, 32);
+});
+
+test("small requests do not wait for large ones, which go one by one", async () => {
+  const { time, send, inFlight } = setUp();
+  send(20, { bytes: 10 << 20 });
+  send(50);
   await time.advance(stepMs);
-  assert.equal(inFlight.length, 1, "whatever it weighs, one is let through");
-  send(100);
-  await time.advance(stepMs);
-  assert.equal(inFlight.length, 101);
+  assert.equal(inFlight.length, 51);
+});
+
+test("the queues hold 8,000 requests, and 512 MB of large ones", async () => {
+  for (const [count, bytes] of [[64 + 8000, 1000], [1 + 64, 8 << 20]] as const) {
+    const { time, send, seen } = setUp();
+    send(count + 3, { bytes });
+    await time.advance(stepMs);
+    assert.equal(seen.rejected, 3);
+  }
 });
 
 test("when the cluster does not respond, requests queue for 15 s, and those of 256 KB and more for 25 s", async () => {
   for (const [bytes, seconds] of [[262_143, 15], [262_144, 25]] as const) {
     const { time, seen, send } = setUp();
-    send(200, bytes);
+    send(200, { bytes });
     await time.advance(seconds * 1000 - 100);
     assert.equal(seen.rejected, 0, `${bytes} bytes`);
     await time.advance(200);
     assert.ok(seen.rejected > 0, `${bytes} bytes`);
   }
+});
+
+test("a large batch has 1 MB in flight, until a quarter of its time has passed", async () => {
+  const time = new SteppedClock();
+  const sent: (() => void)[] = [];
+  const nodes = { write: (_command: unknown, _context: unknown, done: () => void) => sent.push(done) };
+  const paced = withPacing(nodes as never, { clock: time.clock, bytesPerCommand: 256 << 10, deadline: 4000 });
+  for (let part = 0; part < 25; part++) paced.write({} as never, {} as never, () => {});
+  assert.equal(sent.length, 4);
+  sent[0]!();
+  await time.advance(990);
+  assert.equal(sent.length, 5);
+  await time.advance(stepMs);
+  assert.equal(sent.length, 25);
 });

@@ -363,6 +363,8 @@ class Delivery {
         this.#wasShed = true;
         this.#context.onServed?.(response.queuedMs ?? 0, {}, 0);
         this.#retryCauses.note(name, "too many requests at");
+        // A retry so close to the deadline would only make the outcome unknown.
+        if (this.#payload.method === "write") return this.#giveUp();
         this.#turn++;
         return this.#pauseThenRetry(true);
       case "not-leader":

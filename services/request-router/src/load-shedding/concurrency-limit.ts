@@ -12,7 +12,6 @@ export interface LoadSample {
   readonly lagMs: number;
   /** The weight in flight, including this request's. */
   readonly inFlight: number;
-  readonly hasWaiting: boolean;
 }
 
 const limitMin = 1;
@@ -60,7 +59,8 @@ export class ConcurrencyLimit {
       if (isSlow) return this.#shrink(sample, Math.max(floor, shrinkBy * this.#value));
       if (isBusy && latencyMs > busyLatencyMs.hold) return;
     }
-    if (sample.hasWaiting && queuedMs <= queuedMsMax / 2) this.#value = Math.min(limitMax, this.#value + 1);
+    const isNeeded = 2 * inFlight > this.#value;
+    if (isNeeded && queuedMs <= queuedMsMax / 2) this.#value = Math.min(limitMax, this.#value + 1);
   }
 
   #shrink({ began, ended }: LoadSample, value: number): void {

@@ -37,7 +37,7 @@ export const largeBytesMin = 256 << 10;
 /** The initial limits of the queues, as weights (request-cost.ts). A page of 1 MB weighs about 160. */
 const initialLimits = {
   "write": 64, "point-read": 64, "range-read": 256, "stream-read": 256,
-  "batch": 256, "transact-write": 256, "transact-get": 256, "search": 256, "large": 256,
+  "batch": 128, "transact-write": 256, "transact-get": 256, "search": 128, "large": 128,
 };
 /** The least weights of the reads whose size is open. They bound a burst of heavy ones that no estimate has foreseen. */
 const pageCommands = 8;

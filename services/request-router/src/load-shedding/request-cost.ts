@@ -16,7 +16,11 @@ export class Flow {
   #bytes: number | undefined;
 
   weigh(commands: number, bodyBytes: number): number {
-    return commands + Math.floor(Math.max(bodyBytes, commands * (this.#bytes ?? 0)) / bytesPerWeight);
+    return commands + Math.floor(this.expectedBytes(commands, bodyBytes) / bytesPerWeight);
+  }
+
+  expectedBytes(commands: number, bodyBytes: number): number {
+    return Math.max(bodyBytes, commands * (this.#bytes ?? 0));
   }
 
   measured(bytesPerCommand: number): void {

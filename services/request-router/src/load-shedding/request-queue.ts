@@ -12,6 +12,8 @@ import { ConcurrencyLimit } from "./concurrency-limit.ts";
 import { handledBytes, type Flow } from "./request-cost.ts";
 
 export interface Permit {
+  /** The estimate of how much the request reads or writes. */
+  readonly expectedBytes: number;
   /**
    * Frees the request's share of the limit, because it waits for a leader or another region. It then puts no load on
    * any node, and must not block requests to healthy partitions.
@@ -49,6 +51,8 @@ const shortWaitMs = 100;
 const overloadedForMs = 1000;
 /** Even then, one turn in so many goes to a request whose client has waited this long. */
 const oldestTurn = { every: 12, afterMs: 2000 };
+/** A flow is short if it has less than this share of the longest one's requests. */
+const shortFlowShare = 1 / 8;
 /** The weight that may be suspended. All of it reaches a new leader at once. */
 const suspendedWeightMax = 4096;
 
@@ -66,7 +70,7 @@ export class RequestQueue {
   /** The greatest length since the queue was last empty. */
   #peakLength = 0;
   #overloadedUntil = -Infinity;
-  #turnsSinceOldest = 0;
+  #lateTurns = 0;
   #sweepTimer: Timer | undefined;
 
   constructor(deps: RequestQueueDeps, initialLimit: number) {
@@ -95,7 +99,7 @@ export class RequestQueue {
 
   /** Returns whether a request of a flow without a queue may pass the flows that fill the limit. */
   #mayExceedLimit({ flow, commands, bodyBytes }: Demand): boolean {
-    if (this.#waiting.entriesOf(flow).length > 0) return false;
+    if (this.#lengthOf(flow) > 0) return false;
     const isMinority = 2 * (this.#runningByFlow.get(flow) ?? 0) < this.#running;
     return isMinority && this.#excess + flow.weigh(commands, bodyBytes) <= this.#limit.value / 2;
   }
@@ -109,6 +113,7 @@ export class RequestQueue {
     let bytes = 0;
     this.#count(flow, weight, isExcess);
     return {
+      expectedBytes: flow.expectedBytes(commands, bodyBytes),
       onServed(waitedMs, outcome, responseBytes) {
         queuedMs = Math.max(queuedMs, waitedMs);
         bytes += handledBytes(outcome, responseBytes);
@@ -125,10 +130,7 @@ export class RequestQueue {
         state = "ended";
         if (bytes > 0) flow.measured(bytes / commands);
         if (wasSuspended) return void (this.#suspended -= weight);
-        this.#limit.adapt({
-          began, ended: clock.now(), queuedMs, lagMs: clock.lagMs(), inFlight: this.#inFlight,
-          hasWaiting: this.length > 0,
-        });
+        this.#limit.adapt({ began, ended: clock.now(), queuedMs, lagMs: clock.lagMs(), inFlight: this.#inFlight });
         this.#count(flow, -weight, isExcess);
         this.#admitNext();
       },
@@ -149,8 +151,7 @@ export class RequestQueue {
   #admitNext(): void {
     const { clock, backlog } = this.#deps;
     while (this.length > 0 && this.#inFlight < this.#limit.value) {
-      const flow = this.#waiting.flows().next().value!;
-      const next = this.#waiting.take(flow, this.#endToServe(flow))!;
+      const next = this.#takeNext();
       if (next.demand.client?.isGone === true) {
         this.#shed(next, "disconnected");
         continue;
@@ -161,20 +162,32 @@ export class RequestQueue {
     if (this.#running === 0 && clock.now() > this.#overloadedUntil) this.#limit.reset();
   }
 
-  #endToServe(flow: Flow): "oldest" | "newest" {
+  #takeNext(): Waiting {
     const now = this.#deps.clock.now();
-    const waitedMs = now - this.#waiting.entriesOf(flow)[0]!.since;
-    if (now > this.#overloadedUntil || waitedMs <= shortWaitMs) return "oldest";
-    if (waitedMs < oldestTurn.afterMs || ++this.#turnsSinceOldest < oldestTurn.every) return "newest";
-    this.#turnsSinceOldest = 0;
-    return "oldest";
+    const inTurn = this.#waiting.flows().next().value!;
+    const waitedMs = now - this.#waiting.entriesOf(inTurn)[0]!.since;
+    const isInOrder = now > this.#overloadedUntil || waitedMs <= shortWaitMs
+      || (waitedMs >= oldestTurn.afterMs && ++this.#lateTurns % oldestTurn.every === 0);
+    if (isInOrder) return this.#waiting.take(inTurn)!;
+    // The newest request nearly always belongs to a hot partition, so the flows that did not cause the queue go first.
+    const longest = this.#lengthOf(this.#longestFlow());
+    const flows = [...this.#waiting.flows()];
+    const short = flows.filter((flow) => this.#lengthOf(flow) < shortFlowShare * longest);
+    const newest = greatest(short.length > 0 ? short : flows, (flow) => this.#waiting.entriesOf(flow).at(-1)!.since);
+    return this.#waiting.take(newest, "newest")!;
   }
 
   /** Sheds the oldest request of the longest flow. */
   makeRoom(): void {
-    const lengthOf = (flow: Flow): number => this.#waiting.entriesOf(flow).length;
-    const longest = [...this.#waiting.flows()].reduce((one, other) => (lengthOf(other) > lengthOf(one) ? other : one));
-    this.#shed(this.#waiting.take(longest)!, "full");
+    this.#shed(this.#waiting.take(this.#longestFlow())!, "full");
+  }
+
+  #longestFlow(): Flow {
+    return greatest([...this.#waiting.flows()], (flow) => this.#lengthOf(flow));
+  }
+
+  #lengthOf(flow: Flow): number {
+    return this.#waiting.entriesOf(flow).length;
   }
 
   /** Sheds the requests that have waited too long, and those whose client has gone. */
@@ -191,4 +204,8 @@ export class RequestQueue {
     this.#overloadedUntil = now + overloadedForMs;
     reject(this.#deps.backlog.shed(demand.bodyBytes, { reason, waitedMs: now - since }));
   }
+}
+
+function greatest(flows: readonly Flow[], measure: (flow: Flow) => number): Flow {
+  return flows.reduce((one, other) => (measure(other) > measure(one) ? other : one));
 }

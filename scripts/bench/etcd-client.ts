@@ -25,7 +25,8 @@ export class EtcdClient {
   /** Reads the keys in [start, end) from the member's own state. */
   rangeBetween(start: Uint8Array, end: Uint8Array): Promise<Buffer> {
     const serializable = Buffer.from([(7 << 3) | 0, 1]);
-    return this.#call("/etcdserverpb.KV/Range", Buffer.concat([bytesField(1, start), bytesField(2, end), serializable]));
+    const fields = [bytesField(1, start), bytesField(2, end), serializable];
+    return this.#call("/etcdserverpb.KV/Range", Buffer.concat(fields));
   }
 
   close(): void {

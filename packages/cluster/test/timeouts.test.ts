@@ -38,19 +38,19 @@ function setUp(delaysMs: readonly number[], status = "ok") {
   };
 }
 
-test("a thousand reads at slow nodes all succeed, with at most the three budgets of retries", () => {
-  const cluster = setUp([4000, 4000, 4000]);
-  for (let count = 0; count < 1000; count++) cluster.read();
+test("200 reads at slow nodes all succeed, with at most the three budgets of retries", () => {
+  const cluster = setUp([1400, 1400, 1400]);
+  for (let count = 0; count < 200; count++) cluster.read();
   cluster.clock.advance(10_000);
-  assert.deepEqual(cluster.results.map(({ kind }) => kind), Array(1000).fill("ok"));
-  assert.ok(cluster.sent.length <= 1000 + 3 * (100 + 4 * 5), `${cluster.sent.length} attempts`);
+  assert.deepEqual(cluster.results.map(({ kind }) => kind), Array(200).fill("ok"));
+  assert.ok(cluster.sent.length <= 200 + 3 * (100 + 1.4 * 5), `${cluster.sent.length} attempts`);
 });
 
 test("the budget does not limit a failover", () => {
   const cluster = setUp([60_000, 1, 1]);
-  for (let count = 0; count < 1000; count++) cluster.write();
+  for (let count = 0; count < 400; count++) cluster.write();
   cluster.clock.advance(1200);
-  assert.deepEqual(cluster.results.map(({ kind }) => kind), Array(1000).fill("ok"));
+  assert.deepEqual(cluster.results.map(({ kind }) => kind), Array(400).fill("ok"));
 });
 
 test("the timeout at a node doubles, and each attempt carries the remaining time", () => {

@@ -30,7 +30,7 @@ export interface RangeRead {
 
 /** The scheduler's control of a read that has begun. */
 interface Progress {
-  /** Is called between two chunks, with the bytes read so far. It calls `next` when the page may continue or must end. */
+  /** Is called between chunks, with the bytes read so far. It calls `next` when the page may continue or must end. */
   pause(bytes: number, next: (mayContinue: boolean) => void): void;
   finish(outcome: Outcome, firstKey?: Uint8Array): void;
 }

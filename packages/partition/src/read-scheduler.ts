@@ -51,7 +51,7 @@ export class ReadSlots {
     if (!this.#isGrantScheduled && this.#hasRoom(request.partition)) return this.#grant(request, 0);
     if (this.#waiting.length >= waitingReadsMax) return request.done(false, 0);
     this.#waiting.add(request.partition, { ...request, since: this.#clock.now() });
-    this.#expiry ??= this.#clock.after(expiryPeriodMs, () => this.#expire());
+    if (this.#expiry === undefined) this.#expiry = this.#clock.after(expiryPeriodMs, () => this.#expire());
   }
 
   /** Frees a slot. The next read begins after pending I/O, so a series of cached reads cannot occupy the thread. */

@@ -83,9 +83,11 @@ export const arbitraryMessage: fc.Arbitrary<WireMessage> = fc.oneof(
     requestToken: bytes,
     attempt: uint32,
     body: bytes,
+    timeoutMs: fc.integer({ min: 1 }),
   }),
   fc.record({
     kind: fc.constant("response" as const), id: index, status: text, body: bytes, replica: index, leads: fc.boolean(),
+    queuedMs: fc.integer({ min: 1 }),
   }),
   fc.record({ kind: fc.constant("notice" as const), topic: text, body: bytes }),
 );

@@ -228,7 +228,8 @@ class Run {
     this.#expectNoFailures();
     const running = this.#runLoads();
     const { context } = this.#loads[0] as Load;
-    const deps = { world, context, random: this.#random.split("peaks"), violated: (what: string) => this.violated(what) };
+    const random = this.#random.split("peaks");
+    const deps = { world, context, random, violated: (what: string) => this.violated(what) };
     await within(world, livenessLimitMs, offerPeaks(deps, plan), "the peaks of load did not end");
     this.#stopped = true;
     await within(world, livenessLimitMs, running, "clients got no responses after the peaks of load");

@@ -14,6 +14,7 @@ const deletionsMax = 2000;
 const requestsMax = 9000;
 const warmUpRequests = 4;
 const recoveryMs = 2000;
+const omissions = ['"UnprocessedKeys":{"', '"UnprocessedItems":{"', '{"Error":'];
 
 export async function measureBursts({ systems, seconds, say, isInterrupted }: OverloadRun): Promise<void> {
   for (const { label, target } of systems) {
@@ -38,10 +39,12 @@ export async function measureBurst(target: DynamoTarget, name: string, seconds: 
   const count = Math.min(deletes ? deletionsMax : requestsMax, Math.ceil((1000 * seconds) / beforeMs));
   if (deletes) await prepareDeletions(target, count);
 
-  const putter = new Worker(new URL("./small-puts.ts", import.meta.url), { workerData: { ...target, kind: "dynamodb" } });
+  const workerData = { ...target, kind: "dynamodb" };
+  const putter = new Worker(new URL("./small-puts.ts", import.meta.url), { workerData });
   await once(putter, "message");
   const began = performance.now();
-  const results = await Promise.all(Array.from({ length: count }, (_, at) => send(target, requests[at % requests.length]!)));
+  const results = await Promise.all(Array.from({ length: count }, (_, at) =>
+    send(target, requests[at % requests.length]!)));
   const tookSeconds = (performance.now() - began) / 1000;
   putter.postMessage("stop");
   const [puts] = await once(putter, "message") as [readonly Call[]];
@@ -78,6 +81,5 @@ function describe(response: DynamoResponse): string {
   const result = resultOf(response);
   const { body } = response;
   if (result === "failed") return body.includes("TransactionConflict") ? "conflicts" : `FAILED (${body.slice(0, 200)})`;
-  const isIncomplete = ['"UnprocessedKeys":{"', '"UnprocessedItems":{"', '{"Error":'].some((text) => body.includes(text));
-  return isIncomplete ? "INCOMPLETE" : result;
+  return omissions.some((text) => body.includes(text)) ? "INCOMPLETE" : result;
 }

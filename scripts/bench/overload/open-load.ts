@@ -61,7 +61,8 @@ export function createCaller(target: LoadTarget, kind: LoadKind, timeoutMs: numb
 }
 
 function dynamoCaller(target: DynamoTarget, kind: LoadKind, timeoutMs: number): Caller {
-  const requests = kind === "pages" ? [pageQuery] : Array.from({ length: 2000 }, () => requestOf("PutItem", Math.random));
+  const requests = kind === "pages" ? [pageQuery]
+    : Array.from({ length: 2000 }, () => requestOf("PutItem", Math.random));
   const encoded = requests.map((request) => encodeRequest(target, request));
   const idle: DynamoConnection[] = [];
   let calls = 0;

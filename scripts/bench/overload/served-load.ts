@@ -77,7 +77,8 @@ async function measureCurve(run: OverloadRun, system: Labelled, kind: LoadKind):
   return { name: system.label, values };
 }
 
-export async function measurePage({ systems, seconds, say, isInterrupted }: OverloadRun, rounds: number): Promise<void> {
+export async function measurePage(run: OverloadRun, rounds: number): Promise<void> {
+  const { systems, seconds, say, isInterrupted } = run;
   const closed = { kind: "pages", clients: 1, seconds } as const;
   const results = systems.map((system) => ({ system, times: [] as number[], cpuMs: 0 }));
   for (const system of systems) await storePage(system).then(() => closedLoad(system, closed));
@@ -89,8 +90,8 @@ export async function measurePage({ systems, seconds, say, isInterrupted }: Over
     }
   }
   for (const { system, times, cpuMs } of results) {
-    say(`${system.label}: a page takes ${median(times).toFixed(0)} ms, and ${(cpuMs / times.length).toFixed(0)} ms of ` +
-      `CPU time; ${systems[0]!.label} takes ${(median(results[0]!.times) / median(times)).toFixed(2)} times as long`);
+    say(`${system.label}: a page takes ${median(times).toFixed(0)} ms, and ${(cpuMs / times.length).toFixed(0)} ms ` +
+      `of CPU time; ${systems[0]!.label} takes ${(median(results[0]!.times) / median(times)).toFixed(2)} times as long`);
   }
 }
 

@@ -1,5 +1,5 @@
-// Puts a small item twenty times a second during a burst (bursts.ts), until it gets a message. It is a worker thread, so
-// that the burst's own responses do not delay it.
+// Puts a small item twenty times a second during a burst (bursts.ts), until it gets a message. It is a worker thread,
+// so that the burst's own responses do not delay it.
 import { parentPort, workerData } from "node:worker_threads";
 import type { LoadTarget } from "../load-generator.ts";
 import { createCaller, offerLoad } from "./open-load.ts";

@@ -29,7 +29,7 @@ import { largeBytesMin } from "./load-shedding/load-shedder.ts";
 import { pacedBytesMax, withPacing } from "./load-shedding/paced-dispatcher.ts";
 import type { Permit } from "./load-shedding/request-queue.ts";
 import type { PipelineDeps } from "./pipeline-deps.ts";
-import { readPage } from "./read-page.ts";
+import { readPage } from "@azimuth/cluster/client/read-page.ts";
 import { createRequestState, type RequestState } from "./record/request-state.ts";
 import { attemptsPerClientAttempt, hasClientToken, requestIdentity } from "./request-token.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";

@@ -15,6 +15,7 @@ import type { Member } from "@azimuth/foundation/members.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { createGlobalTables } from "@azimuth/global-tables/global-tables.ts";
+import type { BatchDispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { ReadMode } from "@azimuth/operator/read-mode.ts";
@@ -49,7 +50,7 @@ import { withSpans } from "./traced-dispatcher.ts";
 import { createRouterMetrics } from "./metrics/router-metrics.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { Transfers, type TransfersDeps } from "@azimuth/aws-services/transfers/transfers.ts";
-import { createLoadShedder } from "./load-shedding/load-shedder.ts";
+import { createLoadShedder, type LoadShedder, type LoadShedderDeps } from "./load-shedding/load-shedder.ts";
 
 export interface RequestRouterDeps extends Pick<TransfersDeps, "runImport"> {
   readonly clock: Clock;
@@ -188,9 +189,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     dispatcher: withSpans(
       globalTables ? withVersionsRecorded(admission.before(globalTables.strong.before(reads.dispatcher))) : metered),
     partitionsOf: (tableId) => follower.partitionsOf(tableId),
-    loadShedder: config.loadShedding === false ? undefined : createLoadShedder({
-      clock, log, metrics, destinationOf: (command) => dispatcher.destinationOf(command, config.reads === "latest"),
-    }, deadlineMs),
+    loadShedder: loadShedderFor({ clock, log, metrics }, dispatcher, config),
     recognisesRetries: config.recognisesRetries === true, deleteWait: config.deleteWait,
     membership: globalTables?.membership, remoteRestores, lenientTables: config.lenientTables,
     parseContext: { region, accountId, regions: regionLinks?.regions, tables: () => follower.map().tables },
@@ -213,6 +212,15 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     start: () => startAll(services),
     stop: (done) => stopAll(services, () => transport.close(() => (deps.spans ? deps.spans.stop(done) : done()))),
   };
+}
+
+function loadShedderFor(
+  deps: Omit<LoadShedderDeps, "destinationOf">, dispatcher: BatchDispatcher,
+  { loadShedding = true, reads, deadlineMs = defaultDeadlineMs }: RequestRouterConfig,
+): LoadShedder | undefined {
+  if (!loadShedding) return undefined;
+  return createLoadShedder(
+    { ...deps, destinationOf: (command) => dispatcher.destinationOf(command, reads === "latest") }, deadlineMs);
 }
 
 /**

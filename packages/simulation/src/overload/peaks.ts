@@ -1,5 +1,5 @@
-// Offers peaks of load to nodes with a limited capacity, from clients that give up after two seconds. No request may get
-// a 500, the cluster must keep serving in time during a peak, and it must be normal again soon afterwards.
+// Offers peaks of load to nodes with a limited capacity, from clients that give up after two seconds. No request may
+// get a 500, the cluster must keep serving in time during a peak, and it must be normal again soon afterwards.
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { createTable, type WorkloadContext } from "@azimuth/workloads/workload.ts";
@@ -49,7 +49,8 @@ export async function offerPeaks(deps: PeakDeps, { serviceMs, peaks }: PeakPlan)
 }
 
 async function repeat(
-  world: World, { count, periodMs }: { readonly count: number; readonly periodMs: number }, next: () => Promise<boolean>,
+  world: World, { count, periodMs }: { readonly count: number; readonly periodMs: number },
+  next: () => Promise<boolean>,
 ): Promise<readonly boolean[]> {
   const results: Promise<boolean>[] = [];
   for (; results.length < count; await world.sleep(periodMs)) results.push(next());
@@ -80,8 +81,9 @@ function requestOf({ request }: Peak, key: number): PeakRequest {
     case "put":
       return { operation: "PutItem", input: { TableName, Item: Key }, commands: 1 };
     case "strong read":
+      return { operation: "GetItem", input: { TableName, Key, ConsistentRead: true }, commands: 1 };
     case "eventual read":
-      return { operation: "GetItem", input: { TableName, Key, ConsistentRead: request === "strong read" }, commands: 1 };
+      return { operation: "GetItem", input: { TableName, Key }, commands: 1 };
     case "query": {
       const input = { TableName, KeyConditionExpression: "id = :id", ExpressionAttributeValues: { ":id": Key.id } };
       return { operation: "Query", input, commands: 1 };

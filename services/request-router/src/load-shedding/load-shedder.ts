@@ -2,8 +2,8 @@
 // nodes would wait there until their clients have gone. So the router limits the work in flight, and the other requests
 // wait here, where they can be reordered and dropped. This file chooses a request's queue:
 //
-// - Each node has one for writes, one for reads of items, and one each for pages and stream records. A busy or dead node
-//   therefore delays no other, and a put does not wait behind scans.
+// - Each node has one for writes, one for reads of items, and one each for pages and stream records. A busy or dead
+//   node therefore delays no other, and a put does not wait behind scans.
 // - Batches, transactions and vector searches go to many nodes, and have one queue for each kind.
 // - A request with a large body waits before it is parsed, because parsing it would block the router.
 import type { Command } from "@azimuth/cluster/delivery/address.ts";
@@ -39,7 +39,7 @@ const initialLimits = {
   "write": 64, "point-read": 64, "range-read": 256, "stream-read": 256,
   "batch": 128, "transact-write": 256, "transact-get": 256, "search": 128, "large": 128,
 };
-/** The least weights of the reads whose size is open. They bound a burst of heavy ones that no estimate has foreseen. */
+/** The least weights of reads of unknown size. They bound a burst of heavy ones that no estimate has foreseen. */
 const pageCommands = 8;
 const searchCommands = 32;
 /** A transaction sends two commands for each item. */

@@ -1,7 +1,7 @@
 // One queue of the load shedder (decision 37). It admits requests up to a limit on their weight, and its flows
 // (request-cost.ts) take turns. Within a flow the oldest request goes first, so that a fixed number of clients are all
-// served. While the queue grows or loses requests, not all can be served. The newest then goes first, because its client
-// is the most likely to be still waiting for the response.
+// served. While the queue grows or loses requests, not all can be served. The newest then goes first, because its
+// client is the most likely to be still waiting for the response.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { AwakeClock } from "@azimuth/foundation/awake-clock.ts";
 import type { Timer } from "@azimuth/foundation/clock.ts";
@@ -92,7 +92,7 @@ export class RequestQueue {
       this.#waiting.add(demand.flow, { demand, since: clock.now(), admit, reject });
       if (this.length > this.#peakLength) this.#overloadedUntil = clock.now() + overloadedForMs;
       this.#peakLength = Math.max(this.#peakLength, this.length);
-      this.#sweepTimer ??= clock.after(sweepPeriodMs, () => this.#sweep());
+      if (this.#sweepTimer === undefined) this.#sweepTimer = clock.after(sweepPeriodMs, () => this.#sweep());
       backlog.add(this, demand.bodyBytes);
     });
   }

@@ -1,8 +1,8 @@
 // Reads a page of a Query or Scan from partition to partition. A page that has used half of its time ends as soon as it
 // has a cursor, because a retry after an error would begin again and get no further. The cursor is the next item, or a
 // made-up key in an empty partition. Until there is one, each further partition gets a new deadline.
-import { outcomeOf } from "@azimuth/cluster/client/outcomes.ts";
-import { partitionEndOf, type DispatchContext, type DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import { outcomeOf } from "./outcomes.ts";
+import { partitionEndOf, type DispatchContext, type DispatchResult } from "../delivery/dispatch.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { encodeItem } from "@azimuth/model/item-codec.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";

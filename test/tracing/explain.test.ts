@@ -17,10 +17,10 @@ const get = (id: string, ConsistentRead: boolean) =>
   traced.client.send(new GetItemCommand({ TableName, Key: { Id: { S: id } }, ConsistentRead }));
 const namesOf = ({ spans }: Trace): string[] => spans.map(({ depth, name }) => `${depth} ${name}`);
 
-test("a healthy write has every step from the queue to the apply, and its bodies", async () => {
+test("a healthy write has every step from the signature to the apply, and its bodies", async () => {
   const trace = await traced.traceOf(traced.put("healthy", "<b>"));
   assert.deepEqual(namesOf(trace).filter((name) => name !== "6 log write"), [
-    "0 PutItem", "1 queue", "1 authenticate", "1 find table", "1 authorize", "1 write", "2 attempt", "3 serve write",
+    "0 PutItem", "1 authenticate", "1 find table", "1 authorize", "1 queue", "1 write", "2 attempt", "3 serve write",
     "4 decide", "4 commit", "5 log write", "5 follower ack", "5 follower ack", "4 apply",
   ]);
   assert.deepEqual(JSON.parse(trace.requestBody!).Item, { Id: { S: "healthy" }, Text: { S: "<b>" } });
@@ -89,8 +89,7 @@ test("a stale read names the replica and the write that it lacked, and a current
 test("requests beyond the router's concurrency limit wait in its queue", async () => {
   await traced.cluster.delay("router-1", 150);
   const from = Date.now();
-  // Each of these counts as 3 MB of the 8 MB that large requests may have in flight. The reads are consistent, because
-  // the delay would use up the timeout of an eventually consistent attempt.
+  // Each of these has 3 MB, and large requests may at first have only 1 MB in flight.
   const body = JSON.stringify({ TableName, Key: { Id: { S: "a" } }, ConsistentRead: true }).padEnd(3 << 20);
   const padded = () => {
     const command = new GetItemCommand({ TableName, Key: { Id: { S: "a" } } });

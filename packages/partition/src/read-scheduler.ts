@@ -32,6 +32,8 @@ export interface SlotRequest {
 }
 
 const expiryPeriodMs = 100;
+/** The share of the slots that is kept for partitions without one. */
+const reservedShare = 0.25;
 
 export class ReadSlots {
   readonly #clock: Clock;
@@ -80,7 +82,8 @@ export class ReadSlots {
   #hasRoom(partition: number): boolean {
     const { total, perPartition } = this.#limits;
     if (this.#holders.length < perPartition) return true;
-    return this.#holders.length < total && this.#holders.filter((each) => each === partition).length < perPartition;
+    const held = this.#holders.filter((each) => each === partition).length;
+    return held < perPartition && this.#holders.length < (held === 0 ? total : (1 - reservedShare) * total);
   }
 
   #grant(request: SlotRequest, waitedMs: number): void {

@@ -37,8 +37,8 @@ export type PartitionReply =
       /** How long the request waited behind others. */
       readonly queuedMs?: number;
     }
-  /** The request waited behind others for too long. Nothing was done. */
-  | { readonly status: "overloaded"; readonly queuedMs: number }
+  /** The request waited behind others for too long, or too many wait. Nothing was done. */
+  | { readonly status: "overloaded"; readonly queuedMs?: number }
   /** `leader` is a node number, 0 when unknown. Nothing was done. */
   | { readonly status: "not-leader"; readonly leader: number }
   | { readonly status: "wrong-epoch" }

@@ -34,6 +34,12 @@ test("one partition cannot take all slots", () => {
   assert.deepEqual(granted, [1, 1, 2, 3]);
 });
 
+test("several hot partitions leave slots for the others", () => {
+  const { granted, ask } = setUp(8, 4);
+  ask([1, 1, 1, 1, 2, 2, 2, 2, 3, 4]);
+  assert.deepEqual(granted, [1, 1, 1, 1, 2, 2, 3, 4]);
+});
+
 test("a read whose time has passed gets no slot", () => {
   const { clock, granted, refusedAfterMs, ask, release } = setUp(1, 1);
   ask([1, 2], clock.now() + 300);

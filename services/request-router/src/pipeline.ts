@@ -144,13 +144,15 @@ async function runWithPermit(
         await deps.catalog.prepare(requestState.mentioned, lookUp, indexNameOf(input));
         step?.end();
         step = span?.child("authorize");
-        const plan = makePlan(deps, request, admitted, requestState);
+        const parsed = makePlan(deps, request, admitted, requestState);
         step?.end();
         if (isForItems && permit === undefined) {
           step = span?.child("queue");
-          permit = await loadShedder?.enter(request, plan);
+          permit = await loadShedder?.enter(request, parsed);
           step?.end();
         }
+        step = undefined;
+        const plan = deps.responseFaults?.inject(request, parsed, requestState) ?? parsed;
         const deadline = deps.clock.now() + deadlineMs;
         return await execute(pacedIfLarge(deps, plan, permit, deadline), plan, {
           trace, deadline, requestToken, firstAttempt, answeredBy, requestState, onRetry, mayPlanAgain, span,
@@ -191,7 +193,7 @@ function makePlan(
     parseRequest(deps, operation, input, deps.gate?.authorize(request, admitted, context) ?? context, requestState));
   if (plan.kind === "transact-write" || plan.kind === "transact-get") rejectStrongTables(requestState.planned);
   requestState.plan = plan;
-  return deps.responseFaults?.inject(request, plan, requestState) ?? plan;
+  return plan;
 }
 
 /** Returns whether the plan used a table that is deleted or being deleted. A new table may have its name. */
@@ -299,6 +301,10 @@ function partResult(result: DispatchResult): PartResult {
   if (result.kind === "gone") {
     const { type, message } = failureOf(result);
     return { outcome: { refused: { type, message } } };
+  }
+  if (result.kind === "unavailable" && result.cause === "overload") {
+    const { type, message } = failureOf(result);
+    return { failed: "throttled", refused: { type, message } };
   }
   if (result.kind !== "ok") return { failed: "unavailable" };
   const { refused } = result.outcome;

@@ -49,12 +49,13 @@ function setUp({ lagMs = 0 } = {}) {
   const send = (count: number, { bytes = 1000, partition = 1, node = 1, kind = "write", timeoutMs = Infinity } = {}): void => {
     const sentAt = now();
     const client = { get isGone() { return now() - sentAt > timeoutMs; } };
+    const parts = Array(100).fill({ tableId: 1, command: { tableId: 1 } });
     const request = { target: { operation: kind }, body: { length: bytes }, client } as never;
     for (let each = 0; each < count; each++) {
-      const entered = bytes < largeBytesMin ? shedder.enter(request, { kind, command: { partition, node } } as never)
+      const entered = bytes < largeBytesMin ? shedder.enter(request, { kind, command: { partition, node }, parts } as never)
         : shedder.enterLarge(request);
       Promise.resolve(entered).then((permit) => inFlight.push({ permit: permit!, partition, sentAt, admittedAt: now() }), (error) => {
-        assert.equal(error.name, "ThrottlingException");
+        assert.equal(error.name, client.isGone ? "ClientDisconnected" : "ThrottlingException");
         seen.rejected++;
       });
     }
@@ -108,6 +109,18 @@ for (const [lagMs, limits] of [[0, [64, 128, 256, 512]], [50, [64, 48, 36, 32]]]
       assert.equal(inFlight.length, limit);
       serve(limit, { isDistant: true });
     }
+  });
+}
+
+for (const [kind, roundTripMs] of [["batch", 300], ["transact-write", 1200]] as const) {
+  test(`fifty distant requests of the kind ${kind}, with 100 items each, take at most seven round trips`, async () => {
+    const { time, send, serve, seen } = setUp();
+    send(50, { kind });
+    for (let round = 0; round < 7; round++) {
+      await time.advance(roundTripMs);
+      serve(50, { isDistant: true });
+    }
+    assert.deepEqual([seen.latencies.length, seen.rejected], [50, 0]);
   });
 }
 

@@ -66,7 +66,8 @@ export function failureOf(failure: Failure): DynamoDbException {
     case "gone":
       return new DynamoDbException("ResourceNotFoundException", "Requested resource not found");
     case "unavailable":
-      if (failure.wasShed === true) return overloadError(failure.reason);
+      if (failure.cause === "disconnected") return disconnectedError();
+      if (failure.cause === "overload") return overloadError(failure.reason);
       return serverError(`${nothingChanged} and may be repeated: ${failure.reason}.`);
     // The client may retry, and decides what a repeated write means.
     case "unknown":
@@ -78,6 +79,11 @@ export function failureOf(failure: Failure): DynamoDbException {
 export function overloadError(reason: string): DynamoDbException {
   const message = `More requests are arriving than the cluster can serve: ${reason}. Please try again shortly.`;
   return new DynamoDbException("ThrottlingException", message);
+}
+
+/** Returns the end of a request whose client has gone. With the status 0 it gets no response, and is no failure. */
+export function disconnectedError(): DynamoDbException {
+  return new DynamoDbException("ClientDisconnected", "", 0);
 }
 
 function serverError(message: string): DynamoDbException {

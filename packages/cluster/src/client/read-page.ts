@@ -1,7 +1,7 @@
 // Reads a page of a Query or Scan from partition to partition. A page that has used half of its time ends as soon as it
 // has a cursor, because a retry after an error would begin again and get no further. The cursor is the next item, or a
 // made-up key in an empty partition. Until there is one, each further partition gets a new deadline.
-import { outcomeOf } from "./outcomes.ts";
+import { disconnectedError, outcomeOf } from "./outcomes.ts";
 import { partitionEndOf, type DispatchContext, type DispatchResult } from "../delivery/dispatch.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { encodeItem } from "@azimuth/model/item-codec.ts";
@@ -29,7 +29,8 @@ export async function readPage(plan: RangeReadPlan, source: PageSource): Promise
     const end = partitionEndOf(result);
     const next = end === undefined ? undefined : plan.next(outcomes, end);
     if (next === undefined) return outcomes;
-    if (clock.now() < source.deadline - timeLimitMs / 2 && client?.isGone !== true) {
+    if (client?.isGone === true) throw disconnectedError();
+    if (clock.now() < source.deadline - timeLimitMs / 2) {
       command = next;
       continue;
     }

@@ -85,8 +85,8 @@ export type DispatchResult =
   | { readonly kind: "gone" }
   /** A write may or may not have been applied. `reason` explains why that is unknown (retry-causes.ts). */
   | { readonly kind: "unknown"; readonly reason: string }
-  /** Nothing was executed: no replica could respond in time. `wasShed` says that the cause was overload. */
-  | { readonly kind: "unavailable"; readonly reason: string; readonly wasShed?: true };
+  /** Nothing was executed: no replica could respond in time. With a `cause`, nothing has failed. */
+  | { readonly kind: "unavailable"; readonly reason: string; readonly cause?: "overload" | "disconnected" };
 
 export interface DispatchDeps extends ReplicaChoiceDeps {
   readonly clock: Clock;
@@ -142,7 +142,7 @@ const pauseMs = 20;
 /** The number of redirects (leader hints and wrong-epoch responses) that are followed without a pause. */
 const quickCorrectionsMax = 3;
 
-/** The steps that end a transaction. They release locks, so they are useful even if nobody waits for them. */
+/** A transaction's records and its last steps. They release locks, so they are useful even if nobody waits. */
 const neverShed: ReadonlySet<string> = new Set(["TransactionCommit", "TransactionAbort", "Ledger"]);
 
 export function createDispatcher(deps: DispatchDeps): BatchDispatcher {
@@ -363,8 +363,8 @@ class Delivery {
         this.#wasShed = true;
         this.#context.onServed?.(response.queuedMs ?? 0, {}, 0);
         this.#retryCauses.note(name, "too many requests at");
-        // A retry so close to the deadline would only make the outcome unknown.
-        if (this.#payload.method === "write") return this.#giveUp();
+        // A retry that the deadline cuts short would only make the outcome of a write unknown.
+        if (this.#context.deadline - this.#deps.clock.now() < attemptTimeouts.silenceMs) return this.#giveUp();
         this.#turn++;
         return this.#pauseThenRetry(true);
       case "not-leader":
@@ -459,12 +459,14 @@ class Delivery {
   }
 
   #pauseThenRetry(isAfterTimeout = false): void {
-    if (this.#payload.method === "read" && this.#context.client?.isGone === true) return this.#giveUp();
     this.#context.onRetry?.(isAfterTimeout);
     this.#attemptAfterPause();
   }
 
   #attemptAfterPause(): void {
+    if (this.#payload.method === "read" && this.#context.client?.isGone === true) {
+      return this.#done({ kind: "unavailable", reason: String(this.#retryCauses), cause: "disconnected" });
+    }
     const { clock, random } = this.#deps;
     clock.after(this.#isBatch ? pauseMs : pauseMs * (0.5 + random.next()), this.attempt);
   }
@@ -476,7 +478,7 @@ class Delivery {
 
   #end(reason: string): void {
     if (this.#mayHaveHappened) this.#done({ kind: "unknown", reason });
-    else this.#done({ kind: "unavailable", reason, ...(this.#wasShed && { wasShed: true }) });
+    else this.#done({ kind: "unavailable", reason, ...(this.#wasShed && { cause: "overload" }) });
   }
 
   #done(result: DispatchResult): void {
@@ -489,7 +491,9 @@ class Delivery {
   #isLeaderSought({ voters }: PartitionRecord): boolean {
     if (this.#context.prefersLeader !== true) return false;
     const reachable = voters.filter((replica) => !this.#choice.isSilent(nodeOfReplica(replica)));
-    return reachable.length * 2 > voters.length && this.#deps.clock.now() - this.#began < leaderSoughtMs;
+    // A leader that has shed the read exists, and only it has the latest writes.
+    const mayExist = this.#wasShed || this.#deps.clock.now() - this.#began < leaderSoughtMs;
+    return reachable.length * 2 > voters.length && mayExist;
   }
 
   #chooseNode(partition: PartitionRecord): number {

@@ -28,7 +28,7 @@ export type DeliveryResult =
 /** The table is deleted; the outcome is unknown; or nothing was done. `reason` gives the cause. */
 export type DeliveryFailure =
   | { readonly kind: "gone" }
-  | { readonly kind: "unknown" | "unavailable"; readonly reason: string };
+  | { readonly kind: "unknown" | "unavailable"; readonly reason: string; readonly cause?: "overload" | "disconnected" };
 
 /** Sends a write to the leader of its item's partition, retrying until the deadline (in Clock.now time). */
 export type Deliver = (command: WriteCommand, deadline: number) => Promise<DeliveryResult>;
@@ -217,7 +217,9 @@ async function cancel(
   await abortAll(deps, transaction, run, touched);
   if (refusals.some((refusal) => refusal !== undefined)) return { kind: "cancelled", refusals };
   if (results.some((result) => result.kind === "gone")) return { kind: "gone" };
-  return { kind: "unavailable", reason: firstReason(results) };
+  // A prepare that was shed says so in its result, and the client is then throttled.
+  const shed = results.find((result): result is DeliveryFailure => "cause" in result);
+  return shed ?? { kind: "unavailable", reason: firstReason(results) };
 }
 
 /** Releases the run's locks. Partitions that cannot be reached now release theirs later (transaction-recovery.ts). */

@@ -47,7 +47,7 @@ export async function readTransaction(
 
 /** Reads change nothing, so an unknown outcome is reported as unavailable. */
 function failed(failure: DeliveryFailure): TransactionReadResult {
-  return failure.kind === "gone" ? failure : { kind: "unavailable", reason: failure.reason };
+  return failure.kind !== "unknown" ? failure : { kind: "unavailable", reason: failure.reason };
 }
 
 function readCommand(

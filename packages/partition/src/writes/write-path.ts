@@ -159,6 +159,7 @@ class LeaderWritePath implements WritePath {
     if (readyTerm === 0) return done(this.#notLeader());
     // A task that ends the seal must not be rejected because of the writes that the seal holds back.
     if (this.#inFlight >= writesInFlightMax && task.passesSeal !== true) {
+      if (request?.deadline !== undefined) return done({ status: "overloaded" });
       return done({ status: "unavailable", reason: "too many writes are waiting" });
     }
     this.#inFlight++;
@@ -291,7 +292,7 @@ class LeaderWritePath implements WritePath {
       // The keys of the remaining tasks are read again afterwards.
       if (this.#exclusive !== undefined) return void this.#queue.unshift(...batch.slice(batch.indexOf(pending)));
       if (this.#state.readyTerm !== term) pending.done(this.#notLeader());
-      else if (now > pending.deadline) pending.done({ status: "unavailable", reason: "the deadline passed" });
+      else if (now > pending.deadline) pending.done({ status: "overloaded" });
       else this.#decideOne(pending, found, generation);
     }
   }

@@ -68,9 +68,9 @@ function send({ world, random, violated }: PeakDeps, { operation, input }: PeakR
     });
     void world.request(router, operation, input, {}, undefined, client).then(({ status, body }) => {
       timer.cancel();
-      if (status >= 500 && !client.isGone) violated(`during a peak of load, ${operation} got ${body}`);
+      if (status >= 500) violated(`during a peak of load, ${operation} got ${body}`);
       resolve(status === 200 || body.includes("TransactionConflict"));
-    });
+    }, () => resolve(false));
   });
 }
 

@@ -88,7 +88,10 @@ function conditionsOn(
   ];
 }
 
-/** Reads all pages. The tables are far below 1 MB, so every page of a Query except the last must be full. */
+/** A page may end early after half of the router's deadline, which is at least a second in these scenarios. */
+const slowPageMs = 500;
+
+/** Reads all pages. The tables are far below 1 MB, so every quick page of a Query except the last must be full. */
 async function readPages(
   context: WorkloadContext, { table, index }: PagedSource, target: "Query" | "Scan",
   request: { readonly Limit?: number; readonly [member: string]: unknown },
@@ -98,11 +101,12 @@ async function readPages(
   const found: Attributes[] = [];
   let ExclusiveStartKey: unknown;
   do {
+    const began = context.time.now();
     const page = await callUntilKnown(context, target, { ...input, ExclusiveStartKey });
     const items = page["Items"] as readonly Attributes[];
     ExclusiveStartKey = page["LastEvaluatedKey"];
     const isShort = target === "Query" && ExclusiveStartKey !== undefined && items.length < Limit;
-    if (isShort || items.length > Limit) {
+    if ((isShort && context.time.now() - began < slowPageMs) || items.length > Limit) {
       context.violated(`a page of the ${target} ${JSON.stringify(input)} has ${items.length} items`);
     }
     found.push(...items);

@@ -1,6 +1,6 @@
 // Counts the small or the large requests that wait in a router's queues. It bounds their number and size, and reports
 // them in the metrics and the log.
-import { overloadError } from "@azimuth/cluster/client/outcomes.ts";
+import { disconnectedError, overloadError } from "@azimuth/cluster/client/outcomes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { BoundGauge } from "@azimuth/foundation/metrics.ts";
@@ -73,6 +73,7 @@ export class Backlog {
     this.#rejected++;
     this.#deps.countShed(reason);
     this.#warn(waitedMs);
+    if (reason === "disconnected") return disconnectedError();
     return overloadError(`this one waited ${Math.round(waitedMs)} ms in the router's queue`);
   }
 

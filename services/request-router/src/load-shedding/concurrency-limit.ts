@@ -10,6 +10,8 @@ export interface LoadSample {
   readonly queuedMs: number;
   /** The lateness of this router's timers. */
   readonly lagMs: number;
+  readonly weight: number;
+  readonly commands: number;
   /** The weight in flight, including this request's. */
   readonly inFlight: number;
 }
@@ -22,16 +24,24 @@ const queuedMsMax = 100;
 const busyLagMs = 8;
 /** The latencies at which a busy router stops raising the limit, and lowers it. */
 const busyLatencyMs = { hold: 75, shrink: 250 };
-/** The latency at which even an idle router returns to the initial limit. */
-const slowMs = 1000;
+/** The limit rises by only this share of the weight of bytes, because heartbeats and small requests wait behind them. */
+const byteGrowth = 0.25;
+
+export interface LimitSettings {
+  readonly initial: number;
+  /** The latency at which even an idle router returns to the initial limit. */
+  readonly slowMs: number;
+}
 
 export class ConcurrencyLimit {
   readonly #initial: number;
+  readonly #slowMs: number;
   #value: number;
   /** When the limit was last lowered. Requests that began earlier do not show the effect of that. */
   #shrunkAt = -Infinity;
 
-  constructor(initial: number) {
+  constructor({ initial, slowMs }: LimitSettings) {
+    this.#slowMs = slowMs;
     this.#initial = initial;
     this.#value = initial;
   }
@@ -45,7 +55,7 @@ export class ConcurrencyLimit {
   }
 
   adapt(sample: LoadSample): void {
-    const { queuedMs, inFlight } = sample;
+    const { queuedMs, inFlight, weight, commands } = sample;
     const latencyMs = sample.ended - sample.began;
     const isBusy = sample.lagMs > busyLagMs;
     if (queuedMs > queuedMsMax) {
@@ -55,12 +65,14 @@ export class ConcurrencyLimit {
     }
     const floor = isBusy ? this.#initial / 2 : this.#initial;
     if (this.#value >= floor) {
-      const isSlow = latencyMs > (isBusy ? busyLatencyMs.shrink : slowMs);
+      const isSlow = latencyMs > (isBusy ? busyLatencyMs.shrink : this.#slowMs);
       if (isSlow) return this.#shrink(sample, Math.max(floor, shrinkBy * this.#value));
       if (isBusy && latencyMs > busyLatencyMs.hold) return;
     }
     const isNeeded = 2 * inFlight > this.#value;
-    if (isNeeded && queuedMs <= queuedMsMax / 2) this.#value = Math.min(limitMax, this.#value + 1);
+    if (!isNeeded || queuedMs > queuedMsMax / 2) return;
+    const step = isBusy ? 1 : commands + byteGrowth * (weight - commands);
+    this.#value = Math.min(limitMax, this.#value + step);
   }
 
   #shrink({ began, ended }: LoadSample, value: number): void {

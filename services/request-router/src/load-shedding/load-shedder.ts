@@ -34,10 +34,18 @@ export interface LoadShedderDeps extends Pick<RequestQueueDeps, "clock"> {
 
 export const largeBytesMin = 256 << 10;
 
-/** The initial limits of the queues, as weights (request-cost.ts). A page of 1 MB weighs about 160. */
-const initialLimits = {
-  "write": 64, "point-read": 64, "range-read": 256, "stream-read": 256,
-  "batch": 128, "transact-write": 256, "transact-get": 256, "search": 128, "large": 128,
+/** The limits of the queues are weights (request-cost.ts). A page of 1 MB weighs about 200. */
+const limitSettings = {
+  "write": { initial: 64, slowMs: 1000 },
+  "point-read": { initial: 64, slowMs: 1000 },
+  "range-read": { initial: 256, slowMs: 1000 },
+  "stream-read": { initial: 256, slowMs: 1000 },
+  "search": { initial: 128, slowMs: 1000 },
+  "batch": { initial: 128, slowMs: 1000 },
+  "large": { initial: 128, slowMs: 1000 },
+  // These take two and four round trips.
+  "transact-get": { initial: 256, slowMs: 2000 },
+  "transact-write": { initial: 256, slowMs: 3000 },
 };
 /** The least weights of reads of unknown size. They bound a burst of heavy ones that no estimate has foreseen. */
 const pageCommands = 8;
@@ -70,7 +78,7 @@ export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): L
     return new Backlog({ clock, log, waiting: waiting.labels({ Size: size }), countShed }, limits);
   };
   const ofSmall = { clock, backlog: backlogOf("small") };
-  const forLarge = new RequestQueue({ clock, backlog: backlogOf("large") }, initialLimits.large);
+  const forLarge = new RequestQueue({ clock, backlog: backlogOf("large") }, limitSettings.large);
   const queuesByNode: Partial<Record<Plan["kind"], RequestQueue>>[] = [];
   const flows = new Flows();
   return {
@@ -81,7 +89,7 @@ export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): L
       const work = workOf(deps, plan);
       if (work === undefined) return undefined;
       const queues = queuesByNode[work.node] ??= {};
-      const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, initialLimits[plan.kind]);
+      const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, limitSettings[plan.kind]);
       const flow = flows.of(target.operation, work.flowId);
       return queue.enter({ flow, commands: work.commands, bodyBytes: body.length, client });
     },

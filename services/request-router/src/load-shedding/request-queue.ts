@@ -8,7 +8,7 @@ import type { Timer } from "@azimuth/foundation/clock.ts";
 import { FairQueue } from "@azimuth/foundation/fair-queue.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
 import type { Backlog, ShedReason } from "./backlog.ts";
-import { ConcurrencyLimit } from "./concurrency-limit.ts";
+import { ConcurrencyLimit, type LimitSettings } from "./concurrency-limit.ts";
 import { handledBytes, type Flow } from "./request-cost.ts";
 
 export interface Permit {
@@ -45,6 +45,8 @@ interface Waiting {
 }
 
 const sweepPeriodMs = 100;
+/** The time without requests after which the limit is forgotten. */
+const idleMs = 1000;
 /** A flow whose oldest request has waited no longer than this is served in order. */
 const shortWaitMs = 100;
 /** How long the newest requests go first after the queue has grown or lost one. */
@@ -70,12 +72,13 @@ export class RequestQueue {
   /** The greatest length since the queue was last empty. */
   #peakLength = 0;
   #overloadedUntil = -Infinity;
+  #endedAt = -Infinity;
   #lateTurns = 0;
   #sweepTimer: Timer | undefined;
 
-  constructor(deps: RequestQueueDeps, initialLimit: number) {
+  constructor(deps: RequestQueueDeps, settings: LimitSettings) {
     this.#deps = deps;
-    this.#limit = new ConcurrencyLimit(initialLimit);
+    this.#limit = new ConcurrencyLimit(settings);
   }
 
   get length(): number {
@@ -84,6 +87,7 @@ export class RequestQueue {
 
   /** Returns a permit, at once if there is room. The promise is rejected if the request is shed. */
   enter(demand: Demand): Permit | Promise<Permit> {
+    if (this.#running === 0 && this.#deps.clock.now() - this.#endedAt > idleMs) this.#limit.reset();
     if (this.length === 0 && this.#inFlight < this.#limit.value) return this.#begin(demand, false);
     if (this.#mayExceedLimit(demand)) return this.#begin(demand, true);
     return new Promise((admit, reject) => {
@@ -130,7 +134,10 @@ export class RequestQueue {
         state = "ended";
         if (bytes > 0) flow.measured(bytes / commands);
         if (wasSuspended) return void (this.#suspended -= weight);
-        this.#limit.adapt({ began, ended: clock.now(), queuedMs, lagMs: clock.lagMs(), inFlight: this.#inFlight });
+        this.#endedAt = clock.now();
+        this.#limit.adapt({
+          began, ended: this.#endedAt, queuedMs, lagMs: clock.lagMs(), weight, commands, inFlight: this.#inFlight,
+        });
         this.#count(flow, -weight, isExcess);
         this.#admitNext();
       },
@@ -159,7 +166,6 @@ export class RequestQueue {
       backlog.admit(next.demand.bodyBytes, clock.now() - next.since);
       next.admit(this.#begin(next.demand, false));
     }
-    if (this.#running === 0 && clock.now() > this.#overloadedUntil) this.#limit.reset();
   }
 
   #takeNext(): Waiting {

@@ -14,7 +14,7 @@ import { backoffFactorMin, flatPauseMsMax, loopAttemptsMin, loopPauseMsMax } fro
 const requestsShown = 6;
 
 export function findMissingBackOff({ calls }: Traffic): readonly Finding[] {
-  // An overloaded router rejects requests without parsing them, so their records cannot be told apart.
+  // An overloaded router rejects large requests without parsing them, so their records cannot be told apart.
   const requests = calls.flatMap(({ attempts }) => attempts).filter(({ tables }) => tables.length > 0);
   const alike = Map.groupBy(requests, ({ client, operation, tables, keys, input = "" }) =>
     JSON.stringify([client, operation, tables, keys, input]));

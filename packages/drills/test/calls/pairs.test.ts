@@ -1,6 +1,7 @@
 // Tests the races of different requests, and the faults at a second request, each with a flawed and a correct service.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { digest } from "@azimuth/harness/data/item.ts";
 import { routesToRecheck } from "../../src/judge/all/recheck.ts";
 import {
   byMail, create, get, ifRejected, increment, isNew, key, ok, post, put, query, set, signUp, transact, updateAndDelete, updates, write,
@@ -48,6 +49,15 @@ const flaws: Readonly<Record<string, readonly [kind: string, summary: RegExp, tr
     journey("PUT /a/{id}", "PUT /a/{id}/{x}"), claimsAddress],
   "two users who claim an address that they have looked up": ["stale-check", /another user's request for the same value/,
     journey("PUT /a/{id}", "GET /a/{id}/{x}", "PUT /a/{id}/{x}"), claimsAddress],
+  "two users who claim the digest of an address": ["unguarded-write", /another user's request for the same value/,
+    journey("PUT /a/{id}", "PUT /a/{id}/{x}"), (isFixed) => async (own, { id, value }) => {
+      if (value === "") return put(own, id).then(ok);
+      const marker = digest(value, 32);
+      const holder = (await get(own, marker))?.["holder"].S;
+      if (holder !== undefined) return [holder === id ? 200 : 409];
+      const Put = { TableName: "items", Item: { ...key(marker), holder: { S: id } } };
+      return transact(own, { Put: isFixed ? { ...Put, ConditionExpression: "attribute_not_exists(pk)" } : Put }).then(ok);
+    }],
   "edits of two fields": ["lost-update", /overtaken by PATCH \/size.* removed the other request's `size`/,
     journey("PUT /a/{id}", "PATCH /colour/{id}/{x}", "PATCH /size/{id}/{y}"), edits],
   "edits with a saved value between them": ["lost-update", /the other request's `size`/,

@@ -4,6 +4,7 @@ import { writeTerms } from "@azimuth/problems/calls/write-terms.ts";
 import { isRangeRead } from "@azimuth/problems/faults/pages.ts";
 import type { Creation, Rival } from "../../evidence/samples/calls-history.ts";
 import { keysOf, writesOf, type Sample, type SeenCall } from "../../evidence/samples/sample.ts";
+import { changesOf } from "../../measure/samples/compare-items.ts";
 import { callFaults } from "./call-faults.ts";
 import type { StepCheck } from "./step-check.ts";
 import { itemsOf, replaceableBy, type NamedItem, type StepItems } from "./step-items.ts";
@@ -102,12 +103,22 @@ function withSameClaim(check: StepCheck, writing: readonly StepCheck[]): readonl
     "shared", ...earlier.flatMap(({ savedNames }) => savedNames),
     ...writing.filter(({ step }) => earlier.includes(step)).flatMap(storedBy),
   ];
-  const claimed = namesIn(check, storedBy(check), (seen) => (seen.call.access === "read" ? selectionOf(seen) : ""))
-    .filter((name) => !existing.includes(name));
+  const lookedUp = namesIn(check, storedBy(check), (seen) => (seen.call.access === "read" ? selectionOf(seen) : ""));
+  const claimed = (createsDerivedKey(check) ? neededNames : lookedUp).filter((name) => !existing.includes(name));
   if (earlier.length === 0 || claimed.length === 0) return [];
   return togetherAndAlone(claimed).map((varied) => ({
     kind: "claim", held: { check, varied: [] }, rival: { check, varied }, start: check, targets: targetsOf(check),
   }));
+}
+
+/** Whether the step reads and then creates an item whose key has none of the user's values, but perhaps a digest. */
+function createsDerivedKey({ learned }: StepCheck): boolean {
+  const sample = learned[0] as Sample;
+  const values = [...sample.placeholders.keys()].map((value) => value.toLowerCase());
+  const reads = sample.awaited.filter(({ call }) => call.access === "read").map(({ call }) => canonical(call.request));
+  return changesOf(sample).filter(({ before }) => before === undefined).map(({ key }) => canonical(key))
+    .filter((key) => reads.some((request) => request.includes(key)))
+    .some((key) => values.every((value) => !key.toLowerCase().includes(value)));
 }
 
 /** Returns those of the placeholders whose values occur in the given text of one of the step's calls. */

@@ -125,7 +125,7 @@ export interface SampleDiagnosis extends Advice, Pick<Rule, "line"> {
   readonly relocate?: (place: Place) => Place;
   /** A warning fails nothing. */
   readonly isWarning?: boolean;
-  /** Whether the warning leaves open if the request has succeeded, so that the fault counts as not checked. */
+  /** Whether the warning leaves open if the request has succeeded, so that the scenario has no verdict. */
   readonly isUndecided?: boolean;
   /** Replaces the description of the symptom. */
   readonly text?: string;

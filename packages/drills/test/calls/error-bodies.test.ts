@@ -1,6 +1,8 @@
 // Tests the scenario `calls` on services that respond to a failed call with status 200 and another body.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { outcomeOfAll, resultOfCalls } from "../../src/judge/all/scenario-result.ts";
+import { isCovered, scopeOf } from "../../src/judge/problems/accepted-scope.ts";
 import { get, put, read, write } from "./sample-services.ts";
 import { simulateCalls } from "./simulated-service.ts";
 
@@ -17,13 +19,41 @@ test("an error of JSON-RPC is a failure, alone and in a batch", async () => {
 for (const [success, failure, quote] of [
   [{ wert: 1 }, { fehler: "nein" }, '"fehler": "nein"'], [{ a: null }, { a: "nein" }, '"a": "nein"'],
   [{ gut: true }, { gut: false }, '"gut": false'], ["ja", "nein", "`nein`"], ["<h1>a</h1>", "<h1>a</h1><p>nein</p>", "`<p>nein</p>`"],
+  [{ n: 1, wert: { a: 1 } }, { n: 0, wert: null }, '"n": 0'], [{ gut: true }, { gut: true, ort: "RAM" }, '"ort": "RAM"'],
 ] as const) {
-  test(`a failed write whose response has ${quote} is no problem, and counts as not checked`, async () => {
-    const { problems, warnings, routes } = await writeWith(success, failure);
+  test(`a failed write whose response has ${quote} is no problem, and leaves no verdict`, async () => {
+    const calls = await writeWith(success, failure);
+    const { problems, warnings, routes } = calls;
+    const result = resultOfCalls(calls, {});
+    assert.equal(outcomeOfAll([result], true), "none");
+    assert.ok(result.calls?.gap?.message.includes(quote));
     assert.deepEqual([problems, routes[0]?.isComplete], [[], false]);
     assert.ok(warnings[0]?.includes(quote) && warnings[0].includes("`contains`"), warnings.join());
   });
 }
+
+test("such a response passes if its hidden error has been accepted", async () => {
+  const entries = (await writeWith({}, {})).problems.map(scopeOf);
+  const result = resultOfCalls(await writeWith({}, { a: 1 }), { isAccepted: (problem) => isCovered(problem, entries) });
+  assert.equal(outcomeOfAll([result], true), "passed");
+});
+
+test("a read that gives another code beside its missing data has no verdict, but one that finds nothing fails", async () => {
+  const success = { code: 1, count: 1, more: true, rows: ["tea"] };
+  for (const [changes, outcome] of [[{ code: 7, rows: null }, "none"], [{ count: 0, more: false, rows: [] }, "failed"]] as const) {
+    const failure = { ...success, ...changes };
+    const calls = await simulateCalls({ traffic: read, serve: async (own) => [200, await get(own, "a").then(() => success, () => failure)] });
+    assert.equal(outcomeOfAll([resultOfCalls(calls, {})], true), outcome);
+  }
+});
+
+test("an error of JSON-RPC is no failure if the request expects its status", async () => {
+  const calls = await simulateCalls({
+    traffic: 'requests: [{ send: "GET /a/{id}", status: 404 }]',
+    serve: (own, { id }) => get(own, id).then(() => [404, { jsonrpc: "2.0", id: 1, error: { code: 1, message: "none" } }]),
+  });
+  assert.deepEqual([calls.gap, calls.problems, calls.routes[0]?.calls], [undefined, [], 1]);
+});
 
 test("`contains` decides whether such a response is a success", async () => {
   const traffic = 'requests: [{ send: "PUT /a/{id}", contains: stored }]';

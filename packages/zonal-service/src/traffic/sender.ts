@@ -223,7 +223,8 @@ export class Sender {
     if (request.graphql !== undefined && request.contains === undefined && hasGraphqlErrors(outcome.body)) {
       return wrong(`it has the error ${String(readValue("errors.0.message", outcome) ?? "of GraphQL")}`);
     }
-    if (request.contains === undefined && hasJsonRpcError(outcome.body)) {
+    // A request that expects the status of an error expects its body too.
+    if (request.contains === undefined && outcome.status < 400 && hasJsonRpcError(outcome.body)) {
       return wrong(`it has the error ${String(readValue("error.message", outcome) ?? "of JSON-RPC")}`);
     }
     const missing = Object.keys(request.save).find((name) => !saved.has(name));

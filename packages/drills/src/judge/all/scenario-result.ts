@@ -5,6 +5,7 @@ import { idOf, type DrillProblem } from "../../rules/drill-problem.ts";
 import type { Drill } from "../../spec/drill.ts";
 import { ignoresRoute } from "../../spec/ignore-rules.ts";
 import { callsScenario, callsTitle } from "../../spec/scenarios.ts";
+import { listText } from "../../spec/wording.ts";
 import type { CallsResult } from "../calls/calls-result.ts";
 import type { DrillVerdict, Judged } from "../drill-verdict.ts";
 import { fixedEndpointText } from "../fixed-endpoint.ts";
@@ -56,14 +57,24 @@ export function resultOf(
 }
 
 export function resultOfCalls(
-  calls: CallsResult,
+  judged: CallsResult,
   context: Pick<ResultContext, "isAccepted"> & Pick<Drill, "ignore"> & Pick<CallsHistory, "isInCompose">,
 ): ScenarioResult {
+  const calls = withUndecidedGap(judged, context);
   const accepted = calls.problems.filter((problem) => context.isAccepted?.(problem) || isIgnored(problem, context));
   return {
     only: callsScenario.name, title: callsTitle, calls, accepted: accepted.map(idOf),
     untested: findUntestedCalls(calls, context),
   };
+}
+
+/** A response that may hide an error allows no pass, unless the user has accepted that it does. */
+function withUndecidedGap(calls: CallsResult, { isAccepted }: Pick<ResultContext, "isAccepted">): CallsResult {
+  const [first, ...others] = calls.undecided?.filter((problem) => !isAccepted?.(problem)) ?? [];
+  if (first === undefined || calls.gap !== undefined) return calls;
+  const routes = new Set([first, ...others].flatMap((problem) => problem.routes));
+  const extent = routes.size > 1 ? ` This concerns ${listText([...routes])}.` : "";
+  return { ...calls, gap: { message: first.summary + extent } };
 }
 
 function findUntestedCalls(calls: CallsResult, service: Pick<CallsHistory, "isInCompose">): string | undefined {

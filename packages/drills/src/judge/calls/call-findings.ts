@@ -119,9 +119,16 @@ export class CallFindings {
   }
 
   get problems(): readonly DrillProblem[] {
+    return this.#problemsOf(this.#open.filter(({ finding }) => !finding.isWarning));
+  }
+
+  get undecided(): readonly DrillProblem[] {
+    return this.#problemsOf(this.#open.filter(({ finding }) => finding.isUndecided));
+  }
+
+  #problemsOf(occurrences: readonly Occurrence[]): readonly DrillProblem[] {
     const paths = codePathsOf(this.#context().trials);
-    const occurrenceByProblem = new Map(this.#open.filter(({ finding }) => !finding.isWarning)
-      .map((each) => [this.#problemOf(each, paths), each]));
+    const occurrenceByProblem = new Map(occurrences.map((each) => [this.#problemOf(each, paths), each]));
     const all = [...occurrenceByProblem.keys()];
     // The summary must be that of the first place, which is the most frequent.
     const byPlace = Map.groupBy(all, ({ key, places }) => `${key} ${places.map(placeText).join()}`);

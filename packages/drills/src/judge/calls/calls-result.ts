@@ -6,6 +6,8 @@ import type { Judged } from "../drill-verdict.ts";
 export interface CallsResult extends Judged, CallsProgress {
   readonly durationMs: number;
   readonly problems: readonly DrillProblem[];
+  /** The problems that exist unless a response with a status of success has reported its error. */
+  readonly undecided?: readonly DrillProblem[];
   /** A sentence for each suspicion that fails nothing. */
   readonly warnings: readonly string[];
 }

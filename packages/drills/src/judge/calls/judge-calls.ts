@@ -16,8 +16,9 @@ export function judgeCalls(history: CallsHistory, trials = history.trials): Call
   for (const trial of trials) findings.addTrial(trial);
   for (const trial of history.lateWrites) findings.addLateWrites(trial);
   const { seed, durationMs, progress, lostInstance, isStopped } = history;
-  const { problems, warnings, unrepeated } = findings;
+  const { problems, warnings, undecided, unrepeated } = findings;
   let result: CallsResult = { problems, warnings, ...progress, seed, durationMs };
+  if (undecided.length > 0) result = { ...result, undecided };
   if (unrepeated !== undefined) result = { gap: { message: unrepeated }, ...result };
   if (lostInstance !== undefined) result = withLostInstance(result, lostInstance);
   if (progress.routes.length > 0) result = withOverload(result, history.machine);

@@ -15,8 +15,9 @@ export interface Difference {
   readonly isUsuallyList?: boolean;
   /** Whether it is a member whose usual value is null, false, an empty text or an empty object. */
   readonly isUsuallyUnset?: boolean;
-  /** Whether it is a member whose value is now the number 0. */
+  /** Whether it is a member whose value is now the number 0, or false. */
   readonly isZero?: boolean;
+  readonly isFalse?: boolean;
 }
 
 interface Constant {
@@ -70,7 +71,7 @@ export class Norm {
     return differences;
   }
 
-  #shapeAt(path: string, facts: Facts): Pick<Difference, "isUsuallyList" | "isUsuallyUnset" | "isZero"> {
+  #shapeAt(path: string, facts: Facts): Pick<Difference, "isUsuallyList" | "isUsuallyUnset" | "isZero" | "isFalse"> {
     const { anyTypes, countByValues } = this.#constantByPath.get(path) ?? {};
     const isAlways = (type: string): boolean => anyTypes?.size === 1 && anyTypes.has(type);
     const isAlwaysFalse = countByValues?.size === 1 && countByValues.has("false");
@@ -78,6 +79,7 @@ export class Norm {
     const isMember = path !== "";
     return {
       isUsuallyList: isAlways("list"), isZero: isMember && types === "number" && values === "0",
+      isFalse: isMember && values === "false",
       isUsuallyUnset: isMember && (isAlwaysFalse || ["null", "empty text", "empty object"].some(isAlways)),
     };
   }

@@ -32,6 +32,11 @@ export function findAddedContent(compared: ComparedSample): AddedContent | undef
   const differences = compareBodies(references, sample).filter(({ path }) => !path.includes("[]"));
   const member = differences.find(({ kind, isUsuallyUnset }) => kind === "added" || isUsuallyUnset);
   if (member !== undefined) return { text: member.found, isLikelyReport: !hasGoneOn };
-  const value = differences.find(({ kind, isZero }) => kind === "value" && !isZero);
+  const values = differences.filter(({ kind }) => kind === "value");
+  // A code beside missing data may be an error's. A read that has found nothing also gives 0 or false, though.
+  const code = values.find(({ isZero, isFalse }) => isAbandonedWrite || !(isZero || isFalse));
+  const lacksData = differences.some(({ kind }) => kind === "loss");
+  if (code !== undefined && lacksData) return { text: code.found, isLikelyReport: !hasGoneOn };
+  const value = values.find(({ isZero }) => !isZero);
   return value && { text: value.found, isLikelyReport: isAbandonedWrite };
 }

@@ -68,7 +68,7 @@ export function allJson(all: AllResult, reports = "all"): object {
     scenarios: all.scenarios.map((result) => {
       const [title, usersFailed, outage, data, text] = cellsOf(result);
       const report = result.verdict && `${reports}/${result.verdict.drill.name}.json`;
-      const calls = result.calls && { ...result.calls, problems: undefined };
+      const calls = result.calls && { ...result.calls, problems: undefined, undecided: undefined };
       const outcome = outcomeByState[stateOf(result)];
       const earlierAttempts = result.attempts?.slice(0, -1).map((attempt, position) => ({
         reason: attempt.reason, rate: rateOf(attempt.verdict.drill), result: attemptText(attempt, all.problems),

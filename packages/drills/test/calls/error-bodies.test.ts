@@ -24,7 +24,7 @@ for (const [success, failure, quote] of [
   test(`a failed write whose response has ${quote} is no problem, and leaves no verdict`, async () => {
     const calls = await writeWith(success, failure);
     const { problems, warnings, routes } = calls;
-    const result = resultOfCalls(calls, {});
+    const result = resultOfCalls(calls, { isInCompose: false });
     assert.equal(outcomeOfAll([result], true), "none");
     assert.ok(result.calls?.gap?.message.includes(quote));
     assert.deepEqual([problems, routes[0]?.isComplete], [[], false]);
@@ -34,7 +34,8 @@ for (const [success, failure, quote] of [
 
 test("such a response passes if its hidden error has been accepted", async () => {
   const entries = (await writeWith({}, {})).problems.map(scopeOf);
-  const result = resultOfCalls(await writeWith({}, { a: 1 }), { isAccepted: (problem) => isCovered(problem, entries) });
+  const result = resultOfCalls(await writeWith({}, { a: 1 }),
+    { isInCompose: false, isAccepted: (problem) => isCovered(problem, entries) });
   assert.equal(outcomeOfAll([result], true), "passed");
 });
 
@@ -42,8 +43,9 @@ test("a read that gives another code beside its missing data has no verdict, but
   const success = { code: 1, count: 1, more: true, rows: ["tea"] };
   for (const [changes, outcome] of [[{ code: 7, rows: null }, "none"], [{ count: 0, more: false, rows: [] }, "failed"]] as const) {
     const failure = { ...success, ...changes };
-    const calls = await simulateCalls({ traffic: read, serve: async (own) => [200, await get(own, "a").then(() => success, () => failure)] });
-    assert.equal(outcomeOfAll([resultOfCalls(calls, {})], true), outcome);
+    const calls = await simulateCalls(
+      { traffic: read, serve: async (own) => [200, await get(own, "a").then(() => success, () => failure)] });
+    assert.equal(outcomeOfAll([resultOfCalls(calls, { isInCompose: false })], true), outcome);
   }
 });
 

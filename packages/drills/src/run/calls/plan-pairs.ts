@@ -1,5 +1,5 @@
 // Chooses the pairs of different requests that race, from the calls that each step has made without a fault.
-import { canonical } from "@azimuth/harness/data/item.ts";
+import { canonical, type Item } from "@azimuth/harness/data/item.ts";
 import { writeTerms } from "@azimuth/problems/calls/write-terms.ts";
 import { isRangeRead } from "@azimuth/problems/faults/pages.ts";
 import type { Creation, Rival } from "../../evidence/samples/calls-history.ts";
@@ -115,7 +115,8 @@ function withSameClaim(check: StepCheck, writing: readonly StepCheck[]): readonl
 function createsDerivedKey({ learned }: StepCheck): boolean {
   const sample = learned[0] as Sample;
   const values = [...sample.placeholders.keys()].map((value) => value.toLowerCase());
-  const reads = sample.awaited.filter(({ call }) => call.access === "read").map(({ call }) => canonical(call.request));
+  const reads = sample.awaited.filter(({ call }) => call.access === "read")
+    .map(({ call }) => canonical(call.request as Item));
   return changesOf(sample).filter(({ before }) => before === undefined).map(({ key }) => canonical(key))
     .filter((key) => reads.some((request) => request.includes(key)))
     .some((key) => values.every((value) => !key.toLowerCase().includes(value)));

@@ -29,7 +29,8 @@ const defaultDesign: Design = {
 export async function readDesign(file: string, { name, parameters }: TableSpec, files: InputFiles): Promise<Design> {
   const warnings: string[] = [];
   const notify = (warning: string): void => {
-    warnings.push(`${warning.replace(/--parameter (\S+)=\w+/, "table.parameters.$1")}.`);
+    const advice = warning.replace("with another --tables", "as table.file to model them");
+    warnings.push(`${advice.replace(/--parameter (\S+)=\w+/, "table.parameters.$1")}.`);
   };
   // The stack's name is usually only a part of other names, which do not affect capacity.
   const unresolved = (value: string) => (value === "AWS::StackName" ? "stack" : undefined);

@@ -111,6 +111,10 @@ class TableReader {
     const definitions = plainDefinitions(root);
     const tables = definitions.map((node) => plainTable(node, plainValue(node), this.#options.isForCapacityModel));
     if (tables.length > 0) return tables;
+    if (root.kind === "map" && root.keys.some((id) => nodeAt(root, id, "Properties", "KeySchema"))) {
+      throw new TemplateError({ file, line: 0 },
+        "this is only a part of a template; name the serverless.yml or the template that includes it");
+    }
     throw new TemplateError({ file, line: 0 }, nodeAt(root, "DataModel") !== undefined ? workbenchAdvice
       : "this is not a CloudFormation template, a serverless.yml, or the JSON of CreateTable or DescribeTable");
   }

@@ -33,7 +33,8 @@ function templateOf(idOf: (suffix: string) => unknown, { table = {}, target = {}
 }
 
 const joined = (suffix: string) => ({ "Fn::Join": ["", ["table/", { Ref: "Orders" }, suffix]] });
-const withTemplate = (template: object, load = ramp) => predict(`table: { file: t.json }\n${load}`, { "t.json": json(template) });
+const withTemplate = (template: object, load = ramp) =>
+  predict(`table: { file: t.json, itemSize: 1KB }\n${load}`, { "t.json": json(template) });
 const writes = { WriteProvisionedThroughputSettings: { WriteCapacityAutoScalingSettings: { ...bounds, ...tracking } } };
 const Replicas = ["us-east-1", "eu-west-1"].map((Region) => ({ Region, ReadProvisionedThroughputSettings: { ReadCapacityUnits: 5 } }));
 const globalTable = {

@@ -88,6 +88,7 @@ test("no generated table that throttles gets a plain all-clear, and no healthy o
   }
   for (const [outcome, { length }] of Map.groupBy(outcomes.sort(), String)) context.diagnostic(`${length} ${outcome}`);
   assert.ok(outcomes.includes("healthy above a partition's limit: clear"));
+  assert.ok(outcomes.filter((outcome) => /^healthy.*conditional$/.test(outcome)).length <= 0.4 * tableCount);
   assert.ok(outcomes.filter((outcome) => outcome.startsWith("throttling")).length > tableCount / 10);
 });
 

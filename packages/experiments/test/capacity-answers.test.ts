@@ -59,10 +59,10 @@ test("a key's writes do not throttle its reads", async () => {
 });
 
 test("the answer says when it relies on burst capacity", async () => {
-  const { runs } = await simulate(`table: { warmWrites: 40000, ${scaled} }\n${spike}\nduration: 20min
+  const { runs } = await simulate(`table: { itemSize: 1KB, warmWrites: 40000, ${scaled} }\n${spike}\nduration: 20min
 keys: { id: unique }
 cluster: { scalingDelay: 0s }
-variants: [{ name: a }, { name: b, table: { writeUnits: 20000 } }]`);
+variants: [{ name: a }, { name: b, table: { itemSize: 1KB, writeUnits: 20000 } }]`);
   assert.match(runs[0]!.answer!.join(" "), /^No request .* burst capacity.* serves 20,000 write units .* has 7,500/);
   assert.deepEqual(runs[1]!.answer, ["No request is throttled."]);
 });

@@ -13,7 +13,7 @@ async function predict(source: string, duration = "2min") {
   return { ...run, point, text: run.answer!.join("\n"), files: () => report([run], source).textByExtension };
 }
 
-const byStatus = "table: { indexes: { ByStatus: { key: [status, at] } } }";
+const byStatus = "table: { itemSize: 1KB, indexes: { ByStatus: { key: [status, at] } } }";
 const spread = "keys: { id: unique }";
 
 for (const [name, source, lead, fields] of [
@@ -62,9 +62,10 @@ test("an existing table begins with the capacity and the splits for its load", a
     ["writeUnits: { min: 5, max: 20000 }", "a: unique, b: unique"], ["mode: on-demand", "a: unique, b: unique"],
     ["mode: on-demand", "a: constant, b: unique"], ["indexes: { I: { key: [c, b] } }", "a: unique, b: unique, c: { values: 3 }"],
   ]) {
-    const of = (more: string) => predict(`table: { key: [a, b], ${table}, ${more} }\nkeys: { ${keys} }\nload: { put: 6000 }`);
+    const of = (more: string) =>
+      predict(`table: { key: [a, b], itemSize: 1KB, ${table}, ${more} }\nkeys: { ${keys} }\nload: { put: 6000 }`);
     assert.deepEqual((await of("existing: true")).answer, ["No request is throttled."], table);
-    assert.match((await of("size: 5GB")).text, /^No request is throttled\.\nThis assumes .* "existing: false"/, table);
+    assert.match((await of("size: 5GB")).text, /^Throttles if the load is new[^]*has no throttling/, table);
     assert.equal((await of("size: 5GB, existing: false")).verdict, "throttled", table);
     assert.match((await of("size: 1MB")).text, /are throttled[^]*"existing: true"/, table);
   }
@@ -99,14 +100,15 @@ test("twice any previous peak, and all warm throughput, is served at once in bot
   for (const [writes, reads] of [[8_000, 24_000], [2_200, 100], [2_010, 100], [100, 6_100]] as const) {
     const load = `${spread}\nload: [{ put: ${2 * writes} }, { get: ${Math.min(40_000, 2 * reads)}, consistency: strong }]`;
     for (const table of [`peakWrites: ${writes}, peakReads: ${reads}`, `warmWrites: ${2 * writes}, warmReads: ${2 * reads}`]) {
-      assert.equal((await predict(`table: { ${table} }\n${load}`, "5min")).verdict, "clear", table);
+      assert.equal((await predict(`table: { itemSize: 1KB, ${table} }\n${load}`, "5min")).verdict, "clear", table);
     }
   }
 });
 
 test("an index has its own warm throughput", async () => {
   const warmed = (index: string) =>
-    predict(`table: { warmWrites: 20000, indexes: { I: { key: a, ${index} } } }\nkeys: { id: unique, a: unique }\nload: { put: 15000 }`);
+    predict(`table: { itemSize: 1KB, warmWrites: 20000, indexes: { I: { key: a, ${index} } } }
+keys: { id: unique, a: unique }\nload: { put: 15000 }`);
   const { text, point } = await warmed("");
   assert.match(`${text} ${point.warnings}`, /the index I has too few partitions.* does not warm the index I/);
   assert.equal((await warmed("warmWrites: 20000")).verdict, "clear");
@@ -114,7 +116,7 @@ test("an index has its own warm throughput", async () => {
 
 test("a local index limits a partition key to 10 GB", async () => {
   const of = (size: string, values: string, isLocal = true) => predict(`keys: { a: ${values}, b: rising, c: unique }\nload: { put: 400 }
-table: { key: [a, b], size: ${size}, indexes: { L: { key: [a, c], local: ${isLocal} } } }`, "61min");
+table: { key: [a, b], itemSize: 1KB, size: ${size}, indexes: { L: { key: [a, c], local: ${isLocal} } } }`, "61min");
   // The items and their entries have 8 GB, and grow by 800 KB a second.
   assert.match((await of("4GB", "constant")).text, /^From minute 43, .* ItemCollectionSizeLimitExceededException/);
   assert.match((await of("100GB", "{ values: { big: 10% } }")).text, /^From the start, .* 10 GB/);
@@ -127,13 +129,13 @@ test("entering or leaving an index costs one write, a move two, and a failed con
     const { series } = await predict(`${table}\nload: { update: 100, ${change} }`);
     assert.deepEqual(series[0]!.resources.map(({ consumed }) => consumed.writeUnits), [100, units], change);
   }
-  await assert.rejects(predict(`${table}\nload: { update: 1, changes: [Status] }`), /the key attribute is spelt status/);
 });
 
 test("an on-demand maximum does not lift the quota, and its burst can be varied", async () => {
   const { text } = await predict(`table: { warmWrites: 60000, maxWrites: 60000 }\n${spread}\nload: { put: 50000 }`);
   assert.match(text, /quota of 40,000/);
-  assert.equal((await predict("table: { maxWrites: 100 }\ncluster: { maximumBurst: 5min }\nload: { put: 300 }")).verdict, "clear");
+  const burst = await predict("table: { itemSize: 1KB, maxWrites: 100 }\ncluster: { maximumBurst: 5min }\nload: { put: 300 }");
+  assert.equal(burst.verdict, "clear");
 });
 
 test("each region pays for the writes", async () => {

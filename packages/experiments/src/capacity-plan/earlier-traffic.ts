@@ -8,8 +8,9 @@ import type { Reading } from "./readings.ts";
 export interface EarlierTraffic {
   /** The previous peak of each load, which is 0 for a new one. */
   readonly assumed: Reading;
-  /** The opposite assumption, if nothing settles which is true. */
-  readonly other?: Reading;
+  /** The readings in which the table has had less of the load and more of it, unless that is known. */
+  readonly newer?: Reading;
+  readonly older?: Reading;
 }
 
 /** A table with less than the items of this many seconds of its puts has not had them for long. */
@@ -17,25 +18,34 @@ const filledSecondsMin = 600;
 
 export function earlierTrafficOf(loads: readonly PlannedLoad[], plan: TablePlan): EarlierTraffic {
   const { point: { table: spec }, table: { bytes = 0, itemBytes, autoScaling = {} } } = plan;
-  const reading = (isOld: (load: PlannedLoad) => boolean): Reading =>
-    ({ traffic: loads.map((load) => ({ previousPeak: isOld(load) ? previousPeakOf(load) : 0 })) });
-  const { isExisting } = spec;
-  if (isExisting !== undefined) return { assumed: reading(() => isExisting) };
-  const mayBeOld = (load: PlannedLoad): boolean => load.isConsumed || isWithinKnownPeak(load, loads, plan);
-  const [asNew, asOld] = [reading(({ isConsumed }) => isConsumed), reading(mayBeOld)];
-  if (!loads.some((load) => !load.isConsumed && mayBeOld(load) && previousPeakOf(load) > 0)) return { assumed: asNew };
+  const recorded = loads.map(recordedPeakOf);
+  const peaksIf = (isOld: (load: PlannedLoad) => boolean): number[] => loads.map((load) => {
+    const isBulkLoad = load.traffic.requests !== undefined;
+    return Math.max(recordedPeakOf(load), isOld(load) && !isBulkLoad ? firstRateOf(load) : 0);
+  });
+  if (spec.isExisting !== undefined) {
+    return { assumed: readingOf(spec.isExisting ? peaksIf(() => true) : loads.map(() => 0)) };
+  }
   const puts = sumOf(loads.filter(({ traffic }) => traffic.operation === "put").map(firstRateOf));
-  if (bytes > filledSecondsMin * puts * itemBytes) return { assumed: asOld, other: asNew };
+  const isFilled = bytes > filledSecondsMin * puts * itemBytes;
   const mayExist = bytes > 0 || (spec.file ?? spec.sample) !== undefined || Object.keys(autoScaling).length > 0;
-  return { assumed: asNew, ...(mayExist && { other: asOld }) };
+  const possible = peaksIf((load) => (mayExist || load.isConsumed) && isWithinKnownPeak(load, loads, plan));
+  const assumed = peaksIf((load) => isFilled && !load.isConsumed && isWithinKnownPeak(load, loads, plan));
+  const differs = (peaks: readonly number[]): boolean => peaks.some((peak, at) => peak !== assumed[at]);
+  return {
+    assumed: readingOf(assumed),
+    ...(differs(recorded) && { newer: readingOf(recorded) }), ...(differs(possible) && { older: readingOf(possible) }),
+  };
+}
+
+function readingOf(peaks: readonly number[]): Reading {
+  return { traffic: peaks.map((previousPeak) => ({ previousPeak })) };
 }
 
 /** A table has served all of its consumed units, but not what `scale` adds to them. A bulk load is always new. */
-function previousPeakOf(load: PlannedLoad): number {
-  const { traffic: { rate, requests }, spec: { scale }, isConsumed } = load;
-  if (requests !== undefined) return 0;
-  const recorded = isConsumed ? rate : [];
-  return recorded.reduce((peak, { perSecond }) => Math.max(peak, perSecond / Math.max(1, scale)), firstRateOf(load));
+function recordedPeakOf({ traffic: { rate, requests }, spec: { scale }, isConsumed }: PlannedLoad): number {
+  if (!isConsumed || requests !== undefined) return 0;
+  return rate.reduce((peak, { perSecond }) => Math.max(peak, perSecond / Math.max(1, scale)), 0);
 }
 
 function firstRateOf({ traffic }: PlannedLoad): number {

@@ -5,17 +5,18 @@ import type { Distribution, ModelIndex } from "@azimuth/simulation/capacity-mode
 import { quoted, secondsText } from "./input-text.ts";
 import { contentsOf, unitsThatMayScale } from "./model-table.ts";
 import { withShards, type PlannedLoad, type TablePlan } from "./model-traffic.ts";
-import type { FavourableReading } from "./readings.ts";
+import type { Alternative } from "./readings.ts";
+import { favourableSize } from "./size-readings.ts";
 
-export function favourableReadings(loads: readonly PlannedLoad[], plan: TablePlan): readonly FavourableReading[] {
+export function favourableReadings(loads: readonly PlannedLoad[], plan: TablePlan): readonly Alternative[] {
   return [
     ...plan.keys.map(({ name }) => keyReading(name, loads, plan)),
     ...indexesOf(plan.table, "global").flatMap((index) => [skipReading(index, loads, plan), moveReading(index, loads)]),
-    scalingReading(plan), delayReading(loads, plan),
+    scalingReading(plan), delayReading(loads, plan), favourableSize(loads, plan),
   ].filter((reading) => reading !== undefined);
 }
 
-function keyReading(name: string, loads: readonly PlannedLoad[], { point }: TablePlan): FavourableReading | undefined {
+function keyReading(name: string, loads: readonly PlannedLoad[], { point }: TablePlan): Alternative | undefined {
   const kinds = new Set<Distribution["kind"]>();
   const traffic = loads.map(({ spec, openKeys, isConsumed }) => {
     const key = openKeys.find((each) => each.name === name);
@@ -37,7 +38,7 @@ function keyClause(name: string, kinds: ReadonlySet<Distribution["kind"]>): stri
 }
 
 /** The writes leave an index alone if it is sparse, or if they are updates of other attributes. */
-function skipReading(index: ModelIndex, loads: readonly PlannedLoad[], plan: TablePlan): FavourableReading | undefined {
+function skipReading(index: ModelIndex, loads: readonly PlannedLoad[], plan: TablePlan): Alternative | undefined {
   const { point: { table: given }, design, table, isPartial } = plan;
   const { name } = index;
   if (given.indexes.get(name)?.itemPercent !== undefined) return undefined;
@@ -56,7 +57,7 @@ function skipReading(index: ModelIndex, loads: readonly PlannedLoad[], plan: Tab
 }
 
 /** An update of a sparse index's key may only add its item or remove it, which is one write instead of two. */
-function moveReading(index: ModelIndex, loads: readonly PlannedLoad[]): FavourableReading | undefined {
+function moveReading(index: ModelIndex, loads: readonly PlannedLoad[]): Alternative | undefined {
   const { name, itemShare = 1 } = index;
   const moves = ({ traffic, openKeys }: PlannedLoad): boolean =>
     ownValue(traffic.indexWrites, name) === 2 && openKeys.some((key) => index.partitionKey.includes(key.name));
@@ -67,14 +68,14 @@ function moveReading(index: ModelIndex, loads: readonly PlannedLoad[]): Favourab
   };
 }
 
-function scalingReading({ point, design }: TablePlan): FavourableReading | undefined {
+function scalingReading({ point, design }: TablePlan): Alternative | undefined {
   const unlimited = unitsThatMayScale(point, design);
   if (unlimited.length === 0) return undefined;
   return { unlimited, clause: "the table file's units have no auto scaling", field: "table.scaling" };
 }
 
 /** Consumed units were served, so auto scaling may have been faster than it is assumed to be. */
-function delayReading(loads: readonly PlannedLoad[], { point, table }: TablePlan): FavourableReading | undefined {
+function delayReading(loads: readonly PlannedLoad[], { point, table }: TablePlan): Alternative | undefined {
   const minutes = point.limits.scalingDelayMinutes;
   const isAssumed = minutes === dynamoDbLimits.scalingDelayMinutes && table.billingMode === "PROVISIONED";
   if (!isAssumed || !loads.some(({ isConsumed }) => isConsumed)) return undefined;

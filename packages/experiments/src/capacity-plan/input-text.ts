@@ -40,7 +40,7 @@ export function capacityText(resource: ModelResource): string {
     sentence("It is provisioned with", throughput) || " It is on demand.",
     ...Object.entries(autoScaling ?? {}).map(([direction, { minUnits, maxUnits, targetPercent }]) =>
       ` Its ${direction} units scale from ${countText(minUnits)} to ${countText(maxUnits)}, at ${targetPercent}%.`),
-    sentence("It is warmed for", warmThroughput), sentence("Its previous peak is", previousPeak),
+    sentence("Its warm throughput is", warmThroughput), sentence("Its previous peak is", previousPeak),
     sentence("Its maximum is", onDemandMaximum),
   ].join("");
 }
@@ -82,7 +82,8 @@ function valuesText(given: Distribution): string {
       const hasNew = tailValues === undefined && values.reduce((sum, { share }) => sum + share, 0) < 1 - 1e-6;
       return `is ${[
         ...values.slice(0, shownValuesMax).map(({ value, share }) => `${quoted(value)} in ${shareText(share)}`),
-        ...(others > 0 ? [`or one of ${countText(others, "other value")}`] : []), ...(hasNew ? ["or else new"] : []),
+        ...(others === 1 ? ["or one other value"] : []),
+        ...(others > 1 ? [`or one of ${countText(others)} other values`] : []), ...(hasNew ? ["or else new"] : []),
       ].join(", ")}`;
     }
   }

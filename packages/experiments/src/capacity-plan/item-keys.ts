@@ -28,21 +28,26 @@ export interface KindKeys extends Pick<Traffic, "indexShares" | "writeUnits"> {
 const noSource = 'neither "keys" nor a sample describes it';
 
 export function itemKeysOf(point: PointSpec, design: Design, table: ModelTable, sample: Sample | undefined): ItemKeys {
-  const isBulkLoad = point.loads.some((load) => load.operation === "put" && (load.totalBytes ?? load.totalRequests));
+  const puts = point.loads.filter(({ operation }) => operation === "put");
+  const bulkLoads = puts.filter((load) => load.totalBytes ?? load.totalRequests);
+  const isBulkLoad = bulkLoads.length > 0;
   const sampling = sample && samplingOf(sample, design, table.bytes ?? 0, isBulkLoad);
   const keys = design.attributes.map(({ name }): Key => {
     const kv = name === design.key.partition.name ? point.kv : undefined;
     const given = ownValue(point.keys, name) ?? (kv?.hasKeys ? kv.keys : undefined);
     if (given !== undefined) return { name, distribution: given, reason: "" };
     const inferred = sample && sampling && inferKey(name, sample, sampling);
+    if (inferred !== undefined && isBulkLoad && bulkLoads.length < puts.length) {
+      // The sample has the items of the bulk load, and proves nothing about the other puts.
+      return { name, ...inferred, mayBeHot: true, mayRise: true };
+    }
     if (inferred !== undefined) return { name, ...inferred };
     if (kv !== undefined) return { name, distribution: kv.keys, reason: noSource };
     return { name, distribution: { kind: "unique" }, reason: noSource, mayBeHot: true, mayRise: true };
   });
   const open = keys.filter(({ reason }) => reason !== "");
   const isPartial = sampling?.isPartial ?? false;
-  const hasPuts = point.loads.some(({ operation }) => operation === "put");
-  if (!sample || !sampling || sample.kinds.length < 2 || open.length === 0 || isBulkLoad || !hasPuts) {
+  if (!sample || !sampling || sample.kinds.length < 2 || open.length === 0 || isBulkLoad || puts.length === 0) {
     return { keys, kinds: [], isPartial };
   }
   const sampledIndexes = design.indexes.filter(({ name }) => point.table.indexes.get(name)?.itemPercent === undefined);

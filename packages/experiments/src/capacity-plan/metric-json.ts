@@ -1,7 +1,7 @@
 // Reads a series from the JSON of `aws cloudwatch get-metric-statistics` or `get-metric-data`.
 import { isJson, type Json } from "@azimuth/harness/data/item.ts";
 import { FileProblem, shown } from "@azimuth/transfer/file-problem.ts";
-import { consumedDirectionOf, rowsMax, type Series, type SeriesChoice } from "./rate-series.ts";
+import { consumedDirectionOf, isMetricMath, rowsMax, type Series, type SeriesChoice } from "./rate-series.ts";
 import { timeReadings } from "./written-times.ts";
 
 /** Throws a FileProblem. */
@@ -17,7 +17,11 @@ export function readMetricJson(text: string, choice: SeriesChoice): Series {
   }
   const pages = chosenPages(root["MetricDataResults"].filter(isJson), choice);
   const all = (member: string): readonly unknown[] => pages.flatMap((page) => page[member] ?? []);
-  return seriesOf(pages[0]?.["Label"], all("Timestamps"), all("Values"));
+  const series = seriesOf(pages[0]?.["Label"], all("Timestamps"), all("Values"));
+  return {
+    ...series, isExpression: isMetricMath(String(pages[0]?.["Id"]), series.label),
+    mayBeExpression: consumedDirectionOf(series.label) === undefined,
+  };
 }
 
 /** Parses the output of the AWS CLI, and throws a FileProblem if it is not JSON. */

@@ -88,6 +88,7 @@ function capacityOf(
   const { table, limits } = point;
   const common = {
     warmThroughput: { ...defined.warmThroughput, ...spec?.warm }, partitions: spec?.partitions,
+    ...(table.file !== undefined && spec?.key !== undefined && { isNew: true }),
   };
   if (!isProvisioned(point, design)) {
     const onDemandMaximum = { ...defined.onDemandMaximum, ...spec?.maximum };

@@ -16,7 +16,7 @@ export interface TablePlan extends ItemKeys {
 }
 
 /** A load, or its part for one kind of item. */
-export interface PlannedLoad {
+export interface PlannedLoad extends Pick<Rate, "isInUnits" | "assumedSumSeconds"> {
   readonly spec: LoadSpec;
   readonly traffic: Traffic;
   /** The key attributes that the experiment does not describe for this load. */
@@ -25,12 +25,14 @@ export interface PlannedLoad {
   readonly isConsumed: boolean;
 }
 
-const pageBytesMax = 2 ** 20;
+export const pageBytesMax = 2 ** 20;
 
-export function planLoad(spec: LoadSpec, { points, isConsumed = false }: Rate, plan: TablePlan): PlannedLoad[] {
+export function planLoad(spec: LoadSpec, given: Rate, plan: TablePlan): PlannedLoad[] {
+  const { points, isConsumed = false, isInUnits, assumedSumSeconds } = given;
+  const common = { spec, isConsumed, isInUnits, assumedSumSeconds };
   const { point, table } = plan;
   const whole = { ...requestsOf(spec, plan), rate: points };
-  const [units = 1] = isConsumed ? new Source(whole, { table, attributes: {} }).unitsByResource.values() : [];
+  const [units = 1] = isInUnits ? new Source(whole, { table, attributes: {} }).unitsByResource.values() : [];
   const rateOf = (share: number): Traffic["rate"] =>
     points.map(({ second, perSecond }) => ({ second, perSecond: (perSecond * spec.scale * share) / units }));
   const rate = rateOf(1);
@@ -40,12 +42,12 @@ export function planLoad(spec: LoadSpec, { points, isConsumed = false }: Rate, p
   const isOpen = ({ name, reason }: Key): boolean => reason !== "" && !Object.hasOwn(spec.keys ?? {}, name);
   const openKeys = plan.keys.filter(isOpen);
   if (spec.operation !== "put" || plan.kinds.length === 0) {
-    return [{ spec, isConsumed, openKeys, traffic: { ...whole, rate } }];
+    return [{ ...common, openKeys, traffic: { ...whole, rate } }];
   }
   return plan.kinds.map(({ share, keys, indexShares, writeUnits }) => {
     const attributes = withShards({ ...attributesOf(keys), ...spec.keys }, point.shards);
     return {
-      spec, isConsumed, openKeys: openKeys.map((key) => keys.find(({ name }) => name === key.name) ?? key),
+      ...common, openKeys: openKeys.map((key) => keys.find(({ name }) => name === key.name) ?? key),
       traffic: { ...whole, rate: rateOf(share), attributes, indexShares, writeUnits },
     };
   });
@@ -75,7 +77,6 @@ function indexChangesOf(
   { changes = [], addsOrRemoves = [] }: LoadSpec, { design }: TablePlan,
 ): Pick<Traffic, "indexWrites" | "indexShares"> {
   const all = [...changes, ...addsOrRemoves];
-  for (const name of all) checkChangedName(name, design);
   const writesTo = (index: NewIndex): 0 | 1 | 2 => {
     const names = keyAttributesOf(index).map(({ name }) => name);
     if (names.some((name) => addsOrRemoves.includes(name))) return 1;
@@ -91,12 +92,10 @@ function indexChangesOf(
   };
 }
 
-/** An update can change any attribute, but one that differs from a key only in case or punctuation is misspelt. */
-function checkChangedName(name: string, { attributes }: Design): void {
+/** Returns whether a name differs from a key attribute only in case or punctuation. */
+export function isMisspelt(name: string, key: string): boolean {
   const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[\s_-]/g, "");
-  const similar = attributes.map((key) => key.name).filter((key) => lettersOf(key) === lettersOf(name));
-  if (similar.length === 0 || similar.includes(name)) return;
-  throw new ExperimentError(`an update changes ${name}, but the key attribute is spelt ${similar[0]}`);
+  return name !== key && lettersOf(name) === lettersOf(key);
 }
 
 export function withShards(attributes: Attributes, shardsByName: PointSpec["shards"]): Attributes {

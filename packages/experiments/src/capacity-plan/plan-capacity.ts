@@ -13,13 +13,14 @@ import { checkMeasures } from "../plan/plan-experiment.ts";
 import { sumOf } from "../run/measure-run.ts";
 import { earlierTrafficOf } from "./earlier-traffic.ts";
 import { favourableReadings } from "./favourable-readings.ts";
+import { heavierReadings, type HeavierReadings } from "./heavier-readings.ts";
 import type { InputFiles } from "./input-files.ts";
 import { attributesOf, itemKeysOf } from "./item-keys.ts";
 import { keyLines } from "./key-assumptions.ts";
 import { modelTableOf } from "./model-table.ts";
 import { planLoad, withShards, type PlannedLoad } from "./model-traffic.ts";
 import { readRateFile, type Rate } from "./rate-file.ts";
-import { withReading, type FavourableReading, type Reading, type UnfavourableReading } from "./readings.ts";
+import { withReading, type Alternative, type Reading, type UnfavourableReading } from "./readings.ts";
 import { readSample } from "./sample.ts";
 import { readScalingFiles } from "./scaling-files.ts";
 import { tableLines, tableWarnings } from "./table-assumptions.ts";
@@ -31,9 +32,10 @@ export interface CapacityPoint extends AnyPoint {
   readonly tableClass: TableClass;
   readonly regions: number;
   readonly unfavourable: readonly UnfavourableReading[];
-  readonly favourable: readonly FavourableReading[];
-  /** The reading in which the load is new if the input has it as old, or the reverse, unless that is known. */
-  readonly otherPast: Reading | undefined;
+  readonly favourable: readonly Alternative[];
+  readonly heavier: HeavierReadings;
+  /** The reading in which the table already has its load, if that is possible but not assumed. */
+  readonly asExisting: Reading | undefined;
   /** Sentences on what the experiment does not give, and was inferred from the sample or assumed. */
   readonly inferred: readonly string[];
   readonly warnings: readonly string[];
@@ -82,9 +84,10 @@ export async function planCapacity(file: CapacityFile, files?: InputFiles): Prom
 }
 
 export function estimateModelCost({ points, repeat }: Experiment<CapacityPoint>) {
-  const estimates = points.map(({ input, unfavourable, otherPast }) => {
+  const estimates = points.map(({ input, unfavourable, heavier, asExisting }) => {
     const { cpuSeconds, memoryBytes } = estimateModel(input);
-    return { memoryBytes, cpuSeconds: cpuSeconds * (1 + unfavourable.length + (otherPast ? 1 : 0)) };
+    const readings = [...unfavourable, ...heavier.alternatives, ...heavier.sizes.slice(0, 1), asExisting];
+    return { memoryBytes, cpuSeconds: cpuSeconds * (1 + readings.filter(Boolean).length) };
   });
   return {
     cpuSeconds: repeat * sumOf(estimates.map(({ cpuSeconds }) => cpuSeconds)),
@@ -126,7 +129,8 @@ async function planPoint(point: PointSpec, design: Design, once: ReadOnce): Prom
   const input = withReading({ table, attributes, traffic, seconds, periodSeconds, limits }, past.assumed);
   return {
     values, input, tableClass: design.tableClass, regions: spec.regions ?? design.facts.regions,
-    unfavourable: unfavourableReadings(loads, plan), favourable: favourableReadings(loads, plan), otherPast: past.other,
+    unfavourable: unfavourableReadings(loads, plan), favourable: favourableReadings(loads, plan),
+    heavier: heavierReadings(loads, plan, past.newer), asExisting: past.older,
     inferred: [...keyLines(plan), ...tableLines(plan, input), ...rates.flatMap(({ inferred }) => inferred ?? [])],
     warnings: [
       ...design.warnings, ...sample?.warnings ?? [], ...tableWarnings(plan),

@@ -12,8 +12,12 @@ import { readRateSheet } from "./rate-sheet.ts";
 
 export interface Rate {
   readonly points: readonly RatePoint[];
-  /** Whether the points are the capacity units that a table has consumed, instead of requests. */
+  /** Whether the points are capacity units instead of requests. */
+  readonly isInUnits?: boolean | undefined;
+  /** Whether these units are CloudWatch's record of what the table has served, and not a forecast. */
   readonly isConsumed?: boolean;
+  /** The period by which the values were divided, if the file does not show that they are sums. */
+  readonly assumedSumSeconds?: number | undefined;
   /** The length of the last step, which begins at the last row. */
   readonly stepSeconds?: number;
   /** The sentences on how the file was read. */
@@ -42,13 +46,15 @@ function checkSeries({ rows, label, isMetric }: Series, { counts, perMs }: RateF
 }
 
 function rateOf(series: Series, spec: RateFile): Rate {
-  const { rows, label, hasDates, isExpression } = series;
+  const { rows, label, hasDates } = series;
   const isOfTable = consumedDirectionOf(label) !== undefined;
-  const isConsumed = spec.counts === undefined ? isOfTable : spec.counts === "units";
+  const isInUnits = spec.counts === undefined ? isOfTable : spec.counts === "units";
   const isMetric = series.isMetric || (isOfTable && hasDates);
+  const isConsumed = isInUnits && isMetric;
+  const hasSums = isMetric && !series.isExpression && !/\bper sec|\/\s*s(ec|econd)?\s*([)\]]|$)/i.test(label);
   const gaps = rows.slice(1).map(({ ms }, at) => ms - (rows[at]?.ms ?? 0));
   const gapMs = gaps.length === 0 ? 0 : Math.min(...gaps);
-  const { perMs = isMetric && !isExpression ? gapMs : 1_000 } = spec;
+  const { perMs = hasSums ? gapMs : 1_000 } = spec;
   if (perMs === 0) throw new FileProblem('its times do not show the period of its sums; give it in "per"');
   const isRegular = hasDates || gaps.filter((gap) => gap === gapMs).length > gaps.length / 2;
   const hasSteps = gapMs > 0 && (isMetric || (spec.perMs === gapMs && isRegular));
@@ -57,14 +63,17 @@ function rateOf(series: Series, spec: RateFile): Rate {
   const peak = Math.max(...readings.map(({ perSecond }) => perSecond));
   const empty = rows.length - readings.length;
   const inferred = [
-    `${spec.file} has ${isConsumed ? "consumed units" : "requests"} per ${secondsText(perMs / 1_000)}, up to ` +
+    `${spec.file} has ${isInUnits ? "capacity units" : "requests"} per ${secondsText(perMs / 1_000)}, up to ` +
       `${countText(peak)} a second ("counts" and "per" change this).`,
+    hasSums && spec.perMs === undefined && "Its values are read as the statistic Sum.",
     hasSteps && `Each value lasts for ${secondsText(gapMs / 1_000)}, and a period without one is idle.`,
     !hasSteps && empty > 0 && `The rate is interpolated over ${countText(empty, "empty cell")}.`,
-    isConsumed && "Consumed units leave out the requests that were throttled.",
+    isConsumed && "The table is taken to have consumed these units, which leave out any throttled requests.",
   ].filter(Boolean).join(" ");
-  if (!hasSteps) return { points: readings, isConsumed, inferred };
-  return { points: stepsOf(readings, gapMs / 1_000), stepSeconds: gapMs / 1_000, isConsumed, inferred };
+  const showsSums = (series.isMetric && !series.mayBeExpression) || /\bSum\b/i.test(label);
+  const assumedSumSeconds = hasSums && !showsSums && spec.perMs === undefined ? perMs / 1_000 : undefined;
+  const rate = { points: readings, isInUnits, isConsumed, assumedSumSeconds, inferred };
+  return hasSteps ? { ...rate, points: stepsOf(readings, gapMs / 1_000), stepSeconds: gapMs / 1_000 } : rate;
 }
 
 function stepsOf(readings: readonly RatePoint[], stepSeconds: number): readonly RatePoint[] {

@@ -10,6 +10,8 @@ export interface Series {
   readonly isMetric: boolean;
   /** Whether the values are the result of metric math, which DynamoDB's console divides by the period. */
   readonly isExpression?: boolean;
+  /** Whether neither the layout nor the label shows that the values are those of a metric itself. */
+  readonly mayBeExpression?: boolean;
   readonly hasDates: boolean;
 }
 
@@ -25,4 +27,9 @@ export const rowsMax = 25_000;
 /** Returns the direction of DynamoDB's metric of consumed units, if a label names it. */
 export function consumedDirectionOf(label: string): Direction | undefined {
   return /Consumed(Read|Write)CapacityUnits/i.exec(label)?.[1]?.toLowerCase() as Direction | undefined;
+}
+
+/** Returns whether a series has the id that CloudWatch's console gives to metric math, or a formula as its label. */
+export function isMetricMath(id: string, label: string): boolean {
+  return /^e\d+$/.test(id) || label.includes("PERIOD(");
 }

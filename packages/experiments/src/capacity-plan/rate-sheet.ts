@@ -6,7 +6,7 @@ import { isShortened, readCellNumber, type DecimalMark } from "@azimuth/transfer
 import { csvRows, type CsvRow } from "@azimuth/transfer/csv/csv-rows.ts";
 import { separators } from "@azimuth/transfer/csv/header.ts";
 import { FileProblem, shown } from "@azimuth/transfer/file-problem.ts";
-import { consumedDirectionOf, rowsMax, type Series, type SeriesChoice } from "./rate-series.ts";
+import { consumedDirectionOf, isMetricMath, rowsMax, type Series, type SeriesChoice } from "./rate-series.ts";
 import { clockMs, dayMs, timeReadings } from "./written-times.ts";
 
 /** The column of the times is first in each row. */
@@ -46,7 +46,7 @@ export async function readRateSheet(text: string, choice: SeriesChoice): Promise
   return {
     rows: times.map((ms, at) => ({ ms, value: valueByRow.get(sheet.rows[at]?.row) })),
     label, isMetric: isOfConsole || isOfCli,
-    isExpression: isOfConsole && (/^e\d+$/.test(header("Id") ?? "") || label.includes("PERIOD(")),
+    isExpression: isOfConsole && isMetricMath(header("Id") ?? "", label),
     hasDates: dateMs(sheet.rows[0]?.cells[0] ?? "") !== undefined,
   };
 }

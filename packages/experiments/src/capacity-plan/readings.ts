@@ -12,7 +12,9 @@ export interface Reading {
   readonly limits?: ModelInput["limits"];
 }
 
-export type TrafficChange = Pick<Traffic, "attributes" | "indexShares" | "indexWrites" | "previousPeak">;
+export type TrafficChange = Partial<
+  Pick<Traffic, "attributes" | "indexShares" | "indexWrites" | "previousPeak" | "rate" | "readUnits" | "writeUnits">
+>;
 
 /** Something on which throttling may depend. */
 export interface Condition {
@@ -31,8 +33,8 @@ export interface UnfavourableReading extends Reading {
   readonly conditions: readonly Condition[];
 }
 
-/** A reading in which a condition that the input assumes is false. */
-export type FavourableReading = Reading & Condition;
+/** A reading in which one assumption of the input is false. Its condition is the side that throttles more. */
+export type Alternative = Reading & Condition;
 
 export function withReading<Input extends ModelInput>(input: Input, reading: Reading): Input {
   const limits = { ...dynamoDbLimits, ...input.limits, ...reading.limits };
@@ -47,11 +49,12 @@ export function withReading<Input extends ModelInput>(input: Input, reading: Rea
 }
 
 export function withChange(traffic: Traffic, change: TrafficChange = {}): Traffic {
-  const { attributes, indexShares, indexWrites } = change;
+  const { attributes, indexShares, indexWrites, writeUnits } = change;
   return {
     ...traffic, ...change,
     ...(attributes && { attributes: { ...traffic.attributes, ...attributes } }),
     ...(indexShares && { indexShares: { ...traffic.indexShares, ...indexShares } }),
     ...(indexWrites && { indexWrites: { ...traffic.indexWrites, ...indexWrites } }),
+    ...(writeUnits && { writeUnits: { ...traffic.writeUnits, ...writeUnits } }),
   };
 }

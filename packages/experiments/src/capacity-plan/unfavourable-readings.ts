@@ -46,8 +46,8 @@ function readingOf(scope: Scope): UnfavourableReading | undefined {
   const peakLoad = sumOf(parts, (part) => part.peakLoad);
   const hasSizeLimit = resource === table && direction === "write" && indexesOf(table, "local").length > 0;
   // Keys do not matter to a load that one partition serves.
-  if (peakLoad <= fullLoad && !hasSizeLimit) for (const part of parts) part.changes = [];
-  const changes = parts.flatMap((part) => part.changes);
+  const keysMatter = peakLoad > fullLoad || hasSizeLimit;
+  const changes = keysMatter ? parts.flatMap((part) => part.changes) : [];
   const sparse = parts.flatMap((part) => part.sparse).map(({ name }) =>
     ({ clause: `every write reaches the index ${name}`, field: `table.indexes.${name}.items` }));
   if (changes.length + sparse.length === 0 || peakLoad === 0) return undefined;
@@ -58,16 +58,18 @@ function readingOf(scope: Scope): UnfavourableReading | undefined {
     limit: `${perSecond} ${direction}s/s for one ${shard}${resource.partitionKey.map(quoted).join(" and ")}`,
     hotKeys: distinct(changes.filter(isOfPartition)),
     conditions: distinct([...changes.filter((change) => !isOfPartition(change)), ...sparse]),
-    traffic: parts.map(({ changes: own, indexShares }) => ({
-      indexShares, attributes: withShards(Object.fromEntries(own.map(({ name, values }) => [name, values])), shards),
-    })),
+    traffic: parts.map(({ changes: own, indexShares }) => {
+      const attributes = keysMatter ? Object.fromEntries(own.map(({ name, values }) => [name, values])) : {};
+      return { indexShares, attributes: withShards(attributes, shards) };
+    }),
   };
 }
 
 /** Consumed units prove that the keys of an existing table or index can take them. */
-function wasServed({ isConsumed, spec }: PlannedLoad, { plan: { point, design, table }, resource }: Scope): boolean {
-  if (!isConsumed || spec.scale > 1 || point.table.isExisting === false) return false;
-  if (resource === table) return point.table.file === undefined || point.table.key === undefined;
+export function wasServed({ isConsumed, spec }: PlannedLoad, scope: Pick<Scope, "plan" | "resource">): boolean {
+  const { plan: { point, design, table }, resource } = scope;
+  if (!isConsumed || spec.scale > 1 || point.table.isExisting === false || resource.isNew) return false;
+  if (resource === table) return true;
   return spec.index === resource.name || contentsOf(design, resource.name) !== undefined;
 }
 

@@ -3,6 +3,7 @@ import { partitionsForCapacity } from "@azimuth/capacity/partition-count.ts";
 import { readUnits, writeUnits } from "@azimuth/operations/request/capacity.ts";
 import { blockerReason } from "@azimuth/placement/blocker-reason.ts";
 import { dynamoDbLimits } from "@azimuth/simulation/capacity-model/limits.ts";
+import { ownValue } from "@azimuth/simulation/capacity-model/source.ts";
 import type {
   Burst, Cause, CauseTotal, ModelInput, ModelResource, ModelResult, Traffic,
 } from "@azimuth/simulation/capacity-model/types.ts";
@@ -193,7 +194,9 @@ function unitsText(cause: CauseTotal, input: ModelInput): string {
     const size = (load.items ?? 1) * resourceOf(isWrite ? cause : load, input).itemBytes;
     const cost = isWrite ? writeUnits(0, size) : readUnits(size, Boolean(load.isConsistent || load.isTransactional));
     const peak = load.rate.reduce((most, { perSecond }) => Math.max(most, perSecond), 0);
-    return { bytes: size, units: cost, perSecond: cost * peak };
+    const ownUnits = isWrite ? ownValue(load.writeUnits, cause.index ?? "") : load.readUnits;
+    // The average size does not explain the units of other items.
+    return { bytes: size, units: (ownUnits ?? cost) === cost ? cost : 0, perSecond: cost * peak };
   }).toSorted((one, other) => other.perSecond - one.perSecond);
   return [
     units > 1 && ` A ${direction} of ${valueText("bytes", bytes)} costs ${countText(units, "unit")}.`,

@@ -123,7 +123,7 @@ function unitsOf(traffic: Traffic, table: ModelTable, access: Access): ReadonlyM
     assert(index?.name === traffic.index, "a query reads an index of its table");
     const { itemBytes, itemUnits } = index ?? table;
     const blocks = (items === 1 ? itemUnits?.readUnits : undefined) ?? readUnits(items * itemBytes, true);
-    const units = factor * blocks * readUnits(1, access === "read");
+    const units = factor * (traffic.readUnits ?? blocks) * readUnits(1, access === "read");
     return new Map([[index?.kind === "global" ? index : table, units]]);
   }
   const ofItem = ({ itemBytes, itemUnits }: ModelResource, name = ""): number =>

@@ -29,7 +29,8 @@ export function startModel(given: ModelInput): CapacityModel {
     earlier.runUntil(earlier.second + 2 * heatSeconds, () => {});
   }
   for (const [at, resource] of model.resources.entries()) {
-    if (resource.settings.partitions === undefined) resource.splitLike(earlier.resources[at]!);
+    const { partitions, isNew } = resource.settings;
+    if (partitions === undefined && !isNew) resource.splitLike(earlier.resources[at]!);
   }
   return model;
 }
@@ -46,6 +47,7 @@ export function withSteadyCapacity(input: ModelInput): ModelInput {
 function steadyResource<Settings extends ModelResource>(
   settings: Settings, sources: readonly Source[], quota: number,
 ): Settings {
+  if (settings.isNew) return settings;
   const unitsFor = (consumed: number, { minUnits, maxUnits, targetPercent }: AutoScaling): number =>
     Math.min(quota, maxUnits, Math.max(minUnits, Math.ceil((100 * consumed) / targetPercent)));
   const unitsAt = (direction: Direction, rateOf: (source: Source) => number): number => {
@@ -62,7 +64,8 @@ function steadyResource<Settings extends ModelResource>(
     const scaling = settings.autoScaling?.[direction];
     if (scaling === undefined || scaling.hasStart || peak === 0) continue;
     warmThroughput[member] = Math.max(warmThroughput[member], throughput[member], unitsFor(peak, scaling));
-    throughput[member] = unitsFor(unitsAt(direction, (source) => source.rateAt(0)), scaling);
+    const first = unitsAt(direction, (source) => Math.min(source.rateAt(0), source.traffic.previousPeak ?? 0));
+    throughput[member] = unitsFor(first, scaling);
   }
   return settings.throughput ? { ...settings, throughput, warmThroughput } : { ...settings, previousPeak };
 }

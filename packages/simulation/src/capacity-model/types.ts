@@ -46,6 +46,8 @@ export interface ModelResource {
   readonly previousPeak?: Partial<Throughput>;
   /** The number of equal partitions at the start, in place of the number that the capacity gives. */
   readonly partitions?: number;
+  /** Whether it has had none of the traffic before the run, as an index that is yet to be added. */
+  readonly isNew?: boolean;
 }
 
 export interface ModelTable extends ModelResource {
@@ -122,7 +124,9 @@ export interface Traffic {
   readonly indexShares?: Readonly<Record<string, number>>;
   /** The units of a write to each named index, and under "" to the table, if these items are not of average size. */
   readonly writeUnits?: Readonly<Record<string, number>>;
-  /** The highest rate before the run. With it, the table has long had the first rate (steady-state.ts). */
+  /** The units of one such read if it is strongly consistent, and its items are not of average size. */
+  readonly readUnits?: number;
+  /** The highest rate before the run. Up to it, the table has long had the first rate (steady-state.ts). */
   readonly previousPeak?: number;
 }
 

@@ -39,11 +39,14 @@ test("a mean size only bounds the units", async () => {
   for (const [meanBytes, rate, lead] of [
     [1_000, 500, /^No request is throttled\.$/], [1_000, 800, /^Throttles if the items differ in size/],
     [1_100, 800, /^Throttles if each item has about/], [1_100, 1_000, /^From the start/],
-  ] as const) assert.match((await ask("file: t.json, writeUnits: 1000", `{ put: ${rate} }`, "id: unique", described(meanBytes))).text, lead);
+  ] as const) {
+    assert.match((await ask("file: t.json, writeUnits: 1000", `{ put: ${rate} }`, "id: unique", described(meanBytes))).text, lead);
+  }
 });
 
 test("an index with a list of attributes may have most of a large item", async () => {
-  const of = (index: string) => ask(`itemSize: 5KB, writeUnits: 600, indexes: { I: { key: a, writeUnits: 200, ${index} } }`, "{ put: 100 }");
+  const of = (index: string) =>
+    ask(`itemSize: 5KB, writeUnits: 600, indexes: { I: { key: a, writeUnits: 200, ${index} } }`, "{ put: 100 }");
   assert.deepEqual((await of("projection: [text]")).dependsOn, ["table.indexes.I.itemSize"]);
   for (const index of ["projection: [text], itemSize: 1KB", "projection: KEYS_ONLY"]) assert.equal((await of(index)).verdict, "clear");
 });
@@ -58,7 +61,8 @@ test("a table with items may not have had its load", async () => {
 });
 
 test("a table has not had what `scale` adds to its consumed units", async () => {
-  for (const [table, scale, percent] of [["", 2, 0], ["", 3, 33], ["", 10, 80], ["writeUnits: { min: 5, max: 40000, target: 50% }", 4, 50]]) {
+  const scaled = "writeUnits: { min: 5, max: 40000, target: 50% }";
+  for (const [table, scale, percent] of [["", 2, 0], ["", 3, 33], ["", 10, 80], [scaled, 4, 50]]) {
     const { measures } = await ask(`${table}`, `{ put: w.json, scale: ${scale} }`, "id: unique", sums);
     assert.ok(Math.abs(measures.throttledPercent! - Number(percent)) < 2, `${scale}: ${measures.throttledPercent}`);
   }
@@ -78,6 +82,7 @@ test("values that may be per second are not silently divided by their period", a
   for (const [text, verdict, per = ""] of [
     [sheet(`${metric} per second`), "throttled"], [sheet(`${metric} (units/s)`), "throttled"], [data("e1", metric), "throttled"],
     [sheet(metric), "conditional"], [data("rate", "rate"), "conditional"],
+    [sheet("Consumed Write Capacity Units Sum"), "clear"], [`time,${metric} Sum\n46329.375,3000\n46329.375694,3000`, "clear"],
     [sheet(`${metric} Sum`), "clear"], [sheet(metric), "clear", "per: 1min"], [data("m1", metric), "clear"],
   ]) assert.equal((await ask("writeUnits: 100, itemSize: 1KB", `{ put: m.txt, ${per} }`, "", { "m.txt": text })).verdict, verdict, text);
 });

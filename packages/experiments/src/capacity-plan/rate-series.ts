@@ -26,7 +26,8 @@ export const rowsMax = 25_000;
 
 /** Returns the direction of DynamoDB's metric of consumed units, if a label names it. */
 export function consumedDirectionOf(label: string): Direction | undefined {
-  return /Consumed(Read|Write)CapacityUnits/i.exec(label)?.[1]?.toLowerCase() as Direction | undefined;
+  const name = /Consumed(Read|Write)CapacityUnits/i.exec(label.replaceAll(/[\s_-]/g, ""));
+  return name?.[1]?.toLowerCase() as Direction | undefined;
 }
 
 /** Returns whether a series has the id that CloudWatch's console gives to metric math, or a formula as its label. */

@@ -47,7 +47,7 @@ export async function readRateSheet(text: string, choice: SeriesChoice): Promise
     rows: times.map((ms, at) => ({ ms, value: valueByRow.get(sheet.rows[at]?.row) })),
     label, isMetric: isOfConsole || isOfCli,
     isExpression: isOfConsole && isMetricMath(header("Id") ?? "", label),
-    hasDates: dateMs(sheet.rows[0]?.cells[0] ?? "") !== undefined,
+    hasDates: dateMs(sheet.rows[0]?.cells[0] ?? "") !== undefined || areSerialDates(cellsOf(sheet, 0)),
   };
 }
 
@@ -160,7 +160,7 @@ function timesOf(sheet: Sheet): readonly number[] {
   if (parseQuantity(last, "time") !== undefined) return all((text) => parseQuantity(text === "0" ? 0 : text, "time"));
   const [name = ""] = sheet.names;
   const [, unitMs] = unitMsByHeader.find(([pattern]) => pattern.test(name) && !/\/|\bper\b/i.test(name)) ?? [];
-  if (unitMs === undefined && cells.every(({ text }) => serialDate.test(text)) && cells.some(({ text }) => text[5])) {
+  if (unitMs === undefined && areSerialDates(cells)) {
     const days = cells.map(({ text }) => Number(text.replace(",", ".")));
     const start = Math.min(...days);
     return days.map((day) => 1_000 * Math.round((day - start) * 86_400));
@@ -168,6 +168,10 @@ function timesOf(sheet: Sheet): readonly number[] {
   if (unitMs !== undefined) return numbersOf(cells, sheet).map((number) => number * unitMs);
   throw problemAt(cells.at(-1), "is not a time like 10min, 09:30 or 2026-03-01 09:30; for plain numbers, name the " +
     "column seconds, minutes or hours");
+}
+
+function areSerialDates(cells: readonly Cell[]): boolean {
+  return cells.every(({ text }) => serialDate.test(text)) && cells.some(({ text }) => text[5]);
 }
 
 /** A time of day that is at least twelve hours before the previous one is on the next day. */
